@@ -1,6 +1,5 @@
 // Imports Vault data in two steps: `prepare` converts it alongside the live data and returns a plan, and
 // `finish` commits it atomically on all nodes. A failure before that leaves the cluster unchanged.
-import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { StagedCore } from "#backup/staging/staged-core.ts";
@@ -34,7 +33,12 @@ import { clusterIdOf, importVault } from "./import-vault.ts";
 import { BASE, PlanDirectories } from "./plan-directories.ts";
 import { KeptSource } from "./source/kept-source.ts";
 import type { OpenSeal } from "./source/old-seal.ts";
-import { IMPORT_STORE, readImportRequest, receiveVault } from "./source/received-vault.ts";
+import {
+  IMPORT_STORE,
+  type ImportRequest,
+  readImportRequest,
+  receiveVault,
+} from "./source/received-vault.ts";
 import { changesSincePlan } from "./staged/changes-since-plan.ts";
 import {
   type EarlierImport,
@@ -45,6 +49,7 @@ import {
   requireNotOlder,
 } from "./staged/earlier-import.ts";
 import { type CheckedCommit, commitIfCurrent, recordBase } from "./staged/plan-base.ts";
+import { currentOrigin, superseded } from "./staged/plan-origin.ts";
 import { commitIfSmall } from "./staged/small-import.ts";
 
 export interface ImportServiceOptions {
@@ -75,8 +80,15 @@ interface Undo {
   distribute?: () => Promise<void>;
 }
 
+interface Conversion {
+  readonly id: string;
+  /** The directory with the last import's entries, if this node has it. */
+  readonly before: string | undefined;
+  readonly progress: ImportProgress;
+}
+
 interface CommitOptions {
-  readonly request: Caller;
+  readonly progress: ImportProgress;
   readonly undo: Undo;
   authorizeAgain(): void;
 }
@@ -99,60 +111,98 @@ export class ImportService {
     requireUpgraded(this.#options.outdatedMembers());
     await this.#plans.removeForgotten();
     const received = await readImportRequest(request.rawBody ?? nothing());
-    const { thread, assemble, openSeal } = this.#options;
-    const { since } = received.keys;
+    const { thread } = this.#options;
+    const origin = currentOrigin(thread.store);
+    thread.cache.refresh();
+    const { since, id = encodeHex(secureRandom.bytes(8)) } = received.keys;
     const before = since ? this.#kept.find(thread.cache) : this.#kept.findIfKept(thread.cache);
-    const id = received.keys.id ?? encodeHex(secureRandom.bytes(8));
     await this.#reserve(id);
-    const report = new ImportReport();
-    using progress = this.#progressOf(id, request);
     try {
-      // In turn, so that any request that could open the plan's stores sees the progress file first.
-      await this.#plans.inTurn(id, async () => progress.begin("receiving", 0));
-      const place = { directory: this.#plans.path(id, "source"), before, openSeal, progress };
-      await using source = await receiveVault(received, place);
-      await using staged = await this.#open(id);
-      await using base = await this.#open(id, false, BASE);
-      await using live = this.#options.peers.freeze();
-      const isWhole = source.choice.only.length === 0;
-      const earlier = isWhole ? this.#earlierImport(source.vault) : undefined;
-      if (since && !earlier)
-        throwInvalid("since: the last import was from another server, or was not a full import");
-      if (since && earlier) requireNotOlder(earlier, source.index);
-      const vault = earlier ? source.vault : source.vault.whole;
-      const core = StagedCore.of({ thread, staged, assemble, earlier });
-      await importVault({ core, vault, report }, source.choice);
-      for (const lost of lostLimits(received.keys.limits, thread, source.choice)) report.obstacle(lost);
-      // The report may hold transient failures, such as those caused by losing leadership.
-      progress.check();
-      if (isWhole) await this.#remember(core, { id, vault, index: source.index, changed: earlier });
-      await core.run(recountAllLeases);
-      await core.end();
-      if (!report.isBlocked) await recordBase({ live, staged, base }, core.dependencies);
+      using progress = this.#progressOf(id, request, origin);
+      progress.begin("receiving", 0);
+      const report = await this.#convert(received, { id, before, progress });
+      if (report.isBlocked) await this.#plans.discard(id);
+      else await this.#complete({ id, before, progress });
+      return { ...report.describe(), ...(!report.isBlocked && { id }) };
     } catch (error) {
       await this.#plans.discard(id);
-      if (isNoSpace(error)) throw this.#diskFull(error);
-      throw rejectionOf(error);
+      const rejection = this.#rejectionOf(error, origin);
+      if (!(rejection instanceof VaultError)) this.#requireStillKept(before);
+      throw rejection;
     }
-    if (report.isBlocked) await this.#plans.discard(id);
-    else this.#plans.removeWhenForgotten(thread.logger);
-    return { ...report.describe(), ...(!report.isBlocked && { id }) };
+  }
+
+  async #convert(received: ImportRequest, { id, before, progress }: Conversion): Promise<ImportReport> {
+    const { thread, assemble, openSeal } = this.#options;
+    const { since } = received.keys;
+    const report = new ImportReport();
+    const place = { directory: this.#plans.path(id, "source"), before, openSeal, progress };
+    await using source = await receiveVault(received, place);
+    await using staged = await this.#open(id);
+    await using base = await this.#open(id, false, BASE);
+    await using live = this.#options.peers.freeze();
+    const isWhole = source.choice.only.length === 0;
+    const earlier = isWhole ? this.#earlierImport(source.vault) : undefined;
+    if (since && !earlier)
+      throwInvalid("since: the last import was from another server, or was not a full import");
+    if (since && earlier) requireNotOlder(earlier, source.index);
+    const vault = earlier ? source.vault : source.vault.whole;
+    const core = StagedCore.of({ thread, staged, assemble, earlier });
+    await importVault({ core, vault, report }, source.choice);
+    for (const lost of lostLimits(received.keys.limits, thread, source.choice)) report.obstacle(lost);
+    // The report may hold transient failures, such as those caused by losing leadership.
+    progress.check();
+    if (isWhole) await this.#remember(core, { id, vault, index: source.index, changed: earlier });
+    await core.run(recountAllLeases);
+    await core.end();
+    if (!report.isBlocked) await recordBase({ live, staged, base }, core.dependencies);
+    return report;
+  }
+
+  async #complete({ id, before, progress }: Conversion): Promise<void> {
+    await this.#plans.inTurn(async () => {
+      progress.check();
+      this.#requireStillKept(before);
+      this.#plans.markComplete(id);
+    });
+    this.#plans.removeWhenForgotten(this.#options.thread.logger);
+  }
+
+  /** A release deletes the last import's entries, even while a conversion reads them. @throws VaultError */
+  #requireStillKept(before: string | undefined): void {
+    const { cache } = this.#options.thread;
+    cache.refresh();
+    if (before !== undefined && this.#kept.findIfKept(cache) !== before)
+      throwInvalid("not imported: sys/leases/release has deleted the data of the last import: import again");
   }
 
   /** @throws VaultError if a plan or the last import has this ID */
   async #reserve(id: string): Promise<void> {
     const directory = this.#plans.path(id);
     const reject = (): never => throwInvalid("id: an import with this id already exists");
-    if (this.#kept.has(id)) reject();
-    await mkdir(directory, { mode: 0o700 }).catch(reject);
+    if (this.#kept.has(id) || this.#wasApplied(id)) reject();
+    await mkdir(directory, { mode: 0o700 }).catch((error: NodeJS.ErrnoException) => {
+      if (error.code === "EEXIST") reject();
+      throw isNoSpace(error) ? this.#diskFull(error) : error;
+    });
   }
 
-  /** Until `prepare` returns, the stores may hold tokens without the policies that restrict them. */
+  /** Known only for the last full import, but on all nodes. */
+  #wasApplied(id: string): boolean {
+    const { cache } = this.#options.thread;
+    cache.refresh();
+    return cache.read(importedRecord, IMPORTED_KEY).value?.id === id;
+  }
+
+  /** An incomplete plan may hold tokens without the policies that restrict them. @throws VaultError */
   #withCompletePlan<T>(id: string, work: () => Promise<T>): Promise<T> {
-    return this.#plans.inTurn(id, async () => {
-      if (existsSync(this.#plans.path(id, "progress")))
-        throwInvalid("the plan is not complete: wait for the response to sys/import");
-      return await work();
+    return this.#plans.inTurn(async () => {
+      if (this.#plans.isComplete(id)) return await work();
+      if (this.#plans.has(id)) throwInvalid("the plan is not complete: wait for the response to sys/import");
+      if (this.#wasApplied(id)) throwInvalid("this import was already applied");
+      return throwInvalid(
+        "import not found on this node: it was applied or deleted, or the active node has changed; unless it was applied, import again",
+      );
     });
   }
 
@@ -173,8 +223,8 @@ export class ImportService {
   async changesSincePlan(id: string): Promise<readonly string[]> {
     const { thread } = this.#options;
     return await this.#withCompletePlan(id, async () => {
-      await using staged = await this.#open(id, true);
       if (!this.#mounts) return [];
+      await using staged = await this.#open(id, true);
       await using base = await this.#open(id, true, BASE);
       return await changesSincePlan({ thread, mounts: this.#mounts, staged, base });
     });
@@ -185,42 +235,42 @@ export class ImportService {
    * @param authorizeAgain called just before the commit, which may come minutes later @throws VaultError
    */
   async finish(id: string, request: Caller, authorizeAgain: () => void): Promise<void> {
-    await this.#withCompletePlan(id, () => this.#finish(id, request, authorizeAgain));
-  }
-
-  async #finish(id: string, request: Caller, authorizeAgain: () => void): Promise<void> {
-    requireUpgraded(this.#options.outdatedMembers());
-    const undo: Undo = {};
-    try {
-      await using staged = await this.#open(id, true);
-      if (staged.getRaw(IMPORTED_KEY) !== undefined)
-        undo.keep = await this.#kept.keep(id, this.#plans.path(id, "source"));
-      await this.#commit(id, staged, { request, undo, authorizeAgain });
-    } catch (error) {
-      // If the commit may have succeeded, the next import needs the entries.
-      if (!(error instanceof VaultError && error.code === "outcome_unknown")) await undo.keep?.();
-      // First, so that a full disk has room for the other deletions.
-      await this.#plans.discard(id);
-      await undo.distribute?.();
-      throw rejectionOf(error);
-    }
-    if (undo.keep) await this.#kept.removeOthers(id);
-    // Other plans are based on the previous state.
-    await this.#plans.discardAll();
-    this.#options.thread.logger.warn("imported the data of another Vault");
+    await this.#withCompletePlan(id, async () => {
+      requireUpgraded(this.#options.outdatedMembers());
+      const origin = currentOrigin(this.#options.thread.store);
+      const undo: Undo = {};
+      try {
+        using progress = this.#progressOf(id, request, origin);
+        await using staged = await this.#open(id, true);
+        if (staged.getRaw(IMPORTED_KEY) !== undefined)
+          undo.keep = await this.#kept.keep(id, this.#plans.path(id, "source"));
+        await this.#commit(id, staged, { progress, undo, authorizeAgain });
+      } catch (error) {
+        // If the commit may have succeeded, the next import needs the entries.
+        if (!(error instanceof VaultError && error.code === "outcome_unknown")) await undo.keep?.();
+        // First, so that a full disk has room for the other deletions.
+        await this.#plans.discard(id);
+        await undo.distribute?.();
+        throw this.#rejectionOf(error, origin);
+      }
+      if (undo.keep) await this.#kept.removeOthers(id);
+      // Other plans are based on the previous state.
+      await this.#plans.discardComplete();
+      this.#options.thread.logger.warn("imported the data of another Vault");
+    });
   }
 
   async #commit(
     id: string,
     staged: LevelStore,
-    { request, undo, authorizeAgain }: CommitOptions,
+    { progress, undo, authorizeAgain }: CommitOptions,
   ): Promise<void> {
     const { thread, maxEntryBytes } = this.#options;
-    using progress = this.#progressOf(id, request);
     await using base = await this.#open(id, true, BASE);
     const guard: CheckedCommit = (commit) =>
       commitIfCurrent(thread, { staged, base }, (checks) => {
         authorizeAgain();
+        progress.check();
         return commit(checks);
       });
     if (await commitIfSmall(thread, staged, { maxEntryBytes, guard })) return;
@@ -241,17 +291,24 @@ export class ImportService {
     await guard((checks) => staging.putInPlace("kept", checks));
   }
 
+  /** @throws VaultError unless it has deleted the plan */
   async discard(id: string): Promise<void> {
-    await this.#plans.inTurn(id, () => this.#plans.discard(id));
+    await this.#withCompletePlan(id, () => this.#plans.discard(id));
   }
 
   /** Once this cluster manages the external systems, no more changes are imported from the old server. */
   watch(parts: CoreServices): void {
     const { barrier, cache, logger } = this.#options.thread;
     this.#mounts = parts.mounts;
+    const isReleased = (): boolean => !barrier.isSealed && !parts.effectServices.effectsOwner.holdReason();
+    const removeKept = async (): Promise<void> => {
+      // An import may have been applied while this waited for its turn.
+      cache.refresh();
+      if (isReleased()) await this.#kept.removeOthers();
+    };
     cache.onChange("core", (key) => {
-      if (key !== OWNER_KEY || barrier.isSealed || parts.effectServices.effectsOwner.holdReason()) return;
-      this.#kept.removeOthers().catch((error: unknown) => {
+      if (key !== OWNER_KEY || !isReleased()) return;
+      this.#plans.inTurn(removeKept).catch((error: unknown) => {
         logger.warn("cannot delete the data of an earlier import", { error: String(error) });
       });
     });
@@ -266,8 +323,9 @@ export class ImportService {
     await core.run((transaction) => transaction.write(importedRecord, IMPORTED_KEY, record));
   }
 
-  #progressOf(id: string, request: Caller): ImportProgress {
+  #progressOf(id: string, request: Caller, origin: string): ImportProgress {
     const { thread } = this.#options;
+    const { epoch } = thread.barrier;
     const term = thread.status.openLeaderTerm;
     return new ImportProgress({
       path: this.#plans.path(id, "progress"),
@@ -275,8 +333,10 @@ export class ImportService {
       requireUseful: () => {
         if (request.remainingMs?.() === 0)
           throw new VaultError("not_executed", "not imported: the client has disconnected");
+        if (thread.barrier.epoch !== epoch) throw new VaultError("sealed", "Vault is sealed");
         if (thread.status.openLeaderTerm !== term)
           throw new VaultError("not_executed", "not imported: another node became active; import again");
+        if (currentOrigin(thread.store) !== origin) throw superseded();
         // Fails before the disk is full, since the cluster's own writes need room.
         if (thread.status.get("diskRoom") > 0) throw this.#diskFull();
       },
@@ -290,23 +350,20 @@ export class ImportService {
   }
 
   #open(id: string, mustExist = false, suffix = ""): Promise<LevelStore> {
-    const directory = this.#plans.path(id, suffix);
-    return LevelStore.open({ directory, ...IMPORT_STORE, mustExist }).catch((error: unknown) => {
-      if (!mustExist) throw error;
-      return throwInvalid("import not found on this node: the active node may have changed; import again");
-    });
+    return LevelStore.open({ directory: this.#plans.path(id, suffix), ...IMPORT_STORE, mustExist });
+  }
+
+  #rejectionOf(error: unknown, origin: string): unknown {
+    if (error instanceof VaultError) return error;
+    if (isNoSpace(error)) return this.#diskFull(error);
+    // Replacing the cluster's state closes the view that the plan is based on.
+    const isClosed = error instanceof Error && "code" in error && error.code === "LEVEL_ITERATOR_NOT_OPEN";
+    if (isClosed || currentOrigin(this.#options.thread.store) !== origin) return superseded(error);
+    return rejectionOfData(error);
   }
 }
 
-function rejectionOf(error: unknown): unknown {
-  // Replacing the cluster's state closes the view that the plan is based on, and deletes other plans.
-  const code = error instanceof Error && "code" in error ? error.code : undefined;
-  const isDeleted = code === "LEVEL_IO_ERROR" && String(error).endsWith("No such file or directory");
-  if (code === "LEVEL_ITERATOR_NOT_OPEN" || code === "ENOENT" || isDeleted)
-    return new VaultError(
-      "invalid_request",
-      "not imported: a restore or another import has replaced this cluster's data: import again",
-    );
+function rejectionOfData(error: unknown): unknown {
   if (error instanceof DamagedEntryError) return new VaultError("invalid_request", error.message);
   if (!(error instanceof ArchiveError)) return error;
   const { message, isTooLarge } = error;

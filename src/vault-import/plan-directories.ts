@@ -1,4 +1,6 @@
-// The directories that hold the converted data of uncommitted import plans.
+// The directories that hold the converted data of uncommitted import plans. Until a plan is marked as
+// complete, only the request that converts it may open or delete them.
+import { existsSync, writeFileSync } from "node:fs";
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
@@ -9,6 +11,7 @@ const PLAN = "import-";
 const FOLDER = /^import-[0-9a-f]{16}$/;
 /** The store with the versions of the cluster's records that the plan is based on. */
 export const BASE = "base";
+const COMPLETE = "complete";
 /** Retention of a plan that is neither confirmed nor discarded. */
 const KEPT_MS = 24 * 60 * 60 * 1000;
 /** For clocks that were set back a little. */
@@ -28,31 +31,46 @@ export class PlanDirectories {
     return join(this.#dataDirectory, suffix ? `${name}.${suffix}` : name);
   }
 
-  /** Runs the requests for one plan in turn, on all threads, so that none deletes the files of another. */
-  inTurn<T>(id: string, work: () => Promise<T>): Promise<T> {
-    return inTurn(`plan ${this.path(id)}`, work);
+  /**
+   * Serializes all use of complete plans across threads, because applying one deletes the others. LevelDB can
+   * open a partly deleted store without an error.
+   */
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return inTurn(`plans ${this.#dataDirectory}`, work);
+  }
+
+  has(id: string): boolean {
+    return existsSync(this.path(id));
+  }
+
+  /** Call in turn, after the plan's stores are closed. */
+  markComplete(id: string): void {
+    writeFileSync(this.path(id, COMPLETE), "", { mode: 0o600 });
+  }
+
+  isComplete(id: string): boolean {
+    return existsSync(this.path(id, COMPLETE));
   }
 
   async discard(id: string): Promise<void> {
-    // Another request may still have a store open and add files to it.
-    for (const suffix of ["", "source", BASE])
-      await rm(this.path(id, suffix), { recursive: true, force: true, maxRetries: 5 });
+    // The marker is deleted first, and the directory that reserves the ID last.
+    for (const suffix of [COMPLETE, "source", BASE, ""])
+      await rm(this.path(id, suffix), { recursive: true, force: true });
   }
 
-  async discardAll(): Promise<void> {
-    for (const id of await this.#ids()) await this.discard(id);
+  /** Call in turn. */
+  async discardComplete(): Promise<void> {
+    for (const id of await this.#completeIds()) await this.discard(id);
   }
 
   /** Deletes plans whose client disconnected without deciding. */
-  async removeForgotten(): Promise<void> {
-    for (const id of await this.#ids()) {
-      // Its files change as long as it is written. Another request may have just deleted it.
-      const changedMs = await stat(this.path(id)).then(
-        ({ mtimeMs }) => mtimeMs,
-        () => Number.POSITIVE_INFINITY,
-      );
-      if (Date.now() - changedMs > KEPT_MS) await this.discard(id);
-    }
+  removeForgotten(): Promise<void> {
+    return this.inTurn(async () => {
+      for (const id of await this.#completeIds()) {
+        const { mtimeMs } = await stat(this.path(id, COMPLETE));
+        if (Date.now() - mtimeMs > KEPT_MS) await this.discard(id);
+      }
+    });
   }
 
   /** Call for a new plan. */
@@ -64,8 +82,8 @@ export class PlanDirectories {
     setTimeout(remove, KEPT_MS + MARGIN_MS).unref();
   }
 
-  async #ids(): Promise<string[]> {
+  async #completeIds(): Promise<string[]> {
     const names = (await readdir(this.#dataDirectory)).filter((name) => FOLDER.test(name));
-    return names.map((name) => name.slice(PLAN.length));
+    return names.map((name) => name.slice(PLAN.length)).filter((id) => this.isComplete(id));
   }
 }

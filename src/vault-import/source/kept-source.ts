@@ -28,8 +28,10 @@ export class KeptSource {
   }
 
   findIfKept(cache: StateCache): string | undefined {
-    const id = cache.read(importedRecord, IMPORTED_KEY).value?.id;
-    return id && !wasRestoredSince(cache) && existsSync(this.#folder(id)) ? this.#folder(id) : undefined;
+    const { id, clusterId } = cache.read(importedRecord, IMPORTED_KEY).value ?? {};
+    // After a release, the directory may be partly deleted, or remain on a node that was down.
+    if (!id || wasRestoredSince(cache) || !isHeld(cache, clusterId)) return undefined;
+    return this.has(id) ? this.#folder(id) : undefined;
   }
 
   /**
@@ -45,8 +47,7 @@ export class KeptSource {
     if (clusterId !== undefined && clusterId !== last.clusterId)
       return reject("another server was imported since then:");
     if (wasRestoredSince(cache)) return reject("this cluster was restored from a snapshot since then:");
-    const isHeld = cache.read(ownerRecord, OWNER_KEY).value?.clusterId === last.clusterId;
-    if (!isHeld) return reject("sys/leases/release has deleted its data:");
+    if (!isHeld(cache, last.clusterId)) return reject("sys/leases/release has deleted its data:");
     if (last.node === undefined || last.node === this.#nodeId) return reject("its data is not on this node:");
     return reject(
       `its data is on node ${last.node}, which is not the active one: run "operator step-down -to=${last.node}" first. If that node is lost,`,
@@ -61,7 +62,6 @@ export class KeptSource {
   async keep(id: string, source: string): Promise<() => Promise<void>> {
     const folder = this.#folder(id);
     await rename(source, folder);
-    // A concurrent import that succeeds deletes the directory.
     return () => rm(folder, { recursive: true, force: true });
   }
 
@@ -76,4 +76,9 @@ export class KeptSource {
   #folder(id: string): string {
     return join(this.#dataDirectory, `imported-${id}`);
   }
+}
+
+/** Whether the old server with this cluster ID still manages the external systems. */
+function isHeld(cache: StateCache, clusterId: string | undefined): boolean {
+  return cache.read(ownerRecord, OWNER_KEY).value?.clusterId === clusterId;
 }

@@ -1,5 +1,5 @@
 // Reads an import's request body: a length, the keys as JSON, and the still encrypted data.
-import { concatBytes, decodeBase64, decodeHex, EMPTY_BYTES, uint32At, utf8Text } from "#lib/base/bytes.ts";
+import { concatBytes, decodeBase64, decodeHex, EMPTY_BYTES, uint32At } from "#lib/base/bytes.ts";
 import { pastedKey } from "#lib/base/pasted-key.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { ShamirError } from "#lib/crypto/shamir/share-counts.ts";
@@ -14,31 +14,14 @@ import {
 } from "#vault-import/reader/root-key.ts";
 import { EntryReader } from "#vault-import/reader/snapshot-entries.ts";
 import { StoredVault } from "#vault-import/reader/stored-vault.ts";
-import type { OldLimits } from "../content/server-limits.ts";
-import { type GivenChoice, type ImportChoice, readChoice } from "../import-choice.ts";
+import { type ImportChoice, readChoice } from "../import-choice.ts";
 import type { ImportProgress } from "../import-progress.ts";
+import { type ImportKeys, NO_KEYS, readImportKeys } from "./import-keys.ts";
 import { type OpenSeal, rootKeyOfSeal } from "./old-seal.ts";
 
-/** The JSON before the data. It cannot be in the query, which writes ignore. */
-interface ImportKeys extends GivenChoice {
-  /** The import's ID, for progress requests: 16 hex digits. Default: random. */
-  readonly id?: string;
-  /** Unseal keys in base64 or hexadecimal. */
-  readonly shares?: readonly string[];
-  /** The `seal` block of the old server's configuration, if it uses auto-unseal. */
-  readonly seal?: string;
-  /** `snapshot` is an archive, `entries` its content alone. Default: snapshot. */
-  readonly format?: "snapshot" | "entries";
-  /** Import only what has changed since the last import. */
-  readonly since?: boolean;
-  /** With `entries`: the Raft index of the data, if it has one. */
-  readonly index?: number;
-  readonly limits?: OldLimits;
-}
-
 const MAX_KEYS_BYTES = 64 * 1024;
-/** Keeps the memory for millions of entries small. Concurrent requests can open the same store. */
-export const IMPORT_STORE = { cacheBytes: 8 << 20, blockBytes: 16 << 10, isShared: true } as const;
+/** Keeps the memory for millions of entries small. */
+export const IMPORT_STORE = { cacheBytes: 8 << 20, blockBytes: 16 << 10 } as const;
 
 export interface ReceivedVault extends AsyncDisposable {
   readonly vault: StoredVault;
@@ -80,6 +63,8 @@ export async function receiveVault(
       ? undefined
       : opened.use(await LevelStore.open({ directory: beforeDirectory, ...IMPORT_STORE, mustExist: true }));
   const meta = await storeEntries(store, { data, format: keys.format, progress });
+  // A later import compares with these entries, and would miss deletions if a power failure had lost some.
+  await store.flush();
   const index = indexOf(meta, keys);
   progress.begin("converting", progress.done);
   const barrier = await unlock(store, keys, openSeal);
@@ -94,21 +79,12 @@ async function readKeys(parts: AsyncIterator<Uint8Array>): Promise<{ keys: Impor
   let read: Uint8Array = EMPTY_BYTES;
   for (;;) {
     const size = read.length < 4 ? undefined : uint32At(read, 0);
-    if (size !== undefined && size > MAX_KEYS_BYTES)
-      throwInvalid("the request does not start with the keys of the data");
+    if (size !== undefined && size > MAX_KEYS_BYTES) throwInvalid(NO_KEYS);
     if (size !== undefined && read.length >= 4 + size)
-      return { keys: parsed(read.subarray(4, 4 + size)), rest: read.subarray(4 + size) };
+      return { keys: readImportKeys(read.subarray(4, 4 + size)), rest: read.subarray(4 + size) };
     const { value, done } = await parts.next();
     if (done) throwInvalid("the request is incomplete: it ends before the data");
     read = concatBytes(read, value);
-  }
-}
-
-function parsed(bytes: Uint8Array): ImportKeys {
-  try {
-    return JSON.parse(utf8Text(bytes)) as ImportKeys;
-  } catch {
-    return throwInvalid("the request does not start with the keys of the data");
   }
 }
 

@@ -11,6 +11,7 @@ import { CLAIM_KEY } from "#storage/snapshot/restore-progress.ts";
 import { ELEMENT_BYTES, encodeStored } from "#storage/state/stored-value.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 import { ImportService, type ImportServiceOptions } from "#vault-import/import-service.ts";
+import { PlanDirectories } from "#vault-import/plan-directories.ts";
 import { IMPORT_STORE } from "#vault-import/source/received-vault.ts";
 import { IMPORTED_KEY } from "#vault-import/staged/earlier-import.ts";
 
@@ -18,20 +19,21 @@ const ID = "0123456789abcdef";
 const staysAuthorized = (): void => {};
 
 /** A node with a converted import in its data directory. */
-async function aPlan(t: TestContext, propose: (proposal: Proposal) => Outcome) {
+async function aPlan(t: TestContext, propose: (proposal: Proposal) => Outcome, bytes = 10_000) {
   const dataDirectory = mkdtempSync(join(tmpdir(), "coffer-import-"));
   t.after(() => rmSync(dataDirectory, { recursive: true }));
   const directory = join(dataDirectory, `import-${ID}`);
   {
     await using staged = await LevelStore.open({ directory, ...IMPORT_STORE, mustExist: false });
     await staged.write([
-      { key: IMPORTED_KEY, value: encodeStored(1, new Uint8Array(ELEMENT_BYTES), new Uint8Array(4000)) },
+      { key: IMPORTED_KEY, value: encodeStored(1, new Uint8Array(ELEMENT_BYTES), new Uint8Array(bytes)) },
     ]);
   }
   mkdirSync(`${directory}.source`);
   await (
     await LevelStore.open({ directory: `${directory}.base`, ...IMPORT_STORE, mustExist: false })
   ).close();
+  new PlanDirectories(dataDirectory).markComplete(ID);
   const status = {
     diskRoom: 0,
     openLeaderTerm: 1,
@@ -42,6 +44,7 @@ async function aPlan(t: TestContext, propose: (proposal: Proposal) => Outcome) {
     status,
     logger: recordingLogger(),
     barrier: { epoch: 1 },
+    cache: { refresh: () => {}, read: () => ({}) },
     store: {
       get: () => undefined,
       keys: async ({ prefix }: { prefix: string }) => (prefix === "" ? [] : [...pieces]),
@@ -62,11 +65,11 @@ async function aPlan(t: TestContext, propose: (proposal: Proposal) => Outcome) {
   const service = new ImportService({
     thread,
     dataDirectory,
-    maxEntryBytes: 2000,
+    maxEntryBytes: 5000,
     record: { nodeId: "n1" },
     outdatedMembers: () => [],
   } as unknown as ImportServiceOptions);
-  return { service, status, files: () => readdirSync(dataDirectory) };
+  return { service, status, thread, directory, files: () => readdirSync(dataDirectory) };
 }
 
 test("a full disk gets back what a failed import has taken", async (t) => {
@@ -109,4 +112,38 @@ test("an import is discarded if its caller loses access while the data is distri
   };
   await assert.rejects(service.finish(ID, {}, authorizeAgain), /permission denied/);
   assert.deepEqual(files(), []);
+});
+
+const SMALL_BYTES = 10;
+const neverProposed = (): never => assert.fail("nothing is proposed");
+
+test("a small import is not applied after its client has disconnected", async (t) => {
+  const { service } = await aPlan(t, neverProposed, SMALL_BYTES);
+  await assert.rejects(service.finish(ID, { remainingMs: () => 0 }, staysAuthorized), /has disconnected/);
+});
+
+test("a small import is not applied on a full disk", async (t) => {
+  const { service, status } = await aPlan(t, neverProposed, SMALL_BYTES);
+  status.diskRoom = 1;
+  await assert.rejects(service.finish(ID, {}, staysAuthorized), { code: "disk_full" });
+});
+
+test("an import stops after sealing, even if the node is unsealed again in the same term", async (t) => {
+  const { service, thread } = await aPlan(t, () => {
+    thread.barrier.epoch += 2;
+    return { kind: "committed", version: 1 };
+  });
+  await assert.rejects(service.finish(ID, {}, staysAuthorized), { code: "sealed" });
+});
+
+test("a plan without its marker is not applied", async (t) => {
+  const { service, directory } = await aPlan(t, neverProposed);
+  rmSync(`${directory}.complete`);
+  await assert.rejects(service.finish(ID, {}, staysAuthorized), /the plan is not complete/);
+});
+
+test("a missing file is not reported as another import", async (t) => {
+  const { service, directory } = await aPlan(t, neverProposed);
+  rmSync(`${directory}.source`, { recursive: true });
+  await assert.rejects(service.finish(ID, {}, staysAuthorized), { code: "ENOENT" });
 });

@@ -10,13 +10,16 @@ import { BASE, PlanDirectories } from "#vault-import/plan-directories.ts";
 
 const HOUR_MS = 3_600_000;
 
-function aPlan(t: TestContext) {
+const ID = "0123456789abcdef";
+
+function aPlan(t: TestContext, isComplete = true) {
   const directory = mkdtempSync(join(tmpdir(), "coffer-plans-"));
   t.after(() => rmSync(directory, { recursive: true }));
   const plans = new PlanDirectories(directory);
-  const path = plans.path("0123456789abcdef");
+  const path = plans.path(ID);
   mkdirSync(path);
   for (const suffix of ["source", BASE]) writeFileSync(`${path}.${suffix}`, "");
+  if (isComplete) plans.markComplete(ID);
   return { directory, plans, path };
 }
 
@@ -35,4 +38,12 @@ test("a start deletes all files of an import that was not finished", (t) => {
   const { directory } = aPlan(t);
   removeOtherStates(directory);
   assert.deepEqual(readdirSync(directory), []);
+});
+
+test("only its own request deletes a plan that is being converted", async (t) => {
+  const { plans } = aPlan(t, false);
+  t.mock.timers.enable({ apis: ["Date"], now: Date.now() + 25 * HOUR_MS });
+  await plans.removeForgotten();
+  await plans.discardComplete();
+  assert.ok(plans.has(ID));
 });
