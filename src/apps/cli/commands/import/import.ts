@@ -6,8 +6,9 @@ import { encodeHex, setUint32At, utf8 } from "#lib/base/bytes.ts";
 import { type FlagSet, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { pastedKey } from "#lib/base/pasted-key.ts";
 import { decodeText } from "#lib/base/text-file.ts";
-import { isJsonObject, type JsonObject, objectOf } from "#lib/client/json-text.ts";
-import type { VaultClient } from "#lib/client/vault-client.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
+import { TransportError } from "#lib/client/transport.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
@@ -18,6 +19,7 @@ import { printTable, printValue } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
 import { findSource, findStorage, type ImportSource } from "./import-source.ts";
 import { type OldConfig, readOldConfig } from "./old-config.ts";
+import { ServerProgress, timeLeft } from "./server-progress.ts";
 import { SourceUpload } from "./source-upload.ts";
 import { scanMinioDirectories } from "./storages/minio-directories.ts";
 
@@ -108,10 +110,10 @@ export const importData = defineCommand({
     }
     const isWanted = await isAccepted(call, id).catch(async (error: unknown) => {
       // Lets the servers discard the converted data, even after Ctrl-C.
-      await decide(call, id, false);
+      await discard(call, id);
       throw error;
     });
-    await decide(call, id, isWanted);
+    await (isWanted ? apply(call, id) : discard(call, id));
     if (isWanted) call.say("Success! The data was imported.");
     else if (!call.flags.plan) call.say("Nothing was imported.");
   },
@@ -134,14 +136,39 @@ async function acceptsChanges(call: ImportCall, id: string): Promise<boolean> {
   return call.flags.yes || (await isConfirmed(call, "Import anyway?"));
 }
 
-async function decide(call: ImportCall, id: string, isWanted: boolean): Promise<void> {
+async function apply(call: ImportCall, id: string): Promise<void> {
   using server = new ServerProgress(await call.client(), id);
   using _progress = new Progress(call.terminal, () => server.text ?? "Waiting for the server");
-  await call.request("Error importing the data", (client) =>
-    client
-      .with({ timeoutMs: TIMEOUT_MS })
-      .call({ method: isWanted ? "POST" : "DELETE", path: `sys/import/${id}` }),
-  );
+  try {
+    await call.request("Error importing the data", (client) =>
+      client.with({ timeoutMs: TIMEOUT_MS }).call({ method: "POST", path: `sys/import/${id}` }),
+    );
+  } catch (error) {
+    if (!(error instanceof CliError && isOutcomeUnknown(error.cause))) throw error;
+    throw new CliError(`${error.message}\n\n${OUTCOME_UNKNOWN}`, 2, error.cause);
+  }
+}
+
+/** The server's status for an unknown outcome, and those of a proxy that has lost the server. */
+const UNKNOWN_STATUSES: readonly number[] = [409, 502, 504];
+const OUTCOME_UNKNOWN =
+  "The import may have been applied. When the cluster has a leader, check its data before you import again.";
+
+function isOutcomeUnknown(cause: unknown): boolean {
+  if (cause instanceof TransportError) return cause.delivery !== "not-sent";
+  return cause instanceof ApiError && UNKNOWN_STATUSES.includes(cause.status);
+}
+
+/** A failure is only a warning: nothing was imported, and the server deletes the plan after a day. */
+async function discard(call: ImportCall, id: string): Promise<void> {
+  try {
+    await call.request("WARNING! Cannot delete the plan", (client) =>
+      client.with({ timeoutMs: TIMEOUT_MS }).call({ method: "DELETE", path: `sys/import/${id}` }),
+    );
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    call.warn(error.message);
+  }
 }
 
 async function sourceOf(call: ImportCall, config: OldConfig | undefined): Promise<ImportSource> {
@@ -297,69 +324,6 @@ interface ShownPlan {
 function printCounts(call: ImportCall, title: string, counts: Readonly<Record<string, number>>): void {
   const rows = Object.entries(counts).map(([kind, count]) => [kind, String(count)]);
   printTable(call, [[title, "Number"], ...rows]);
-}
-
-const POLL_MS = 1000;
-/** Estimates are unstable below this fraction. */
-const MIN_SHARE = 0.01;
-
-const STEPS: Readonly<Record<string, string>> = {
-  receiving: "The server is reading the data",
-  converting: "The server is converting the data",
-  distributing: "The server is sending the data to all nodes",
-  replacing: "The nodes are replacing their data",
-};
-
-class ServerProgress implements Disposable {
-  readonly #client: VaultClient;
-  readonly #path: string;
-  readonly #timer: NodeJS.Timeout;
-  #isAsking = false;
-  #step = "";
-  #stepSinceMs = 0;
-  #share = 0;
-
-  constructor(client: VaultClient, id: string) {
-    this.#client = client;
-    this.#path = `sys/import/${id}`;
-    this.#timer = setInterval(() => void this.#ask(), POLL_MS);
-    this.#timer.unref();
-  }
-
-  /** `undefined`: the server has not reported progress yet. */
-  get text(): string | undefined {
-    const step = STEPS[this.#step];
-    if (!step || this.#share < MIN_SHARE) return step;
-    return `${step}: ${Math.floor(this.#share * 100)} %${timeLeft(this.#stepSinceMs, this.#share)}`;
-  }
-
-  async #ask(): Promise<void> {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
-    try {
-      const response = await this.#client.json({ method: "GET", path: this.#path });
-      const data = objectOf(objectOf(response).data);
-      const step = String(data.step ?? "");
-      if (step !== this.#step) this.#stepSinceMs = Date.now();
-      this.#step = step;
-      this.#share = Number(data.done) / (Number(data.total) || Number.POSITIVE_INFINITY);
-    } catch {
-      // The request of the import itself reports failures.
-    } finally {
-      this.#isAsking = false;
-    }
-  }
-
-  [Symbol.dispose](): void {
-    clearInterval(this.#timer);
-  }
-}
-
-/** `, about 3 min left`; empty if work has just begun. @param share fraction completed */
-function timeLeft(sinceMs: number, share: number): string {
-  if (share < MIN_SHARE) return "";
-  const seconds = ((Date.now() - sinceMs) / 1000) * (1 / share - 1);
-  return `, about ${seconds < 90 ? `${Math.ceil(seconds)} s` : `${Math.ceil(seconds / 60)} min`} left`;
 }
 
 const FIELDS = ["unseal_keys_b64", "keys_base64", "unseal_keys_hex", "keys"];
