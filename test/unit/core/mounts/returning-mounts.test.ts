@@ -78,6 +78,8 @@ test("a partial recovery in a restored snapshot is deleted, although the term is
   await beginReturn(first, entry);
   await first.node.turns.during(first.stopLeaderTasks());
   const next = await first.succeeded({ ...first.node.disk, store: first.store.restored() });
+  for (const cell of ["term", "openTerm", "sealEpoch"] as const)
+    next.node.status.set(cell, first.node.status.get(cell));
   next.startLeaderTasks();
   await next.until(() => data(next, entry) === 0, "the partial data is deleted");
   await next.node.turns.during(next.stopLeaderTasks());
