@@ -11,12 +11,11 @@ const CELLS = 1024;
 export async function inTurn<T>(name: string, work: () => Promise<T>): Promise<T> {
   // Waiting for a lock does not keep the event loop alive, so an otherwise idle thread would exit.
   const keepAlive = setInterval(() => {}, 60_000);
-  try {
-    // The callback must not throw synchronously: Node would never release the lock.
-    return await locks.request(name, () => alone(name, work));
-  } finally {
+  // The callback must not throw synchronously: Node would never release the lock.
+  return await locks.request(name, () => {
     clearInterval(keepAlive);
-  }
+    return alone(name, work);
+  });
 }
 
 /** Node 26 can grant an exclusive lock to two threads that request it at the same moment. */
