@@ -6,6 +6,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import { closeAfter } from "#storage/snapshot/read-archive.ts";
 import { compare } from "./compare.ts";
 import type { LoadedSnapshot } from "./loaded-record.ts";
 import type { LoadedSnapshots } from "./loaded-snapshots.ts";
@@ -88,7 +89,8 @@ export function loadedPaths({ loaded, clusterId, scheduled }: LoadedPathOptions)
           const { name: schedule = "", url = "" } = call.fields;
           const archive = await scheduled.open(call, schedule, url);
           const source = { schedule, url, isManual: true } as const;
-          return show(await loaded.load(archive, source, call.transaction.note?.origin));
+          const origin = call.transaction.note?.origin;
+          return show(await closeAfter(archive, (parts) => loaded.load(parts, source, origin)));
         }),
       },
     }),

@@ -11,6 +11,7 @@ import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { closeAfter } from "#storage/snapshot/read-archive.ts";
 import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
 import type { ServerCloudAccess } from "./open-storage.ts";
 import { dueAfter, type Series, seriesOf, snapshotName } from "./plan.ts";
@@ -315,7 +316,7 @@ export class SnapshotSchedules {
     // A former leader's copy cannot be used, however recent it is.
     if (isRecent && loaded.problemOf(present) === "" && schedule.interval * 1000 < HOUR_MS) return "";
     try {
-      await loaded.load(archive, { schedule: name, url });
+      await closeAfter(archive, (parts) => loaded.load(parts, { schedule: name, url }));
       return "";
     } catch (error) {
       const reason = messageOf(error);

@@ -8,7 +8,7 @@ import { sha256Stream } from "#lib/crypto/sha256.ts";
 import type { ObjectCalls } from "#physical/objects/object-store.ts";
 import { requireOwnMeta } from "#storage/snapshot/archive-format.ts";
 import { ContentReader } from "#storage/snapshot/content-reader.ts";
-import { readArchive } from "#storage/snapshot/read-archive.ts";
+import { closeAfter, readArchive } from "#storage/snapshot/read-archive.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
 import type { Schedule } from "./schedule-record.ts";
 
@@ -177,15 +177,9 @@ export async function damageOf(archive: AsyncIterable<Uint8Array>): Promise<stri
 /** @throws ArchiveError */
 export async function requireIntact(archive: AsyncIterable<Uint8Array>): Promise<void> {
   const content = new ContentReader();
-  const parts = archive[Symbol.asyncIterator]();
-  try {
-    const visitor = { meta: requireOwnMeta, state: (part: Uint8Array) => void content.take(part) };
-    await readArchive({ [Symbol.asyncIterator]: () => parts }, visitor);
-    content.end();
-  } finally {
-    // `readArchive` leaves a damaged archive open. Not awaited, because a pending read may be stalled.
-    parts.return?.().catch(() => undefined);
-  }
+  const visitor = { meta: requireOwnMeta, state: (part: Uint8Array) => void content.take(part) };
+  await closeAfter(archive, (parts) => readArchive(parts, visitor));
+  content.end();
 }
 
 async function sumOf(content: AsyncIterable<Uint8Array>): Promise<string> {

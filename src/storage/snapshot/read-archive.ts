@@ -44,6 +44,20 @@ export async function readArchive(compressed: AsyncIterable<Uint8Array>, visitor
   return { meta: texts.get(META) ?? "", stateBytes, sums, sealedSums: texts.get(SEALED_SUMS) };
 }
 
+/** `readArchive` leaves a rejected archive open, so that an upload can still receive its error response. */
+export async function closeAfter<T>(
+  archive: AsyncIterable<Uint8Array>,
+  read: (archive: AsyncIterable<Uint8Array>) => Promise<T>,
+): Promise<T> {
+  const parts = archive[Symbol.asyncIterator]();
+  try {
+    return await read({ [Symbol.asyncIterator]: () => parts });
+  } finally {
+    // Not awaited, because a pending read may be stalled.
+    parts.return?.().catch(() => undefined);
+  }
+}
+
 function requireExpectedEntry({ name, size }: TarEntry, found: ReadonlyMap<string, string>): void {
   if (!NAMES.has(name)) {
     throw new ArchiveError(`unexpected file ${JSON.stringify(name.slice(0, MAX_SHOWN))} in snapshot`);
