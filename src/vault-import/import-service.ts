@@ -194,12 +194,17 @@ export class ImportService {
     return cache.read(importedRecord, IMPORTED_KEY).value?.id === id;
   }
 
+  /** For an ID without a complete plan. @throws VaultError */
+  #rejectIfPendingOrApplied(id: string): void {
+    if (this.#plans.has(id)) throwInvalid("the plan is not complete: wait for the response to sys/import");
+    if (this.#wasApplied(id)) throwInvalid("this import was already applied");
+  }
+
   /** An incomplete plan may hold tokens without the policies that restrict them. @throws VaultError */
   #withCompletePlan<T>(id: string, work: () => Promise<T>): Promise<T> {
     return this.#plans.inTurn(async () => {
       if (this.#plans.isComplete(id)) return await work();
-      if (this.#plans.has(id)) throwInvalid("the plan is not complete: wait for the response to sys/import");
-      if (this.#wasApplied(id)) throwInvalid("this import was already applied");
+      this.#rejectIfPendingOrApplied(id);
       return throwInvalid(
         "import not found on this node: it was applied or deleted, or the active node has changed; unless it was applied, import again",
       );
@@ -291,9 +296,12 @@ export class ImportService {
     await guard((checks) => staging.putInPlace("kept", checks));
   }
 
-  /** @throws VaultError unless it has deleted the plan */
+  /** Idempotent. @throws VaultError if the plan is still being converted, or is known to have been applied */
   async discard(id: string): Promise<void> {
-    await this.#withCompletePlan(id, () => this.#plans.discard(id));
+    await this.#plans.inTurn(async () => {
+      if (this.#plans.isComplete(id)) await this.#plans.discard(id);
+      else this.#rejectIfPendingOrApplied(id);
+    });
   }
 
   /** Once this cluster manages the external systems, no more changes are imported from the old server. */

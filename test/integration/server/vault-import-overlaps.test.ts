@@ -55,6 +55,13 @@ test("deleting an applied plan fails", options, async () => {
   assert.match((await server.root.delete(PLAN)).expect(400).text, /already applied/);
 });
 
+test("deleting a plan is idempotent", options, async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  await planEntries(server, await entriesOf(NEWEST), { id: ID });
+  (await server.root.delete(PLAN)).expect(204);
+  (await server.root.delete(PLAN)).expect(204);
+});
+
 test("reading the changes of a deleted plan leaves no files", options, async () => {
   await using server = await UnsealedServer.start({ tls: false });
   await planEntries(server, await entriesOf(NEWEST), { id: ID });
