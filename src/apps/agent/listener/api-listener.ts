@@ -27,6 +27,7 @@ import type { TakeChannel } from "#lib/http/upgrade.ts";
 import { wholeOrStream } from "../cache/bodies.ts";
 import { isTokenHeader, pathOf, tokenOf } from "../cache/cached-request.ts";
 import type { ResponseCache } from "../cache/response-cache.ts";
+import { SERVER_UNREACHABLE } from "../secrets/outage.ts";
 import type { OwnToken } from "../settings/forwarding.ts";
 import type { AgentListenerSettings } from "../settings/listener.ts";
 import type { AgentMetrics } from "./agent-metrics.ts";
@@ -196,7 +197,7 @@ export class ApiListener {
       return response;
     } catch (error) {
       metrics.forwarded(502);
-      const reason = `the server cannot be reached: ${(error as Error).message}`;
+      const reason = `${SERVER_UNREACHABLE}: ${(error as Error).message}`;
       throw new VaultError("upstream_failed", reason);
     }
   }

@@ -3,7 +3,6 @@
 import { formatDurationShort } from "#lib/base/duration.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import {
   nameOfDependency,
@@ -16,7 +15,7 @@ import { Backoff, Limiter } from "../process/backoff.ts";
 import type { TemplateConfig } from "../settings/template-config.ts";
 import type { ReusedCertificate } from "./certificate-reuse.ts";
 import { endsWithToken, leasedSecretOf, leaseLifeMs, renewedLease } from "./leases.ts";
-import { Outage } from "./outage.ts";
+import { failureKind, Outage } from "./outage.ts";
 import { type RefreshPlan, refreshPlan, untilDueMs } from "./refresh-plan.ts";
 import { RefreshSchedule } from "./refresh-schedule.ts";
 
@@ -31,7 +30,7 @@ export interface VaultResponsesOptions {
   readonly onLeased: () => void;
   readonly onDenied: () => void;
   /**
-   * Called when all retries have failed, unless the server is only unavailable and there is an earlier value.
+   * Called when all retries have failed, unless the secret is only unavailable and there is an earlier value.
    * Retries continue afterwards.
    */
   readonly onGivenUp: (error: Error) => void;
@@ -64,8 +63,6 @@ interface Access {
 
 const FIRST_WAIT_MS = 250;
 const MAX_WAIT_MS = 60_000;
-/** Sent by a proxy whose server is not available, and by a server that is sealed or has no leader. */
-const UNAVAILABLE = new Set([502, 503, 504]);
 const NEVER = Number.POSITIVE_INFINITY;
 /** Templates use it to pass the agent's token to an application. The path may start with a namespace. */
 const TOKEN_LOOKUP = /(?:^|\/)auth\/token\/lookup(?:-self)?$/;
@@ -290,7 +287,8 @@ export class VaultResponses implements Disposable {
   #failed(entry: Entry, error: Error): void {
     const { logger, onDenied, onGivenUp, retries } = this.#options;
     entry.failures++;
-    const isAway = !hasResponse(error);
+    const kind = failureKind(error);
+    const isAway = kind === "server unavailable";
     const isNews = !isAway || this.#outage.requestFailed();
     entry.backoff ??= new Backoff(FIRST_WAIT_MS, MAX_WAIT_MS);
     const waitMs = isAway ? this.#outage.remainingMs() : entry.backoff.next();
@@ -299,7 +297,7 @@ export class VaultResponses implements Disposable {
     logger[isNews ? "warn" : "debug"](`${error.message}${keeps}`, next);
     this.#retryIn(entry, waitMs);
     if (error instanceof VaultFetchError && error.status === 403) onDenied();
-    if (entry.failures > retries && (!isAway || entry.response === undefined)) onGivenUp(error);
+    if (entry.failures > retries && (kind === "rejected" || entry.response === undefined)) onGivenUp(error);
   }
 
   #retryIn(entry: Entry, ms: number): void {
@@ -328,11 +326,6 @@ function newEntry(dependency: VaultDependency): Entry {
 function urgencyOf({ response, isChanged }: Entry): number {
   if (response === undefined) return 2;
   return isChanged ? 1 : 0;
-}
-
-function hasResponse(error: Error): boolean {
-  const isResponse = error instanceof VaultFetchError || error instanceof ApiError;
-  return isResponse && !UNAVAILABLE.has(error.status);
 }
 
 function sendWith(client: VaultClient): SendToVault {

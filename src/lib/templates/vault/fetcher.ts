@@ -28,11 +28,14 @@ export type SendToVault = (request: VaultRequest) => Promise<{ status: number; b
 export class VaultFetchError extends Error {
   /** HTTP status; also 404 for deleted secrets. */
   readonly status: number;
+  /** The server's reasons. Empty for other responses, such as a load balancer's page. */
+  readonly errors: readonly string[];
 
-  constructor(message: string, status: number) {
+  constructor(message: string, status: number, errors: readonly string[] = []) {
     super(message);
     this.name = "VaultFetchError";
     this.status = status;
+    this.errors = errors;
   }
 }
 
@@ -152,6 +155,7 @@ export class VaultFetcher {
       throw new VaultFetchError(
         `${nameOfDependency(dependency)}: ${errors.join("; ") || "no reason given"} (status ${status})${remedy}`,
         status,
+        errors,
       );
     }
     if (isSuccess && parsed === undefined && body.length > 0) {
@@ -218,9 +222,9 @@ export class VaultFetcher {
     });
     // Guessing version 1 would render the folders of a version 2 mount as empty.
     if (isTemporary(status)) {
-      const reason =
-        reasonsIn(body.length === 0 ? undefined : parseBody(body)).join("; ") || "no reason given";
-      throw new VaultFetchError(`cannot look up the mount of ${path}: ${reason} (status ${status})`, status);
+      const errors = reasonsIn(body.length === 0 ? undefined : parseBody(body));
+      const reason = `${errors.join("; ") || "no reason given"} (status ${status})`;
+      throw new VaultFetchError(`cannot look up the mount of ${path}: ${reason}`, status, errors);
     }
     const response = status === 200 ? parseBody(body) : undefined;
     const data = response && dictAt(response, "data");

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { VaultResponses } from "#apps/agent/secrets/vault-responses.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
-import { FakeVault } from "#test/fakes/fake-vault.ts";
+import { type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 import { FakeSecrets } from "#test/fakes/fake-vault-of-secrets.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 import { until } from "#test/until.ts";
@@ -25,6 +25,8 @@ class Reader implements AsyncDisposable {
   readonly #client: VaultClient;
   received = 0;
   givenUp = 0;
+  /** Responses that replace those of `secrets`, by URL. */
+  failures = new Map<string, FakeResponse>();
 
   private constructor(vault: FakeVault, secrets: FakeSecrets, staticSecretIntervalMs: number) {
     this.vault = vault;
@@ -50,7 +52,12 @@ class Reader implements AsyncDisposable {
   /** Has read `count` secrets of kv. */
   static async open(count: number, staticSecretIntervalMs = RULES.staticSecretIntervalMs): Promise<Reader> {
     const secrets = new FakeSecrets();
-    const reader = new Reader(await FakeVault.start(secrets.handle), secrets, staticSecretIntervalMs);
+    const failures = new Map<string, FakeResponse>();
+    const vault = await FakeVault.start(
+      (request, response) => failures.get(request.url) ?? secrets.handle(request, response),
+    );
+    const reader = new Reader(vault, secrets, staticSecretIntervalMs);
+    reader.failures = failures;
     for (let at = 0; at < count; at++) secrets.secrets.set(`s${at}`, { url: "one" });
     reader.responses.useToken("first");
     reader.responses.want([...secrets.secrets.keys()].map((name) => dependency(`kv/${name}`)));
@@ -115,6 +122,34 @@ test("while the server is away few requests look for it, and then all secrets ar
   reader.secrets.isAway = false;
   await until("all answers again", () => reader.received === 201 || undefined, TIMEOUT_MS);
 });
+
+const SECRET_FAILURES: Record<string, FakeResponse> = {
+  "an unreachable database": { status: 502, json: { errors: ["connection_url: cannot connect"] } },
+  "a locked namespace": {
+    status: 503,
+    json: { errors: ['not executed: an administrator has locked the API of the namespace "team/"'] },
+  },
+};
+
+for (const [cause, failure] of Object.entries(SECRET_FAILURES)) {
+  test(`${cause} does not delay the renewal of other leases`, async () => {
+    await using reader = await Reader.open(0);
+    reader.secrets.leaseSeconds = 1;
+    reader.responses.want([dependency("db/creds/app")]);
+    await until("the lease", () => reader.received === 1 || undefined);
+    reader.failures.set("/v1/kv/data/failing", failure);
+    reader.responses.want([dependency("kv/failing")]);
+    await until("three renewals", () => reader.secrets.renewals >= 3 || undefined);
+  });
+
+  test(`${cause} is not fatal for a secret that was read before`, async () => {
+    await using reader = await Reader.open(1);
+    reader.failures.set("/v1/kv/data/s0", failure);
+    reader.responses.refresh(() => true);
+    await until("three failed reads", () => reader.readings().length >= 4 || undefined);
+    assert.equal(reader.givenUp, 0);
+  });
+}
 
 test("a lease is still renewed after a late 500 if no new secret can be read", async (t) => {
   const outcomes: string[] = [];
