@@ -17,6 +17,7 @@ import { writePidFile } from "./main/process.ts";
 import type { RunningServer } from "./main/running-server.ts";
 import { banner, ReloadReport, reportStart, type StartReportOptions } from "./main/start-report.ts";
 import { startServer } from "./main/start-server.ts";
+import { stopInTime } from "./main/stop-in-time.ts";
 import { beginConsulRegistration } from "./registration/consul-registration.ts";
 import { beginRegistration } from "./registration/kubernetes-registration.ts";
 import { podDeparture } from "./registration/pod-departure.ts";
@@ -100,8 +101,9 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
     const stopped = departure ? departure.around(stopServer) : stopServer();
     await Promise.all([systemd.stopping(), stopped, ...registrations.map((one) => one?.close())]);
   };
+  const abandon = (reason: string): void => endFailed(directory, reason, async () => removePidFile());
   // Registered before any output: a process that reads the banner may stop the server immediately.
-  watchSignals({ logger, stop, ended: ended.resolve });
+  watchSignals({ logger, stop, abandon, ended: ended.resolve });
   startReloading(reloadOf({ flags, dev, loaded, config, server, log, systemd }));
   process.stdout.write(banner(config, settings));
   const stopping = new AbortController();
@@ -188,19 +190,17 @@ function report(logger: Logger, { warnings, notes, config }: LoadedConfig, isDev
 interface SignalInput {
   logger: Logger;
   stop(): Promise<void>;
+  abandon(reason: string): void;
   ended(code: number): void;
 }
 
-function watchSignals({ logger, stop, ended }: SignalInput): void {
+function watchSignals({ logger, stop, abandon, ended }: SignalInput): void {
   let isEnding = false;
   const end = (signal: string): void => {
     if (isEnding) return;
     isEnding = true;
     logger.info("shutting down", { signal });
-    stop().then(
-      () => ended(0),
-      () => ended(1),
-    );
+    void stopInTime(stop, logger, abandon).then(ended);
   };
   process.on("SIGTERM", () => end("SIGTERM"));
   process.on("SIGINT", () => end("SIGINT"));
