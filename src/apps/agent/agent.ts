@@ -137,6 +137,7 @@ export class Agent {
     // No await follows, so that callbacks never see a mix of the old and new configuration.
     unused.move();
     this.#forgetChangedSinks(settings);
+    for (const template of templates) template.inherit(this.#templates);
     this.#settings = settings;
     this.#session = session;
     this.#templates = templates;

@@ -97,6 +97,16 @@ export class LiveTemplate implements Disposable {
       : this.#dependencies.union(this.#completeDependencies);
   }
 
+  /** Keeps the secrets of the template that this one replaces, until its own rendering is complete. */
+  inherit(replaced: readonly LiveTemplate[]): void {
+    const before = replaced.find((template) => template.#target === this.#target);
+    if (before !== undefined) this.#completeDependencies = before.#completeDependencies;
+  }
+
+  get #target(): string {
+    return this.#options.destination ?? this.#options.name;
+  }
+
   /** Called when a dependency has a new value. */
   responded(name: string): void {
     if (!this.#dependencies.has(name)) return;

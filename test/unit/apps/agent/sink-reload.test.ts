@@ -43,3 +43,36 @@ test("a template waits for a sink that a reload adds again", async (t) => {
     await exited;
   }
 });
+
+test("a template keeps its lease while it waits for a sink that a reload has changed", async (t) => {
+  const secrets = new FakeSecrets();
+  await using vault = await FakeVault.start(secrets.handle);
+  const folder = mkdtempSync(join(tmpdir(), "coffer-agent-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "password"), "correct-horse");
+  const [sink, output] = [join(folder, "sink"), join(folder, "output")];
+  const contents = `{{ file "${sink}" }} {{ (secret "db/creds/app").Data.username }}`;
+  const withMode = (mode: string) =>
+    agentSettings(
+      folder,
+      `vault { address = "${vault.address}" }
+       auto_auth {
+         method "userpass" { config { username = "app" password_file_path = "${folder}/password" } }
+         sink "file" { config { path = "${sink}" mode = ${mode} } }
+       }
+       template { destination = "${output}" contents = ${JSON.stringify(contents)} }`,
+    );
+  const agent = new Agent(withMode("0640"), recordingLogger());
+  const exited = agent.run();
+  const rendered = () => until("the output", () => existsSync(output) || undefined);
+  try {
+    await rendered();
+    rmSync(output);
+    await agent.reload(withMode("0600"));
+    await rendered();
+    assert.equal(readFileSync(output, "utf8"), "token-1 account-1");
+  } finally {
+    await agent.stop("SIGTERM");
+    await exited;
+  }
+});
