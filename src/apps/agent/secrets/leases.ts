@@ -5,6 +5,7 @@ import { isCapped, LAST_RETRY_FRACTION, namespaceInPath } from "#lib/client/rene
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
+import { failureKind } from "./outage.ts";
 
 /** Whether the response contains a lease or a new token. */
 export function endsWithToken(response: VaultResponse): boolean {
@@ -46,7 +47,8 @@ export async function renewedLease(
   } catch (error) {
     // The lease can be renewed until it expires, and new credentials would restart applications.
     if (!(error instanceof ApiError)) throw error;
-    const isLastTry = error.status === 500 && ageMs >= askedSeconds * 1000 * LAST_RETRY_FRACTION;
+    const mayPersist = error.status === 500 || failureKind(error) === "secret unavailable";
+    const isLastTry = mayPersist && ageMs >= askedSeconds * 1000 * LAST_RETRY_FRACTION;
     if (isTemporary(error.status) && !isLastTry) throw error;
     logger.warn(`could not renew a lease, so the secret is read again: ${(error as Error).message}`);
     return undefined;

@@ -51,6 +51,7 @@ interface Entry {
   isChanged: boolean;
   /** Counts the refreshes. */
   turn: number;
+  /** The failures since the last success that count toward `retries`. */
   failures: number;
   backoff: Backoff | undefined;
 }
@@ -286,7 +287,6 @@ export class VaultResponses implements Disposable {
 
   #failed(entry: Entry, error: Error): void {
     const { logger, onDenied, onGivenUp, retries } = this.#options;
-    entry.failures++;
     const kind = failureKind(error);
     const isAway = kind === "server unavailable";
     const isNews = !isAway || this.#outage.requestFailed();
@@ -297,7 +297,11 @@ export class VaultResponses implements Disposable {
     logger[isNews ? "warn" : "debug"](`${error.message}${keeps}`, next);
     this.#retryIn(entry, waitMs);
     if (error instanceof VaultFetchError && error.status === 403) onDenied();
-    if (entry.failures > retries && (kind === "rejected" || entry.response === undefined)) onGivenUp(error);
+    // A renewal fails with another error class. It is not fatal, because the secret can still be read again.
+    const isRejectedRead = kind === "rejected" && error instanceof VaultFetchError;
+    if (!isRejectedRead && entry.response !== undefined) return;
+    entry.failures++;
+    if (entry.failures > retries) onGivenUp(error);
   }
 
   #retryIn(entry: Entry, ms: number): void {

@@ -151,6 +151,28 @@ for (const [cause, failure] of Object.entries(SECRET_FAILURES)) {
   });
 }
 
+test("failed renewals are not fatal", async () => {
+  await using reader = await Reader.open(0);
+  reader.secrets.leaseSeconds = 1;
+  reader.failures.set("/v1/sys/leases/renew", { status: 429, json: { errors: ["rate limit exceeded"] } });
+  reader.responses.want([dependency("db/creds/app")]);
+  await until("three failed renewals", () => reader.readings("/v1/sys/leases/").length >= 3 || undefined);
+  assert.equal(reader.givenUp, 0);
+});
+
+test("an outage does not use up the retries of a secret that was read before", async () => {
+  await using reader = await Reader.open(1);
+  const failWith = (status: number) =>
+    reader.failures.set("/v1/kv/data/s0", { status, json: { errors: ["failed"] } });
+  failWith(503);
+  reader.responses.refresh(() => true);
+  await until("two failed reads", () => reader.readings().length >= 3 || undefined);
+  const before = reader.readings().length;
+  failWith(403);
+  await until("it gives up", () => reader.givenUp > 0 || undefined);
+  assert.ok(reader.readings().length - before >= 2);
+});
+
 test("a lease is still renewed after a late 500 if no new secret can be read", async (t) => {
   const outcomes: string[] = [];
   let reads = 0;

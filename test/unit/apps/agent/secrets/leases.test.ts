@@ -38,3 +38,14 @@ test("a lease whose renewals fail with 500 is given up shortly before it expires
   status = 503;
   await assert.rejects(renewAt(85_000), { status });
 });
+
+test("a lease whose database is unreachable is given up shortly before it expires", async (t) => {
+  await using vault = await FakeVault.start(() => ({ status: 502, json: { errors: ["cannot connect"] } }));
+  const client = new VaultClient({ address: vault.address, retries: 0 });
+  t.after(() => client.close());
+  const plain = secretResponse("{}");
+  assert.ok(plain.kind === "secret" && plain.secret);
+  const response = { ...plain, secret: { ...plain.secret, leaseDurationSeconds: 100 } };
+  const leased = { path: "db/creds/app", response, ageMs: 85_000 };
+  assert.equal(await renewedLease(client, leased, SILENT_LOGGER), undefined);
+});
