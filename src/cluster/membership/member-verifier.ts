@@ -54,6 +54,13 @@ export class MemberVerifier {
     return this.#options.members.members.filter(({ incarnation }) => this.isGenuine(incarnation));
   }
 
+  /** As `genuine`, plus the members that the next leader will prove after a restore. */
+  get unforged(): readonly MemberView[] {
+    const { members, thread } = this.#options;
+    if (thread.barrier.isSealed) return [];
+    return members.members.filter(({ incarnation: id }) => this.isGenuine(id) || !this.#forged.has(id));
+  }
+
   /** Where clients reach the members; `undefined` while this node is sealed. */
   get addresses(): readonly string[] | undefined {
     return this.#options.thread.barrier.isSealed ? undefined : this.genuine.map(({ apiAddr }) => apiAddr);

@@ -63,7 +63,7 @@ export type SiteStep =
 export interface FailoverOptions {
   readonly thread: MembershipDependencies;
   readonly cluster: ClusterDependencies;
-  readonly verifier: Pick<MemberVerifier, "genuine">;
+  readonly verifier: Pick<MemberVerifier, "unforged">;
   readonly data: { readonly dataDirectory: string; readonly record: Pick<NodeRecord, "incarnation"> };
   readonly steps: {
     /** Runs the step on the member. @throws when it does not respond */
@@ -126,7 +126,9 @@ export class Failover {
   }
 
   #members(): MemberView[] {
-    return this.#options.verifier.genuine.filter(({ site }) => site === this.site);
+    // The primary may be lost before it proves the members of a restored state. A node that takes a step
+    // proves that it has the root key.
+    return this.#options.verifier.unforged.filter(({ site }) => site === this.site);
   }
 
   #member({ incarnation }: Pick<SiteNode, "incarnation">): MemberView {

@@ -113,6 +113,15 @@ test("after a restore members wait for their proof without an alarm, and stand o
   assert.equal(node.alarms(), 0);
 });
 
+test("an unproved member may take part in a failover only while a restore is pending", async () => {
+  using node = await aNodeWithUnprovedMember();
+  node.look();
+  assert.deepEqual(node.verifier.unforged, []);
+  await node.putTicket(1);
+  node.look();
+  assert.deepEqual(node.verifier.unforged, [MEMBER]);
+});
+
 test("the ticket of an archive that was taken in long ago excuses nobody", async (t) => {
   using node = await aNodeWithUnprovedMember();
   await node.putTicket(2);
