@@ -63,6 +63,7 @@ export class LineageChanges {
   #isFollowing = false;
   /** The node is catching up with an epoch, and handles later ones afterward. */
   #isChanging = false;
+  #lastTransition: Promise<void> = Promise.resolve();
   #unverified: { readonly loggedAtMs: number } | undefined;
 
   constructor(options: LineageChangesOptions, halt: Halt | undefined) {
@@ -130,8 +131,13 @@ export class LineageChanges {
 
   /** Cancels the promotion. */
   async withdraw(): Promise<void> {
-    this.#set(haltAfterWithdrawal(this.#halt));
-    if (!this.isHalted) await this.#options.run();
+    const pledged = this.#halt;
+    if (pledged?.kind !== "pledged") return;
+    // The old Raft node may still be applying a restore, and a second one would apply it again.
+    await this.#stop();
+    if (this.#halt !== pledged) return;
+    this.#set(haltAfterWithdrawal(pledged));
+    if (!this.isHalted) await this.#inOrder(this.#options.run);
   }
 
   /** Starts the new, already recorded epoch. @param changes base64; committed with the membership change */
@@ -141,7 +147,7 @@ export class LineageChanges {
     source.leadsFrom = 0;
     await threads.recordLineage({ halt: undefined, leadsFrom: undefined });
     this.#set(undefined);
-    await run();
+    await this.#inOrder(run);
     cluster.network.restart();
   }
 
@@ -165,15 +171,22 @@ export class LineageChanges {
     const { halt, threads, logger } = this.#options;
     const stop: Halt = { kind: "rival", rival };
     this.#set(stop);
-    await halt();
+    await this.#inOrder(halt);
     logger.error(TWO_PRIMARIES);
     if (this.#halt === stop) await threads.recordLineage({ halt: stop });
   }
 
   /** Resolves when the log is frozen. It does not wait for a running state check. */
   async #stop(): Promise<void> {
-    await this.#options.halt();
+    await this.#inOrder(this.#options.halt);
     while (this.#options.source.waitingBytes > 0) await delay(POLL_MS);
+  }
+
+  /** A halt waits for a running restore, and a node that is closed twice notifies only the last caller. */
+  #inOrder(transition: () => Promise<void>): Promise<void> {
+    const done = this.#lastTransition.then(transition);
+    this.#lastTransition = done.catch(() => {});
+    return done;
   }
 
   #follow(former: Lineage): void {
@@ -207,7 +220,7 @@ export class LineageChanges {
     source.leadsFrom = cluster.lineage ? leadsFrom(cluster.lineage) : 0;
     await threads.recordLineage({ halt: undefined, leadsFrom: source.leadsFrom });
     this.#set(undefined);
-    await run();
+    await this.#inOrder(run);
     cluster.network.setSuperseded(this.haltKind === "follows");
     cluster.network.restart();
     logger.info("this node now replicates from the new primary");

@@ -25,6 +25,40 @@ test("a node has pledged itself once all that it had received is in its log", as
   await pledging;
 });
 
+test("a canceled failover restarts Raft only after the node has stopped", async () => {
+  const restore = Promise.withResolvers<void>();
+  let runs = 0;
+  const node = {
+    source: { waitingBytes: 0 },
+    status: { set: () => {} },
+    halt: () => restore.promise,
+    run: async () => void runs++,
+  };
+  const changes = new LineageChanges(node as never as LineageChangesOptions, undefined);
+  const steps = [changes.pledge({ kind: "pledged", pledge: "p" }), changes.withdraw()];
+  await turn();
+  assert.deepEqual([changes.isHalted, runs], [true, 0]);
+  restore.resolve();
+  await Promise.all(steps);
+  assert.deepEqual([changes.isHalted, runs], [false, 1]);
+});
+
+test("a repeated pledge does not halt the node while the first halt is pending", async () => {
+  const restore = Promise.withResolvers<void>();
+  let halts = 0;
+  const halt = (): Promise<void> => {
+    halts++;
+    return restore.promise;
+  };
+  const node = { source: { waitingBytes: 0 }, status: { set: () => {} }, halt };
+  const changes = new LineageChanges(node as never as LineageChangesOptions, undefined);
+  const pledges = ["p", "q"].map((pledge) => changes.pledge({ kind: "pledged", pledge }));
+  await turn();
+  assert.equal(halts, 1);
+  restore.resolve();
+  await Promise.all(pledges);
+});
+
 test("a state of a lineage that was replaced during the download is not taken", async () => {
   const key = new Uint8Array(32).fill(1);
   const first: Lineage = { clusterId: "c", lineageId: "first" };
