@@ -88,7 +88,7 @@ export class NodeFile {
     const found = disk.exists(path) ? readRecord(disk, path) : undefined;
     const record = found ?? { incarnation: newIncarnation(random), nodeId: nodeId ?? randomName(random) };
     const file = new NodeFile(disk, directory, record);
-    if (found === undefined) file.#write();
+    if (found === undefined) file.#write(record);
     else if (nodeId !== undefined && nodeId !== found.nodeId) file.update({ nodeId });
     return file;
   }
@@ -102,19 +102,19 @@ export class NodeFile {
     this.replace({ ...this.#record, ...changes });
   }
 
-  /** Durable when it returns. */
+  /** Durable when it returns. A failed write leaves `record` unchanged, so that the step can be repeated. */
   replace(record: NodeRecord): void {
+    this.#write(record);
     this.#record = record;
-    this.#write();
   }
 
-  #write(): void {
+  #write(record: NodeRecord): void {
     const path = `${this.#directory}/${NAME}`;
     const temporary = `${path}.new`;
     if (this.#disk.exists(temporary)) this.#disk.unlink(temporary);
     const file = this.#disk.open(temporary, "create");
-    const format = this.#record.halt ? FORMAT_WHILE_HALTED : FORMAT;
-    file.write([utf8(`${JSON.stringify({ format, ...this.#record })}\n`)], 0);
+    const format = record.halt ? FORMAT_WHILE_HALTED : FORMAT;
+    file.write([utf8(`${JSON.stringify({ format, ...record })}\n`)], 0);
     file.sync();
     file.close();
     this.#disk.rename(temporary, path);
