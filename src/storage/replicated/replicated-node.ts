@@ -157,15 +157,20 @@ export class ReplicatedNode<L extends OrderedLog> {
     this.log.work();
   }
 
+  /** Accepts no more proposals or reads, but keeps applying committed entries until `close`. */
+  stopServing(): void {
+    this.#isClosing = true;
+    this.proposals.close();
+    this.pendingReads.rejectAll();
+  }
+
   /**
    * Stops cleanly: accepts no more input, finishes the batch being applied, makes the state durable and
    * records that in the log. `done` when a start from here needs no replay, and no scan unless one was under
    * way. A leader should transfer leadership first.
    */
   close(done: () => void): void {
-    this.#isClosing = true;
-    this.proposals.close();
-    this.pendingReads.rejectAll();
+    this.stopServing();
     const { isWhole, isVerified } = this.#applier;
     const finish = (): void => this.checkpoints.begin(this.#options.clock.monotonicMs(), done, isVerified);
     if (isWhole) this.#applier.stop(finish);

@@ -1,7 +1,9 @@
 // A DR failover after the old primary has changed keys, members and credentials that the secondary never saw.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync, truncateSync } from "node:fs";
+import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { gunzipSync } from "node:zlib";
 import { NodeNetwork } from "#apps/chaos/local/network/node-network.ts";
 import { startCluster, startNodes } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
@@ -146,6 +148,25 @@ test("after key changes and the removal of the secondary, the old primary follow
   ).expect(204);
   const restored = spare.node(0).as(sites.cluster.rootToken);
   await until("the snapshot has the lost write", async () => (await restored.get("/v1/kv/lost")).expect(200));
+});
+
+test("an old primary that lost power replays its log before it saves its data", async (t) => {
+  const { geneva, cluster, ...sites } = await twoSites(t);
+  await sites.partition();
+  // Enough to make the replay slower than the new primary's greeting, but less than LevelDB's memtable.
+  const fields = Object.fromEntries(Array.from({ length: 40 }, (_, at) => [at, "x".repeat(1000)]));
+  for (let at = 0; at < 150; at++) await writeUntilTaken(geneva, `/v1/kv/filler/${at}`, fields);
+  await writeUntilTaken(geneva, "/v1/kv/only-in-the-log", { at: "geneva" });
+  // The commit index becomes durable with the next write.
+  await writeUntilTaken(geneva, "/v1/kv/last", { at: "geneva" });
+  const node = cluster.node(0);
+  await node.end("SIGKILL");
+  for (const unsynced of globSync(join(node.dataDirectory, "state/*.log"))) truncateSync(unsynced);
+  await sites.failOver();
+  sites.heal();
+  await node.start();
+  const { snapshot } = await lostAt(geneva);
+  assert.ok(gunzipSync(readFileSync(snapshot)).includes("only-in-the-log"));
 });
 
 test("sites that have removed each other leave one primary, and the old one still lists its lost writes", async (t) => {

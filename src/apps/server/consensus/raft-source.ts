@@ -1,6 +1,7 @@
 // Raft as the source of this node's log. The log thread writes the entries to this node's disk.
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { MessageChannel, Worker } from "node:worker_threads";
 import { includes } from "#cluster/membership/lineage/lineage.ts";
 import type { NodeRecord } from "#cluster/membership/node-file.ts";
@@ -108,6 +109,8 @@ export interface RaftSourceOptions extends SourceContext {
   readonly logTimeMs: () => number;
 }
 
+const DRAIN_POLL_MS = 5;
+
 export class RaftSource implements LogSource {
   readonly #options: RaftSourceOptions;
   #worker: LogWorker;
@@ -150,6 +153,16 @@ export class RaftSource implements LogSource {
   /** Pages of the entries that a replaced epoch has and its successor lacks. */
   entriesBehind(end: ReplacedLineage): Iterable<readonly Entry[]> {
     return entriesBehind(this.#log, (place) => includes(end, place));
+  }
+
+  /**
+   * Stops serving and applies all committed entries. A replaced node saves its state and deletes its log, but
+   * after a power loss only the log has the last writes. @param isHalted the node applies no more entries
+   */
+  async drain(isHalted: () => boolean): Promise<void> {
+    const node = this.#running;
+    node.stopServing();
+    while (!isHalted() && node.log.applied < node.log.committed) await delay(DRAIN_POLL_MS);
   }
 
   /** Entries of another epoch may replace the uncommitted ones. */
