@@ -33,10 +33,11 @@ export interface NewLineage {
   /** Must match the node's latest pledge. */
   readonly pledge: string;
   readonly lineage: ClusterIds;
+  /** Writes that are committed with the membership change, in base64. */
   readonly changes: string;
 }
 
-/** The only member elects itself within milliseconds. */
+/** The only voter elects itself within milliseconds, but applies its whole log before it accepts writes. */
 const ELECTION_MS = 10_000;
 const POLL_MS = 5;
 
@@ -90,17 +91,15 @@ export class OwnMembership {
     });
     await this.#beginning;
     this.settled();
-    await this.#untilLeading();
+    if (!(await this.#leadsInTime()))
+      throw new VaultError("not_executed", "not executed: this node is not the leader");
   }
 
-  async #untilLeading(): Promise<void> {
-    const { status } = this.#options;
-    for (let waitedMs = 0; !status.isOpenLeader; waitedMs += POLL_MS) {
-      if (waitedMs >= ELECTION_MS) {
-        throw new VaultError("not_executed", "not executed: this node is not the leader");
-      }
-      await delay(POLL_MS);
-    }
+  async #leadsInTime(): Promise<boolean> {
+    const { status, clock } = this.#options;
+    const untilMs = clock.monotonicMs() + ELECTION_MS;
+    while (!status.isOpenLeader && clock.monotonicMs() < untilMs) await delay(POLL_MS);
+    return status.isOpenLeader;
   }
 
   seed(transaction: Transaction): void {
@@ -183,8 +182,17 @@ export class OwnMembership {
     await this.#consensus.call("withdraw");
   }
 
-  /** Begins `lineage` as its only voter. @param changes written with that, in base64 @throws VaultError */
-  async lead({ pledge, lineage, changes }: NewLineage): Promise<void> {
+  /**
+   * Begins `lineage` as its only voter. The node may still be applying its log when this resolves.
+   * @throws VaultError if nothing was changed
+   */
+  async lead(next: NewLineage): Promise<void> {
+    // The coordinator repeats the step if its connection breaks.
+    if (this.#identity.record.cluster?.lineageId !== next.lineage.lineageId) await this.#beginLineage(next);
+    await this.#leadsInTime();
+  }
+
+  async #beginLineage({ pledge, lineage, changes }: NewLineage): Promise<void> {
     const { halt } = this.#identity.record;
     if (halt?.kind !== "pledged" || halt.pledge !== pledge) {
       throw new VaultError(
@@ -194,7 +202,6 @@ export class OwnMembership {
     }
     this.#identity.update({ cluster: lineage, halt: { kind: "leads", changes } });
     await this.#consensus.call("lead", { ids: lineage, changes });
-    await this.#untilLeading();
   }
 
   /** Before the process exits, a leader transfers leadership if another member can lead. */

@@ -110,8 +110,18 @@ export class Failover {
     const leader = latest(own, ends);
     const lineage = successorOf(own, ends, { lineageId: randomUuid(), leader, atMs: clock.wallMs() });
     const member = this.#member(leader);
-    await this.#options.steps.ask(member, { kind: "lead", pledge, ...this.#begun(lineage, member) });
-    return { leader: leader.nodeId, copies: await this.#copies(taking, leader) };
+    const { nodeId } = leader;
+    const { state } = await this.#stateAfter(member, {
+      kind: "lead",
+      pledge,
+      ...this.#begun(lineage, member),
+    });
+    if (!state) {
+      const reason = `${nodeId} stopped responding while it became the leader; check it and try again`;
+      throw new VaultError("outcome_unknown", `failover outcome unknown: ${reason}`);
+    }
+    const copies = await this.#copies(taking, leader);
+    return { leader: nodeId, copies, ...(!state.isLeading && { isApplying: true }) };
   }
 
   /** Cancels an incomplete failover: the site's nodes resume replicating. */
@@ -148,6 +158,10 @@ export class Failover {
     } catch (error) {
       // A rejection is a response, and says why the site cannot fail over.
       if (error instanceof VaultError) throw error;
+      if (step.kind !== "look") {
+        const fields = { member: nodeId, step: step.kind, reason: (error as Error).message };
+        this.#options.thread.logger.warn("a DR failover step failed", fields);
+      }
       return { incarnation, nodeId, state: undefined };
     }
   }

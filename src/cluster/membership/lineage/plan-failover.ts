@@ -44,6 +44,8 @@ export interface Outcome {
   readonly copies: readonly string[];
   /** An earlier command completed the failover. */
   readonly isRepeated?: true;
+  /** The failover is final, but the leader did not accept writes yet. */
+  readonly isApplying?: true;
 }
 
 /** For this long after a failover, the same command counts as a retry whose response was lost. */

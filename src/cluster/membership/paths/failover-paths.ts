@@ -149,9 +149,10 @@ async function execute(
   failover: Pick<Failover, "execute">,
   { lost = [], force = false }: SystemReadCall<typeof WISHES>["fields"],
 ): Promise<Response> {
-  const { leader, copies, isRepeated } = await failover.execute({ lost, force });
+  const { leader, copies, isRepeated, isApplying } = await failover.execute({ lost, force });
   const warnings = [
     ...(isRepeated ? ["this site is already the primary: an earlier request completed the failover"] : []),
+    ...(isApplying ? [`${leader} is still applying its log, and accepts writes afterward`] : []),
     ...(copies.length === 0 ? [`only ${leader} has the data so far`] : []),
   ];
   return { data: { leader, copies: [...copies] }, ...(warnings.length > 0 && { warnings }) };

@@ -6,6 +6,7 @@ import type { MemberView } from "#cluster/membership/cluster-view.ts";
 import type { SiteStep } from "#cluster/membership/lineage/failover.ts";
 import type { NodeState } from "#cluster/membership/lineage/plan-failover.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import type { MainMethods } from "../../links/main-messages.ts";
 import type { Rpc } from "../../links/rpc.ts";
 import type { ClusterEndpoint } from "../cluster-endpoint.ts";
@@ -13,7 +14,7 @@ import { queryMember } from "./member-request.ts";
 import type { RequestForwarding } from "./request-forwarding.ts";
 
 export interface SiteStepsOptions {
-  readonly thread: Pick<CoreResources, "status" | "clock">;
+  readonly thread: Pick<CoreResources, "status" | "clock" | "pause">;
   readonly main: Rpc<MainMethods>;
   readonly peers: ClusterEndpoint;
   readonly forwarding: Pick<RequestForwarding, "self" | "forward">;
@@ -35,7 +36,7 @@ export class SiteSteps {
   /** Runs the step on a node of this site, possibly this one. @throws VaultError if rejected; ForwardError */
   async ask({ incarnation, apiAddr }: MemberView, step: SiteStep): Promise<NodeState> {
     const { forwarding, thread } = this.#options;
-    if (incarnation === forwarding.self) return this.take(step);
+    if (incarnation === forwarding.self) return this.#takeInTime(step);
     const nowMs = thread.clock.monotonicMs();
     const to = { id: incarnation, apiAddress: apiAddr };
     const send = () =>
@@ -69,6 +70,15 @@ export class SiteSteps {
         await main.call("lead", step);
         return this.#state();
     }
+  }
+
+  /** A halt waits for a running restore, which may wait for disk space. The step continues after a timeout. */
+  async #takeInTime(step: SiteStep): Promise<NodeState> {
+    const done = new AbortController();
+    const late = this.#options.thread.pause(TIMEOUT_MS, done.signal);
+    const state = await Promise.race([this.take(step), late]).finally(() => done.abort(PAUSE_ABORTED));
+    if (!state) throw new ForwardError("unknown", "the step timed out on this node");
+    return state;
   }
 
   async #state(): Promise<NodeState> {

@@ -1,0 +1,40 @@
+// What the coordinator of a DR failover reports when the new leader is slow.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ForwardError } from "#cluster/forwarding/outcome.ts";
+import { Failover, type FailoverOptions, type SiteStep } from "#cluster/membership/lineage/failover.ts";
+
+const LINEAGE = { clusterId: "c", lineageId: "first" };
+const MEMBER = { incarnation: 1, nodeId: "node1" };
+const STATE = { lineage: LINEAGE, end: { index: 9, term: 2, terms: [] }, isLeading: false };
+
+function failOver(lead: () => Promise<typeof STATE>) {
+  const withKey = <T>(use: (key: Uint8Array) => T): T => use(new Uint8Array(32));
+  const options = {
+    thread: {
+      clock: { wallMs: () => 0, monotonicMs: () => 0 },
+      barrier: { withRootKey: withKey, withFirstKey: withKey },
+      logger: { warn: () => {} },
+      logTimeMs: () => 0,
+      nextId: () => ({ origin: 1, sequence: 1, sentAtMs: 0 }),
+    },
+    cluster: { members: { ids: LINEAGE, member: () => MEMBER } },
+    verifier: { unforged: [MEMBER] },
+    data: { record: MEMBER },
+    steps: { ask: async (_: unknown, { kind }: SiteStep) => (kind === "lead" ? lead() : STATE) },
+  };
+  return new Failover(options as never as FailoverOptions).execute({ lost: [], force: false });
+}
+
+test("the outcome shows whether the new leader is still applying its log", async () => {
+  const outcomes = [false, true].map((isLeading) => failOver(async () => ({ ...STATE, isLeading })));
+  assert.deepEqual(
+    (await Promise.all(outcomes)).map(({ isApplying }) => isApplying),
+    [true, undefined],
+  );
+});
+
+test("the outcome is unknown if the new leader stops responding", async () => {
+  const silent = () => Promise.reject(new ForwardError("unknown", "it does not respond"));
+  await assert.rejects(failOver(silent), { code: "outcome_unknown", message: /node1 stopped responding/ });
+});
