@@ -153,9 +153,9 @@ test("after key changes and the removal of the secondary, the old primary follow
 test("an old primary that lost power replays its log before it saves its data", async (t) => {
   const { geneva, cluster, ...sites } = await twoSites(t);
   await sites.partition();
-  // Enough to make the replay slower than the new primary's greeting, but less than LevelDB's memtable.
+  // Enough to make the replay slower than the new primary's greeting, but too little for a checkpoint.
   const fields = Object.fromEntries(Array.from({ length: 40 }, (_, at) => [at, "x".repeat(1000)]));
-  for (let at = 0; at < 150; at++) await writeUntilTaken(geneva, `/v1/kv/filler/${at}`, fields);
+  for (let at = 0; at < 350; at++) await writeUntilTaken(geneva, `/v1/kv/filler/${at}`, fields);
   await writeUntilTaken(geneva, "/v1/kv/only-in-the-log", { at: "geneva" });
   // The commit index becomes durable with the next write.
   await writeUntilTaken(geneva, "/v1/kv/last", { at: "geneva" });
