@@ -168,16 +168,18 @@ export class LineageChanges {
   }
 
   async #stopFor(rival: Lineage): Promise<void> {
-    const { halt, threads, logger } = this.#options;
+    const { threads, logger } = this.#options;
     const stop: Halt = { kind: "rival", rival };
     this.#set(stop);
-    await this.#inOrder(halt);
+    await this.#stop();
     logger.error(TWO_PRIMARIES);
     if (this.#halt === stop) await threads.recordLineage({ halt: stop });
   }
 
   /** Resolves when the log is frozen. It does not wait for a running state check. */
   async #stop(): Promise<void> {
+    // A halted Raft node would neither install nor delete the state that it is downloading.
+    this.#options.threads.cancelPull();
     await this.#inOrder(this.#options.halt);
     while (this.#options.source.waitingBytes > 0) await delay(POLL_MS);
   }

@@ -9,11 +9,12 @@ import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 
 const KEY = new Uint8Array(32).fill(1);
 const FIRST: Lineage = { clusterId: "c", lineageId: "first" };
+const threads = { cancelPull: () => {} };
 const RIVAL = proven(KEY, { ...successor(FIRST, 60), lineageId: "rival" });
 
 test("a node has pledged itself once all that it had received is in its log", async () => {
   const source = { waitingBytes: 100 };
-  const node = { source, status: { set: () => {} }, halt: async () => {} };
+  const node = { source, threads, status: { set: () => {} }, halt: async () => {} };
   const changes = new LineageChanges(node as never as LineageChangesOptions, undefined);
   let hasPledged = false;
   const pledging = changes.pledge({ kind: "pledged", pledge: "p" }).then(() => {
@@ -25,11 +26,25 @@ test("a node has pledged itself once all that it had received is in its log", as
   await pledging;
 });
 
+test("a halt cancels a running state download", async (t) => {
+  const cancelPull = t.mock.fn();
+  const node = {
+    source: { waitingBytes: 0 },
+    threads: { cancelPull },
+    status: { set: () => {} },
+    halt: turn,
+  };
+  const changes = new LineageChanges(node as never as LineageChangesOptions, undefined);
+  await changes.pledge({ kind: "pledged", pledge: "p" });
+  assert.equal(cancelPull.mock.callCount(), 1);
+});
+
 test("a canceled failover restarts Raft only after the node has stopped", async () => {
   const restore = Promise.withResolvers<void>();
   let runs = 0;
   const node = {
     source: { waitingBytes: 0 },
+    threads,
     status: { set: () => {} },
     halt: () => restore.promise,
     run: async () => void runs++,
@@ -50,7 +65,7 @@ test("a repeated pledge does not halt the node while the first halt is pending",
     halts++;
     return restore.promise;
   };
-  const node = { source: { waitingBytes: 0 }, status: { set: () => {} }, halt };
+  const node = { source: { waitingBytes: 0 }, threads, status: { set: () => {} }, halt };
   const changes = new LineageChanges(node as never as LineageChangesOptions, undefined);
   const pledges = ["p", "q"].map((pledge) => changes.pledge({ kind: "pledged", pledge }));
   await turn();
@@ -100,6 +115,7 @@ test("a state of a lineage that was replaced during the download is not taken", 
         renewLog: async () => {},
       },
       threads: {
+        ...threads,
         recordLineage: async () => {},
         pullState: async ({ ids }: { ids: Lineage }) => {
           asked.push(ids.lineageId);
@@ -131,7 +147,7 @@ function nodeOf(own: Lineage, halt: Halt | undefined) {
     cluster: { lineage: own },
     state: { store: { get: () => undefined } },
     source: { waitingBytes: 0 },
-    threads: { recordLineage: async (record: unknown) => void recorded.push(record) },
+    threads: { ...threads, recordLineage: async (record: unknown) => void recorded.push(record) },
     barrier: barrierWith(KEY),
     status: { set: () => {} },
     halt: async () => {},
