@@ -10,7 +10,7 @@ import { ApiError } from "#lib/client/response.ts";
 import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import type { AgentState } from "../persist/agent-state.ts";
-import { Limiter } from "../process/backoff.ts";
+import { COUNTED_REQUEST_MS, Limiter } from "../process/backoff.ts";
 import { RefreshSchedule } from "../secrets/refresh-schedule.ts";
 import { jsonObjectOf, wholeOrStream } from "./bodies.ts";
 import { type CachedRequest, cachedRequest, fullPath, isCacheable } from "./cached-request.ts";
@@ -44,7 +44,7 @@ export class ResponseCache implements Disposable {
   readonly #options: ResponseCacheOptions;
   readonly #cached: CachedResponses;
   readonly #schedule: RefreshSchedule<CachedResponse>;
-  readonly #limiter = new Limiter(MAX_RENEWALS);
+  readonly #limiter = new Limiter(MAX_RENEWALS, COUNTED_REQUEST_MS);
   /** Requests in progress: equal requests wait for the same response. */
   readonly #underWay = new Map<string, Promise<unknown>>();
   #client: VaultClient | undefined;

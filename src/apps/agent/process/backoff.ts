@@ -34,26 +34,40 @@ export class Backoff {
   }
 }
 
+/** How long a request counts toward a limit. The server waits 30 seconds for a database that hangs. */
+export const COUNTED_REQUEST_MS = 2000;
+
 /** Runs at most `most` tasks at a time. Urgent tasks are started before others. */
 export class Limiter {
   readonly #urgent: (() => void)[] = [];
   readonly #waiting: (() => void)[] = [];
+  readonly #countedMs: number;
   #free: number;
 
-  constructor(most: number) {
+  /** @param countedMs a longer task frees its slot, so that an unresponsive system does not delay the others */
+  constructor(most: number, countedMs = MAX_TIMER_MS) {
     this.#free = most;
+    this.#countedMs = countedMs;
   }
 
   async run<T>(task: () => Promise<T>, isUrgent = false): Promise<T> {
     const queue = isUrgent ? this.#urgent : this.#waiting;
     if (this.#free > 0) this.#free--;
     else await new Promise<void>((resolve) => queue.push(resolve));
-    try {
-      return await task();
-    } finally {
+    let hasSlot = true;
+    const release = (): void => {
+      if (!hasSlot) return;
+      hasSlot = false;
       const next = this.#urgent.shift() ?? this.#waiting.shift();
       if (next) next();
       else this.#free++;
+    };
+    const timer = setTimeout(release, this.#countedMs).unref();
+    try {
+      return await task();
+    } finally {
+      clearTimeout(timer);
+      release();
     }
   }
 }

@@ -11,7 +11,7 @@ import {
 } from "#lib/templates/vault/dependency.ts";
 import { type SendToVault, VaultFetchError, VaultFetcher } from "#lib/templates/vault/fetcher.ts";
 import type { LeasedResponse } from "../persist/agent-state.ts";
-import { Backoff, Limiter } from "../process/backoff.ts";
+import { Backoff, COUNTED_REQUEST_MS, Limiter } from "../process/backoff.ts";
 import type { TemplateConfig } from "../settings/template-config.ts";
 import type { ReusedCertificate } from "./certificate-reuse.ts";
 import { endsWithToken, leasedSecretOf, leaseLifeMs, renewedLease } from "./leases.ts";
@@ -53,6 +53,7 @@ interface Entry {
   turn: number;
   /** The failures since the last success that count toward `retries`. */
   failures: number;
+  /** Set while this secret fails although the server is available. */
   backoff: Backoff | undefined;
 }
 
@@ -85,7 +86,7 @@ export class VaultResponses implements Disposable {
   constructor(options: VaultResponsesOptions) {
     this.#options = options;
     this.#rules = options.rules;
-    this.#limiter = new Limiter(options.rules.maxRequests);
+    this.#limiter = new Limiter(options.rules.maxRequests, COUNTED_REQUEST_MS);
     this.#schedule = new RefreshSchedule(
       () => this.#entries.values(),
       (due) => this.#begin(due),
@@ -95,7 +96,7 @@ export class VaultResponses implements Disposable {
   /** Applies to the next request. */
   useRules(rules: TemplateConfig): void {
     this.#rules = rules;
-    this.#limiter = new Limiter(rules.maxRequests);
+    this.#limiter = new Limiter(rules.maxRequests, COUNTED_REQUEST_MS);
   }
 
   get(dependency: VaultDependency): VaultResponse | undefined {
@@ -214,7 +215,7 @@ export class VaultResponses implements Disposable {
 
   #begin(due: readonly Entry[]): void {
     const access = this.#access;
-    // Missing and changed secrets have priority over regular refreshes.
+    // Missing secrets, changed ones and renewals have priority over regular refreshes.
     for (const entry of due.toSorted((a, b) => urgencyOf(b) - urgencyOf(a))) {
       entry.dueAtMs = NEVER;
       // `useToken` schedules it again.
@@ -290,8 +291,8 @@ export class VaultResponses implements Disposable {
     const kind = failureKind(error);
     const isAway = kind === "server unavailable";
     const isNews = !isAway || this.#outage.requestFailed();
-    entry.backoff ??= new Backoff(FIRST_WAIT_MS, MAX_WAIT_MS);
-    const waitMs = isAway ? this.#outage.remainingMs() : entry.backoff.next();
+    entry.backoff = isAway ? undefined : (entry.backoff ?? new Backoff(FIRST_WAIT_MS, MAX_WAIT_MS));
+    const waitMs = entry.backoff?.next() ?? this.#outage.remainingMs();
     const keeps = entry.response === undefined ? "" : "; still using the last good response";
     const next = { next_try_in: formatDurationShort(Math.round(waitMs)) };
     logger[isNews ? "warn" : "debug"](`${error.message}${keeps}`, next);
@@ -327,9 +328,11 @@ function newEntry(dependency: VaultDependency): Entry {
   };
 }
 
-function urgencyOf({ response, isChanged }: Entry): number {
+function urgencyOf({ response, isChanged, action, backoff }: Entry): number {
+  // Retries have no priority, or secrets that keep failing would starve the others.
+  if (backoff !== undefined && !isChanged) return 0;
   if (response === undefined) return 2;
-  return isChanged ? 1 : 0;
+  return isChanged || action === "renew the lease" ? 1 : 0;
 }
 
 function sendWith(client: VaultClient): SendToVault {

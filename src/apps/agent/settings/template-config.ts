@@ -25,9 +25,12 @@ export const TEMPLATE_CONFIG = {
         defaultValue: '"5m"',
       },
     ),
-    max_connections_per_host: used("Maximum concurrent requests, from 1 to 1,000; 0 uses the default.", {
-      defaultValue: "10",
-    }),
+    max_connections_per_host: used(
+      "Maximum concurrent requests, from 1 to 1,000; 0 uses the default. A request counts for at most 2 seconds.",
+      {
+        defaultValue: "10",
+      },
+    ),
     lease_renewal_threshold: used(
       "Fraction of its lease after which a non-renewable secret is refetched; above 0 and at most 1.",
       {

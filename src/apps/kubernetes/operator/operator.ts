@@ -35,6 +35,8 @@ export interface OperatorOptions {
 }
 
 const MAX_CONCURRENT = 16;
+/** A longer sync, as with an unresponsive server, frees its slot so that others need not wait. */
+const COUNTED_MS = 1000;
 
 type AnyWatch = ResourceWatch<KubernetesObject>;
 type OnChange = WatchOptions<KubernetesObject>["onChange"];
@@ -59,7 +61,7 @@ export class Operator implements Disposable, References {
       ...sources,
       sessions: new ServerSessions(new SavedSessions(sources, logger), logger),
       reporter: new Reporter(cluster, logger),
-      limiter: new Limiter(MAX_CONCURRENT),
+      limiter: new Limiter(MAX_CONCURRENT, COUNTED_MS),
       isLeading,
       secretsOf: (owner) => this.#secretsOf(owner),
       logger,

@@ -42,8 +42,6 @@ const MAX_WAIT_MS = 60_000;
 const MAX_OUTAGE_WAIT_MS = 5000;
 /** Retry interval while it is uncertain which operator is the leader. */
 const POSTPONED_MS = 1000;
-/** A longer sync, as with an unresponsive server, frees its slot so that others need not wait. */
-const COUNTED_MS = 1000;
 /** Resources that were created together should not be synced together. */
 const SPREAD = 0.05;
 
@@ -167,15 +165,8 @@ export class SyncWorker implements Disposable {
   }
 
   /** Resources whose last sync succeeded take precedence. */
-  async #limited<T>(sync: () => Promise<T>): Promise<T> {
-    const syncing = Promise.withResolvers<T>();
-    await this.#tools.limiter.run(async () => {
-      const done = new AbortController();
-      syncing.resolve(sync());
-      void syncing.promise.finally(() => done.abort());
-      await pause(COUNTED_MS, done.signal);
-    }, !this.#hasFailed);
-    return syncing.promise;
+  #limited<T>(sync: () => Promise<T>): Promise<T> {
+    return this.#tools.limiter.run(sync, !this.#hasFailed);
   }
 
   /** @returns when to sync again. Never rejects */

@@ -35,7 +35,7 @@ class Programs implements AsyncDisposable {
   }
 
   static async open(
-    respond: (request: FakeRequest) => FakeResponse = leases(),
+    respond: (request: FakeRequest) => FakeResponse | undefined = leases(),
     most = 100,
   ): Promise<Programs> {
     return new Programs(await FakeVault.start(respond), most);
@@ -206,4 +206,18 @@ test("revoking a prefix evicts entries of that namespace only, named in the head
   await programs.ask("sys/leases/revoke-prefix/auth/token", { method: "PUT", ...inTeam });
   await programs.ask("team/sys/leases/revoke-prefix/db", { method: "PUT" });
   assert.deepEqual(await states(), ["MISS", "MISS", "MISS", "HIT"]);
+});
+
+test("renewals that hang do not stop the renewal of other leases", async () => {
+  const [short, long] = [leases(3), leases(9)];
+  await using programs = await Programs.open((request) => {
+    if (request.url.includes("leases/renew")) return undefined;
+    return request.url.endsWith("/healthy") ? long(request) : short(request);
+  });
+  // As many as the cache renews at a time.
+  const hanging = 10;
+  await Promise.all(Array.from({ length: hanging }, (_, at) => programs.ask(`db/creds/x${at}`)));
+  await programs.ask("db/creds/healthy");
+  const isRenewed = ({ body }: FakeRequest): boolean => body.includes('"increment":9');
+  await until("the renewal", () => programs.vault.requests.find(isRenewed));
 });

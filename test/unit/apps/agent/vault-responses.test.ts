@@ -16,6 +16,8 @@ const RULES = {
 };
 /** Attempts come less and less often. */
 const TIMEOUT_MS = 60_000;
+/** The server never responds to a read of this secret. */
+const HANGING = "hanging";
 const dependency = (path: string) => ({ kind: "read", path, query: "" }) as const;
 
 class Reader implements AsyncDisposable {
@@ -53,9 +55,10 @@ class Reader implements AsyncDisposable {
   static async open(count: number, staticSecretIntervalMs = RULES.staticSecretIntervalMs): Promise<Reader> {
     const secrets = new FakeSecrets();
     const failures = new Map<string, FakeResponse>();
-    const vault = await FakeVault.start(
-      (request, response) => failures.get(request.url) ?? secrets.handle(request, response),
-    );
+    const vault = await FakeVault.start((request, response) => {
+      if (request.url === `/v1/kv/data/${HANGING}`) return undefined;
+      return failures.get(request.url) ?? secrets.handle(request, response);
+    });
     const reader = new Reader(vault, secrets, staticSecretIntervalMs);
     reader.failures = failures;
     for (let at = 0; at < count; at++) secrets.secrets.set(`s${at}`, { url: "one" });
@@ -150,6 +153,39 @@ for (const [cause, failure] of Object.entries(SECRET_FAILURES)) {
     assert.equal(reader.givenUp, 0);
   });
 }
+
+test("a request that hangs does not stop the renewal of other leases", async () => {
+  await using reader = await Reader.open(0);
+  reader.secrets.leaseSeconds = 1;
+  reader.responses.want([dependency("db/creds/app")]);
+  await until("the lease", () => reader.received === 1 || undefined);
+  reader.responses.want([dependency(`kv/${HANGING}`)]);
+  await until("the request that hangs", () => reader.readings().length === 1 || undefined);
+  const before = reader.secrets.renewals;
+  await until("a renewal", () => reader.secrets.renewals > before || undefined);
+});
+
+test("a renewal is sent before the retries of secrets that were never read", async (t) => {
+  await using reader = await Reader.open(0);
+  reader.responses.want([dependency("db/creds/app")]);
+  await until("the lease", () => reader.received === 1 || undefined);
+  const now = performance.now.bind(performance);
+  const stoppedMs = now();
+  const clock = t.mock.method(performance, "now", () => stoppedMs);
+  reader.failures.set("/v1/kv/data/failing", { status: 502, json: { errors: ["cannot connect"] } });
+  reader.secrets.secrets.set("last", { url: "one" });
+  reader.responses.want([dependency("kv/failing"), dependency("kv/last")]);
+  await until("both reads", () => reader.received === 2 || undefined);
+  const before = reader.vault.requests.length;
+  // The retry and the renewal become due together.
+  clock.mock.mockImplementation(() => now() + reader.secrets.leaseSeconds * 750);
+  const renewedAt = await until("the renewal and the retry", () => {
+    const urls = reader.vault.requests.slice(before).map(({ url }) => url);
+    const [renewal, retry] = [urls.indexOf("/v1/sys/leases/renew"), urls.indexOf("/v1/kv/data/failing")];
+    return renewal >= 0 && retry >= 0 ? { renewal, retry } : undefined;
+  });
+  assert.ok(renewedAt.renewal < renewedAt.retry);
+});
 
 test("failed renewals are not fatal", async () => {
   await using reader = await Reader.open(0);
