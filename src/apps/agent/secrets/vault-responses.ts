@@ -51,6 +51,8 @@ interface Entry {
   isChanged: boolean;
   /** Counts the refreshes. */
   turn: number;
+  /** Whether the last request failed. */
+  hasFailed: boolean;
   /** The failures since the last success that count toward `retries`. */
   failures: number;
   /** Set while this secret fails although the server is available. */
@@ -233,7 +235,9 @@ export class VaultResponses implements Disposable {
     if (isCurrent()) {
       // While the server is not available, only the first requests fail, and the others wait.
       const awayMs = this.#outage.remainingMs();
-      if (awayMs > 0) {
+      // A lease gets one attempt anyway: a timeout of another secret looks like an outage.
+      const isExempt = !entry.hasFailed && leasedSecretOf(entry.response) !== undefined;
+      if (awayMs > 0 && !isExempt) {
         this.#retryIn(entry, awayMs);
         return;
       }
@@ -253,6 +257,7 @@ export class VaultResponses implements Disposable {
       const isRead = entry.action === "read again";
       entry.response = response;
       entry.reusedFrom = undefined;
+      entry.hasFailed = false;
       entry.failures = 0;
       entry.backoff = undefined;
       this.#plan(entry, performance.now(), !isRead);
@@ -288,6 +293,7 @@ export class VaultResponses implements Disposable {
 
   #failed(entry: Entry, error: Error): void {
     const { logger, onDenied, onGivenUp, retries } = this.#options;
+    entry.hasFailed = true;
     const kind = failureKind(error);
     const isAway = kind === "server unavailable";
     const isNews = !isAway || this.#outage.requestFailed();
@@ -323,6 +329,7 @@ function newEntry(dependency: VaultDependency): Entry {
     isBusy: false,
     isChanged: false,
     turn: 0,
+    hasFailed: false,
     failures: 0,
     backoff: undefined,
   };

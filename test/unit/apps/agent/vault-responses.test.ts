@@ -187,6 +187,16 @@ test("a renewal is sent before the retries of secrets that were never read", asy
   assert.ok(renewedAt.renewal < renewedAt.retry);
 });
 
+test("a gateway timeout of another secret does not delay the renewal of a lease", async () => {
+  await using reader = await Reader.open(0);
+  reader.secrets.leaseSeconds = 1;
+  reader.responses.want([dependency("db/creds/app")]);
+  await until("the lease", () => reader.received === 1 || undefined);
+  reader.failures.set("/v1/kv/data/failing", { status: 504, json: {} });
+  reader.responses.want([dependency("kv/failing")]);
+  await until("three renewals", () => reader.secrets.renewals >= 3 || undefined);
+});
+
 test("failed renewals are not fatal", async () => {
   await using reader = await Reader.open(0);
   reader.secrets.leaseSeconds = 1;
