@@ -81,20 +81,27 @@ export function scheduledSnapshots(workFolder: string, cloud: ServerCloudAccess)
       return found.sort((a, b) => b.takenMs - a.takenMs).slice(0, MAX_LISTED);
     },
     async open(call, name, url) {
-      const { prefix, storage } = await openSchedule(call, name);
+      const { schedule, prefix, storage } = await openSchedule(call, name);
       const file = url.slice(url.lastIndexOf("/") + 1);
       if (timeInName(prefix, file) === undefined || storage.urlOf(file) !== url)
         throwInvalid(`url: not a snapshot of the schedule ${name}`);
-      return readAndClosed(storage, file);
+      return readAndClosed(schedule, storage, file);
     },
   };
 }
 
-async function* readAndClosed(storage: SnapshotStorage, file: string): AsyncGenerator<Uint8Array> {
+async function* readAndClosed(
+  schedule: Schedule,
+  storage: SnapshotStorage,
+  file: string,
+): AsyncGenerator<Uint8Array> {
   const deadline = AbortSignal.timeout(LOAD_HOURS * 3_600_000);
+  const parts = storage.open(file)[Symbol.asyncIterator]();
   try {
-    // A transfer that stalls fails by itself, so a check between parts is enough.
-    for await (const part of storage.open(file)) {
+    for (;;) {
+      // A transfer from a bucket fails by itself if it stalls, but a file read does not.
+      const { done, value: part } = await withDirectoryDeadline(schedule, () => parts.next());
+      if (done) return;
       if (deadline.aborted) throwInvalid(`url: reading the snapshot timed out after ${LOAD_HOURS} hours`);
       yield part;
     }
@@ -103,6 +110,8 @@ async function* readAndClosed(storage: SnapshotStorage, file: string): AsyncGene
     if ((error as NodeJS.ErrnoException).code === "ENOENT") throwInvalid("url: the snapshot does not exist");
     throwInvalid(`url: cannot read the snapshot: ${messageOf(error)}`);
   } finally {
+    // Not awaited, because a pending read may hang.
+    parts.return?.().catch(() => undefined);
     storage.close();
   }
 }
