@@ -13,7 +13,7 @@ import { type RunningLog, startLogging } from "./logging/start-logging.ts";
 import { DevMode } from "./main/dev-mode.ts";
 import { nodeSettings, thisMachine } from "./main/node-settings.ts";
 import { openSeals } from "./main/open-seals.ts";
-import { writePidFile } from "./main/process.ts";
+import { exitNow, writePidFile } from "./main/process.ts";
 import type { RunningServer } from "./main/running-server.ts";
 import { banner, ReloadReport, reportStart, type StartReportOptions } from "./main/start-report.ts";
 import { startServer } from "./main/start-server.ts";
@@ -124,7 +124,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
 function endFailed(directory: DataDirectory, reason: string, abandon: () => Promise<void>): void {
   process.stderr.write(`coffer: ${reason}\n`);
   directory.remove();
-  const exit = (): never => process.exit(1);
+  const exit = (): never => exitNow(1);
   setTimeout(exit, ABANDON_MS);
   abandon().finally(exit);
 }

@@ -1,4 +1,5 @@
-// Process-level duties: checks the ports, writes the PID file, and lowers the priority during shutdown.
+// Process-level duties: checks the ports, writes the PID file, and helps the process to stop.
+import type * as Ffi from "node:ffi";
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { constants, setPriority } from "node:os";
@@ -70,4 +71,14 @@ function threads(): number[] {
   } catch {
     return [process.pid];
   }
+}
+
+/** `process.exit` waits for all threads, so a file operation that hangs would keep the process alive. */
+export function exitNow(code: number): never {
+  // Added last, so that the other listeners still run. Some builds of Node lack node:ffi.
+  process.once("exit", () => {
+    const ffi = process.getBuiltinModule("node:ffi") as typeof Ffi | undefined;
+    ffi?.dlopen(null, { _exit: { arguments: ["i32"], return: "void" } }).functions._exit(code);
+  });
+  process.exit(code);
 }
