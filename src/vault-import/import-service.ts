@@ -306,13 +306,16 @@ export class ImportService {
 
   /** Once this cluster manages the external systems, no more changes are imported from the old server. */
   watch(parts: CoreServices): void {
-    const { barrier, cache, logger } = this.#options.thread;
+    const { barrier, cache, consensus, logger, status } = this.#options.thread;
     this.#mounts = parts.mounts;
     const isReleased = (): boolean => !barrier.isSealed && !parts.effectServices.effectsOwner.holdReason();
     const removeKept = async (): Promise<void> => {
-      // An import may have been applied while this waited for its turn.
+      // An import may follow the release: in the log that a restarted node replays, or while this waited.
+      const isCurrent = await (status.openLeaderTerm === undefined
+        ? consensus.followerGate()
+        : consensus.readGate());
       cache.refresh();
-      if (isReleased()) await this.#kept.removeOthers();
+      if (isCurrent && isReleased()) await this.#kept.removeOthers();
     };
     cache.onChange("core", (key) => {
       if (key !== OWNER_KEY || !isReleased()) return;
