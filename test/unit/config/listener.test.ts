@@ -40,6 +40,10 @@ describe("TLS", () => {
     ]);
   });
 
+  test("an unsupported setting is accepted if it is empty", () => {
+    assert.deepEqual(listener(`${TLS} chroot_namespace = ""`), listener(TLS));
+  });
+
   test("empty versions and suites select the defaults", () => {
     const empty = 'tls_min_version = "" tls_max_version = "" tls_cipher_suites = ""';
     assert.deepEqual(listener(`${TLS} ${empty}`).tls, listener(TLS).tls);
