@@ -29,6 +29,8 @@ export interface RestoreMountOptions {
   readonly by: MountRecovery;
   /** @throws VaultError if the disks are too full for a client's write */
   readonly requireRoom: () => void;
+  /** @throws VaultError if the snapshot is no longer loaded */
+  readonly requireLoaded: (transaction: Transaction) => void;
   readonly snapshot: Pick<LevelStore, "rawPages">;
   /** Reads the snapshot's decrypted records. */
   readonly reader: Transaction;
@@ -51,6 +53,8 @@ export async function restoreMount(
     requireOpenNamespace(transaction, namespace, entry);
   };
   const { result: key, version = 0 } = await transactor.run((transaction) => {
+    // A restore unloads it and may discard the keys of its records. Later writes detect one by `version`.
+    options.requireLoaded(transaction);
     requireTarget(transaction);
     return removal.beginReturn(transaction, namespace, entry);
   });

@@ -18,6 +18,7 @@ import { LevelStore } from "#storage/level/level-store.ts";
 import { StagedCore } from "../staging/staged-core.ts";
 import { isLiveKey } from "./build-copy.ts";
 import { type GuardedCopy, guardedCopy } from "./guarded-copy.ts";
+import { LOADED_KEY, loadedRecord } from "./loaded-record.ts";
 import { restoreMount } from "./restore-mount.ts";
 
 export interface SnapshotReaderOptions {
@@ -113,11 +114,12 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
       this.findRoute(namespace, entry.path) ?? throwInvalid(`the snapshot has no ${entry.path}`);
     if (entry.type === "kmip") await requireFreePorts(this.#core.thread, entry);
     const requireRoom = (): void => requireSpace(spaceForWrites(thread.status, this.#options), false);
-    return await restoreMount(
-      { thread, removal, identity, by, requireRoom, snapshot: this.#copy, reader: this.transaction() },
-      namespace,
-      mount,
-    );
+    const requireLoaded = (transaction: Transaction): void => {
+      if (transaction.read(loadedRecord, LOADED_KEY)?.id !== this.id)
+        throwInvalid("not recovered: the snapshot was unloaded during the request: load it again");
+    };
+    const source = { snapshot: this.#copy, reader: this.transaction(), requireLoaded };
+    return await restoreMount({ thread, removal, identity, by, requireRoom, ...source }, namespace, mount);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

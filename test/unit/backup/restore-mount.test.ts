@@ -21,7 +21,7 @@ async function recovered(
   { core, server }: AccountsCore,
   flags: Pick<CredentialKind<unknown>, "isOwnLogin" | "isLeased"> = {},
   authorizeAgain = (): void => {},
-  requireRoom = (): void => {},
+  guards = {},
 ): Promise<string> {
   const { thread, node, clock, consensus } = core;
   server.accounts.set("robot", "first");
@@ -38,7 +38,9 @@ async function recovered(
   const options = {
     thread: { ...time, barrier, transactor, consensus, nextId: () => node.nextId() },
     removal,
-    requireRoom,
+    requireRoom: () => {},
+    requireLoaded: () => {},
+    ...guards,
     // Secrets engines have no aliases.
     identity: {} as Identity,
     snapshot,
@@ -81,8 +83,17 @@ test("a recovery stops when the disk fills up", async () => {
   const requireRoom = (): void => {
     if (core.store.allKeys("job/").length > 0) throw new VaultError("disk_full", "the disk is full");
   };
-  await assert.rejects(recovered(accounts, {}, undefined, requireRoom), { code: "disk_full" });
+  await assert.rejects(recovered(accounts, {}, undefined, { requireRoom }), { code: "disk_full" });
   await core.node.turns.during(core.stopLeaderTasks());
+});
+
+test("a recovery does not begin after its snapshot was unloaded", async () => {
+  const accounts = await accountsCore();
+  const requireLoaded = (): never => {
+    throw new VaultError("invalid_request", "unloaded");
+  };
+  await assert.rejects(recovered(accounts, {}, undefined, { requireLoaded }), /unloaded/);
+  await accounts.core.node.turns.during(accounts.core.stopLeaderTasks());
 });
 
 test("a recovery that sealing interrupted is cleaned up in the same term", async (t) => {
@@ -134,6 +145,7 @@ test("an upgrade that was running in the snapshot continues", async () => {
     thread: { ...time, barrier, transactor, consensus, nextId: () => node.nextId() },
     removal,
     requireRoom: () => {},
+    requireLoaded: () => {},
     identity: {} as Identity,
     snapshot,
     by: { accessor: undefined, authorizeAgain: () => {}, event },
@@ -183,6 +195,7 @@ test("a mount is not recovered into a namespace that is deleted meanwhile", asyn
     thread: { ...time, barrier, transactor, consensus, nextId: () => node.nextId() },
     removal,
     requireRoom: () => {},
+    requireLoaded: () => {},
     identity: {} as Identity,
     snapshot: { rawPages },
     by: { accessor: undefined, authorizeAgain: () => {}, event },
