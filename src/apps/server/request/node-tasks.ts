@@ -77,8 +77,8 @@ export class NodeTasks {
       telemetry,
       audit,
       writeAsNode,
-      checkSnapshots: async (closing) =>
-        isHeld() ? {} : schedules.checkNewest(thread.status.isOpenLeader, isMember, closing),
+      checkSnapshots: async (isLeader, closing) =>
+        isHeld() ? {} : schedules.checkNewest(isLeader, isMember, closing),
     });
   }
 

@@ -44,7 +44,10 @@ export interface NodeVerificationOptions {
   readonly parts: Pick<ServerServices, "effectServices">;
   readonly audit: { readonly deviceCount: number };
   readonly writeAsNode: WriteAsNode;
-  readonly checkSnapshots: (closing: AbortSignal) => Promise<NodeReport["snapshotProblems"]>;
+  readonly checkSnapshots: (
+    isLeader: boolean,
+    closing: AbortSignal,
+  ) => Promise<NodeReport["snapshotProblems"]>;
 }
 
 type CheckedState = ReturnType<StateCheck["conclude"]> &
@@ -131,14 +134,15 @@ export class NodeVerification {
     const asked = thread.cache.read(verificationRecord, VERIFICATION_KEY).value;
     if (!asked || asked.id === this.#id || Object.hasOwn(asked.reports, this.#name)) return;
     this.#id = asked.id;
-    this.#running = this.#running.then(() => this.#run(asked.id));
+    const wasLeader = thread.status.isOpenLeader;
+    this.#running = this.#running.then(() => this.#run(asked.id, wasLeader));
   }
 
   /** Never rejects. */
-  async #run(id: string): Promise<void> {
+  async #run(id: string, wasLeader: boolean): Promise<void> {
     const { writeAsNode } = this.#options;
     try {
-      const report = await this.#check();
+      const report = await this.#check(wasLeader);
       if (report === undefined || id !== this.#id) return;
       await writeAsNode(`sys/${VERIFICATION_REPORT}`, {
         id,
@@ -156,7 +160,7 @@ export class NodeVerification {
   }
 
   /** @returns undefined when the node stops. @throws VaultError sealed */
-  async #check(): Promise<NodeReport | undefined> {
+  async #check(wasLeader: boolean): Promise<NodeReport | undefined> {
     const { thread, peers, node, telemetry, audit, data } = this.#options;
     const found = await this.#checkState().catch((error: unknown) => {
       if (isCorruption(error)) return CORRUPT;
@@ -169,7 +173,9 @@ export class NodeVerification {
     // These checks read records too.
     const isReadable = state.records > 0;
     const { signal } = this.#closing;
-    const snapshotProblems = isReadable ? await this.#options.checkSnapshots(signal) : {};
+    // After a step-down, the new leader may already have reported without checking the buckets.
+    const isLeader = wasLeader || thread.status.isOpenLeader;
+    const snapshotProblems = isReadable ? await this.#options.checkSnapshots(isLeader, signal) : {};
     if (signal.aborted) return undefined;
     return {
       ...state,
