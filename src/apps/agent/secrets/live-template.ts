@@ -68,7 +68,8 @@ export class LiveTemplate implements Disposable {
   #timer: NodeJS.Timeout | undefined;
   #latestMs = 0;
   #last: Promise<void> = Promise.resolve();
-  #hasRendered = false;
+  /** Counts the complete renderings. */
+  #renderings = 0;
   #awaitsFile = false;
   #isClosed = false;
 
@@ -90,9 +91,9 @@ export class LiveTemplate implements Disposable {
     this.#files = new LocalFiles(process.cwd(), text.sandboxPath);
   }
 
-  /** Names of the dependencies. While some are missing, those of the last complete rendering are included. */
+  /** Names of the dependencies, including those of the last complete rendering, whose output is in use. */
   get dependencies(): ReadonlySet<string> {
-    return this.#missing.size === 0 && !this.#awaitsFile
+    return this.#dependencies === this.#completeDependencies
       ? this.#dependencies
       : this.#dependencies.union(this.#completeDependencies);
   }
@@ -133,12 +134,17 @@ export class LiveTemplate implements Disposable {
     this.#missing = new Set(missing.map(nameOfDependency));
     responses.want(missing);
     if (missing.length === 0 && !this.#awaitsFile) {
-      this.#completeDependencies = this.#dependencies;
-      this.#hasRendered ||= !(output instanceof Error);
       if (output instanceof Error) onFailed(output);
-      else this.#last = this.#last.then(() => this.#use(output));
+      else this.#complete(output);
     }
     heap.collectIfGrown();
+  }
+
+  #complete(output: Uint8Array): void {
+    this.#completeDependencies = this.#dependencies;
+    const turn = ++this.#renderings;
+    // Skips outdated output, or a slow command would make the file fall further and further behind.
+    this.#last = this.#last.then(() => (turn === this.#renderings ? this.#use(output) : undefined));
   }
 
   #renderOnce(): Evaluation {
@@ -248,7 +254,7 @@ export class LiveTemplate implements Disposable {
   #schedule(): void {
     this.#certificateCalls = undefined;
     // As in Vault Agent, `wait` delays only changes, not the first rendering.
-    const wait = this.#hasRendered ? this.#options.wait : undefined;
+    const wait = this.#renderings > 0 ? this.#options.wait : undefined;
     const { minMs, maxMs } = wait ?? (this.#missing.size > 0 ? INCOMPLETE_WAIT : NO_WAIT);
     const nowMs = performance.now();
     if (this.#timer === undefined) this.#latestMs = nowMs + maxMs;

@@ -81,6 +81,48 @@ test("a template that waits for a missing secret follows changes to its other se
   assert.equal(output, "found");
 });
 
+test("a template that fails keeps the secrets of its last output", () => {
+  const secrets = new Map([
+    ["settings", secretWith("{}")],
+    ["db/creds/app", secretWith("password")],
+  ]);
+  using template = new LiveTemplate({
+    text: { contents: '{{ (secret "settings").Data.v | parseJSON }} {{ (secret "db/creds/app").Data.v }}' },
+    name: "t",
+    heap: { collectIfGrown: () => {} },
+    responses: { get: ({ path }: VaultDependency) => secrets.get(path), want: () => {} },
+    onRendered: () => {},
+    onFailed: () => {},
+  } as never);
+  template.render();
+  secrets.set("settings", secretWith("not JSON"));
+  template.render();
+  assert.deepEqual([...template.dependencies], ["vault.read(settings)", "vault.read(db/creds/app)"]);
+});
+
+test("after a slow command, only the newest output is written", async () => {
+  let value = "";
+  const written: string[] = [];
+  const command = Promise.withResolvers<void>();
+  using template = new LiveTemplate({
+    text: { contents: '{{ (secret "a").Data.v }}' },
+    name: "t",
+    heap: { collectIfGrown: () => {} },
+    responses: { get: () => secretWith(value), want: () => {} },
+    onRendered: (output: Uint8Array) => {
+      written.push(Buffer.from(output).toString());
+      return command.promise;
+    },
+  } as never);
+  for (value of ["first", "outdated", "newest"]) {
+    template.render();
+    await new Promise(setImmediate);
+  }
+  command.resolve();
+  await template.settled();
+  assert.deepEqual(written, ["first", "newest"]);
+});
+
 test("writeToFile keeps the file while a secret is missing", (t) => {
   const folder = mkdtempSync(join(tmpdir(), "coffer-template-"));
   t.after(() => rmSync(folder, { recursive: true }));
