@@ -9,6 +9,7 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
 import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
 import { recountAllLeases } from "#core/quotas/mount-quotas.ts";
+import { confirmCurrentState } from "#core/state/current-state.ts";
 import { OWNER_KEY } from "#core/state/effects-owner-record.ts";
 import { EMPTY_BYTES, encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -306,14 +307,12 @@ export class ImportService {
 
   /** Once this cluster manages the external systems, no more changes are imported from the old server. */
   watch(parts: CoreServices): void {
-    const { barrier, cache, consensus, logger, status } = this.#options.thread;
+    const { barrier, cache, logger } = this.#options.thread;
     this.#mounts = parts.mounts;
     const isReleased = (): boolean => !barrier.isSealed && !parts.effectServices.effectsOwner.holdReason();
     const removeKept = async (): Promise<void> => {
       // An import may follow the release: in the log that a restarted node replays, or while this waited.
-      const isCurrent = await (status.openLeaderTerm === undefined
-        ? consensus.followerGate()
-        : consensus.readGate());
+      const isCurrent = await confirmCurrentState(this.#options.thread);
       cache.refresh();
       if (isCurrent && isReleased()) await this.#kept.removeOthers();
     };

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import type { NamespaceRef } from "#core/model/services.ts";
 import { oldestVersion } from "#core/sealing/seal-records.ts";
+import { confirmCurrentState } from "#core/state/current-state.ts";
 import type { WriteOrigin } from "#core/state/write-note.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
@@ -173,13 +174,17 @@ export class LoadedSnapshots {
     if (thread.barrier.isSealed) return;
     if (this.#opened && this.#opened.id !== this.present?.id) this.forget();
     if (index !== 0 || this.#isLoading) return;
-    await this.#inTurn(async () => {
-      if (thread.barrier.isSealed) return;
+    const isUnused = (name: string): boolean => {
+      if (thread.barrier.isSealed) return false;
       const { present } = this;
-      for (const name of await readdir(dataDirectory)) {
-        const isOld = /^loaded-[1-9]/.test(name) && !(present && name.endsWith(present.id));
-        if (isOld) await rm(join(dataDirectory, name), { recursive: true, force: true });
-      }
+      return !(present && name.endsWith(present.id));
+    };
+    await this.#inTurn(async () => {
+      const copies = (await readdir(dataDirectory)).filter((name) => /^loaded-[1-9]/.test(name));
+      // After a crash, the record of a copy may be in the part of the log that is not applied yet.
+      if (!copies.some(isUnused) || !(await confirmCurrentState(thread))) return;
+      for (const name of copies.filter(isUnused))
+        await rm(join(dataDirectory, name), { recursive: true, force: true });
     });
   }
 

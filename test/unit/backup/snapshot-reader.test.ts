@@ -104,19 +104,21 @@ test("only one of several simultaneous loads on different threads succeeds", asy
   assert.equal(readdirSync(data).length, 1);
 });
 
-async function aLoadedSnapshot(t: TestContext) {
+async function aLoadedSnapshot(t: TestContext, isCurrent = true) {
   const { thread, clock, store, node } = await aCore();
   const memory = {
     status: new SharedArrayBuffer(NODE_STATUS_BYTES),
     keys: new SharedArrayBuffer(KEY_MEMORY_BYTES),
   };
+  const consensus = { readGate: () => isCurrent, followerGate: () => isCurrent };
+  const dataDirectory = mkdtempSync(join(folder, "loaded-"));
   const loaded = new LoadedSnapshots({
-    thread: { ...thread, clock, store, memory, status: node.status } as unknown as CoreResources,
+    thread: { ...thread, clock, store, memory, consensus, status: node.status } as unknown as CoreResources,
     assemble: () => ({}) as CoreServices,
     requireFreePorts: () => assert.fail("nothing is recovered"),
     live: () => assert.fail("nothing is recovered"),
     outdatedMembers: () => [],
-    dataDirectory: mkdtempSync(join(folder, "loaded-")),
+    dataDirectory,
     record: { nodeId: "one" },
     index: 0,
   });
@@ -125,8 +127,15 @@ async function aLoadedSnapshot(t: TestContext) {
     filesAround(contentOf([storedRecord(KEY, thread.barrier.encrypt(KEY, utf8("v")))])),
   );
   const load = async () => (await loaded.load(inChunks(archive))).id;
-  return { loaded, node, load, id: await load() };
+  return { loaded, node, load, dataDirectory, id: await load() };
 }
+
+for (const isCurrent of [true, false])
+  test(`a copy without a record is ${isCurrent ? "deleted" : "kept while the state may be outdated"}`, async (t) => {
+    const { loaded, dataDirectory, id } = await aLoadedSnapshot(t, isCurrent);
+    await loaded.unload(id);
+    assert.equal(readdirSync(dataDirectory).length, isCurrent ? 0 : 1);
+  });
 
 test("a late request to unload a snapshot leaves its successor loaded", async (t) => {
   const { loaded, load, id } = await aLoadedSnapshot(t);

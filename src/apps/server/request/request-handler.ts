@@ -19,6 +19,7 @@ import {
   serveWithProofOfLeadership,
 } from "#core/pipeline/proof-of-leadership.ts";
 import { isSelfInitPending, SELF_INIT_PENDING } from "#core/sealing/self-init-record.ts";
+import { confirmCurrentState } from "#core/state/current-state.ts";
 import type { Outcome } from "#http-api/write-response.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
@@ -248,8 +249,7 @@ function requireCurrentState(
 ): MaybePromise<void> {
   const isOpen = (path.access === "none" || request.isFromNode === true) && !concernsSnapshot(request);
   if (isOpen || !(request.token || path.callerToken)) return;
-  const gate = status.openLeaderTerm === undefined ? consensus.followerGate() : consensus.readGate();
-  return andThen(gate, (isCurrent) => {
+  return andThen(confirmCurrentState({ status, consensus }), (isCurrent) => {
     if (isCurrent || path.withoutLeader === "always") return;
     if (path.withoutLeader === "after-contact" && status.get("hasKnownLeader") === 1) return;
     throw new VaultError("no_leader", "local node not active but active cluster node not found");
