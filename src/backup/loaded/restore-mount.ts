@@ -5,12 +5,13 @@ import type { Identity } from "#core/identity/identity.ts";
 import { recoverAliases } from "#core/identity/mount-aliases.ts";
 import { leaseKey } from "#core/leases/lease-entry.ts";
 import type { MountRecovery, OpenMount } from "#core/model/route.ts";
+import { pathAndAbove } from "#core/mounts/mount-names.ts";
 import type { MountRemoval } from "#core/mounts/mount-removal.ts";
 import { recoverUpgrade } from "#core/mounts/mount-upgrade.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { recoverQuotas } from "#core/quotas/mount-quotas.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
-import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
+import { namespaceKey, namespaceLocked, namespaceRecord } from "#core/state/namespace-record.ts";
 import { STEP_BYTES, type Transaction } from "#core/state/transaction.ts";
 import { loginKey } from "#core/tokens/token-records.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
@@ -105,13 +106,16 @@ export async function restoreMount(
   }
 }
 
-/** The deletion of a namespace does not see a mount that is still being recovered. @throws VaultError */
+/** Deleting or locking a namespace does not stop a recovery that is in progress. @throws VaultError */
 function requireOpenNamespace(transaction: Transaction, namespace: string, entry: MountEntry): void {
   if (namespace === ROOT_NAMESPACE) return;
   const { namespacePath = "" } = entry;
   const live = transaction.read(namespaceRecord, namespaceKey(namespacePath));
   if (live?.id !== namespace || live.isClosing)
     throwInvalid(`not recovered: the namespace ${namespacePath} was deleted`);
+  for (const path of pathAndAbove(namespacePath))
+    if (transaction.read(namespaceRecord, namespaceKey(path))?.unlockKeyHash !== undefined)
+      throw namespaceLocked(path);
 }
 
 async function warningsOf(

@@ -176,7 +176,8 @@ for (const pending of [{ next: "known", repeatAtMs: 1 }, { next: "borrowed" }])
     assert.deepEqual(result, entry);
   });
 
-test("a mount is not recovered into a namespace that is deleted meanwhile", async () => {
+/** Recovers a mount into a namespace whose record gets `change` while the records are copied. */
+async function recoverDuring(change: object): Promise<string[]> {
   const { core } = await accountsCore();
   const { thread, node, clock, consensus, store } = core;
   const { barrier, transactor, removal } = thread;
@@ -186,7 +187,7 @@ test("a mount is not recovered into a namespace that is deleted meanwhile", asyn
   const key = namespaceKey(team.path);
   await node.turns.during(transactor.run((now) => now.write(namespaceRecord, key, team)));
   async function* rawPages(prefix: string) {
-    await transactor.run((now) => now.write(namespaceRecord, key, { ...team, isClosing: true }));
+    await transactor.run((now) => now.write(namespaceRecord, key, { ...team, ...change }));
     yield* store.rawPages(prefix);
   }
   const time = { pause: clock.pause, monotonicMs: () => clock.monotonicMs() };
@@ -201,6 +202,13 @@ test("a mount is not recovered into a namespace that is deleted meanwhile", asyn
     by: { accessor: undefined, authorizeAgain: () => {}, event },
     reader: new Transaction({ store, barrier, nowMs: clock.logTimeMs() }),
   };
-  const recovery = restoreMount(options, team.id, { entry, engine: mount.engine });
-  await assert.rejects(node.turns.during(recovery), /the namespace team\/ was deleted/);
+  return await node.turns.during(restoreMount(options, team.id, { entry, engine: mount.engine }));
+}
+
+test("a mount is not recovered into a namespace that is deleted meanwhile", async () => {
+  await assert.rejects(recoverDuring({ isClosing: true }), /the namespace team\/ was deleted/);
+});
+
+test("a mount is not recovered into a namespace that is locked meanwhile", async () => {
+  await assert.rejects(recoverDuring({ unlockKeyHash: "hash" }), { code: "namespace_locked" });
 });
