@@ -125,13 +125,14 @@ export class SnapshotBucket implements SnapshotStorage {
         throw new Error(`${this.urlOf(name)} is missing after the upload`);
       return `the stored snapshot was not read back: ${stored.message}`;
     }
-    if ((await sumOf(stored)) === (await sumOf(createReadStream(file)))) return "";
+    if ((await sumOf(downloaded(stored, this.urlOf(name)))) === (await sumOf(createReadStream(file))))
+      return "";
     await this.remove(name);
     throw new Error(`${this.urlOf(name)} differs from the uploaded snapshot`);
   }
 
   async *open(name: string): AsyncGenerator<Uint8Array> {
-    yield* await this.#calls.open(this.#folder + name);
+    yield* downloaded(await this.#calls.open(this.#folder + name), this.urlOf(name));
   }
 
   async names(): Promise<readonly string[]> {
@@ -154,6 +155,16 @@ export class SnapshotBucket implements SnapshotStorage {
 
   close(): void {
     this.#calls.close();
+  }
+}
+
+/** Node reports a response that is cut off only as "aborted". */
+async function* downloaded(body: AsyncIterable<Uint8Array>, url: string): AsyncGenerator<Uint8Array> {
+  try {
+    yield* body;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ECONNRESET") throw error;
+    throw new Error(`the connection closed during the download of ${url}`, { cause: error });
   }
 }
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
-import { createServer } from "node:http";
+import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -93,13 +93,14 @@ async function aBucket(t: TestContext, page?: (token: string | null) => string) 
   const objects = new Map<string, Buffer>();
   const targets: string[] = [];
   /** Each runs before its kind of request, and may return the status of the response. */
-  const faults: Partial<Record<string, () => unknown>> = {};
+  const faults: Partial<Record<string, (response: ServerResponse) => unknown>> = {};
   const server = createServer(async (request, response) => {
     targets.push(request.url ?? "");
     const { pathname, searchParams: query } = new URL(request.url ?? "", "http://bucket");
     const key = pathname.slice("/b/".length);
     const body = await buffer(request);
-    const status = await faults[key === "" ? "LIST" : (request.method ?? "")]?.();
+    const status = await faults[key === "" ? "LIST" : (request.method ?? "")]?.(response);
+    if (response.headersSent) return;
     if (typeof status === "number") return void response.writeHead(status).end();
     if (request.method === "DELETE") return void response.writeHead(403).end();
     if (request.method === "PUT") objects.set(key, body);
@@ -214,4 +215,13 @@ test("a node that stops aborts its check", async (t) => {
   const closing = new AbortController();
   faults.GET = () => closing.abort();
   assert.match(await check(closing.signal), /cannot check/);
+});
+
+test("a download that is cut off is reported with its URL", async (t) => {
+  const { faults, run, check } = await afterFirstUpload(t);
+  faults.GET = (response) =>
+    response.writeHead(200, { "content-length": 100 }).write("\x1f", () => response.socket?.end());
+  const expected = /the connection closed during the download of http.*\.snap/;
+  assert.match(await check(), expected);
+  assert.match((await run()).last_snapshot_error, expected);
 });
