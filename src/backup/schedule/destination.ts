@@ -115,9 +115,9 @@ function urlOf(field: string, given: string, isPlain: boolean): string {
 }
 
 /** Equal for schedules that write files of the same names to the same place. */
-export async function locationOf(schedule: Schedule): Promise<string> {
+export async function locationOf(schedule: Schedule, { followsLinks = true } = {}): Promise<string> {
   const { path_prefix: prefix, file_prefix: file } = schedule;
-  if (schedule.storage_type === "local") return join(await resolved(prefix), file);
+  if (schedule.storage_type === "local") return join(followsLinks ? await resolved(prefix) : prefix, file);
   return `${describe(schedule).address}/${withoutSlashes(prefix)}/${file}`;
 }
 

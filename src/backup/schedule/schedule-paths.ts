@@ -202,7 +202,9 @@ async function requireOwnLocation(
   { name, schedule }: Pick<NamedSchedule, "name" | "schedule">,
   stored: readonly NamedSchedule[],
 ): Promise<void> {
-  const locate = (one: Schedule): Promise<string> => withDirectoryDeadline(one, () => locationOf(one));
+  let followsLinks = true;
+  const locate = (one: Schedule): Promise<string> =>
+    followsLinks ? withDirectoryDeadline(one, () => locationOf(one)) : locationOf(one, { followsLinks });
   const location = await locate(schedule);
   const sharing: string[] = [];
   // Resolving a directory hangs if its file system does, so only possible matches are resolved.
@@ -211,8 +213,12 @@ async function requireOwnLocation(
       storage_type === schedule.storage_type && file_prefix === schedule.file_prefix,
   );
   // A stored schedule with invalid settings or a hanging directory writes nowhere.
-  for (const one of similar)
-    if ((await locate(one.schedule).catch(() => "")) === location) sharing.push(one.name);
+  for (const one of similar) {
+    const found = await locate(one.schedule).catch(() => undefined);
+    // The other directories may be on the same file system, and each would block another thread.
+    if (found === undefined) followsLinks = false;
+    if (found === location) sharing.push(one.name);
+  }
   const [other] = sharing;
   if (other !== undefined && !sharing.includes(name))
     throwInvalid(`file_prefix: ${otherSchedule(call, other)} already uses this prefix in the same location`);

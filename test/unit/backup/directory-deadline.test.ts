@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
+import fs from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import { test } from "node:test";
 import { withDirectoryDeadline } from "#backup/schedule/directory-deadline.ts";
+import { CONFIG, scheduleFixture } from "#test/snapshot-schedules.ts";
+
+const { scheduling, inFolder } = scheduleFixture();
 
 test("requests for a directory that hangs time out, and only the first one reaches it", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
@@ -20,4 +25,26 @@ test("requests for a directory that hangs time out, and only the first one reach
   );
   resumed.resolve();
   assert.equal(await withDirectoryDeadline(schedule, async () => calls), 1);
+});
+
+test("writing a schedule blocks one thread, however many other directories hang", async (t) => {
+  const core = await scheduling();
+  for (const name of ["a", "b", "c", "d"]) await core.post(`${CONFIG}/${name}`, inFolder(`hanging/${name}`));
+  const resumed = Promise.withResolvers<string>();
+  let blocked = 0;
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const realpath = t.mock.method(fs, "realpath", async (path: string) => {
+    if (!path.includes("/hanging/")) return path;
+    blocked++;
+    t.mock.timers.tick(10_000);
+    return await resumed.promise;
+  });
+  syncBuiltinESMExports();
+  t.after(() => {
+    resumed.resolve("");
+    realpath.mock.restore();
+    syncBuiltinESMExports();
+  });
+  const { status } = await core.post(`${CONFIG}/spare`, inFolder("spare"));
+  assert.deepEqual([status, blocked], [204, 1]);
 });
