@@ -201,6 +201,11 @@ export class SnapshotSchedules {
   async #run(one: NamedSchedule, leading: AbortSignal): Promise<void> {
     const { thread, meter, logger, audit } = this.#options;
     const { name, schedule, status } = one;
+    // Two runs in one second would share a file name, so this one would overwrite the newest snapshot.
+    if (Math.floor(status.startedMs / 1000) === Math.floor(thread.logTimeMs() / 1000)) {
+      await thread.pause(1000, leading);
+      if (leading.aborted) return;
+    }
     const limitMs = Math.min(Math.max(schedule.interval * 1000, RUN_LIMITS_MS.least), RUN_LIMITS_MS.most);
     const signal = AbortSignal.any([leading, this.#timeout(limitMs)]);
     const progress: RunProgress = {

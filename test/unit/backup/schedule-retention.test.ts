@@ -299,3 +299,13 @@ test("failed uploads do not count toward retain, and are deleted with the snapsh
   await runs(core, 1);
   assert.equal(store.names.length, 3);
 });
+
+test("a run in the same second as the previous one fits into local_max_space", async (t) => {
+  const settings = { retain: 2, local_max_space: 2 * archive.length };
+  const core = await daily("twice", settings, 2);
+  await core.post(`${CONFIG}/daily`, inFolder("twice", settings));
+  // The test clock's own pause does not advance log time.
+  t.mock.method(core.clock, "pause", async (ms: number) => core.clock.advanceMs(ms));
+  await leading(core).look();
+  assert.equal((await statusOf(core)).last_snapshot_error, "");
+});
