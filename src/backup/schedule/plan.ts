@@ -4,6 +4,13 @@ import type { Schedule, ScheduleStatus } from "./schedule-record.ts";
 
 const FIRST_PAUSE_MS = 60_000;
 const LONGEST_PAUSE_MS = 3_600_000;
+const CHECK_MS = 15_000;
+const CHECK_BYTES_PER_MS = 1000;
+
+/** The timeout for checking a snapshot. The duration of its run allows for an unexpectedly slow link. */
+export function checkLimitMs({ bytes, startedMs, endedMs }: ScheduleStatus["kept"]): number {
+  return CHECK_MS + Math.ceil(bytes / CHECK_BYTES_PER_MS) + (endedMs - startedMs);
+}
 
 /** Failed attempts are retried with exponential backoff. */
 export function dueAfter(

@@ -176,7 +176,9 @@ async function save(call: WriteCall, dataDirectory: string): Promise<undefined> 
   await requireOwnLocation(call, { name, schedule }, stored);
   transaction.write(scheduleRecord, scheduleKey(name), schedule);
   const status = transaction.read(statusRecord, statusKey(name)) ?? NO_STATUS;
-  transaction.write(statusRecord, statusKey(name), { ...status, dueMs: 0 });
+  // The integrity check reports a first snapshot that is overdue.
+  const dueMs = status.kept.url === "" ? transaction.nowMs : 0;
+  transaction.write(statusRecord, statusKey(name), { ...status, dueMs });
 }
 
 /** Settings that decide where a secret is sent, or whose it is. Region and bucket can be part of the host. */

@@ -14,7 +14,7 @@ import type { Request } from "#sdk/logical/request.ts";
 import { closeAfter } from "#storage/snapshot/read-archive.ts";
 import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
 import type { ServerCloudAccess } from "./open-storage.ts";
-import { dueAfter, type Series, seriesOf, snapshotName } from "./plan.ts";
+import { checkLimitMs, dueAfter, type Series, seriesOf, snapshotName } from "./plan.ts";
 import { applyRetention, messageOf, type Run, usedBytes } from "./retention.ts";
 import {
   BEGUN_KEY,
@@ -22,6 +22,7 @@ import {
   firstSchedule,
   MAX_RETAINED,
   type NamedSchedule,
+  NO_STATUS,
   type ScheduleStatus,
   scheduleKey,
   scheduleRecord,
@@ -67,8 +68,6 @@ const LOOK_MS = 5000;
 const HOUR_MS = 3_600_000;
 /** A run may last one interval, within these limits. Meanwhile the other schedules wait. */
 const RUN_LIMITS_MS = { least: HOUR_MS, most: 6 * HOUR_MS };
-const CHECK_MS = 15_000;
-const CHECK_BYTES_PER_MS = 1000;
 const LOAD_TIMED_OUT = "the snapshot was stored, but loading it timed out";
 
 interface RunProgress {
@@ -118,6 +117,8 @@ export class SnapshotSchedules {
       transaction.write(begunRecord, BEGUN_KEY, {});
       if (transaction.has(scheduleKey("daily"))) return;
       transaction.write(scheduleRecord, scheduleKey("daily"), firstSchedule(snapshotFolder));
+      const status = transaction.read(statusRecord, statusKey("daily")) ?? NO_STATUS;
+      transaction.write(statusRecord, statusKey("daily"), { ...status, dueMs: transaction.nowMs });
     });
   }
 
@@ -185,8 +186,7 @@ export class SnapshotSchedules {
       const damage = await damageOf(storage.open(file));
       return damage && `the newest snapshot is truncated or damaged: ${kept.url}: ${damage}`;
     };
-    // The duration of the run allows for a link that is slower than expected.
-    const limitMs = CHECK_MS + Math.ceil(kept.bytes / CHECK_BYTES_PER_MS) + (kept.endedMs - kept.startedMs);
+    const limitMs = checkLimitMs(kept);
     try {
       return await this.#access.use(schedule, AbortSignal.any([closing, this.#timeout(limitMs)]), check);
     } catch (error) {

@@ -25,6 +25,10 @@ interface ScheduledSnapshots {
   readonly ageMs: number | undefined;
   /** The last attempt's error; "": it succeeded. */
   readonly error: string;
+  /** The timeout for checking the newest snapshot. */
+  readonly checkMs: number;
+  /** Time since the next run became due. */
+  readonly overdueMs: number;
 }
 
 const DAY_MS = 86_400_000;
@@ -35,6 +39,8 @@ const CLOCK_MS = 2000;
 /** A restore needs space for the snapshot alongside the data that it replaces. */
 const SPACE_FACTOR = 2;
 const MIN_FREE_BYTES = 1024 ** 3;
+/** A new schedule has this long to save its first snapshot. */
+const FIRST_RUN_MS = 60_000;
 
 const REPLACE_NODE =
   "Replace the node's data: remove it from the cluster (operator raft remove-peer), empty its data directory, and restart it.";
@@ -250,11 +256,16 @@ function ofSnapshots(schedules: readonly ScheduledSnapshots[]): readonly Check[]
       "Schedule them in the web UI (Cluster, Snapshots), or write sys/storage/raft/snapshot-auto/config/daily.";
     return [found("warn", "snapshots", "none are scheduled", advice)];
   }
-  return schedules.flatMap(({ name, intervalMs, ageMs = 0, error }) => {
-    if (error === "" && ageMs <= 2 * intervalMs) return [];
-    const message = error === "" ? `the newest is ${Math.floor(ageMs / 3_600_000)} hours old` : error;
+  return schedules.flatMap(({ name, intervalMs, ageMs, error, overdueMs }) => {
     const advice = `See sys/storage/raft/snapshot-auto/status/${name}.`;
-    return [found("fail", `snapshots ${name}`, message, advice)];
+    const finding = (status: CheckStatus, message: string): Check[] => [
+      found(status, `snapshots ${name}`, message, advice),
+    ];
+    if (error !== "") return finding("fail", error);
+    if (ageMs === undefined)
+      return overdueMs > FIRST_RUN_MS ? finding("warn", "no snapshot has been saved yet") : [];
+    if (ageMs <= 2 * intervalMs) return [];
+    return finding("fail", `the newest is ${Math.floor(ageMs / 3_600_000)} hours old`);
   });
 }
 

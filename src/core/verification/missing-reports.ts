@@ -16,6 +16,7 @@ export interface CheckedMember {
 interface Members {
   readonly members: ReadonlyMap<string, CheckedMember>;
   readonly nowMs: number;
+  readonly snapshots?: readonly { readonly checkMs: number }[];
 }
 
 /** Integrity checks shipped in the same release as this level. */
@@ -28,8 +29,13 @@ const BYTES_PER_MS = 500;
 const UNKNOWN_SIZE_MS = 3_600_000;
 
 /** Names of the members whose report is still to be expected. */
-export function awaitedMembers(verification: Verification, { members, nowMs }: Members): string[] {
-  if (nowMs - verification.startedAtMs > allowedMs(verification)) return [];
+export function awaitedMembers(
+  verification: Verification,
+  { members, nowMs, snapshots = [] }: Members,
+): string[] {
+  // One node may have to check all snapshots in turn.
+  const snapshotsMs = snapshots.reduce((sum, { checkMs }) => sum + checkMs, 0);
+  if (nowMs - verification.startedAtMs > allowedMs(verification) + snapshotsMs) return [];
   const unreported = [...members].filter(([node]) => !Object.hasOwn(verification.reports, node));
   return unreported.filter(([, member]) => obstacleOf(member) === undefined).map(([node]) => node);
 }

@@ -1,5 +1,6 @@
 // The paths of `sys/`, each declared by the part of the core that it belongs to.
 
+import { checkLimitMs } from "#backup/schedule/plan.ts";
 import { storedSchedules } from "#backup/schedule/schedule-record.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import { failoverPaths } from "#cluster/membership/paths/failover-paths.ts";
@@ -99,6 +100,8 @@ export function systemPaths(options: AssembleOptions, parts: SystemPathServices)
           intervalMs: schedule.interval * 1000,
           ageMs: status.kept.endedMs === 0 ? undefined : transaction.nowMs - status.kept.endedMs,
           error: status.error,
+          checkMs: checkLimitMs(status.kept),
+          overdueMs: transaction.nowMs - status.dueMs,
         })),
       }),
       () => thread.clock.wallMs(),

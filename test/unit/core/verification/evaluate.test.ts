@@ -224,3 +224,19 @@ test("a node whose data has a Shamir seal despite auto-unseal fails", () => {
     "fail two: auto-unseal is configured, but the data has a Shamir seal",
   ]);
 });
+
+const DAILY = { name: "daily", intervalMs: DAY_MS, ageMs: 0, error: "", checkMs: 15_000, overdueMs: 0 };
+
+test("a check also waits for the time that the snapshot checks may take", () => {
+  const check = { id: "1", startedAtMs: NOW_MS - 40_000, reports: { one: HEALTHY, two: HEALTHY } };
+  assert.deepEqual(awaitedMembers(check, { ...facts, snapshots: [DAILY, DAILY] }), ["three"]);
+});
+
+test("a schedule whose first snapshot is overdue causes a warning", () => {
+  const after = (overdueMs: number) =>
+    judged({}, { ...facts, snapshots: [{ ...DAILY, ageMs: undefined, overdueMs }] });
+  assert.deepEqual(
+    [after(5000), after(61_000)],
+    [[], ["warn snapshots daily: no snapshot has been saved yet"]],
+  );
+});
