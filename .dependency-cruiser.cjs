@@ -38,7 +38,7 @@ const nodeImporters = {
   crypto: "lib/crypto",
   worker_threads: "apps/server|storage|raft/node",
   child_process: "apps/local|apps/chaos|apps/cli|apps/agent|plugins/program|integrations/pkcs11",
-  ffi: "integrations/systemd|apps/server/syslog|integrations/pkcs11/module",
+  ffi: "integrations/systemd|apps/server/(main|syslog)|integrations/pkcs11/module",
 };
 const layersOfModules = ["engines", "auth", "integrations/clouds", "seals", "core"];
 /** Folders of `core` that are layers, not modules. */
