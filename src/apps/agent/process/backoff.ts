@@ -44,7 +44,7 @@ export class Limiter {
   readonly #countedMs: number;
   #free: number;
 
-  /** @param countedMs a longer task frees its slot, so that an unresponsive system does not delay the others */
+  /** @param countedMs a longer task frees its slot, so that one that hangs does not delay the others */
   constructor(most: number, countedMs = MAX_TIMER_MS) {
     this.#free = most;
     this.#countedMs = countedMs;

@@ -72,7 +72,7 @@ export class SiteSteps {
     }
   }
 
-  /** A halt waits for a running restore, which may wait for disk space. The step continues after a timeout. */
+  /** A halt waits for a restore, which may wait for disk space. The step continues after a timeout. */
   async #takeInTime(step: SiteStep): Promise<NodeState> {
     const done = new AbortController();
     const late = this.#options.thread.pause(TIMEOUT_MS, done.signal);
