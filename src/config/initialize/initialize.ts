@@ -31,7 +31,10 @@ export interface SelfInitOptions {
 
 export const REQUEST_OPERATIONS = ["create", "update", "patch", "read", "list", "scan", "delete"] as const;
 
-const NO_CONDITIONS = rejected("conditions are not supported; remove the block instead");
+/** An empty condition is not true, so ignoring it would run requests that were meant to be skipped. */
+const NO_CONDITIONS = rejected("conditions are not supported; remove the block instead", {
+  rejectsEmpty: true,
+});
 
 export const INITIALIZE = {
   title: 'initialize "name"',

@@ -16,6 +16,8 @@ export interface KeyRule {
   readonly fileWinsOnReload?: boolean;
   /** Never shown in a message, the log or a response. */
   readonly secret?: boolean;
+  /** For a rejected key whose empty value has a meaning, and so cannot be treated as unset. */
+  readonly rejectsEmpty?: boolean;
   /** The value is read under another name, outside this block. */
   readonly isReadElsewhere?: boolean;
 }

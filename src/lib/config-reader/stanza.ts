@@ -201,8 +201,8 @@ export class Stanza<in Key extends string> {
     const value = this.#given(key);
     if (this.#readKeys.has(key) || value === undefined) return;
     if (rule.use === "refused") {
-      // An empty value restricts nothing, and templates often render one.
-      if (value.kind === "string" && value.value === "") return;
+      // Templates often render an empty value for an unset key.
+      if (value.kind === "string" && value.value === "" && !rule.rejectsEmpty) return;
       this.#problem(value.position, key, `is rejected: ${rule.description}`);
       return;
     }

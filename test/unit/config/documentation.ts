@@ -17,6 +17,8 @@ export function renderTables(): string {
     ...table(["Parameters", "Stanza", "Reason"], others("ignored")),
     "## Rejected parameters",
     "",
+    "These parameters prevent startup. An empty string counts as unset, except for `when`.",
+    "",
     ...table(["Parameters", "Stanza", "Reason"], others("refused")),
     END,
   ].join("\n");
