@@ -205,7 +205,8 @@ async function reportCommand(call: Call<FlagSet>, error: unknown, name: string):
   if (held) return await reportHeld(call, held, name);
   const { ShownRequest, showRequest } = await import("./dry-run.ts");
   if (!(error instanceof ShownRequest)) return await call.attempt("", Promise.reject(error));
-  call.say(showRequest(error.request, call));
+  const { tlsOf } = await import("./open-client.ts");
+  call.say(showRequest(error.request, call, tlsOf(call.terminal.environment, call.shared)));
   return 0;
 }
 

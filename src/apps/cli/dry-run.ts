@@ -1,10 +1,9 @@
 // -output-curl-string and -output-policy: a request is printed as curl command or needed policy, not sent.
 import { doubleQuotedWord, shellWord } from "#lib/base/shell-word.ts";
-import { setting } from "#lib/client/environment.ts";
 import { originOf } from "#lib/client/server-address.ts";
+import type { TlsSettings } from "#lib/client/tls-settings.ts";
 import type { Transport, WireRequest, WireResponse } from "#lib/client/transport.ts";
 import type { SharedFlags } from "./flags/shared-flags.ts";
-import type { Terminal } from "./terminal.ts";
 
 /** Thrown instead of sending the request. */
 export class ShownRequest extends Error {
@@ -31,29 +30,34 @@ export class DryRunTransport implements Transport {
 interface ShowOptions {
   readonly program: string;
   readonly shared: SharedFlags;
-  readonly terminal: Terminal;
 }
 
-export function showRequest(request: WireRequest, { program, shared, terminal }: ShowOptions): string {
-  if (shared["output-policy"]) return policyString(request);
-  return curlString(request, {
-    program,
-    skipVerify: shared["tls-skip-verify"] ?? false,
-    caFile: shared["ca-cert"] ?? setting(terminal.environment, "CACERT"),
-  });
+export function showRequest(
+  request: WireRequest,
+  { program, shared }: ShowOptions,
+  tls: TlsSettings,
+): string {
+  return shared["output-policy"] ? policyString(request) : curlString(request, program, tls);
 }
 
-interface CurlOptions {
-  readonly program: string;
-  readonly skipVerify: boolean;
-  readonly caFile: string | undefined;
+function tlsOptions({ skipVerify, caFile, caDirectory, certificateFile, keyFile }: TlsSettings): string[] {
+  const files = {
+    cacert: caFile,
+    // The client ignores the directory if it has a file, but curl would trust both.
+    capath: caFile === undefined ? caDirectory : undefined,
+    // curl reads the text after a colon as a password.
+    cert: certificateFile?.replace(/[:\\]/g, "\\$&"),
+    key: keyFile,
+  };
+  const options = Object.entries(files).flatMap(([name, path]) =>
+    path ? `--${name} ${shellWord(path)}` : [],
+  );
+  return skipVerify ? ["--insecure", ...options] : options;
 }
 
 /** For a POSIX shell. The token is read when the command runs, so that the history does not show it. */
-function curlString(request: WireRequest, { program, skipVerify, caFile }: CurlOptions): string {
-  const words = ["curl"];
-  if (skipVerify) words.push("--insecure");
-  if (caFile !== undefined) words.push(`--cacert ${shellWord(caFile)}`);
+function curlString(request: WireRequest, program: string, tls: TlsSettings): string {
+  const words = ["curl", ...tlsOptions(tls)];
   if (request.address.socketPath !== undefined)
     words.push(`--unix-socket ${shellWord(request.address.socketPath)}`);
   if (request.method !== "GET") words.push(`-X ${request.method}`);

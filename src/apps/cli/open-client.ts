@@ -6,6 +6,7 @@ import { HEADERS_FORM, type Header, isReservedHeader, parseHeaders } from "#lib/
 import { setting, settingName } from "#lib/client/environment.ts";
 import type { RateLimit } from "#lib/client/exchange.ts";
 import { proxyToVault } from "#lib/client/proxy-settings.ts";
+import type { TlsSettings } from "#lib/client/tls-settings.ts";
 import { type ClientOptions, VaultClient } from "#lib/client/vault-client.ts";
 import { CliError } from "./cli-error.ts";
 import type { SharedFlags } from "./flags/shared-flags.ts";
@@ -93,7 +94,7 @@ function addedHeaders(environment: Environment): readonly Header[] {
   return headers;
 }
 
-function tlsOf(environment: Environment, flags: SharedFlags): ClientOptions["tls"] {
+export function tlsOf(environment: Environment, flags: SharedFlags): TlsSettings {
   const pem = setting(environment, "CACERT_BYTES");
   return {
     caFile: flags["ca-cert"] || setting(environment, "CACERT"),

@@ -222,6 +222,21 @@ test("-output-curl-string and -output-policy show the request and send nothing, 
   );
 });
 
+test("-output-curl-string passes the TLS settings of flags and environment to curl", async () => {
+  const optionsOf = async (flags: string[], variables: Record<string, string>): Promise<string> => {
+    const environment = { VAULT_ADDR: "https://127.0.0.1:1", ...variables };
+    const { stdout } = await runCommand(["read", "-output-curl-string", ...flags, "a"], { environment });
+    return stdout.slice("curl ".length, stdout.indexOf(" -H "));
+  };
+  const variables = { VAULT_CAPATH: "cas", VAULT_CLIENT_CERT: "my cert", VAULT_CLIENT_KEY: "key" };
+  assert.equal(await optionsOf([], variables), "--capath cas --cert 'my cert' --key key");
+  assert.equal(
+    await optionsOf(["-ca-cert=ca", "-client-cert=c:d", "-client-key=k"], variables),
+    "--cacert ca --cert 'c\\:d' --key k",
+  );
+  assert.equal(await optionsOf([], { VAULT_SKIP_VERIFY: "true" }), "--insecure");
+});
+
 test("a server that does not know its own lists is an error, not an empty list", async () => {
   await using vault = await FakeVault.start(() => ({ status: 404, json: { errors: [] } }));
   const environment = { VAULT_ADDR: `${vault.address}/pre`, VAULT_TOKEN: "s.t" };
