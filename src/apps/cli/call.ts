@@ -177,7 +177,8 @@ export class Call<F extends FlagSet> {
       // Loaded only on failure, to keep startup fast.
       const { describeFailure, isFailure } = await import("./describe-failure.ts");
       if (!isFailure(error)) throw error;
-      const why = describeFailure(error, { program: this.program, lacksToken: await this.lacksToken() });
+      const { program, target } = this;
+      const why = describeFailure(error, { program, target, lacksToken: await this.lacksToken() });
       throw new CliError(what === "" ? why : `${what}: ${why}`, 2, error);
     }
   }

@@ -1,12 +1,15 @@
 // Describes a failed request as scripts parse it ("Code: 403. Errors:"), with advice on the next step.
+import { unescape as percentDecoded } from "node:querystring";
 import { INVALID_TOKEN, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 
 export interface FailureContext {
   readonly program: string;
   readonly lacksToken: boolean;
+  /** The flags that a suggested command needs to reach the same server and namespace. */
+  readonly target: Readonly<Record<string, string | undefined>>;
 }
 
 /** Whether the server or the network caused the error. Any other error is a bug of the command line. */
@@ -75,8 +78,8 @@ const ADVICE: readonly (readonly [fits: (facts: Facts) => boolean, advice: (fact
   ],
   [
     ({ status, reason }) => status === 403 && reason.includes(PERMISSION_DENIED),
-    ({ program, path }) =>
-      `"${program} token capabilities ${shellWord(path)}" shows the permissions of your token.`,
+    ({ program, target, path }) =>
+      `"${commandLine(`${program} token capabilities`, target, percentDecoded(path))}" shows the permissions of your token.`,
   ],
   [
     ({ status, method, reason }) => status === 404 && method === "PATCH" && reason === "",
