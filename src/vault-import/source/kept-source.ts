@@ -5,6 +5,7 @@ import { readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { OWNER_KEY, ownerRecord } from "#core/state/effects-owner-record.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { IMPORTED_KEY, importedRecord, wasRestoredSince } from "../staged/earlier-import.ts";
 
@@ -50,7 +51,7 @@ export class KeptSource {
     if (!isHeld(cache, last.clusterId)) return reject("sys/leases/release has deleted its data:");
     if (last.node === undefined || last.node === this.#nodeId) return reject("its data is not on this node:");
     return reject(
-      `its data is on node ${last.node}, which is not the active one: run "operator step-down -to=${last.node}" first. If that node is lost,`,
+      `its data is on node ${last.node}, which is not the active one: run "operator step-down -to=${shellWord(last.node)}" first. If that node is lost,`,
     );
   }
 
