@@ -46,6 +46,10 @@ class StatusPublisher {
     this.#status.set("openTerm", term);
   }
 
+  close(): void {
+    this.#status.set("openTerm", 0);
+  }
+
   committed(index: number): void {
     this.#status.set("commitIndex", index);
   }
@@ -82,6 +86,7 @@ export class ReplicatedNode<L extends OrderedLog> {
   readonly #applier: Applier;
   readonly #publisher: StatusPublisher;
   #isClosing = false;
+  #isClosed = false;
   /** A batch's last entry that changed the members or their records, until the log reports it as applied. */
   #membersChangedAt: number | undefined;
 
@@ -160,8 +165,18 @@ export class ReplicatedNode<L extends OrderedLog> {
   /** Accepts no more proposals or reads, but keeps applying committed entries until `close`. */
   stopServing(): void {
     this.#isClosing = true;
+    // A sole voter's request threads serve reads without asking, and `close` may wait for disk space.
+    this.#publisher.close();
     this.proposals.close();
     this.pendingReads.rejectAll();
+  }
+
+  /** Also works before `start`, without an election. @returns whether to call it again */
+  applyCommitted(): boolean {
+    if (this.#isClosed) return false;
+    this.work();
+    this.#applier.tick();
+    return this.log.applied < this.log.committed;
   }
 
   /**
@@ -171,6 +186,7 @@ export class ReplicatedNode<L extends OrderedLog> {
    */
   close(done: () => void): void {
     this.stopServing();
+    this.#isClosed = true;
     const { isWhole, isVerified } = this.#applier;
     const finish = (): void => this.checkpoints.begin(this.#options.clock.monotonicMs(), done, isVerified);
     if (isWhole) this.#applier.stop(finish);

@@ -160,7 +160,7 @@ export class ConsensusServer {
     const { data, fail, logger } = this.#options;
     const [status, keys] = [this.#status, new KeyMemory(data.memory.keys)];
     const barrier = new Barrier({ keys, status, store: { get: (key) => parts.state.store.get(key) } });
-    const halt = () => parts.source.drain(() => this.#isHalted).then(() => this.#halt());
+    const halt = () => parts.source.drain().then(() => this.#halt());
     const steps = { halt, run: () => this.#runAgain(), fail };
     const own = {
       dataDirectory: data.dataDirectory,

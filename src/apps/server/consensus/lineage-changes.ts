@@ -92,12 +92,14 @@ export class LineageChanges {
 
   /** Resumes the change that the previous process started. */
   begin(): void {
-    if (this.#halt === undefined) return;
-    this.#options.status.set("halted", numberOf(this.#halt));
-    if (this.#halt.kind === "pledged") this.#options.logger.warn(FAILOVER_PENDING);
-    if (this.#halt.kind === "rival") this.#options.logger.error(TWO_PRIMARIES);
-    if (this.#halt.kind === "follows") this.#follow(this.#halt.former);
-    if (this.#halt.kind === "leads") this.#execute(this.lead(this.#halt.changes));
+    const halt = this.#halt;
+    if (halt === undefined) return;
+    this.#options.status.set("halted", numberOf(halt));
+    if (halt.kind === "pledged") this.#options.logger.warn(FAILOVER_PENDING);
+    if (halt.kind === "rival") this.#options.logger.error(TWO_PRIMARIES);
+    // The previous process may have halted without a checkpoint, so the log must be replayed first.
+    if (halt.kind === "follows") this.#execute(this.#stop().then(() => this.#follow(halt.former)));
+    if (halt.kind === "leads") this.#execute(this.#stop().then(() => this.lead(halt.changes)));
   }
 
   /** Handles the epoch that a current or former member reports. Only an authentic one halts this node. */
@@ -156,11 +158,10 @@ export class LineageChanges {
     const former = this.#halt?.kind === "follows" ? this.#halt.former : own;
     this.#set({ kind: "follows", former });
     cluster.network.setSuperseded(true);
-    await this.#stop();
-    const by = theirs.replaced?.at(-1)?.by;
     logger.warn("another site has failed over: this node stops serving and becomes a DR secondary", {
-      first_leader: by,
+      first_leader: theirs.replaced?.at(-1)?.by,
     });
+    await this.#stop();
     await threads.recordLineage({ cluster: theirs, halt: { kind: "follows", former } });
     // This notifies the other members of the old epoch.
     cluster.network.restart();
@@ -171,8 +172,8 @@ export class LineageChanges {
     const { threads, logger } = this.#options;
     const stop: Halt = { kind: "rival", rival };
     this.#set(stop);
-    await this.#stop();
     logger.error(TWO_PRIMARIES);
+    await this.#stop();
     if (this.#halt === stop) await threads.recordLineage({ halt: stop });
   }
 

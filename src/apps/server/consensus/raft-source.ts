@@ -157,12 +157,12 @@ export class RaftSource implements LogSource {
 
   /**
    * Stops serving and applies all committed entries. A replaced node saves its state and deletes its log, but
-   * after a power loss only the log has the last writes. @param isHalted the node applies no more entries
+   * after a power loss only the log has the last writes.
    */
-  async drain(isHalted: () => boolean): Promise<void> {
+  async drain(): Promise<void> {
     const node = this.#running;
     node.stopServing();
-    while (!isHalted() && node.log.applied < node.log.committed) await delay(DRAIN_POLL_MS);
+    while (node.applyCommitted()) await delay(DRAIN_POLL_MS);
   }
 
   /** Entries of another epoch may replace the uncommitted ones. */

@@ -57,7 +57,7 @@ async function aNode(id: number, list: SharedList) {
     const bytes = store.getRaw(KEY);
     return bytes && utf8Text(decodeStored(bytes).value);
   };
-  return { node, due, valueNow };
+  return { node, status, due, valueNow };
 }
 
 type Running = Awaited<ReturnType<typeof aNode>>;
@@ -129,4 +129,16 @@ test("writes reach all nodes in one order, and who was replaced without hearing 
   await pass(both);
   assert.deepEqual([first.valueNow(), second.valueNow()], ["next", "next"]);
   assert.equal(first.node.machine.applied.setHash.toHex(), second.node.machine.applied.setHash.toHex());
+});
+
+test("a leader that stops serving is closed to request threads before its state is durable", async () => {
+  const list = new SharedList(2);
+  const both = [await aNode(1, list), await aNode(2, list)] as const;
+  const [{ node, status }] = both;
+  list.lead(1);
+  await pass(both);
+  assert.equal(status.isOpenLeader, true);
+  node.stopServing();
+  await pass(both);
+  assert.equal(status.isOpenLeader, false);
 });

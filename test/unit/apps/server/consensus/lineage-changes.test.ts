@@ -74,6 +74,36 @@ test("a repeated pledge does not halt the node while the first halt is pending",
   await Promise.all(pledges);
 });
 
+test("a replaced node that restarts replays its log before it saves its data", async () => {
+  const replay = Promise.withResolvers<void>();
+  const saving = Promise.withResolvers<boolean>();
+  let hasReplayed = false;
+  const node = {
+    cluster: { lineage: successor(FIRST, 70) },
+    source: {
+      waitingBytes: 0,
+      committed: { index: 60, term: 2 },
+      firstIndex: 1,
+      entriesBehind: () => {
+        saving.resolve(hasReplayed);
+        return [];
+      },
+      dropUncommitted: () => new Promise(() => {}),
+    },
+    state: { directory: "/absent/own" },
+    dataDirectory: "/absent",
+    threads,
+    status: { set: () => {} },
+    halt: () => replay.promise,
+    fail: () => {},
+  };
+  new LineageChanges(node as never as LineageChangesOptions, { kind: "follows", former: FIRST }).begin();
+  await turn();
+  hasReplayed = true;
+  replay.resolve();
+  assert.equal(await saving.promise, true);
+});
+
 test("a state of a lineage that was replaced during the download is not taken", async () => {
   const key = new Uint8Array(32).fill(1);
   const first: Lineage = { clusterId: "c", lineageId: "first" };
