@@ -99,7 +99,7 @@ async function* readAndClosed(
   const parts = storage.open(file)[Symbol.asyncIterator]();
   try {
     for (;;) {
-      // A transfer from a bucket fails by itself if it stalls, but a file read does not.
+      // A stalled download from a bucket times out, but a file read does not.
       const { done, value: part } = await withDirectoryDeadline(schedule, () => parts.next());
       if (done) return;
       if (deadline.aborted) throwInvalid(`url: reading the snapshot timed out after ${LOAD_HOURS} hours`);

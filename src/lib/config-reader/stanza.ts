@@ -201,8 +201,7 @@ export class Stanza<in Key extends string> {
     const value = this.#given(key);
     if (this.#readKeys.has(key) || value === undefined) return;
     if (rule.use === "refused") {
-      // Templates often render an empty value for an unset key.
-      if (value.kind === "string" && value.value === "" && !rule.rejectsEmpty) return;
+      if (isEmpty(value) && !rule.rejectsEmpty) return;
       this.#problem(value.position, key, `is rejected: ${rule.description}`);
       return;
     }
