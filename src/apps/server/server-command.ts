@@ -30,12 +30,16 @@ const REMOVED = "this node was removed from its cluster: to rejoin, restart it w
 const DRAIN_MS = 10_000;
 /** A failed node exits after this time even if a thread hangs. */
 const ABANDON_MS = 2000;
+/** Snapshot directories that hang can block five threads of libuv's pool, whose default size is four. */
+const POOL_THREADS = "8";
 
 /** @returns the exit code */
 export async function run(words: readonly string[]): Promise<number> {
   const program = process.env.COFFER_PROGRAM ?? "coffer";
   // LevelDB creates its own files, which only the server's user may read (CVE-2021-38553).
   process.umask(0o077);
+  // libuv reads this when the pool is first used.
+  process.env.UV_THREADPOOL_SIZE ??= POOL_THREADS;
   let flags: ServerFlags;
   try {
     flags = parseServerFlags(words);

@@ -12,7 +12,7 @@ export interface StorageAccessOptions {
 }
 
 const CLEANUP_MS = 2000;
-/** A file operation cannot be canceled, and holds one of the four threads that the state store needs too. */
+/** A file operation cannot be canceled, and blocks a thread of libuv's pool, which writes need too. */
 const MAX_HANGING = 2;
 
 export class StorageAccess {

@@ -1,5 +1,5 @@
 // Queues private key operations: one at a time per thread, and one per slot in the process, because libuv's
-// pool has four threads and LevelDB's writes need one. Generating a 4096-bit RSA key takes seconds, so key
+// pool has few threads and LevelDB's writes need one. Generating a 4096-bit RSA key takes seconds, so key
 // generation has a separate queue and threads.
 import { generateRsaOnPool, type RsaGenerator } from "#lib/crypto/rsa-generation.ts";
 import { requireAwaited, type Waiting } from "#sdk/logical/awaited-request.ts";

@@ -126,7 +126,7 @@ export class WorkQueue {
   }
 }
 
-/** libuv's pool has four threads, and other work needs them too. */
+/** libuv's pool has few threads, and other work needs them too. */
 const MAX_SLOTS = 2;
 
 /** How many operations of one kind a process with this number of cores runs at a time. */

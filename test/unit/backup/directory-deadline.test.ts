@@ -3,6 +3,7 @@ import fs from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
 import { test } from "node:test";
 import { withDirectoryDeadline } from "#backup/schedule/directory-deadline.ts";
+import { inTurn } from "#storage/disk/in-turn.ts";
 import { CONFIG, scheduleFixture } from "#test/snapshot-schedules.ts";
 
 const { scheduling, inFolder } = scheduleFixture();
@@ -25,6 +26,27 @@ test("requests for a directory that hangs time out, and only the first one reach
   );
   resumed.resolve();
   assert.equal(await withDirectoryDeadline(schedule, async () => calls), 1);
+});
+
+test("requests reach at most three directories that hang", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const [full, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  let calls = 0;
+  const request = (name: string): Promise<void> =>
+    withDirectoryDeadline({ storage_type: "local", path_prefix: `/mnt/${name}` }, () => {
+      if (++calls === 3) full.resolve();
+      return resumed.promise;
+    });
+  t.after(() => resumed.resolve());
+  const hanging = Promise.allSettled(["a", "b", "c"].map(request));
+  await full.promise;
+  const fourth = request("d");
+  // Locks are granted in order, so the fourth request now has its turn.
+  await inTurn("later", async () => {});
+  t.mock.timers.tick(10_000);
+  await assert.rejects(fourth, /waiting for \/mnt\/d: 3 other snapshot directories are not responding/);
+  await hanging;
+  assert.equal(calls, 3);
 });
 
 test("writing a schedule blocks one thread, however many other directories hang", async (t) => {

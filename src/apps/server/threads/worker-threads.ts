@@ -4,6 +4,7 @@ import { flushCompileCache } from "node:module";
 import { extname } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { type MessagePort, type ResourceLimits, Worker } from "node:worker_threads";
+import { shareDirectorySlots } from "#backup/schedule/directory-deadline.ts";
 import { shareTurns } from "#storage/disk/in-turn.ts";
 
 /**
@@ -51,6 +52,7 @@ export class SpawnedThread {
 
   constructor({ kind, workerData, transferList, ended }: SpawnedThreadOptions) {
     shareTurns();
+    shareDirectorySlots();
     const worker = new Worker(threadFile(kind), {
       workerData,
       transferList: [...transferList],
