@@ -225,6 +225,7 @@ export class Agent {
       variables: serverVariables(settings.vault),
       templates: () => this.#templates,
       heap: this.#heap,
+      onUsed: (): void => this.#forgetUnused(),
       onFailed: (error: Error): void => {
         // The application that a command signals is not running yet.
         const isFatal = text.isErrorFatal && !(settings.isInitContainer && error instanceof CommandError);
@@ -238,7 +239,6 @@ export class Agent {
       const onRendered = async (output: Uint8Array): Promise<void> => {
         await file.write(output);
         this.#finished.add(template);
-        this.#forgetUnused();
         this.#exitIfDone();
       };
       return new LiveTemplate({
@@ -250,10 +250,8 @@ export class Agent {
       });
     });
     const variables = settings.envTemplates.map((template) => {
-      const onRendered = async (output: Uint8Array): Promise<void> => {
+      const onRendered = async (output: Uint8Array): Promise<void> =>
         this.#setVariable(template.name, output);
-        this.#forgetUnused();
-      };
       return new LiveTemplate({ ...shared(template), name: template.source ?? template.name, onRendered });
     });
     return [...files, ...variables];

@@ -28,6 +28,8 @@ export interface LiveTemplateOptions {
   readonly isPendingFile?: (path: string) => boolean;
   /** Called for complete output only, and for one rendering at a time. */
   readonly onRendered: (output: Uint8Array) => Promise<void>;
+  /** Called after `onRendered` has succeeded, when earlier outputs no longer need their secrets. */
+  readonly onUsed?: () => void;
   readonly onFailed: (error: Error) => void;
   readonly heap: HeapLimiter;
 }
@@ -59,9 +61,11 @@ export class LiveTemplate implements Disposable {
   readonly #files: LocalFiles;
   readonly #readFiles = new FileWatcher(() => this.#schedule());
   readonly #backoff = new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS);
-  #dependencies = new Set<string>();
-  /** The dependencies of the last complete rendering. */
-  #completeDependencies = new Set<string>();
+  #dependencies: ReadonlySet<string> = new Set();
+  /** The dependencies of the last complete rendering, which may still wait to be written. */
+  #completeDependencies: ReadonlySet<string> = new Set();
+  /** The dependencies of every output that the destination may contain. */
+  #writtenDependencies: ReadonlySet<string> = new Set();
   /** Undefined before the first rendering, and while another is due. */
   #certificateCalls: CertificateCalls | undefined;
   #missing = new Set<string>();
@@ -91,17 +95,17 @@ export class LiveTemplate implements Disposable {
     this.#files = new LocalFiles(process.cwd(), text.sandboxPath);
   }
 
-  /** Names of the dependencies, including those of the last complete rendering, whose output is in use. */
+  /** Names of the dependencies, including those of outputs that are in use or about to be. */
   get dependencies(): ReadonlySet<string> {
-    return this.#dependencies === this.#completeDependencies
-      ? this.#dependencies
-      : this.#dependencies.union(this.#completeDependencies);
+    return unionOf(unionOf(this.#dependencies, this.#completeDependencies), this.#writtenDependencies);
   }
 
-  /** Keeps the secrets of the template that this one replaces, until its own rendering is complete. */
+  /** Keeps the secrets of the template that this one replaces, until its own output is written. */
   inherit(replaced: readonly LiveTemplate[]): void {
     const before = replaced.find((template) => template.#target === this.#target);
-    if (before !== undefined) this.#completeDependencies = before.#completeDependencies;
+    if (before === undefined) return;
+    this.#completeDependencies = before.#completeDependencies;
+    this.#writtenDependencies = before.#writtenDependencies;
   }
 
   get #target(): string {
@@ -241,9 +245,14 @@ export class LiveTemplate implements Disposable {
 
   async #use(output: Uint8Array): Promise<void> {
     if (this.#isClosed) return;
+    const dependencies = this.#completeDependencies;
+    // A failed write leaves the old output in place, and a failed command the new one.
+    this.#writtenDependencies = unionOf(dependencies, this.#writtenDependencies);
     try {
       await this.#options.onRendered(output);
+      this.#writtenDependencies = dependencies;
       this.#backoff.reset();
+      this.#options.onUsed?.();
     } catch (error) {
       this.#options.onFailed(error as Error);
       // Retries, since a disk may have free space again, or a folder may be mounted later.
@@ -269,6 +278,11 @@ export class LiveTemplate implements Disposable {
       this.render();
     }, ms);
   }
+}
+
+/** Avoids a copy, since each write collects the dependencies of all templates. */
+function unionOf(a: ReadonlySet<string>, b: ReadonlySet<string>): ReadonlySet<string> {
+  return a === b || b.isSubsetOf(a) ? a : a.union(b);
 }
 
 /** @throws Error for a template in UTF-16, whose actions would not be recognized */

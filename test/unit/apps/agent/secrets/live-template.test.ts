@@ -185,3 +185,50 @@ test("a certificate that fits two calls is reused for neither", async (t) => {
   template.render();
   assert.equal(wanted.length, 2);
 });
+
+/** Reads the secret that `pointer` names. Writing the output of `rejected` fails. */
+function pointingTemplate(pointer: { path: string }, onUsed = (): void => {}): LiveTemplate {
+  return new LiveTemplate({
+    text: { contents: '{{ (secret (secret "pointer").Data.v).Data.v }}' },
+    name: "t",
+    heap: { collectIfGrown: () => {} },
+    responses: { get: () => secretWith(pointer.path), want: () => {} },
+    onRendered: async (output: Uint8Array) => assert.notEqual(Buffer.from(output).toString(), "rejected"),
+    onUsed,
+    onFailed: () => {},
+  } as never);
+}
+
+async function pointAt(template: LiveTemplate, pointer: { path: string }, paths: string[]): Promise<void> {
+  for (pointer.path of paths) {
+    template.render();
+    await template.settled();
+  }
+}
+
+test("a template whose new output cannot be written keeps the secrets of its file", async () => {
+  const pointer = { path: "" };
+  using template = pointingTemplate(pointer);
+  await pointAt(template, pointer, ["old", "rejected"]);
+  assert.ok(template.dependencies.has("vault.read(old)"));
+});
+
+test("a reloaded template whose output cannot be written keeps the secrets of its file", async () => {
+  const pointer = { path: "" };
+  using before = pointingTemplate(pointer);
+  await pointAt(before, pointer, ["old", "rejected"]);
+  using template = pointingTemplate(pointer);
+  template.inherit([before]);
+  await pointAt(template, pointer, ["rejected"]);
+  assert.ok(template.dependencies.has("vault.read(old)"));
+});
+
+test("a successful write releases the secrets of all earlier outputs", async () => {
+  const pointer = { path: "" };
+  let kept: string[] = [];
+  using template = pointingTemplate(pointer, () => {
+    kept = [...template.dependencies];
+  });
+  await pointAt(template, pointer, ["old", "rejected", "new"]);
+  assert.deepEqual(kept, ["vault.read(pointer)", "vault.read(new)"]);
+});
