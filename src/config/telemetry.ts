@@ -55,6 +55,7 @@ export const TELEMETRY = {
     rollback_metrics_include_mount_point: ignored(UNUSED),
     disable_per_mount_metrics: rejected(
       "per-mount metrics are always enabled; exclude them with prefix_filter",
+      { acceptsFalse: true },
     ),
   },
 } satisfies StanzaShape;

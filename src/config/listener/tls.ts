@@ -52,8 +52,8 @@ export const TLS_KEYS = {
   tls_acme_key_type: rejected(ACME),
   tls_acme_eab_key_id: rejected(ACME),
   tls_acme_eab_mac_key: rejected(ACME, { secret: true }),
-  tls_acme_disable_http_challenge: rejected(ACME),
-  tls_acme_disable_alpn_challenge: rejected(ACME),
+  tls_acme_disable_http_challenge: rejected(ACME, { acceptsFalse: true }),
+  tls_acme_disable_alpn_challenge: rejected(ACME, { acceptsFalse: true }),
 } satisfies KeyTable;
 
 type TlsKey = keyof typeof TLS_KEYS;

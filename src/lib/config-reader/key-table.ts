@@ -18,6 +18,8 @@ export interface KeyRule {
   readonly secret?: boolean;
   /** For a rejected key whose empty value has a meaning, and so cannot be treated as unset. */
   readonly rejectsEmpty?: boolean;
+  /** For a rejected boolean key whose value `false` restricts nothing, and so can be treated as unset. */
+  readonly acceptsFalse?: boolean;
   /** The value is read under another name, outside this block. */
   readonly isReadElsewhere?: boolean;
 }

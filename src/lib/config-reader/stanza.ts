@@ -2,7 +2,7 @@
 import { assert } from "#lib/base/assert.ts";
 import { formatDurationShort } from "#lib/base/duration.ts";
 import { HclError, type HclObject, type HclPosition, type HclValue } from "#lib/base/hcl/ast.ts";
-import { toFlag, toInteger, toText } from "#lib/base/hcl/convert-hcl.ts";
+import { flagOf, toFlag, toInteger, toText } from "#lib/base/hcl/convert-hcl.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { Secret } from "#lib/base/secret.ts";
 import {
@@ -202,6 +202,7 @@ export class Stanza<in Key extends string> {
     if (this.#readKeys.has(key) || value === undefined) return;
     if (rule.use === "refused") {
       if (isEmpty(value) && !rule.rejectsEmpty) return;
+      if (rule.acceptsFalse && flagOf(value) === false) return;
       this.#problem(value.position, key, `is rejected: ${rule.description}`);
       return;
     }

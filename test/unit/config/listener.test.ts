@@ -307,3 +307,20 @@ test("the default cluster_addr skips a loopback listener that does not serve api
     assert.equal(`${clusterAddr} ${formatHostPort(listen)}`, expected);
   }
 });
+
+test("a rejected restriction is accepted if it is turned off", () => {
+  const socket = (line: string): string => `storage "inmem" {}\nlistener "unix" { address = "/x" ${line} }`;
+  const cases: [key: string, file: (line: string) => string][] = [
+    ["tls_require_and_verify_client_cert", socket],
+    ["x_forwarded_for_reject_not_present", socket],
+    ["x_forwarded_for_reject_not_authorized", socket],
+    ["tls_acme_disable_http_challenge", (line) => text(`${TLS} ${line}`)],
+    ["tls_acme_disable_alpn_challenge", (line) => text(`${TLS} ${line}`)],
+    ["disable_per_mount_metrics", (line) => text(PLAIN, `telemetry { ${line} }`)],
+  ];
+  for (const [key, file] of cases) {
+    const errorsOf = (value: string): string => lines(decide(file(`${key} = ${value}`)).errors).join();
+    for (const value of ["false", '"false"', "0"]) assert.equal(errorsOf(value), "");
+    for (const value of ["true", '"maybe"']) assert.match(errorsOf(value), /is rejected/);
+  }
+});

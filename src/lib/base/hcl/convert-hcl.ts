@@ -9,11 +9,15 @@ export function toText(value: HclValue): string {
   throw unfit(value, "must be text in quotes");
 }
 
-/** Go's words for true and false, quoted or not. @throws HclError of kind `value` */
-export function toFlag(value: HclValue): boolean {
+/** Go's words for true and false, quoted or not. @returns `undefined` for any other value */
+export function flagOf(value: HclValue): boolean | undefined {
   if (value.kind === "boolean") return value.value;
-  const word = value.kind === "string" ? value.value : value.kind === "number" ? value.text : "";
-  const flag = parseBoolean(word);
+  return parseBoolean(value.kind === "string" ? value.value : value.kind === "number" ? value.text : "");
+}
+
+/** @throws HclError of kind `value` */
+export function toFlag(value: HclValue): boolean {
+  const flag = flagOf(value);
   if (flag === undefined) throw unfit(value, "must be true or false");
   return flag;
 }
