@@ -1,5 +1,6 @@
 // Trusted proxies, which report a client's address (X-Forwarded-For or PROXY protocol) and certificate.
 import { parseCidr } from "#lib/address/cidr.ts";
+import { parseMemberAddress } from "#lib/address/host-port.ts";
 import type { HclValue } from "#lib/base/hcl/ast.ts";
 import { unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { toWords } from "#lib/config-reader/convert-value.ts";
@@ -56,7 +57,7 @@ type ForwardedForKey = keyof typeof FORWARDED_FOR_KEYS;
 
 /** `undefined` when no proxy is trusted. */
 export function readForwardedFor(stanza: Stanza<ForwardedForKey>) {
-  const authorizedCidrs = stanza.value("x_forwarded_for_authorized_addrs", toCidrs) ?? [];
+  const authorizedCidrs = readCidrs(stanza, "x_forwarded_for_authorized_addrs");
   const options = {
     /** CIDRs of the trusted proxies. */
     authorizedCidrs,
@@ -74,7 +75,7 @@ export function readForwardedFor(stanza: Stanza<ForwardedForKey>) {
 export function readProxyProtocol(stanza: Stanza<ForwardedForKey>) {
   const key = "proxy_protocol_behavior";
   const behavior = stanza.wordOf(key, ["use_always", "allow_authorized", "deny_unauthorized"] as const);
-  const authorizedCidrs = stanza.value("proxy_protocol_authorized_addrs", toCidrs) ?? [];
+  const authorizedCidrs = readCidrs(stanza, "proxy_protocol_authorized_addrs");
   if (behavior === undefined) return undefined;
   if (
     behavior !== "use_always" &&
@@ -105,12 +106,18 @@ export function readClientCertificateHeader(stanza: Stanza<ForwardedForKey>) {
   return { name, decoders: decoders, keptWhenNotForwarded, keptWhenUnauthorized };
 }
 
-function toCidrs(value: HclValue): readonly string[] {
-  return toWords(value).map((word) => {
-    const cidr = parseCidr(word);
-    if (cidr === undefined) throw unfit(value, "must contain addresses or CIDRs such as 10.0.0.0/8");
-    return `${cidr.address}/${cidr.bits}`;
-  });
+/** As in Vault, an address may have a port, which has no effect. */
+function readCidrs(stanza: Stanza<ForwardedForKey>, key: ForwardedForKey): readonly string[] {
+  const toCidrs = (value: HclValue): readonly string[] =>
+    toWords(value).map((word) => {
+      const host = parseMemberAddress(word)?.host;
+      const cidr = parseCidr(host ?? word);
+      if (cidr === undefined) throw unfit(value, "must contain addresses or CIDRs such as 10.0.0.0/8");
+      if (host !== undefined)
+        stanza.warn(key, `the port is ignored: all connections from ${host} are trusted`);
+      return `${cidr.address}/${cidr.bits}`;
+    });
+  return stanza.value(key, toCidrs) ?? [];
 }
 
 function toHeaderName(value: HclValue): string {

@@ -324,3 +324,15 @@ test("a rejected restriction is accepted if it is turned off", () => {
     for (const value of ["true", '"maybe"']) assert.match(errorsOf(value), /is rejected/);
   }
 });
+
+test("the port of a trusted proxy is ignored with a warning", () => {
+  const addresses = '["10.0.0.1:80", "[2001:db8::1]:443", "::1:80"]';
+  const { config, warnings } = decide(
+    text(`${PLAIN} x_forwarded_for_authorized_addrs = ${addresses}
+      proxy_protocol_behavior = "deny_unauthorized" proxy_protocol_authorized_addrs = ${addresses}`),
+  );
+  const expected = ["10.0.0.1/32", "2001:db8::1/128", "::1:80/128"];
+  assert.deepEqual(config?.listeners[0]?.forwardedFor?.authorizedCidrs, expected);
+  assert.deepEqual(config?.listeners[0]?.proxyProtocol?.authorizedCidrs, expected);
+  assert.equal(lines(warnings).filter((line) => line.includes("port is ignored")).length, 4);
+});
