@@ -1,5 +1,6 @@
 // seal "transit": the transit engine of another cluster protects the root key.
 import { isLoopbackHost, parseAdvertisedUrl } from "#lib/address/host-port.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { parseServerAddress, type ServerAddress } from "#lib/client/server-address.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
@@ -113,6 +114,8 @@ const TLS_KEYS = [
   "tls_skip_verify",
 ] as const;
 type TlsKey = (typeof TLS_KEYS)[number];
+/** This variable has no key in the file. */
+const CA_BYTES = filledBy("CACERT_BYTES");
 
 /** One TLS setting in the file disables the clients' variables, so that two identities never mix. */
 function readTransitTls(stanza: Stanza<TlsKey>): TlsSettings {
@@ -124,8 +127,10 @@ function readTransitTls(stanza: Stanza<TlsKey>): TlsSettings {
   };
   const skipVerify = (stanza.flag("tls_skip_verify") ?? false) && counts("tls_skip_verify");
   if (skipVerify) stanza.warn("tls_skip_verify", "lets any server at this address handle the root key");
+  const pem = fileDecides ? undefined : stanza.context.environment.findFor(CA_BYTES.environment);
   const tls = {
     caFile: word("tls_ca_cert"),
+    ...(pem && { caBytes: utf8(pem.value) }),
     caDirectory: word("tls_ca_path"),
     certificateFile: word("tls_client_cert"),
     keyFile: word("tls_client_key"),

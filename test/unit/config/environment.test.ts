@@ -161,6 +161,13 @@ describe("the variables of clients only fill gaps", () => {
     assert.equal(transit(config).tls.skipVerify, true);
   });
 
+  test("VAULT_CACERT_BYTES selects the seal's CAs, unless the block has TLS settings", () => {
+    const given = { environment: { ...environment, VAULT_CACERT: "", VAULT_CACERT_BYTES: "PEM" } };
+    const caOf = (file: string): string => new TextDecoder().decode(transit(accept(file, given)).tls.caBytes);
+    assert.equal(caOf(sparse), "PEM");
+    assert.equal(caOf(`${MINIMAL}seal "transit" { key_name = "k" tls_ca_path = "/cas" }`), "");
+  });
+
   test("they change nothing that the file says (VAULT_ADDR in a pod is the pod's own)", () => {
     const config = accept(TRANSIT, { environment });
     assert.equal(transit(config).address, "https://file:8200");
