@@ -21,6 +21,7 @@ export interface AgentListenerSettings {
 }
 
 const NO_ISSUER = "is for servers only: set tls_cert_file and tls_key_file";
+const NO_TLS = "Unix sockets do not use TLS";
 const FOLLOWED = "changed certificates are reloaded within seconds";
 
 export const LISTENER = {
@@ -56,9 +57,9 @@ const SOCKET = {
   ...LISTENER,
   keys: {
     ...LISTENER.keys,
-    ...(Object.fromEntries(
-      Object.keys(TLS_KEYS).map((key) => [key, ignored("Unix sockets do not use TLS")]),
-    ) as KeyTable<keyof typeof TLS_KEYS>),
+    ...(Object.fromEntries(Object.keys(TLS_KEYS).map((key) => [key, ignored(NO_TLS)])) as KeyTable<
+      keyof typeof TLS_KEYS
+    >),
   },
 } satisfies StanzaShape;
 
@@ -99,6 +100,9 @@ function readListener(stanza: ListenerStanza, { labels }: HclBlock): AgentListen
     enablesQuit: quits.includes(true),
   };
   if (labels[0] === "unix") {
+    // Vault Agent enforces it on a socket, so ignoring it would let any client use the agent's token.
+    if (stanza.flag("tls_require_and_verify_client_cert") && !stanza.flag("tls_disable"))
+      stanza.error("tls_require_and_verify_client_cert", `is rejected: ${NO_TLS}; use socket_mode instead`);
     if (address === undefined) stanza.error("address", "is missing: set it to the socket path");
     return address === undefined
       ? undefined

@@ -354,3 +354,12 @@ test("proxy settings that Vault accepts", () => {
   }
   assert.match(withMode("680").errors.join(), /socket_mode.*must be a file mode/);
 });
+
+test("a Unix listener rejects a client certificate requirement that it cannot enforce", () => {
+  const errorsOf = (body: string): string =>
+    load(`${LOGIN}\nlistener "unix" { address = "/x" ${body} }`).errors.join();
+  const key = "tls_require_and_verify_client_cert";
+  assert.match(errorsOf(`${key} = true`), /tls_require_and_verify_client_cert: is rejected/);
+  assert.equal(errorsOf(`${key} = false`), "");
+  assert.equal(errorsOf(`${key} = true tls_disable = true`), "");
+});
