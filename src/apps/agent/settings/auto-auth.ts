@@ -168,6 +168,8 @@ function readMethod({ labels }: HclBlock) {
       exitsOnError: stanza.flag("exit_on_err") ?? false,
       wrapMs: stanza.durationMs("wrap_ttl") || undefined,
     };
+    if (type === "token_file" && rest.wrapMs !== undefined)
+      stanza.error("wrap_ttl", "is rejected: token_file has no login response to wrap; set it in the sink");
     const block = stanza.block("config");
     if (known === undefined) {
       stanza.error("type", `must be one of ${[...AGENT_METHODS.keys()].join(", ")}`);

@@ -189,6 +189,11 @@ const REJECTED: [what: string, text: string, expected: RegExp][] = [
     /auto_auth: has wrap_ttl in method, which leaves no token for templates/,
   ],
   [
+    "a wrapped token file",
+    `auto_auth { method "token_file" { wrap_ttl = "5m" config { token_file_path = "/t" } } ${SINK} }`,
+    /method\.wrap_ttl: is rejected: token_file has no login response to wrap/,
+  ],
+  [
     "encryption for nobody",
     `auto_auth { method "kubernetes" { config { role = "app" } } sink "file" { dh_type = "curve25519" config { path = "/t" } } }`,
     /sink\.dh_path: is missing: encryption requires dh_type and dh_path/,
