@@ -83,7 +83,9 @@ export class TokenRenewer {
    * @throws the error of a login with exit_on_err
    */
   async run(signal: AbortSignal, earlierToken?: string): Promise<void> {
-    this.#earlierToken = earlierToken;
+    // The sink of a wrapped login must never get an unwrapped token.
+    if (this.#options.settings.wrapMs === undefined && isToken(earlierToken))
+      this.#earlierToken = earlierToken;
     // A request in progress would keep the process alive until it times out.
     signal.addEventListener("abort", () => this.#ownClient?.close(), { once: true });
     let replacedAtMs = Number.NEGATIVE_INFINITY;
@@ -227,7 +229,7 @@ export class TokenRenewer {
     if (this.#hasHadToken || settings.wrapMs !== undefined || failure instanceof TransportError)
       return undefined;
     const token = previousToken?.();
-    if (token === undefined || !/^[\x21-\x7e]+$/.test(token)) return undefined;
+    if (!isToken(token)) return undefined;
     const active = await this.#lookUp(token).catch(() => undefined);
     if (active === undefined) return undefined;
     const life = active.ttlMs === 0 ? "forever" : formatDurationShort(active.ttlMs);
@@ -355,6 +357,9 @@ function activeToken(response: Envelope | undefined, failure: string): ActiveTok
   if (auth === undefined || auth.clientToken === "") throw new Error(failure);
   return { token: auth.clientToken, ttlMs: auth.leaseDurationSeconds * 1000, isRenewable: auth.renewable };
 }
+
+/** False for the JSON line of a wrapped login, and for other text that cannot be sent in a header. */
+const isToken = (text: string | undefined): text is string => /^[\x21-\x7e]+$/.test(text ?? "");
 
 const isInvalidToken = (error: unknown): boolean =>
   error instanceof ApiError && error.errors.some((text) => text.includes(INVALID_TOKEN));

@@ -233,3 +233,33 @@ test("early logins are at least min_backoff apart", async () => {
   await secondLoginAt({ read, write: failingWith(500) }, 2999, 600_000);
   assert.equal(logins, 2);
 });
+
+/** @returns the first token of an agent whose persistent cache contains `earlier` */
+async function tokenAfterTakeover(earlier: string, wrapMs: number | undefined): Promise<string> {
+  const client = {
+    with: () => client,
+    read: async () => ({ data: { ttl: 0 } }),
+    envelope: async () => ({
+      auth: { clientToken: "new", leaseDurationSeconds: 0 },
+      wrapInfo: { token: "wrapping" },
+    }),
+  } as unknown as VaultClient;
+  const stop = new AbortController();
+  let first = "";
+  const onToken = (token: string): void => {
+    first = token;
+    stop.abort();
+  };
+  const settings = { type: "cert", mountPath: "auth/cert", exitsOnError: true, wrapMs, config: new Map() };
+  const rest = { logger: recordingLogger(), credentials: new Map(), count: { successes: 0, failures: 0 } };
+  await new TokenRenewer({ client, settings, onToken, ...rest } as never).run(stop.signal, earlier);
+  return first;
+}
+
+test("a wrapped login does not reuse the previous agent's token", async () => {
+  assert.match(await tokenAfterTakeover("earlier", 60_000), /"token":"wrapping"/);
+});
+
+test("the previous agent's wrapped login is not used as a token", async () => {
+  assert.equal(await tokenAfterTakeover('{"token":"wrapping"}\n', undefined), "new");
+});
