@@ -18,6 +18,8 @@ export function renderTables(): string {
     "## Rejected parameters",
     "",
     "These parameters prevent startup. An empty string counts as unset, except for `when`.",
+    "The value `false` is accepted for `disable_per_mount_metrics` and `tls_acme_disable_…`. A Unix listener also rejects",
+    "`tls_require_and_verify_client_cert` and `x_forwarded_for_reject_…` unless they are `false`, and the other proxy settings.",
     "",
     ...table(["Parameters", "Stanza", "Reason"], others("refused")),
     END,
