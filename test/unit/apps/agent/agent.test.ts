@@ -1,76 +1,12 @@
 // The agent in this process, against a server that can go away.
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as delay, setImmediate } from "node:timers/promises";
 import { Agent } from "#apps/agent/agent.ts";
-import { agentSettings } from "#test/agent-settings.ts";
-import { FakeVault } from "#test/fakes/fake-vault.ts";
-import { FakeSecrets } from "#test/fakes/fake-vault-of-secrets.ts";
-import { recordingLogger } from "#test/recording-logger.ts";
 import { until } from "#test/until.ts";
-
-class Place implements AsyncDisposable {
-  readonly folder = mkdtempSync(join(tmpdir(), "coffer-agent-"));
-  readonly secrets: FakeSecrets;
-  readonly log = recordingLogger();
-  readonly vault: FakeVault;
-  /** After which secrets are read again. */
-  interval = "1s";
-
-  constructor(vault: FakeVault, secrets: FakeSecrets) {
-    this.vault = vault;
-    this.secrets = secrets;
-    writeFileSync(join(this.folder, "password"), "correct-horse\n");
-  }
-
-  static async open(): Promise<Place> {
-    const secrets = new FakeSecrets();
-    return new Place(await FakeVault.start(secrets.handle), secrets);
-  }
-
-  settings(more: string, login = "") {
-    return agentSettings(
-      this.folder,
-      `vault { address = "${this.vault.address}" }
-       auto_auth {
-         method "userpass" {
-           ${login}
-           config { username = "app" password_file_path = "${this.folder}/password" }
-         }
-         sink "file" { config { path = "${this.folder}/token" } }
-       }
-       template_config { static_secret_render_interval = "${this.interval}" }
-       ${more}`,
-    );
-  }
-
-  agent(more: string, login = ""): Agent {
-    return new Agent(this.settings(more, login), this.log);
-  }
-
-  template(name: string, contents: string, script?: string): string {
-    const exec = script ? `exec { command = ["/bin/sh", "-c", "cd ${this.folder}; ${script}"] }` : "";
-    const destination = `destination = "${this.folder}/${name}"`;
-    return `template { ${destination} contents = ${JSON.stringify(contents)} ${exec} }\n`;
-  }
-
-  read(name: string): string | undefined {
-    const path = join(this.folder, name);
-    return existsSync(path) ? readFileSync(path, "utf8") : undefined;
-  }
-
-  async holds(name: string, text: string): Promise<void> {
-    await until(`${name} holds ${text}`, () => this.read(name) === text || undefined);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.vault[Symbol.asyncDispose]();
-    rmSync(this.folder, { recursive: true });
-  }
-}
+import { Place } from "./place.ts";
 
 const URL_OF = (path: string) => `{{ with secret "kv/${path}" }}{{ .Data.data.url }}{{ end }}`;
 
@@ -408,4 +344,33 @@ test("repeated slashes in a secret's path are merged", async () => {
     place.vault.requests.filter(({ url }) => url.includes("//")),
     [],
   );
+});
+
+test("a file keeps its lease until output without that lease is written", async () => {
+  await using place = await Place.open();
+  const set = (path: string, url: string): unknown => place.secrets.secrets.set(path, { url });
+  const contents = `{{ $url := (secret "kv/a").Data.data.url }}{{ if eq $url "lease" -}}
+    "{{ (secret "db/creds/app").Data.username }}"{{ else }}{{ $url }}{{ end }}`;
+  set("a", "lease");
+  set("b", "one");
+  const agent = place.agent(place.template("a.json", contents) + place.template("b", URL_OF("b")));
+  const exited = agent.run();
+  try {
+    await place.holds("a.json", '"account-1"');
+    set("a", "{");
+    const isRejected = () => place.log.lines.some(({ message }) => message.includes("previous file is kept"));
+    await until("the rejection", () => isRejected() || undefined);
+    set("b", "two");
+    await place.holds("b", "two");
+    rmSync(join(place.folder, "a.json"));
+    set("a", "lease");
+    await place.holds("a.json", '"account-1"');
+    set("a", "{}");
+    await place.holds("a.json", "{}");
+    set("a", "lease");
+    await place.holds("a.json", '"account-2"');
+  } finally {
+    await agent.stop("SIGTERM");
+    await exited;
+  }
 });
