@@ -1,20 +1,10 @@
 // Bounds what API requests spend on a schedule's local directory, whose file system may hang.
-import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { SharedSlots } from "#sdk/framework/work-queue.ts";
+import { MAX_DIRECTORIES, shareDirectorySlots } from "#storage/disk/directory-slots.ts";
 import { inTurn } from "#storage/disk/in-turn.ts";
 import type { Schedule } from "./schedule-record.ts";
 
 const LIMIT_MS = 10_000;
-/** A file operation that hangs blocks a thread of libuv's pool, which writes need too. */
-const MAX_DIRECTORIES = 3;
-const SLOTS = "coffer snapshot directories";
-
-/** Call before starting a thread that serves requests, so that it inherits the slots. */
-export function shareDirectorySlots(): SharedSlots {
-  if (!getEnvironmentData(SLOTS)) setEnvironmentData(SLOTS, SharedSlots.forSlots(MAX_DIRECTORIES));
-  return new SharedSlots(getEnvironmentData(SLOTS) as SharedArrayBuffer);
-}
 
 /**
  * Runs one operation at a time per directory, in at most MAX_DIRECTORIES directories at a time.

@@ -1,10 +1,12 @@
 // Queues private key operations: one at a time per thread, and one per slot in the process, because libuv's
 // pool has few threads and LevelDB's writes need one. Generating a 4096-bit RSA key takes seconds, so key
 // generation has a separate queue and threads.
+
+import { SharedSlots } from "#lib/base/shared-slots.ts";
 import { generateRsaOnPool, type RsaGenerator } from "#lib/crypto/rsa-generation.ts";
 import { requireAwaited, type Waiting } from "#sdk/logical/awaited-request.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
-import { SharedSlots, slotsForCores, WorkQueue } from "./work-queue.ts";
+import { slotsForCores, WorkQueue } from "./work-queue.ts";
 
 /** About a second of signatures. */
 const MAX_WAITING_USES = 512;

@@ -3,10 +3,11 @@
 // separate queue, so that they do not delay other logins.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
+import { SharedSlots } from "#lib/base/shared-slots.ts";
 import { bcryptCostOf } from "#lib/crypto/bcrypt-form.ts";
 import { hashPassword, isCurrentHash, isPassword } from "#lib/crypto/password-hash.ts";
 import type { PasswordHasher } from "#sdk/logical/mount-context.ts";
-import { SharedSlots, WorkQueue } from "./work-queue.ts";
+import { WorkQueue } from "./work-queue.ts";
 
 /** Some seconds of work for each thread. Clients would not wait longer. */
 const MAX_WAITING = 64;

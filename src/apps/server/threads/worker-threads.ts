@@ -4,7 +4,7 @@ import { flushCompileCache } from "node:module";
 import { extname } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { type MessagePort, type ResourceLimits, Worker } from "node:worker_threads";
-import { shareDirectorySlots } from "#backup/schedule/directory-deadline.ts";
+import { shareDirectorySlots } from "#storage/disk/directory-slots.ts";
 import { shareTurns } from "#storage/disk/in-turn.ts";
 
 /**

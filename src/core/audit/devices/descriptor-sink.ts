@@ -2,7 +2,7 @@
 // recover, and treat a pipe that is briefly full as failed. A full pipe may accept half a chunk, so other
 // threads wait until the rest is written. Otherwise lines would mix.
 import { write } from "node:fs";
-import { SharedSlots } from "#sdk/framework/work-queue.ts";
+import { SharedSlots } from "#lib/base/shared-slots.ts";
 import type { Scheduler } from "../audit-device.ts";
 import type { ByteSink } from "./stream-device.ts";
 

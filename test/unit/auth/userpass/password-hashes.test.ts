@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
+import { SharedSlots } from "#lib/base/shared-slots.ts";
 import { PasswordQueue, type PasswordScheme } from "#sdk/framework/password-queue.ts";
-import { SharedSlots } from "#sdk/framework/work-queue.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";

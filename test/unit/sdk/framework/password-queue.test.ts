@@ -3,9 +3,10 @@ import { test } from "node:test";
 import { Worker } from "node:worker_threads";
 import { utf8 } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { SharedSlots } from "#lib/base/shared-slots.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { PasswordQueue, type PasswordScheme } from "#sdk/framework/password-queue.ts";
-import { SharedSlots, slotsForCores } from "#sdk/framework/work-queue.ts";
+import { slotsForCores } from "#sdk/framework/work-queue.ts";
 
 /** A scheme that records its calls and finishes them on demand. */
 class SlowScheme implements PasswordScheme {

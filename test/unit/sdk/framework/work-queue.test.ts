@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { SharedSlots, WorkQueue } from "#sdk/framework/work-queue.ts";
+import { SharedSlots } from "#lib/base/shared-slots.ts";
+import { WorkQueue } from "#sdk/framework/work-queue.ts";
 
 /** @param overloadMs 0: there is always more work than can be done */
 function aQueue(overloadMs: number, maxWaiting = 10) {
