@@ -113,6 +113,11 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
     return new LevelStore(handle, options, close);
   }
 
+  /** Opens the existing state of a running node. See `LevelStoreOptions.isNodeState`. */
+  static openNodeState(directory: string, cacheBytes: number): Promise<LevelStore> {
+    return LevelStore.open({ directory, cacheBytes, mustExist: true, isNodeState: true });
+  }
+
   get(key: string): StoredValue | undefined {
     const bytes = this.#database.getSync(key);
     return bytes === undefined ? undefined : decodeStored(bytes);

@@ -109,12 +109,7 @@ export class StateHolder {
   async adopt(directory: string): Promise<StateMachine> {
     const { dataDirectory, notifyThreads } = this.#options;
     const before = { store: this.#store, directory: stateDirectory(dataDirectory) };
-    const store = await LevelStore.open({
-      directory,
-      cacheBytes: CACHE_BYTES,
-      mustExist: true,
-      isNodeState: true,
-    });
+    const store = await LevelStore.openNodeState(directory, CACHE_BYTES);
     const machine = await StateMachine.open(store);
     adoptStateDirectory(dataDirectory, directory);
     this.tables?.close();

@@ -108,12 +108,7 @@ export class ClusterEndpoint {
 
   async #replaceState(directory: string): Promise<void> {
     const { data, store } = this.#options;
-    const next = await LevelStore.open({
-      directory,
-      cacheBytes: data.cacheBytes,
-      mustExist: true,
-      isNodeState: true,
-    });
+    const next = await LevelStore.openNodeState(directory, data.cacheBytes);
     await store.replace(next).close();
   }
 

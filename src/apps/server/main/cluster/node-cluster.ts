@@ -35,9 +35,7 @@ export interface NodeClusterOptions {
 /** To be called once the consensus thread has opened the state. */
 export async function openStateStore(dataDirectory: string): Promise<ReplaceableStore<LevelStore>> {
   const directory = stateDirectory(dataDirectory);
-  return new ReplaceableStore(
-    await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true, isNodeState: true }),
-  );
+  return new ReplaceableStore(await LevelStore.openNodeState(directory, CACHE_BYTES));
 }
 
 export class NodeCluster {
@@ -86,12 +84,7 @@ export class NodeCluster {
   }
 
   async #replaceState(directory: string): Promise<void> {
-    const next = await LevelStore.open({
-      directory,
-      cacheBytes: CACHE_BYTES,
-      mustExist: true,
-      isNodeState: true,
-    });
+    const next = await LevelStore.openNodeState(directory, CACHE_BYTES);
     const before = this.store.replace(next);
     this.membership.settled();
     this.#isForeign = await this.#options.sealIfForeign();
