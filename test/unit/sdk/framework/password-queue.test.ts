@@ -156,7 +156,7 @@ test("a slot that another thread gives back wakes who waits for it", async () =>
   await new SharedSlots(memory).take();
   const { isTaken, taking } = await waitingFor(new SharedSlots(memory));
   assert.equal(isTaken(), false);
-  const url = new URL("../../../../src/sdk/framework/work-queue.ts", import.meta.url).href;
+  const url = new URL("../../../../src/lib/base/shared-slots.ts", import.meta.url).href;
   const code = `import { workerData } from "node:worker_threads";
     const { SharedSlots } = await import(${JSON.stringify(url)});
     new SharedSlots(workerData).give();`;
