@@ -1,9 +1,14 @@
 // -output-curl-string and -output-policy: a request is printed as curl command or needed policy, not sent.
 import { doubleQuotedWord, shellWord } from "#lib/base/shell-word.ts";
-import { originOf } from "#lib/client/server-address.ts";
+import { proxyFor } from "#lib/client/proxy.ts";
+import { type ProxySettings, proxyToVault } from "#lib/client/proxy-settings.ts";
+import { originOf, type ServerAddress } from "#lib/client/server-address.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
 import type { Transport, WireRequest, WireResponse } from "#lib/client/transport.ts";
+import { CliError } from "./cli-error.ts";
 import type { SharedFlags } from "./flags/shared-flags.ts";
+import { policyString } from "./needed-policy.ts";
+import type { Terminal } from "./terminal.ts";
 
 /** Thrown instead of sending the request. */
 export class ShownRequest extends Error {
@@ -30,14 +35,40 @@ export class DryRunTransport implements Transport {
 interface ShowOptions {
   readonly program: string;
   readonly shared: SharedFlags;
+  readonly terminal: Terminal;
 }
 
 export function showRequest(
   request: WireRequest,
-  { program, shared }: ShowOptions,
+  { program, shared, terminal }: ShowOptions,
   tls: TlsSettings,
 ): string {
-  return shared["output-policy"] ? policyString(request) : curlString(request, program, tls);
+  if (shared["output-policy"]) return policyString(request);
+  const options = [...tlsOptions(tls), ...routeOptions(request.address, terminal.environment)];
+  return curlString(request, program, options);
+}
+
+/** curl has other proxy variables and rules than the client, and would send the token by another route. */
+function routeOptions(address: ServerAddress, environment: Terminal["environment"]): string[] {
+  if (address.socketPath !== undefined) return [`--unix-socket ${shellWord(address.socketPath)}`];
+  const variables = Object.keys(environment).filter(
+    (name) => /^((vault|bao)_(proxy_addr|http_proxy)|(https?|all)_proxy)$/i.test(name) && environment[name],
+  );
+  if (variables.length === 0) return [];
+  const settings = proxyToVault(environment);
+  const proxy = usableProxy(address, settings);
+  if (proxy === undefined) return ["--noproxy '*'"];
+  // Like the token, a proxy's password is read when the command runs.
+  const variable = variables.find((name) => environment[name] === settings[address.scheme]);
+  return [`--proxy ${proxy.includes("@") ? `"\${${variable}:?}"` : shellWord(proxy)} --noproxy ''`];
+}
+
+function usableProxy(address: ServerAddress, settings: ProxySettings): string | undefined {
+  try {
+    return proxyFor(address, settings);
+  } catch (error) {
+    throw new CliError(error instanceof Error ? error.message : String(error), 2, error);
+  }
 }
 
 function tlsOptions({ skipVerify, caFile, caDirectory, certificateFile, keyFile }: TlsSettings): string[] {
@@ -56,41 +87,20 @@ function tlsOptions({ skipVerify, caFile, caDirectory, certificateFile, keyFile 
 }
 
 /** For a POSIX shell. The token is read when the command runs, so that the history does not show it. */
-function curlString(request: WireRequest, program: string, tls: TlsSettings): string {
-  const words = ["curl", ...tlsOptions(tls)];
-  if (request.address.socketPath !== undefined)
-    words.push(`--unix-socket ${shellWord(request.address.socketPath)}`);
+function curlString(request: WireRequest, program: string, options: readonly string[]): string {
+  const words = ["curl", ...options];
+  // curl would otherwise resolve dot segments and expand brackets, and so request another path.
+  if (/\/\.\.?([/?]|$)/.test(request.target)) words.push("--path-as-is");
+  if (request.target.includes("[")) words.push("--globoff");
   if (request.method !== "GET") words.push(`-X ${request.method}`);
   for (const [name, value] of request.headers) {
     if (name === "X-Vault-Token") words.push(`-H "X-Vault-Token: $(${program} print token)"`);
-    else words.push(`-H ${doubleQuotedWord(`${name}: ${value}`)}`);
+    // curl omits a header that has nothing after its colon.
+    else words.push(`-H ${doubleQuotedWord(value === "" ? `${name};` : `${name}: ${value}`)}`);
   }
   if (request.body instanceof Uint8Array)
     words.push(`-d ${shellWord(new TextDecoder().decode(request.body))}`);
   if (typeof request.body === "function") words.push("--data-binary @FILE");
   words.push(doubleQuotedWord(originOf(request.address) + request.target));
   return words.join(" ");
-}
-
-/** Paths that need the capability `sudo` besides that of the HTTP method. */
-const SUDO =
-  /^(sys\/(auth\/.*|remount|audit(\/.*)?|raw(\/.*)?|rotate(\/(keyring|root))?|config\/(cors|auditing\/.*|ui\/headers\/.*)|plugins\/catalog\/.*|revoke-(prefix|force)\/.*|leases(\/(revoke-(prefix|force)|lookup)\/.*)?|internal\/inspect\/.*|seal|step-down)|auth\/token\/(accessors\/?|revoke-orphan))$/;
-
-function policyString(request: WireRequest): string {
-  const [path = "", query = ""] = request.target.replace(/^.*?\/v1\//, "").split("?");
-  const isList = new URLSearchParams(query).get("list") === "true";
-  const decoded = decodeURIComponent(path);
-  const name = isList && !decoded.endsWith("/") ? `${decoded}/` : decoded;
-  const capabilities = capabilitiesOf(request.method, isList);
-  if (SUDO.test(decoded)) capabilities.push("sudo");
-  const list = capabilities.map((capability) => `"${capability}"`).join(", ");
-  return `path ${JSON.stringify(name)} {\n  capabilities = [${list}]\n}`;
-}
-
-function capabilitiesOf(method: string, isList: boolean): string[] {
-  if (isList) return ["list"];
-  if (method === "GET" || method === "HEAD") return ["read"];
-  if (method === "DELETE") return ["delete"];
-  if (method === "PATCH") return ["patch"];
-  return ["create", "update"];
 }

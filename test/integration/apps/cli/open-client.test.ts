@@ -237,6 +237,33 @@ test("-output-curl-string passes the TLS settings of flags and environment to cu
   assert.equal(await optionsOf([], { VAULT_SKIP_VERIFY: "true" }), "--insecure");
 });
 
+const DIRECT = { VAULT_ADDR: "http://127.0.0.1:1" };
+
+for (const [what, words, variables, expected] of [
+  [
+    "the client's proxy",
+    ["a"],
+    { VAULT_PROXY_ADDR: "127.0.0.1:2" },
+    "--proxy http://127.0.0.1:2 --noproxy '' ",
+  ],
+  [
+    "no proxy password",
+    ["a"],
+    { BAO_PROXY_ADDR: "http://u:p@127.0.0.1:2" },
+    `--proxy "\${BAO_PROXY_ADDR:?}" `,
+  ],
+  ["no proxy that the client bypasses", ["a"], { http_proxy: "127.0.0.1:2" }, "--noproxy '*' "],
+  ["unresolved dot segments", ["a/../b"], {}, "--path-as-is "],
+  ["literal brackets", ["-address=http://127.0.0.1:1/p[1]", "a"], {}, "--globoff "],
+  ["an empty header", ["-header=E=", "a"], {}, '-H "E;" '],
+] as const) {
+  test(`-output-curl-string has ${what}`, async () => {
+    const environment = { ...DIRECT, ...variables };
+    const { stdout } = await runCommand(["read", "-output-curl-string", ...words], { environment });
+    assert.ok(stdout.includes(expected), stdout);
+  });
+}
+
 test("a server that does not know its own lists is an error, not an empty list", async () => {
   await using vault = await FakeVault.start(() => ({ status: 404, json: { errors: [] } }));
   const environment = { VAULT_ADDR: `${vault.address}/pre`, VAULT_TOKEN: "s.t" };
