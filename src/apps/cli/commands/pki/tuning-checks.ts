@@ -35,8 +35,7 @@ export function checkAudit({ mount, target = {}, tuning }: MountTuning): readonl
     const shown = textsOf(tuning[setting]);
     const hidden = PLAIN[setting].filter((name) => !shown.includes(name));
     const secret = SECRET.filter((name) => shown.includes(name));
-    const flag = `-${setting.replaceAll("_", "-")}`;
-    const flags = [...shown, ...hidden].map((name) => `${flag}=${shellWord(name)}`).join(" ");
+    const flags = listFlags(setting, [...shown, ...hidden]);
     return [
       ...secret.map((name) =>
         finding("warning", place, `audit devices do not hash ${name}: remove it from ${setting}`),
@@ -64,7 +63,10 @@ export function checkModifiedSince({
     lets(tuning.passthrough_request_headers, "If-Modified-Since") &&
     lets(tuning.allowed_response_headers, "Last-Modified");
   if (isTuned || caHeaders.includes("last-modified")) return [];
-  const flags = "-passthrough-request-headers=If-Modified-Since -allowed-response-headers=Last-Modified";
+  const flags = [
+    headerFlags(tuning, "passthrough_request_headers", ["If-Modified-Since"]),
+    headerFlags(tuning, "allowed_response_headers", ["Last-Modified"]),
+  ].join(" ");
   const message = `clients download unchanged CAs and CRLs: ${commandLine(`vault secrets tune ${flags}`, target, mount)}`;
   return [finding("informational", `sys/mounts/${mount}/tune`, message)];
 }
@@ -77,9 +79,19 @@ export function checkAcmeHeaders({
 }: MountTuning): readonly Finding[] {
   const isTuned = ACME_HEADERS.every((name) => lets(tuning.allowed_response_headers, name));
   if (isTuned || nonceHeaders.includes("replay-nonce")) return [];
-  const flags = ACME_HEADERS.map((name) => `-allowed-response-headers=${name}`).join(" ");
+  const flags = headerFlags(tuning, "allowed_response_headers", ACME_HEADERS);
   const message = `ACME is enabled, but its headers are not passed to clients: ${commandLine(`vault secrets tune ${flags}`, target, mount)}`;
   return [finding("warning", `sys/mounts/${mount}/tune`, message)];
+}
+
+/** Tuning replaces the whole list, so the flags repeat the headers that it already has. */
+function headerFlags(tuning: JsonObject, setting: string, wanted: readonly string[]): string {
+  const missing = wanted.filter((name) => !lets(tuning[setting], name));
+  return listFlags(setting, [...textsOf(tuning[setting]), ...missing]);
+}
+
+function listFlags(setting: string, names: readonly string[]): string {
+  return names.map((name) => `-${setting.replaceAll("_", "-")}=${shellWord(name)}`).join(" ");
 }
 
 function lets(names: JsonObject[string] | undefined, header: string): boolean {
