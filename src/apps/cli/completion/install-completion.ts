@@ -1,9 +1,11 @@
 // -autocomplete-install and -uninstall: one line in the start-up files of bash and zsh, one file for fish.
+
 import fs from "node:fs";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { programDirectory } from "#config/installation.ts";
 import { makeDirectories } from "#lib/base/make-directories.ts";
+import { shellWord } from "#lib/base/shell-word.ts";
 import { CliError } from "../cli-error.ts";
 import { fileFault } from "../input/text.ts";
 import type { Terminal } from "../terminal.ts";
@@ -39,7 +41,7 @@ export async function installCompletion(
 async function shellFiles(program: string, { homeDirectory }: Terminal): Promise<ShellFile[]> {
   // The absolute path of the launcher, which the shell runs for each completion.
   const launcher = join(programDirectory(), "bin", program);
-  const bash = { lines: [`complete -C ${launcher} ${program}`], isOwn: false };
+  const bash = { lines: [`complete ${completerOption(launcher)} ${program}`], isOwn: false };
   const files: ShellFile[] = [];
   for (const name of [".bashrc", ".bash_profile"]) {
     const path = join(homeDirectory, name);
@@ -52,7 +54,7 @@ async function shellFiles(program: string, { homeDirectory }: Terminal): Promise
   if ((await textOf(zshrc)) !== undefined) {
     const lines = [
       "autoload -U +X bashcompinit && bashcompinit",
-      `complete -o nospace -C ${launcher} ${program}`,
+      `complete -o nospace ${completerOption(launcher)} ${program}`,
     ];
     files.push({ path: zshrc, lines, isOwn: false });
   }
@@ -67,13 +69,18 @@ async function shellFiles(program: string, { homeDirectory }: Terminal): Promise
   return files;
 }
 
+/** Quoted twice: the shell evaluates the option's value as a command. */
+export function completerOption(launcher: string): string {
+  return `-C ${shellWord(shellWord(launcher))}`;
+}
+
 export function fishLines(program: string, launcher: string): string[] {
   const name = `__complete_${program}`;
   return [
     `function ${name}`,
     "    set -lx COMP_LINE (commandline -cp)",
     '    test -z (commandline -ct); and set COMP_LINE "$COMP_LINE "',
-    `    ${launcher}`,
+    `    ${shellWord(launcher)}`,
     "end",
     `complete -f -c ${program} -a "(${name})"`,
   ];

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { execFileSync } from "node:child_process";
+import { mkdir, mkdtemp, mkdtempDisposable, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { completerOption } from "#apps/cli/completion/install-completion.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
 import { runCommand } from "#test/run-command.ts";
 
@@ -88,4 +90,12 @@ test("completion is installed in the shells' files once, and removed again", asy
   assert.equal((await run("-autocomplete-uninstall")).code, 0);
   assert.equal(await readFile(join(home, ".bashrc"), "latin1"), "export A=\xfc\n");
   assert.equal((await run("-autocomplete-uninstall")).stderr, "completion is not installed\n");
+});
+
+test("bash runs a completer whose path has a space and a quote", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "coffer's tools-"));
+  const launcher = join(folder.path, "vault");
+  await writeFile(launcher, "#!/bin/sh\necho found\n", { mode: 0o755 });
+  const script = `compgen ${completerOption(launcher)} 2>/dev/null`;
+  assert.equal(execFileSync("bash", ["-c", script], { encoding: "utf8" }), "found\n");
 });
