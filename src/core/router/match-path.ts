@@ -1,6 +1,8 @@
 // Finds the declared path of a request and captures its segments. Patterns are compiled once for each engine.
 // Literal segments take precedence over captured ones, longer patterns over shorter ones.
+
 import { assert } from "#lib/base/assert.ts";
+import { PLAIN_NAME } from "#lib/base/plain-name.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { PRINTABLE_NAME } from "../model/printable-name.ts";
 
@@ -28,8 +30,6 @@ interface PathMatch<E> {
   normalizedPath?: string;
 }
 
-/** Names that need no escaping in URLs, storage keys and policies. */
-const NAME = /^\w[\w.@-]*$/;
 const NAME_WITH_COLONS = /^\w[\w.@:-]*$/;
 const ANY = /^/;
 
@@ -111,9 +111,9 @@ function compile<E>(path: AnyPath<E>): CompiledPath<E> {
 }
 
 function segmentOf<E>(word: string, { colons = [], printable = [] }: AnyPath<E>): Segment {
-  if (!word.startsWith(":")) return { literal: word, capture: undefined, name: NAME };
+  if (!word.startsWith(":")) return { literal: word, capture: undefined, name: PLAIN_NAME };
   const capture = word.slice(1);
-  const name = colons.includes(capture) ? NAME_WITH_COLONS : NAME;
+  const name = colons.includes(capture) ? NAME_WITH_COLONS : PLAIN_NAME;
   return { literal: undefined, capture, name: printable.includes(capture) ? PRINTABLE_NAME : name };
 }
 

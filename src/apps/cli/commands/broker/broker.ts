@@ -3,6 +3,7 @@
 
 import { DEFAULT_MOUNT } from "#lib/base/broker-policies.ts";
 import { type FlagSet, textFlag } from "#lib/base/flags/flag.ts";
+import { PLAIN_NAME } from "#lib/base/plain-name.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
 import { isJsonObject, type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
@@ -43,6 +44,10 @@ const add = defineCommand({
   isNeverWrapped: true,
   async run(call) {
     const name = call.argument(0);
+    if (!PLAIN_NAME.test(name))
+      throw new CliError(
+        `${JSON.stringify(name)} is not a valid service name: start with a letter, digit or _, and use only those and . @ -`,
+      );
     const mount = cleanPath(call.flags.mount ?? DEFAULT_MOUNT);
     const given = await readDataArguments(call.terminal, call.args.slice(1));
     const policies = await missingPolicies(call, mount, name);

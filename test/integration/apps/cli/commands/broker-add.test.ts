@@ -182,3 +182,11 @@ test("the suggested command keeps the namespace and mount", async () => {
   const { stdout } = await server.run("add -namespace=team -mount=b shop hosts=shop.example", "key");
   assert.match(stdout, / broker run -namespace=team -mount=b -- PROGRAM/);
 });
+
+test("an invalid service name is rejected before any request", async () => {
+  await using vault = await FakeVault.start(() => ({ json: { data: {} } }));
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "root" };
+  const { stderr } = await runCommand("broker add a/b hosts=a.example.com", { input: "x", environment });
+  assert.match(stderr, /"a\/b" is not a valid service name/);
+  assert.equal(vault.requests.length, 0);
+});

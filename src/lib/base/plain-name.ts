@@ -1,0 +1,2 @@
+/** Names that need no escaping in URLs, storage keys and policies. */
+export const PLAIN_NAME = /^\w[\w.@-]*$/;
