@@ -224,6 +224,21 @@ test("import shows what a file contains, and writes what is not there yet", asyn
   });
 });
 
+test("import tells a create-only token that the secret exists", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
+  const file = join(folder.path, "app.env");
+  await writeFile(file, "A=1\n");
+  await using vault = await FakeVault.start(
+    withMounts(({ url }) =>
+      url.endsWith("/capabilities-self")
+        ? { json: { data: { capabilities: ["create"] } } }
+        : { status: 403, json: { errors: ["permission denied"] } },
+    ),
+  );
+  const run = await runCommand(`kv import -yes ${file} secret/team`, { environment: environmentOf(vault) });
+  assert.match(run.stderr, /Not written: app: it already exists/);
+});
+
 test("import writes nothing to a mount that is not KV", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
   const file = join(folder.path, "app.env");

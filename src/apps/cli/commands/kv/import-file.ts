@@ -3,7 +3,7 @@ import { stat } from "node:fs/promises";
 import { basename } from "node:path";
 import { type FlagSet, maybeFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { type JsonObject, objectOf } from "#lib/client/json-text.ts";
+import { type JsonObject, objectOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { checkFileSize, readSecretFile } from "#lib/secret-files/read-secret-file.ts";
@@ -204,9 +204,18 @@ async function write(
       return undefined;
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      return !replace && isCasError(error) ? THERE : reasonInOneLine(error);
+      if (!replace && isCasError(error)) return THERE;
+      const exists = error.status === 403 && target.isVersioned && (await mayOnlyCreate(client, path));
+      return exists ? "it already exists, and your token cannot update it" : reasonInOneLine(error);
     }
   });
+}
+
+/** The server denies such a token's write to an existing secret before it compares versions. */
+async function mayOnlyCreate(client: VaultClient, path: string): Promise<boolean> {
+  const response = await client.write("sys/capabilities-self", { paths: [path] }).catch(() => undefined);
+  const capabilities = textsOf(response?.data?.capabilities);
+  return capabilities.includes("create") && !capabilities.includes("update");
 }
 
 /** Reads the current version only with `cas_required`, so that a write-only token works elsewhere. */
