@@ -1,5 +1,5 @@
 // Shows a request as `vault` and curl commands, with placeholders for values that may be secret.
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine, shellWord } from "#lib/base/shell-word.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { isObject, type JsonObject, objectOf, textOf } from "./json.ts";
 import type { RepeatableRequest } from "./repeatable-request.ts";
@@ -73,23 +73,33 @@ function namesInput(value: unknown): boolean {
   return typeof value === "string" && /^(?:\\?@|-$)/.test(value);
 }
 
+/** Whether the CLI reads this key unchanged from `key=value`. */
+export function isPlainKey(key: string): boolean {
+  return !/^-|=/.test(key);
+}
+
 function commandOf(request: RepeatableRequest): string {
   const { method, path, body, open, wrapTtl, command } = request;
-  const query = shownQuery(request);
+  const query = Object.entries(shownQuery(request));
+  // The CLI trims its arguments, so the command could read or delete another secret.
+  if (/(^|\/)\s|\s$/.test(path)) return "";
   // The `vault` program has no command for SCAN.
   if (command !== undefined || method === "SCAN") return command ?? "";
-  if (Object.values(query).some(namesInput)) return "";
-  const flags = wrapTtl === undefined ? [] : [shellWord(`-wrap-ttl=${wrapTtl}`)];
-  const words = ["vault", WORDS[method], ...flags, shellWord(path)];
-  for (const [name, value] of Object.entries(query)) words.push(shellWord(`${name}=${value}`));
-  if (method !== "POST" && method !== "PATCH") return words.join(" ");
+  if (query.some(([, value]) => namesInput(value))) return "";
+  const line = (words: string, ...data: readonly string[]): string =>
+    commandLine(`vault ${words}`, { "wrap-ttl": wrapTtl }, path, ...query.map(pairOf), ...data);
+  const word = WORDS[method];
+  if (method !== "POST" && method !== "PATCH") return line(word);
   const given = shownBody({ body, open });
   const fields = Object.entries(given);
-  if (fields.length === 0) words.splice(2, 0, "-f");
-  if (fields.some(([, value]) => typeof value === "object" || namesInput(value))) {
+  if (fields.length === 0) return line(`${word} -f`);
+  if (fields.some(([name, value]) => typeof value === "object" || namesInput(value) || !isPlainKey(name))) {
     // In zsh and dash, `echo` would interpret the backslashes of JSON.
-    return `printf %s ${shellWord(JSON.stringify(given))} | ${words.join(" ")} -`;
+    return `printf %s ${shellWord(JSON.stringify(given))} | ${line(word, "-")}`;
   }
-  for (const [name, value] of fields) words.push(shellWord(`${name}=${textOf(value)}`));
-  return words.join(" ");
+  return line(word, ...fields.map(pairOf));
+}
+
+function pairOf([name, value]: readonly [string, unknown]): string {
+  return `${name}=${textOf(value)}`;
 }

@@ -1,7 +1,7 @@
 // The namespaces directly below the current one.
 
 import { useState } from "preact/hooks";
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textsOf } from "../../api/json.ts";
 import { fetchList } from "../../api/read.ts";
@@ -46,7 +46,7 @@ export function Namespaces() {
     run(async () => {
       if (!(await confirmed(fill(t.deleteNamespaceQuestion, { path }), t.delete, path))) return;
       const name = path.slice(0, -1);
-      const command = `vault namespace delete ${shellWord(name)}`;
+      const command = commandLine("vault namespace delete", {}, name);
       await send({ method: "DELETE", path: `${PATH}/${name}`, command });
       found.reload();
     });
@@ -99,7 +99,7 @@ function NewNamespace({ onClose }: { onClose(): void }) {
   const submit = async (): Promise<void> => {
     // The API reports success for an existing namespace, and leaves it as it is.
     if (await exists(`${PATH}/${name}`)) throw existsError(name);
-    const command = `vault namespace create ${shellWord(name)}`;
+    const command = commandLine("vault namespace create", {}, name);
     await send({ method: "POST", path: `${PATH}/${name}`, body: {}, command, isRepeatable: true });
     // Opens the new namespace, where the user will next enable an engine and an auth method.
     openNamespace(namespacePath(namespace.value + name));

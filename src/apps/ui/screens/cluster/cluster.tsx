@@ -1,4 +1,4 @@
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { send } from "../../api/client.ts";
 import { currentAddress, shownAddress } from "../../api/nodes.ts";
 import { hasStatus } from "../../api/read.ts";
@@ -211,7 +211,7 @@ function ClusterMenu({ nodes, state, run }: ClusterMenuProps) {
   };
   const moveTo = async (site: string): Promise<void> => {
     if (!(await confirmed(fill(t.moveSiteQuestion, { site }), fill(t.moveSite, { site })))) return;
-    const command = `coffer operator site move ${shellWord(site)}`;
+    const command = commandLine("coffer operator site move", {}, site);
     await send({ method: "POST", path: "sys/site/move", body: { site }, command });
   };
   const seal = async (): Promise<void> => {
@@ -219,7 +219,8 @@ function ClusterMenu({ nodes, state, run }: ClusterMenuProps) {
     const id = nodes.find(({ from }) => from === address)?.id ?? shownAddress(address);
     if (!(await confirmed(sealQuestion(id, nodes, state), t.seal))) return;
     // The current node may have changed while the question was open.
-    await send({ method: "POST", path: "sys/seal", address, command: "vault operator seal" });
+    const command = commandLine("vault operator seal", { address });
+    await send({ method: "POST", path: "sys/seal", address, command });
     await checkNode();
   };
   return (

@@ -1,5 +1,5 @@
 import { useMemo, useState } from "preact/hooks";
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { fetchList, hasStatus } from "../../api/read.ts";
@@ -113,7 +113,7 @@ async function readAll(
 /** A policy can limit revocation to a prefix only if the lease ID is in the path. */
 async function revokeLease(id: string): Promise<unknown> {
   const path = "sys/leases/revoke";
-  const command = `vault lease revoke ${shellWord(id)}`;
+  const command = commandLine("vault lease revoke", {}, id);
   const isInBody = await isAllowed(path, ["write"]);
   return send({
     method: "POST",
@@ -132,7 +132,7 @@ function LeaseFolder({ path }: { path: string }) {
   const revokeAll = (): Promise<void> =>
     ending.run(async () => {
       if (!(await confirmed(fill(t.revokeAllQuestion, { path }), t.revokeAll))) return;
-      const command = `vault lease revoke -prefix ${shellWord(path)}`;
+      const command = commandLine("vault lease revoke -prefix", {}, path);
       await send({ method: "POST", path: `sys/leases/revoke-prefix/${path.replace(/\/$/, "")}`, command });
       found.reload();
     });
@@ -217,7 +217,7 @@ function Lease({ id }: { id: string }) {
   const { isBusy, error, run } = useAction();
   const renew = (): Promise<void> =>
     run(async () => {
-      const command = `vault lease renew ${shellWord(id)}`;
+      const command = commandLine("vault lease renew", {}, id);
       await send({ method: "POST", path: "sys/leases/renew", body: { lease_id: id }, command });
       found.reload();
     });
@@ -247,6 +247,6 @@ function Lease({ id }: { id: string }) {
 }
 
 function look(id: string): Promise<ApiResponse> {
-  const command = `vault lease lookup ${shellWord(id)}`;
+  const command = commandLine("vault lease lookup", {}, id);
   return send({ method: "POST", path: "sys/leases/lookup", body: { lease_id: id }, command });
 }

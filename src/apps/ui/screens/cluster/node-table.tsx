@@ -1,5 +1,5 @@
 // The members of the cluster with their state and load.
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { send } from "../../api/client.ts";
 import { Button, IconButton } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
@@ -153,6 +153,6 @@ async function remove({ id }: ClusterNode, nodes: readonly ClusterNode[]): Promi
   const left = nodes.filter((node) => node.id !== id);
   const values = { id, nodes: left.length, tolerance: toleranceOf(left, nodeState.value?.storageType) };
   if (!(await confirmed(fill(t.removeNodeQuestion, values), t.removeNode))) return;
-  const command = `vault operator raft remove-peer ${shellWord(id)}`;
+  const command = commandLine("vault operator raft remove-peer", {}, id);
   await send({ method: "POST", path: "sys/storage/raft/remove-peer", body: { server_id: id }, command });
 }

@@ -1,7 +1,7 @@
 // Compares a path with the loaded snapshot, and recovers what differs. Values are never shown.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { hasStatus, unless } from "../../api/read.ts";
@@ -151,7 +151,7 @@ function useRecovery(id: string) {
       const failures = [...skipped].map((path) => `${path}: ${t.existsAlready}`);
       for (const { path } of wanted) {
         if (signal.aborted) break;
-        const command = `vault recover ${shellWord(path)}`;
+        const command = commandLine("vault recover", { "snapshot-id": id }, path);
         const query = { recover_snapshot_id: id };
         await send({ method: "POST", path, at: namespace.value, query, command }).then(
           () => done.push(path),

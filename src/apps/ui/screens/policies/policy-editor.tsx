@@ -1,6 +1,6 @@
 // Reads, edits and deletes a policy, without overwriting concurrent changes.
 import { useLayoutEffect, useState } from "preact/hooks";
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { HELD, isConflict, send } from "../../api/client.ts";
 import { isSame, type JsonObject, numberOf, textOf } from "../../api/json.ts";
 import { unless } from "../../api/read.ts";
@@ -82,7 +82,7 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
       await send({
         method: "DELETE",
         path: `sys/policies/acl/${name}`,
-        command: `vault policy delete ${shellWord(name)}`,
+        command: commandLine("vault policy delete", {}, name),
       });
       redirect("policies/");
     });
@@ -145,7 +145,7 @@ export const NO_POLICY: StoredPolicy = { text: undefined, version: 0, settings: 
 const SETTINGS = ["cas_required", "allow_slashes_in_identity_templates", "expiration"];
 
 export async function readPolicy(name: string, isQuiet = false): Promise<StoredPolicy> {
-  const command = `vault policy read ${shellWord(name)}`;
+  const command = commandLine("vault policy read", {}, name);
   const asked = send({ method: "GET", path: `sys/policies/acl/${name}`, command, isQuiet });
   const { data } = (await unless([404], asked)) ?? {};
   if (!data) return NO_POLICY;
@@ -168,7 +168,7 @@ async function writePolicy(
   // Unedited text creates no version.
   if (now?.text === text) return replaced;
   const { version, settings } = replaced;
-  const command = `vault policy write ${shellWord(name)} policy.hcl`;
+  const command = commandLine("vault policy write", {}, name, "policy.hcl");
   const body = { policy: text, cas: version, ...settings };
   try {
     await send({ method: "POST", path: `sys/policies/acl/${name}`, body, command, isRepeatable: true });

@@ -1,7 +1,8 @@
 // Reads and writes secrets of kv version 1 and 2, and of the cubbyhole, which has the paths of version 1.
 
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { ApiError, isConflict, send } from "../../api/client.ts";
+import { isPlainKey } from "../../api/commands.ts";
 import { isObject, isSame, type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { hasStatus } from "../../api/read.ts";
 import { exists, existsError } from "../../parts/safe-write.ts";
@@ -57,8 +58,8 @@ export function aclPaths(mount: Mount, path: string): readonly string[] {
 }
 
 /** A `vault kv` command. @param words between "kv" and the secret's path */
-function kvCommand(words: string, mount: Mount, path: string): string {
-  return `vault kv ${words} -mount=${shellWord(mount.path.slice(0, -1))} ${shellWord(path)}`;
+function kvCommand(words: string, mount: Mount, path: string, ...data: readonly string[]): string {
+  return commandLine(`vault kv ${words}`, { mount: mount.path.slice(0, -1) }, path, ...data);
 }
 
 export async function readSecret(mount: Mount, path: string, version = 0): Promise<Secret | undefined> {
@@ -96,9 +97,10 @@ async function found404(asked: Promise<{ data: JsonObject }>): Promise<{ data: J
 
 /** @param cas the version to replace; `undefined` replaces any version */
 export async function writeSecret(mount: Mount, path: string, data: JsonObject, cas?: number): Promise<void> {
-  const values = Object.keys(data).map((name) => shellWord(`${name}=…`));
-  const put = kvCommand(cas === undefined ? "put" : `put -cas=${cas}`, mount, path);
-  const command = mount.type === "kv" ? { command: [put, ...values].join(" ") } : {};
+  const keys = Object.keys(data);
+  const values = keys.map((name) => `${name}=…`);
+  const put = kvCommand(cas === undefined ? "put" : `put -cas=${cas}`, mount, path, ...values);
+  const command = mount.type === "kv" && keys.length > 0 && keys.every(isPlainKey) ? { command: put } : {};
   const request = { method: "POST", path: valuesPath(mount, path), ...command } as const;
   if (mount.version === 1) {
     await send({ ...request, body: data, open: [], isRepeatable: true });

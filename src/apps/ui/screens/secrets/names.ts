@@ -1,5 +1,5 @@
 // Lists the names in a folder page by page, and all names below a folder.
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { HELD } from "../../api/client.ts";
 import { type JsonObject, textsOf } from "../../api/json.ts";
 import { fetchList, hasStatus, unless } from "../../api/read.ts";
@@ -25,7 +25,7 @@ export async function listPage(
 ): Promise<PartOfList<string>> {
   const { after = "", isBackground, signal } = asked;
   const isPaged = mount.version === 2;
-  const command = `vault kv list ${shellWord(mount.path + folder)}`;
+  const command = commandLine("vault kv list", {}, mount.path + folder);
   // An empty folder returns the same response as a missing one.
   const data = await fetchList(
     {
