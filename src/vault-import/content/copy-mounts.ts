@@ -3,7 +3,7 @@ import type { StagedCore } from "#backup/staging/staged-core.ts";
 import { mountAccessorKey } from "#core/mounts/write-mount.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { Transaction } from "#core/state/transaction.ts";
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine, shellWord } from "#lib/base/shell-word.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import { type ImportChoice, requireKnown } from "../import-choice.ts";
 import type { ImportReport } from "../import-report.ts";
@@ -106,9 +106,14 @@ function busyMount(
     );
     return undefined;
   }
+  const revoke = commandLine(
+    "vault lease revoke -force -prefix",
+    { namespace: core.namespacePath },
+    present.path,
+  );
   report.obstacle(
     present.isClosing
-      ? `${path} is still being disabled in this cluster: discard its leases with "vault lease revoke -force -prefix ${shellWord(path)}", then import again`
+      ? `${path} is still being disabled in this cluster: discard its leases with "${revoke}", then import again`
       : `${path} is being moved in this cluster: import again when sys/remount/status reports a result`,
   );
   return { old, entry: present, presentData: "keep" };

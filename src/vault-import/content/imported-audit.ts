@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { devicePath } from "#core/audit/device-path.ts";
 import { DEVICE_LIST_KEY, deviceKey, deviceListRecord, deviceRecord } from "#core/audit/device-record.ts";
 import { encodeBase64 } from "#lib/base/bytes.ts";
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
 import { attempt, type ImportPart } from "./import-part.ts";
 
@@ -42,13 +42,9 @@ async function importDevice(
   }
   // Vault's format jsonx does not exist here.
   const kept = Object.entries<string>(options ?? {}).filter((pair) => pair.join("=") !== "format=jsonx");
-  const words = kept.map(([option, value]) => `${option}=${shellWord(value)}`);
-  const command = [
-    "vault audit enable",
-    `-path=${shellWord(name.replace(/\/$/, ""))}`,
-    shellWord(type),
-    ...words,
-  ].join(" ");
+  // The CLI would read a value such as the prefix `@cee:` from a file.
+  const words = kept.map(([option, value]) => `${option}=${String(value).replace(/^@/, "\\@")}`);
+  const command = commandLine("vault audit enable", { path: name.replace(/\/$/, "") }, type, ...words);
   const what = `the audit device ${name}`;
   const folder = type === "file" && dirname(options?.file_path ?? options?.path ?? ".");
   if (folder && !existsSync(folder)) {

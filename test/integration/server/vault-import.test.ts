@@ -264,7 +264,7 @@ test("a plan writes nothing to the audit devices of the old server", { skip: arc
   await using server = await UnsealedServer.start({ tls: false });
   const log = `${server.process.folder}/audit.log`;
   const vault = await OldVault.open();
-  const devices = [{ file_path: log }, { file_path: `${log}.xml`, format: "jsonx", prefix: "corp: " }];
+  const devices = [{ file_path: log }, { file_path: `${log}.xml`, format: "jsonx", prefix: "@cee: " }];
   const entries = devices.map((options, at) => ({ path: `file${at}/`, type: "file", options }));
   vault.put("core/audit", { entries });
   const { keys_base64: shares } = writtenTo(NEWEST).init;
@@ -272,7 +272,7 @@ test("a plan writes nothing to the audit devices of the old server", { skip: arc
   const body = concatBytes(keys, ...vault.entries.map(encodeEntry));
   const plan = (await server.root.send({ method: "POST", path: "/v1/sys/import", body })).expect(200).data;
   const { id, left_behind: left } = plan as { id: string; left_behind: { what: string; reason: string }[] };
-  const command = `vault audit enable -path=file1 file file_path=${log}.xml prefix='corp: '`;
+  const command = `vault audit enable -path=file1 file file_path=${log}.xml 'prefix=\\@cee: '`;
   assert.ok(
     left.some(({ reason }) => reason.endsWith(command)),
     JSON.stringify(left),
