@@ -46,17 +46,27 @@ interface Facts extends FailureContext {
 /** The policy `default` allows these paths. */
 const OWN_TOKEN_PATH = /^(auth\/token\/\w+|sys\/capabilities)-self$/;
 
+/** Without the flags of the failed command, the suggested one would go to another server or namespace. */
+function suggested({ program, target }: FailureContext, words: string, ...args: readonly string[]): string {
+  return `"${commandLine(`${program} ${words}`, target, ...args)}"`;
+}
+
+/** For a command that does not apply to the namespace. */
+function suggestedAtServer(context: FailureContext, words: string): string {
+  return suggested({ ...context, target: { address: context.target.address } }, words);
+}
+
 /** Advice on the next step. The first match is shown. */
 const ADVICE: readonly (readonly [fits: (facts: Facts) => boolean, advice: (facts: Facts) => string])[] = [
   [({ path }) => path.startsWith("v1/"), () => "Omit /v1 in addresses and paths: it is added automatically."],
   [
     ({ status, lacksToken }) => status === 403 && lacksToken,
-    ({ program }) => `No token was sent: log in with "${program} login", or set VAULT_TOKEN.`,
+    (facts) => `No token was sent: log in with ${suggested(facts, "login")}, or set VAULT_TOKEN.`,
   ],
   [
     ({ status, path }) => status === 403 && /^auth\/.+\/login(\/|$)/.test(path),
-    ({ program, path }) =>
-      `Is a method enabled at "${path.replace(/^auth\/(.+)\/login.*/, "$1")}"? "${program} auth list" shows the enabled methods.`,
+    (facts) =>
+      `Is a method enabled at "${facts.path.replace(/^auth\/(.+)\/login.*/, "$1")}"? ${suggested(facts, "auth list")} shows the enabled methods.`,
   ],
   [
     ({ status, reason }) => status === 403 && reason.includes(INVALID_TOKEN),
@@ -69,17 +79,17 @@ const ADVICE: readonly (readonly [fits: (facts: Facts) => boolean, advice: (fact
   ],
   [
     ({ reason }) => reason.includes("namespace not found"),
-    ({ program }) =>
-      `"${program} namespace list" shows the namespaces. Check -namespace and VAULT_NAMESPACE.`,
+    (facts) =>
+      `${suggestedAtServer(facts, "namespace list")} shows the namespaces. Check -namespace and VAULT_NAMESPACE.`,
   ],
   [
     ({ reason }) => /nothing is mounted at|no handler for route/.test(reason),
-    ({ program }) => `"${program} secrets list" shows the available paths.`,
+    (facts) => `${suggested(facts, "secrets list")} shows the available paths.`,
   ],
   [
     ({ status, reason }) => status === 403 && reason.includes(PERMISSION_DENIED),
-    ({ program, target, path }) =>
-      `"${commandLine(`${program} token capabilities`, target, percentDecoded(path))}" shows the permissions of your token.`,
+    (facts) =>
+      `${suggested(facts, "token capabilities", percentDecoded(facts.path))} shows the permissions of your token.`,
   ],
   [
     ({ status, method, reason }) => status === 404 && method === "PATCH" && reason === "",
@@ -96,12 +106,12 @@ const ADVICE: readonly (readonly [fits: (facts: Facts) => boolean, advice: (fact
   ],
   [
     ({ reason }) => /not initiali[sz]ed/.test(reason),
-    ({ program }) => `Is it a new cluster? Initialize it with "${program} operator init".`,
+    (facts) => `Is it a new cluster? Initialize it with ${suggestedAtServer(facts, "operator init")}.`,
   ],
   [
     ({ status, reason }) => status === 503 && reason.includes("sealed"),
-    ({ program }) =>
-      `"${program} status" shows whether it must be initialized ("${program} operator init") or unsealed ("${program} operator unseal"). Another node may be available.`,
+    (facts) =>
+      `${suggestedAtServer(facts, "status")} shows whether it must be initialized (${suggestedAtServer(facts, "operator init")}) or unsealed (${suggestedAtServer(facts, "operator unseal")}). Another node may be available.`,
   ],
   [
     ({ reason }) => reason.includes("active cluster node not found"),
@@ -110,8 +120,8 @@ const ADVICE: readonly (readonly [fits: (facts: Facts) => boolean, advice: (fact
   ],
   [
     ({ reason }) => reason.includes("plugin not found in the catalog"),
-    ({ program }) =>
-      `The name may be misspelled or not supported by Coffer: "${program} plugin list" shows the available plugins.`,
+    (facts) =>
+      `The name may be misspelled or not supported by Coffer: ${suggestedAtServer(facts, "plugin list")} shows the available plugins.`,
   ],
   [
     ({ status, reason }) => status === 404 && reason.includes("unsupported path"),

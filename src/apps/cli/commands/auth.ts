@@ -1,6 +1,6 @@
 import { CATALOG } from "#config/builtins/catalog.ts";
 import { durationFlag, integerFlag, maybeFlag, switchFlag } from "#lib/base/flags/flag.ts";
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { definedMembers, isJsonObject } from "#lib/client/json-text.ts";
 import { CliError } from "../cli-error.ts";
@@ -129,7 +129,7 @@ const help = defineCommand({
     const method = loginMethodOf(String(mount.type));
     if (method === undefined)
       throw new CliError(
-        `no help for auth methods of type ${String(mount.type)}: see "${call.program} path-help ${shellWord(`auth/${path}login`)}"`,
+        `no help for auth methods of type ${String(mount.type)}: see "${commandLine(`${call.program} path-help`, call.target, `auth/${path}login`)}"`,
       );
     call.terminal.out(loginHelp(call.program, method));
   },

@@ -1,5 +1,7 @@
 // `status`: whether a server is sealed, and which node leads. Scripts read this output and the exit code.
+
 import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import {
   isJsonObject,
   type Json,
@@ -33,7 +35,7 @@ export const status = defineCommand({
     const warnings = textsOf(status.warnings);
     if (call.format === "table") for (const warning of warnings) call.warn(warning);
     if (call.terminal.stderrIsTty && call.format === "table" && warnings.length === 0)
-      call.terminal.err(nextStep(call.program, status));
+      call.terminal.err(nextStep(call.program, call.target.address, status));
     return status.sealed === true ? 2 : 0;
   },
 });
@@ -41,13 +43,15 @@ export const status = defineCommand({
 /** @returns advice for a new or sealed server */
 function nextStep(
   program: string,
+  address: string | undefined,
   { initialized, sealed, recovery_seal: hasAutoUnseal }: JsonObject,
 ): string {
-  if (initialized === false) return `\nThe cluster is not initialized: use "${program} operator init".\n`;
+  const operator = (word: string): string => commandLine(`${program} operator ${word}`, { address });
+  if (initialized === false) return `\nThe cluster is not initialized: use "${operator("init")}".\n`;
   if (sealed !== true) return "";
   if (hasAutoUnseal === true)
     return "\nThe server is sealed. It unseals automatically when its seal is reachable: see its log for details.\n";
-  return `\nThe server is sealed: use "${program} operator unseal" to enter a key.\n`;
+  return `\nThe server is sealed: use "${operator("unseal")}" to enter a key.\n`;
 }
 
 async function getSealStatus(client: VaultClient): Promise<JsonObject> {

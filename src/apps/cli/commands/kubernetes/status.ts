@@ -102,6 +102,8 @@ async function kubectl(words: readonly string[], env: Environment): Promise<stri
   } catch (error) {
     const { code, stderr = "" } = error as { code?: unknown; stderr?: string };
     if (code === "ENOENT") throw new CliError("kubectl is not installed, or not in PATH");
-    throw new CliError(`kubectl ${words.join(" ")}: ${stderr.trim() || (error as Error).message}`);
+    throw new CliError(
+      `kubectl ${words.map(shellWord).join(" ")}: ${stderr.trim() || (error as Error).message}`,
+    );
   }
 }

@@ -1,5 +1,7 @@
 // `login`: gets a token and stores it for subsequent commands.
+
 import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { setting, settingName } from "#lib/client/environment.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
@@ -112,7 +114,7 @@ async function completeLogin(call: Call<FlagSet>, envelope: Envelope, store: boo
 
 async function printMfa(call: Call<FlagSet>, envelope: Envelope): Promise<undefined> {
   call.warn(
-    `MFA is required. Complete the login with: ${call.program} write sys/mfa/validate mfa_request_id=… mfa_payload='{"METHOD ID": ["CODE"]}'\n`,
+    `MFA is required. Complete the login with: ${commandLine(`${call.program} write`, call.target, "sys/mfa/validate")} mfa_request_id=… mfa_payload='{"METHOD ID": ["CODE"]}'\n`,
   );
   return await printEnvelope(call, envelope);
 }

@@ -1,6 +1,8 @@
 // `operator generate-root`: generates a root token with a quorum of unseal or recovery keys.
+
 import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { type JsonObject, numberOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
@@ -88,7 +90,7 @@ async function submitKey(call: GenerateRootCall): Promise<undefined> {
   const current = await route.ask({ method: "GET", step: "status" }, "Error getting root generation status");
   if (current.started !== true) {
     throw new CliError(
-      `No root generation is in progress. Start one with "${call.program} operator generate-root -init".`,
+      `No root generation is in progress. Start one with "${commandLine(`${call.program} operator generate-root -init`, call.target)}".`,
     );
   }
   const question = {
