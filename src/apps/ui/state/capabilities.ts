@@ -4,7 +4,16 @@ import { isObject, type JsonObject, objectOf, textsOf } from "../api/json.ts";
 import { session } from "../api/session.ts";
 import { Store } from "./store.ts";
 
-export type Capability = "patch" | "read" | "list" | "scan" | "write" | "delete" | "sudo";
+export type Capability =
+  | "patch"
+  | "read"
+  | "list"
+  | "scan"
+  | "create"
+  | "update"
+  | "write"
+  | "delete"
+  | "sudo";
 
 interface CapabilitiesResponse {
   readonly capabilities: readonly string[];

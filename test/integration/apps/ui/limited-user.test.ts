@@ -109,6 +109,17 @@ test("a full path in a new secret is not put below the folder, and its denial na
   await page().getByRole("heading", { level: 1, name: "new" }).waitFor();
 });
 
+test("a create-only token is told that a secret exists, not that it may not create it", {
+  skip,
+}, async () => {
+  await open("secrets/secret/shop/dev/");
+  await press("New secret");
+  await fill(panel("New secret"), { Path: "db", Name: "a", Value: "1" });
+  await press("Save");
+  await shown("secret/shop/dev/db exists already.");
+  await press("Cancel");
+});
+
 test("an imported .env file gets the name that the user enters, and a duplicate key is shown", {
   skip,
 }, async () => {

@@ -6,7 +6,7 @@ import { isPlainKey } from "../../api/commands.ts";
 import { isObject, isSame, type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { hasStatus } from "../../api/read.ts";
 import { exists, existsError } from "../../parts/safe-write.ts";
-import { sendIfAllowed } from "../../state/capabilities.ts";
+import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
 
 export interface Version {
@@ -134,10 +134,15 @@ export async function createSecret(
     await writeSecret(mount, path, data, mount.version === 2 ? 0 : undefined);
     return true;
   } catch (error) {
-    if (hasStatus(error, 403) && error.call)
-      throw new ApiError(403, error.message, error.body, { ...error.call, isCreation: true });
-    throw isConflict(error) ? existsError(name) : error;
+    if (!hasStatus(error, 403) || !error.call) throw isConflict(error) ? existsError(name) : error;
+    if (mount.version === 2 && (await mayOnlyCreate(valuesPath(mount, path)))) throw existsError(name);
+    throw new ApiError(403, error.message, error.body, { ...error.call, isCreation: true });
   }
+}
+
+/** The server denies such a token's write to an existing secret before it compares versions. */
+async function mayOnlyCreate(path: string): Promise<boolean> {
+  return (await isAllowed(path, ["create"])) && !(await isAllowed(path, ["update"]));
 }
 
 /** Reads the current version only with `cas_required`, so that a write-only token works elsewhere. */
