@@ -206,7 +206,7 @@ async function write(
       if (!(error instanceof ApiError)) throw error;
       if (!replace && isCasError(error)) return THERE;
       const exists = error.status === 403 && target.isVersioned && (await mayOnlyCreate(client, path));
-      return exists ? "it already exists, and your token cannot update it" : reasonInOneLine(error);
+      return exists ? "permission denied: it probably exists, which needs update" : reasonInOneLine(error);
     }
   });
 }
