@@ -9,7 +9,7 @@ import { isArchived } from "#storage/key-areas.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import type { PageSize } from "#storage/level/level-ranges.ts";
 import { isCorruption, type RecordSnapshot } from "#storage/level/record-snapshot.ts";
-import type { ArchivedState } from "#storage/snapshot/write-archive.ts";
+import type { ArchivedState, LogTail } from "#storage/snapshot/write-archive.ts";
 import {
   APPLIED_STATE_KEY,
   type AppliedState,
@@ -36,6 +36,8 @@ export interface ArchiveSourceOptions {
   readonly sites?: readonly (string | undefined)[];
   /** Skips the integrity check, to rescue what is left of the only copy. */
   readonly allowsDamage: boolean;
+  /** Entries that are archived as if they had been applied. */
+  readonly tail?: LogTail | undefined;
 }
 
 export class DamagedStateError extends Error {
@@ -55,14 +57,16 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
   readonly #ticket: RawRecord;
   readonly #rootKey: Uint8Array | undefined;
   readonly #allowsDamage: boolean;
+  readonly #tail: LogTail | undefined;
   #isVerified = false;
 
   private constructor(
     records: RecordSnapshot,
     applied: AppliedState,
     { ticket, rootKey }: { ticket: RawRecord; rootKey: Uint8Array | undefined },
-    allowsDamage: boolean,
+    { allowsDamage, tail }: ArchiveSourceOptions,
   ) {
+    this.#tail = tail;
     this.#allowsDamage = allowsDamage;
     this.#records = records;
     this.#applied = applied;
@@ -87,8 +91,9 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
 
   static async #of(
     records: RecordSnapshot,
-    { store, barrier, ticket: number, sites = [], allowsDamage }: ArchiveSourceOptions,
+    options: ArchiveSourceOptions,
   ): Promise<ArchiveSource | undefined> {
+    const { store, barrier, ticket: number, sites = [] } = options;
     const applied = await records.getRaw(APPLIED_STATE_KEY);
     const keyring = await records.getRaw(KEYRING_KEY);
     if (!applied || !keyring) return undefined;
@@ -101,7 +106,7 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
     };
     // `pages` reports or salvages a record that cannot be read.
     const rootKey = await rootKeyForSites(read, sites).catch(() => undefined);
-    return new ArchiveSource(records, decodeAppliedState(applied), { ticket, rootKey }, allowsDamage);
+    return new ArchiveSource(records, decodeAppliedState(applied), { ticket, rootKey }, options);
   }
 
   get id(): string {
@@ -109,20 +114,20 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
   }
 
   get index(): number {
-    return this.#applied.index;
+    return (this.#tail ?? this.#applied).index;
   }
 
   get term(): number {
-    return this.#applied.term;
+    return (this.#tail ?? this.#applied).term;
   }
 
   get logTimeMs(): number {
-    return this.#applied.logTimeMs;
+    return Math.max(this.#applied.logTimeMs, this.#tail?.logTimeMs ?? 0);
   }
 
   /** @throws DamagedStateError */
   async *pages(): AsyncIterable<readonly RawRecord[]> {
-    for await (const page of this.#allowsDamage ? this.#records.salvagedPages() : this.#intactPages())
+    for await (const page of this.#pagesWithTail())
       yield page
         .filter(
           ([key, bytes]) => isArchived(key) && key !== LAST_TICKET_KEY && bytes.length >= STORED_HEADER_BYTES,
@@ -131,9 +136,16 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
     yield [this.#ticket];
   }
 
+  async *#pagesWithTail(): AsyncIterable<readonly RawRecord[]> {
+    const writes = this.#tail?.writes;
+    for await (const page of this.#allowsDamage ? this.#records.salvagedPages() : this.#intactPages())
+      yield writes ? page.filter(([key]) => !writes.has(key)) : page;
+    for (const [key, value] of writes ?? []) if (value) yield [unversioned(key, value)];
+  }
+
   #archived(record: RawRecord): RawRecord {
     if (record[0] !== ROOT_KEY_KEY || !this.#rootKey) return record;
-    return [ROOT_KEY_KEY, encodeStored(0, new Uint8Array(ELEMENT_BYTES), this.#rootKey)];
+    return unversioned(ROOT_KEY_KEY, this.#rootKey);
   }
 
   /** The first pass verifies the records: the archive's own checksums would also match damaged ones. */
@@ -169,6 +181,10 @@ function addVerified(hash: SetHash, page: readonly RawRecord[]): void {
 }
 
 function ticketOf(barrier: Barrier, number: number): RawRecord {
-  const value = barrier.encrypt(TICKET_KEY, ticketRecord.encode({ number }));
-  return [TICKET_KEY, encodeStored(0, new Uint8Array(ELEMENT_BYTES), value)];
+  return unversioned(TICKET_KEY, barrier.encrypt(TICKET_KEY, ticketRecord.encode({ number })));
+}
+
+/** An archive stores neither versions nor hashes. */
+function unversioned(key: string, value: Uint8Array): RawRecord {
+  return [key, encodeStored(0, new Uint8Array(ELEMENT_BYTES), value)];
 }

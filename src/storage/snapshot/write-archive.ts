@@ -29,6 +29,16 @@ export interface ArchivedState extends AsyncDisposable {
   pages(): AsyncIterable<readonly RawRecord[]>;
 }
 
+/** The combined effect of the log entries that follow a state. */
+export interface LogTail {
+  /** Of the last entry, like `term`. */
+  readonly index: number;
+  readonly term: number;
+  readonly logTimeMs: number;
+  /** `undefined`: the key is deleted. */
+  readonly writes: ReadonlyMap<string, Uint8Array | undefined>;
+}
+
 export interface WriteArchiveOptions {
   readonly state: ArchivedState;
   readonly createdMs: number;

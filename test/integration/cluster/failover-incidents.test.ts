@@ -1,6 +1,6 @@
 // A DR failover after the old primary has changed keys, members and credentials that the secondary never saw.
 import assert from "node:assert/strict";
-import { globSync, readFileSync, truncateSync } from "node:fs";
+import { globSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { gunzipSync } from "node:zlib";
@@ -167,6 +167,32 @@ test("an old primary that lost power replays its log before it saves its data", 
   await node.start();
   const { snapshot } = await lostAt(geneva);
   assert.ok(gunzipSync(readFileSync(snapshot)).includes("only-in-the-log"));
+});
+
+test("after a power loss, the saved snapshot has the last acknowledged write", async (t) => {
+  const { geneva, cluster, ...sites } = await twoSites(t);
+  await sites.partition();
+  const node = cluster.node(0);
+  await writeUntilTaken(geneva, "/v1/kv/before", { at: "the end" });
+  await node.end("SIGKILL");
+  for (const unsynced of globSync(join(node.dataDirectory, "state/*.log"))) truncateSync(unsynced);
+  // A sole voter that starts before it learns of the failover would commit its whole log.
+  const file = join(node.dataDirectory, "node.json");
+  const halt = { kind: "pledged", pledge: "p" };
+  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), halt }));
+  await sites.failOver();
+  sites.heal();
+  await node.start();
+  await sites.follows();
+  const body = readFileSync((await lostAt(geneva)).snapshot);
+
+  await using spare = await startCluster({ nodes: 1, seal: SEAL });
+  (await spare.root(spare.node(0)).send({ method: "POST", path: `${SNAPSHOT}-force`, body })).expect(204);
+  const restored = spare.node(0).as(cluster.rootToken);
+  const { data } = await until("it is restored", async () =>
+    (await restored.get("/v1/kv/before")).expect(200),
+  );
+  assert.deepEqual(data, { at: "the end" });
 });
 
 test("sites that have removed each other leave one primary, and the old one still lists its lost writes", async (t) => {

@@ -155,6 +155,12 @@ export class RaftSource implements LogSource {
     return entriesBehind(this.#log, (place) => includes(end, place));
   }
 
+  /** Pages of the entries that the state lacks. */
+  unappliedEntries(): Iterable<readonly Entry[]> {
+    const applied = this.#running.machine.applied.index;
+    return entriesBehind(this.#log, ({ index }) => index <= applied);
+  }
+
   /**
    * Stops serving and applies all committed entries. A replaced node saves its state and deletes its log, but
    * after a power loss only the log has the last writes.

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { ArchiveSource } from "#backup/archive-source.ts";
 import { includes } from "#cluster/membership/lineage/lineage.ts";
+import { tailOf } from "#cluster/membership/lineage/log-tail.ts";
 import { replacedStateName, saveMissingWrites } from "#cluster/membership/lineage/missing-writes.ts";
 import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import type { Barrier } from "#core/barrier/barrier.ts";
@@ -32,7 +33,7 @@ export async function keepReplacedData(options: ReplacedDataOptions, end: Replac
   const { dataDirectory, source, barrier, logger } = options;
   const snapshot = join(dataDirectory, replacedStateName(end.id));
   // The snapshot is written last, so its presence means that everything was saved.
-  if (existsSync(snapshot)) return;
+  if (existsSync(snapshot)) return new NodeDisk().syncDirectory(dataDirectory);
   const isComplete = source.firstIndex <= end.forkIndex + 1;
   const count = await saveMissingWrites(source.entriesBehind(end), {
     dataDirectory,
@@ -46,17 +47,20 @@ export async function keepReplacedData(options: ReplacedDataOptions, end: Replac
     },
   });
   if (count === 0 && isComplete) return;
-  const hasAppliedAny = !includes(end, source.committed);
-  if (hasAppliedAny) await saveState(options, snapshot);
+  const hasLostData = count > 0 || !includes(end, source.committed);
+  if (hasLostData) await saveState(options, snapshot);
   new NodeDisk().syncDirectory(dataDirectory);
-  if (count > 0 || hasAppliedAny) {
+  if (hasLostData) {
     const message =
       "the failover lost writes of this node: list them with `coffer operator site missing-writes`";
-    logger.warn(message, { count, ...(hasAppliedAny && { snapshot }) });
+    logger.warn(message, { count, snapshot });
   }
 }
 
-async function saveState({ state, cluster, barrier }: ReplacedDataOptions, path: string): Promise<void> {
+async function saveState(
+  { source, state, cluster, barrier }: ReplacedDataOptions,
+  path: string,
+): Promise<void> {
   const { store } = state;
   const createdMs = Date.now();
   // Without a leader no ticket can be issued. Any number is valid in the restored state, which has seen none.
@@ -68,6 +72,8 @@ async function saveState({ state, cluster, barrier }: ReplacedDataOptions, path:
     sites: cluster.view.members.map(({ site }) => site),
     // This may be the only copy, and a failure would keep the node from rejoining.
     allowsDamage: true,
+    // Applying these entries could seal the node, and would keep it from reusing its state.
+    tail: tailOf(source.unappliedEntries()),
   });
   const seal = (sums: string): string => barrier.withRootKey((key) => sealSums(key, sums));
   const temporary = `${path}.new`;

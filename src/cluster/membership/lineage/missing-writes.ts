@@ -79,13 +79,15 @@ export async function saveMissingWrites(
   return count;
 }
 
-function lineOf(
-  { index, kind, data }: Entry,
-  { committed, reencrypt }: SaveOptions,
-): MissingLine | undefined {
+export function payloadOf({ kind, data }: Entry): EntryPayload | undefined {
   const bytes = kind === "data" ? data : decodeConfChange(data)?.context;
-  if (!bytes?.length) return undefined;
-  const payload = decodePayload(bytes);
+  return bytes?.length ? decodePayload(bytes) : undefined;
+}
+
+function lineOf(entry: Entry, { committed, reencrypt }: SaveOptions): MissingLine | undefined {
+  const { index, kind } = entry;
+  const payload = payloadOf(entry);
+  if (!payload) return undefined;
   const line = { atMs: payload.logTimeMs, isCommitted: index <= committed };
   if (payload.request) return { ...line, request: reencrypt(payload.request).toBase64() };
   // Autopilot's changes concern only the old primary's view of the members.
@@ -95,7 +97,7 @@ function lineOf(
 }
 
 /** Operations that replace data or keys bypass the request's transaction, so their entries have no note. */
-function operationOf(payload: EntryPayload): string | undefined {
+export function operationOf(payload: EntryPayload): string | undefined {
   const replacement = switchOf(payload);
   if (replacement) return replacement.others === "kept" ? "import" : "snapshot-restore";
   const writes = (name: string): boolean => payload.writes.some(({ key, value }) => key === name && value);
