@@ -6,6 +6,7 @@ import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import type { PulledState, SnapshotRequest } from "#cluster/state-transfer/state-pulls.ts";
 import { assert } from "#lib/base/assert.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 import type { LogEnd } from "#storage/raft/recovery/other-lineage.ts";
 import type { RestoreEntry } from "#storage/replicated/state/state-port.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
@@ -114,7 +115,7 @@ export class ClusterRpc {
 interface LineageSteps extends Pick<ConsensusMethods, "pledge" | "withdraw"> {
   readonly isHalted: boolean;
   readonly end: LogEnd;
-  lead(changes: string): Promise<void>;
+  lead(lineage: Lineage, changes: string): Promise<void>;
 }
 
 export interface ClusterMethodsOptions {
@@ -150,10 +151,7 @@ export function clusterMethods(options: ClusterMethodsOptions): ConsensusMethods
     logEnd: () => requireLineages(lineages).end,
     pledge: (halt) => requireLineages(lineages).pledge(halt),
     withdraw: () => requireLineages(lineages).withdraw(),
-    lead: ({ ids, changes }) => {
-      members.belongTo(ids);
-      return requireLineages(lineages).lead(changes);
-    },
+    lead: ({ ids, changes }) => requireLineages(lineages).lead(ids, changes),
     stateMarks: () => node().machine.marks.all,
     snapshotActivity: ({ peer }) => source.snapshotActivity(peer),
     applyToJoin: async (applicant) => source.applicants?.submit(applicant),

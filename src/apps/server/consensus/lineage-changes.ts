@@ -97,9 +97,12 @@ export class LineageChanges {
     this.#options.status.set("halted", numberOf(halt));
     if (halt.kind === "pledged") this.#options.logger.warn(FAILOVER_PENDING);
     if (halt.kind === "rival") this.#options.logger.error(TWO_PRIMARIES);
-    // The previous process may have halted without a checkpoint, so the log must be replayed first.
-    if (halt.kind === "follows") this.#execute(this.#stop().then(() => this.#follow(halt.former)));
-    if (halt.kind === "leads") this.#execute(this.#stop().then(() => this.lead(halt.changes)));
+    // The previous process may have halted without a checkpoint. Then only the log has the newest keys,
+    // members and tokens, which unsealing and every further step need.
+    const replayed = this.#stop();
+    if (halt.kind === "follows") this.#execute(replayed.then(() => this.#follow(halt.former)));
+    else if (halt.kind === "leads") this.#execute(replayed.then(() => this.#lead(halt.changes)));
+    else this.#execute(replayed);
   }
 
   /** Handles the epoch that a current or former member reports. Only an authentic one halts this node. */
@@ -122,11 +125,7 @@ export class LineageChanges {
 
   /** Prepares this site's promotion. Resolves when the log is frozen. */
   async pledge(halt: Halt): Promise<void> {
-    if (this.#isFollowing || this.#halt?.kind === "follows")
-      throw new VaultError(
-        "invalid_request",
-        "another site has failed over, and this node is becoming its DR secondary",
-      );
+    this.#requireNotReplaced();
     this.#set(halt);
     await this.#stop();
   }
@@ -143,7 +142,23 @@ export class LineageChanges {
   }
 
   /** Starts the new, already recorded epoch. @param changes base64; committed with the membership change */
-  async lead(changes: string): Promise<void> {
+  async lead(lineage: Lineage, changes: string): Promise<void> {
+    // The main thread may have checked the pledge before it recorded another site's failover.
+    this.#requireNotReplaced();
+    this.#set({ kind: "leads", changes });
+    this.#options.cluster.belongTo(lineage);
+    await this.#lead(changes);
+  }
+
+  #requireNotReplaced(): void {
+    if (this.#isFollowing || this.#halt?.kind === "follows")
+      throw new VaultError(
+        "invalid_request",
+        "another site has failed over, and this node is becoming its DR secondary",
+      );
+  }
+
+  async #lead(changes: string): Promise<void> {
     const { source, threads, cluster, run } = this.#options;
     await source.becomeSoleVoter(Uint8Array.fromBase64(changes));
     source.leadsFrom = 0;

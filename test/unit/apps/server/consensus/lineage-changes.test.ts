@@ -104,6 +104,15 @@ test("a replaced node that restarts replays its log before it saves its data", a
   assert.equal(await saving.promise, true);
 });
 
+test("a node that restarts with a pending failover replays its log", async (t) => {
+  const halt = t.mock.fn(async () => {});
+  const logger = { warn: () => {} };
+  const node = { source: { waitingBytes: 0 }, threads, status: { set: () => {} }, halt, logger };
+  new LineageChanges(node as never as LineageChangesOptions, { kind: "pledged", pledge: "p" }).begin();
+  await turn();
+  assert.equal(halt.mock.callCount(), 1);
+});
+
 test("a state of a lineage that was replaced during the download is not taken", async () => {
   const key = new Uint8Array(32).fill(1);
   const first: Lineage = { clusterId: "c", lineageId: "first" };
@@ -212,6 +221,11 @@ test("a rival's greeting does not erase the epoch of the data that a node has ye
 test("a node that has yet to replace its data rejects a failover to its site", async () => {
   const { changes } = nodeOf(successor(FIRST, 70), { kind: "follows", former: FIRST });
   await assert.rejects(changes.pledge({ kind: "pledged", pledge: "p" }), /becoming its DR secondary/);
+});
+
+test("a node that was replaced after its pledge does not become the leader", async () => {
+  const { changes } = nodeOf(successor(FIRST, 70), { kind: "follows", former: FIRST });
+  await assert.rejects(changes.lead(RIVAL, ""), /becoming its DR secondary/);
 });
 
 test("a failover that cannot be verified stops nothing, and is logged once and reported", () => {
