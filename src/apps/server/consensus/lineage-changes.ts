@@ -176,10 +176,12 @@ export class LineageChanges {
     logger.warn("another site has failed over: this node stops serving and becomes a DR secondary", {
       first_leader: theirs.replaced?.at(-1)?.by,
     });
+    // New greetings notify the other members of the old epoch. They must not wait for the halt, which needs
+    // disk space, but the transport is still handling the greeting that led here.
+    queueMicrotask(() => cluster.network.restart());
     await this.#stop();
-    await threads.recordLineage({ cluster: theirs, halt: { kind: "follows", former } });
-    // This notifies the other members of the old epoch.
-    cluster.network.restart();
+    // A later failover may have arrived during the halt.
+    await threads.recordLineage({ cluster: cluster.lineage ?? theirs, halt: { kind: "follows", former } });
     this.#follow(former);
   }
 

@@ -178,6 +178,23 @@ test("a state of a lineage that was replaced during the download is not taken", 
   assert.deepEqual(adopted, ["/absent/state-of-after after first"]);
 });
 
+test("a replaced node notifies its site while its halt waits for disk space", async (t) => {
+  const restart = t.mock.fn();
+  const node = {
+    cluster: { lineage: FIRST, belongTo: () => {}, network: { restart, setSuperseded: () => {} } },
+    state: { store: { get: () => undefined } },
+    threads,
+    barrier: barrierWith(KEY),
+    status: { set: () => {} },
+    halt: () => new Promise(() => {}),
+    fail: assert.fail,
+    logger: { warn: () => {} },
+  };
+  new LineageChanges(node as never as LineageChangesOptions, undefined).greeted(RIVAL);
+  await turn();
+  assert.equal(restart.mock.callCount(), 1);
+});
+
 /** A node of lineage `own` that records its halts and errors. */
 function nodeOf(own: Lineage, halt: Halt | undefined) {
   const recorded: unknown[] = [];
