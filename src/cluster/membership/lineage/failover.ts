@@ -124,9 +124,20 @@ export class Failover {
     return { leader: nodeId, copies, ...(!state.isLeading && { isApplying: true }) };
   }
 
-  /** Cancels an incomplete failover: the site's nodes resume replicating. */
+  /**
+   * Cancels an incomplete failover: the site's nodes resume replicating.
+   * @throws VaultError unless every node confirms it
+   */
   async withdraw(): Promise<void> {
-    await this.#sendAll(await this.look(), { kind: "withdraw" });
+    const nodes = await Promise.all(
+      this.#members().map((member) => this.#stateAfter(member, { kind: "withdraw" })),
+    );
+    const names = nodes.filter(({ state }) => !state || state.isPledged).map(({ nodeId }) => nodeId);
+    if (names.length === 0) return;
+    throw new VaultError(
+      "outcome_unknown",
+      `the failover may still be pending on ${names.join(", ")}: check that each is running, unsealed and has free disk space, then cancel again. No failover is pending on this site's other nodes`,
+    );
   }
 
   /** The writes that this site lost, for each failover that replaced it. */

@@ -64,7 +64,7 @@ async function cancel(call: Call<FlagSet>, keys: string[] | undefined): Promise<
     if (objectOf(objectOf(response).data).nodes)
       throw new CliError(`${what}: this server's version requires a token`, 2);
   } else await call.request(what, (client) => client.json({ method: "DELETE", path: PATH }));
-  call.terminal.out("Success! No failover is pending on the reachable nodes of this site.\n");
+  call.terminal.out("Success! No failover is pending at this site.\n");
 }
 
 /** Succeeds only for a retry of the failover that has just completed. */

@@ -1,4 +1,4 @@
-// What the coordinator of a DR failover reports when the new leader is slow.
+// What the coordinator of a DR failover reports when a node is slow or unreachable.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ForwardError } from "#cluster/forwarding/outcome.ts";
@@ -8,7 +8,7 @@ const LINEAGE = { clusterId: "c", lineageId: "first" };
 const MEMBER = { incarnation: 1, nodeId: "node1" };
 const STATE = { lineage: LINEAGE, end: { index: 9, term: 2, terms: [] }, isLeading: false };
 
-function failOver(lead: () => Promise<typeof STATE>) {
+function coordinator(step: SiteStep["kind"], respond: () => Promise<typeof STATE>): Failover {
   const withKey = <T>(use: (key: Uint8Array) => T): T => use(new Uint8Array(32));
   const options = {
     thread: {
@@ -21,10 +21,14 @@ function failOver(lead: () => Promise<typeof STATE>) {
     cluster: { members: { ids: LINEAGE, member: () => MEMBER } },
     verifier: { unforged: [MEMBER] },
     data: { record: MEMBER },
-    steps: { ask: async (_: unknown, { kind }: SiteStep) => (kind === "lead" ? lead() : STATE) },
+    steps: { ask: async (_: unknown, { kind }: SiteStep) => (kind === step ? respond() : STATE) },
   };
-  return new Failover(options as never as FailoverOptions).execute({ lost: [], force: false });
+  return new Failover(options as never as FailoverOptions);
 }
+
+const failOver = (lead: () => Promise<typeof STATE>) =>
+  coordinator("lead", lead).execute({ lost: [], force: false });
+const silent = () => Promise.reject(new ForwardError("unknown", "it does not respond"));
 
 test("the outcome shows whether the new leader is still applying its log", async () => {
   const outcomes = [false, true].map((isLeading) => failOver(async () => ({ ...STATE, isLeading })));
@@ -35,6 +39,14 @@ test("the outcome shows whether the new leader is still applying its log", async
 });
 
 test("the outcome is unknown if the new leader stops responding", async () => {
-  const silent = () => Promise.reject(new ForwardError("unknown", "it does not respond"));
   await assert.rejects(failOver(silent), { code: "outcome_unknown", message: /node1 stopped responding/ });
+});
+
+test("a cancellation fails if a node does not respond", async () => {
+  await assert.rejects(coordinator("withdraw", silent).withdraw(), /may still be pending on node1/);
+});
+
+test("a cancellation fails if a node is still halted", async () => {
+  const halted = async () => ({ ...STATE, isPledged: true });
+  await assert.rejects(coordinator("withdraw", halted).withdraw(), /may still be pending on node1/);
 });
