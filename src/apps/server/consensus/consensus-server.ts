@@ -69,6 +69,7 @@ export class ConsensusServer {
   readonly #events: EventRingWriter;
   #lineages: LineageChanges | undefined;
   #isHalted: boolean;
+  #isClosing = false;
 
   constructor(options: ConsensusServerOptions) {
     const { memory, ports, clusterPorts } = options.data;
@@ -106,6 +107,7 @@ export class ConsensusServer {
 
   /** SIGTERM: completes pending work and makes it durable, so that the next start has nothing to replay. */
   async close(): Promise<void> {
+    this.#isClosing = true;
     this.#ticker.close();
     this.#running().log.transferLeadership();
     await this.#halt();
@@ -160,7 +162,9 @@ export class ConsensusServer {
     const { data, fail, logger } = this.#options;
     const [status, keys] = [this.#status, new KeyMemory(data.memory.keys)];
     const barrier = new Barrier({ keys, status, store: { get: (key) => parts.state.store.get(key) } });
-    const halt = () => parts.source.drain().then(() => this.#halt());
+    // A shutdown cuts the drain short, so the state must not be saved. The next start resumes the change.
+    const drained = () => (this.#isClosing ? new Promise<never>(() => {}) : this.#halt());
+    const halt = () => parts.source.drain().then(drained);
     const steps = { halt, run: () => this.#runAgain(), fail };
     const own = {
       dataDirectory: data.dataDirectory,
