@@ -311,7 +311,7 @@ export class LineageChanges {
     const nowMs = performance.now();
     if (this.#unverified === undefined || nowMs - this.#unverified.loggedAtMs > REMINDER_MS) {
       logger.error(
-        "a node reports a DR failover that this node cannot verify: there may be two primaries. Stop one of them",
+        "a node reports a DR failover that this node cannot verify: there may be two primaries. If another site has failed over, stop this node, copy its data directory, and restart it with an empty one",
         { first_leader: theirs.replaced?.at(-1)?.by },
       );
       this.#unverified = { loggedAtMs: nowMs };
