@@ -129,7 +129,7 @@ export class Exchange {
     // The leader changed and no node executed the request, so it may be sent again.
     throw new TransportError({
       ...requestLineOf(redirected),
-      reason: "redirected twice: the nodes do not agree on the leader yet",
+      reason: "not executed: the active node has changed (redirected twice); try again",
       code: "REDIRECTED_TWICE",
       delivery: "not-sent",
     });

@@ -246,7 +246,10 @@ test("a write that is redirected twice is sent again, and never taken for done",
   const known = [oldLeader.address, oldLeader.address, leader.address];
   await using standby = await FakeVault.start(({ url }) => redirect(known.shift() ?? "", url));
   using impatient = clientOf(standby);
-  await assert.rejects(impatient.write("a", {}), { code: "REDIRECTED_TWICE" });
+  await assert.rejects(impatient.write("a", {}), {
+    code: "REDIRECTED_TWICE",
+    message: /not executed: the active node has changed/,
+  });
   using client = clientOf(standby, { retries: 1 });
   assert.deepEqual((await client.write("a", {}))?.data, { from: "leader" });
   assert.equal(leader.requests.length, 1);
