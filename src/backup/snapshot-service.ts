@@ -51,7 +51,10 @@ export class SnapshotService implements SnapshotPort {
   }
 
   async ticket(): Promise<number> {
-    return (await this.#options.thread.transactor.run(nextTicket)).result;
+    const { thread, effectsOwner } = this.#options;
+    // After an unseal or an election, requests arrive before the leader's task has completed a restore.
+    await proveRestoredMembers(thread, effectsOwner());
+    return (await thread.transactor.run(nextTicket)).result;
   }
 
   async save(ticket: number, allowsDamage = false): Promise<ReadableStream<Uint8Array>> {

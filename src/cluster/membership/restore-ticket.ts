@@ -6,6 +6,7 @@
 import type { StateCache } from "#core/state/state-cache.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import type { Transactor } from "#core/state/transactor.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { KvStore } from "#storage/kv-store.ts";
@@ -24,8 +25,14 @@ const lastTicketRecord = jsonRecord<Ticket>("last-archive", 1);
 
 const PAGE_RECORDS = 1000;
 
-/** Issues the ticket number for a new archive. A node may write the archive once its state has the number. */
+/**
+ * Issues the ticket number for a new archive. A node may write the archive once its state has the number.
+ * @throws VaultError while a restore is pending
+ */
 export function nextTicket(transaction: Transaction): number {
+  // A new number would invalidate the restore's ticket, leaving the members unproved and a copy without its hold.
+  if (isRestorePending(transaction))
+    throw new VaultError("not_executed", "not executed: a restore is in progress; try again");
   // At least the log time, so that numbers also grow after the restore of an old archive.
   const number = Math.max(lastNumber(transaction) + 1, transaction.nowMs);
   transaction.write(lastTicketRecord, LAST_TICKET_KEY, { number });

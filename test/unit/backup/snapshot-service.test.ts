@@ -5,9 +5,11 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { ArchiveSource } from "#backup/archive-source.ts";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { SnapshotService } from "#backup/snapshot-service.ts";
+import { TICKET_KEY, ticketRecord } from "#cluster/membership/restore-ticket.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
 import { inChunks, storedRecord } from "#test/snapshot-archive.ts";
 import { archive as validArchive } from "#test/snapshot-schedules.ts";
 
@@ -76,16 +78,27 @@ test("a restore discards its data if the caller loses access while it is replica
   assert.deepEqual(steps, ["flush", "discard"]);
 });
 
-function aService(thread: object): SnapshotService {
+function aService(thread: object, noteRestore = (): void => {}): SnapshotService {
   return new SnapshotService({
     data: { dataDirectory: tmpdir() } as never,
     thread: thread as never,
-    effectsOwner: () => ({ originalDataId: () => "data" }) as never,
+    effectsOwner: () => ({ originalDataId: () => "data", noteRestore }) as never,
     peers: {} as never,
     verifier: { forgeries: 0, genuine: [] },
     membership: UPGRADED,
   });
 }
+
+test("a save completes a pending restore first, so that a copy gets its hold", async (t) => {
+  const { node, thread } = await aCore();
+  const { transactor } = thread;
+  await node.turns.during(
+    transactor.run((transaction) => transaction.write(ticketRecord, TICKET_KEY, { number: 1 })),
+  );
+  const noteRestore = t.mock.fn();
+  await node.turns.during(aService({ transactor, store: node.disk.store }, noteRestore).ticket());
+  assert.equal(noteRestore.mock.callCount(), 1);
+});
 
 for (const hasOwnKey of [true, false])
   test(`the switch names the replaced data only for the cluster's root key: ${hasOwnKey}`, async (t) => {

@@ -4,7 +4,12 @@ import { test } from "node:test";
 import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import { type Member, memberKey, memberRecord } from "#cluster/membership/member.ts";
 import { MemberVerifier } from "#cluster/membership/member-verifier.ts";
-import { proveRestoredMembers, TICKET_KEY, ticketRecord } from "#cluster/membership/restore-ticket.ts";
+import {
+  nextTicket,
+  proveRestoredMembers,
+  TICKET_KEY,
+  ticketRecord,
+} from "#cluster/membership/restore-ticket.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 
 const MEMBER: Member = {
@@ -59,6 +64,7 @@ async function aNodeWithUnprovedMember() {
           }
         }),
       ),
+    issueTicket: () => node.turns.during(transactor.run(nextTicket)),
     takeIn: () => node.turns.during(proveRestoredMembers({ transactor, store }, { noteRestore: () => {} })),
     [Symbol.dispose]: () => verifier.close(),
   };
@@ -111,6 +117,12 @@ test("after a restore members wait for their proof without an alarm, and stand o
   await node.takeIn();
   assert.equal(node.verifier.isGenuine(MEMBER.incarnation), true);
   assert.equal(node.alarms(), 0);
+});
+
+test("a save cannot invalidate the ticket of a pending restore", async () => {
+  using node = await aNodeWithUnprovedMember();
+  await node.putTicket(1);
+  await assert.rejects(node.issueTicket(), /a restore is in progress/);
 });
 
 test("an unproved member may take part in a failover only while a restore is pending", async () => {
