@@ -11,7 +11,8 @@ const TRUSTED_FOR_TLS = Uint8Array.fromHex("30163014" + "06082b06010505070301" +
 /** For the option `ca` of a TLS context. */
 export function trustAnchors(source: string | Uint8Array): string {
   const anchors = pemBlocks(source).filter(({ label }) => /^(X509 )?CERTIFICATE$/.test(label));
-  if (anchors.length === 0) return cleanPem(source);
+  // Node treats an empty string as no option, and would trust every public CA.
+  if (anchors.length === 0) return cleanPem(source) || "\n";
   return anchors
     .map(({ der }) => `${pemOf("TRUSTED CERTIFICATE", concatBytes(der, TRUSTED_FOR_TLS))}\n`)
     .join("");

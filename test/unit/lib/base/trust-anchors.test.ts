@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { after, test } from "node:test";
-import { connect } from "node:tls";
+import { connect, getCACertificates, setDefaultCACertificates } from "node:tls";
 import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { trustAnchors, trustOnly } from "#lib/base/trust-anchors.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
@@ -45,18 +45,40 @@ test("the server's own certificate suffices too, as for Vault's program", async 
   socket.destroy();
 });
 
+/** @returns the status line for a client with a certificate of `authority`; "" if it is rejected */
+async function statusFor(authority: TestAuthority, port: number): Promise<string> {
+  const { pem: cert, keyPem: key } = await authority.issue();
+  const socket = connect({ host: "127.0.0.1", port, ca: trustAnchors(caPem), cert, key });
+  socket.write("GET /v1/a HTTP/1.1\r\nHost: vault\r\nConnection: close\r\n\r\n");
+  let response = "";
+  socket.on("data", (bytes) => (response += bytes));
+  await new Promise((resolve) => socket.once("error", resolve).once("close", resolve));
+  return response.split("\r\n", 1)[0] ?? "";
+}
+
 test("a listener trusts it to certify clients, and no other authority", async () => {
   const clientCa = Buffer.from(`Müller's authority\n${caPem}`, "latin1");
   await using strict = await aFront({ tls: { ...pair, clientCa, requireClientCertificate: true } });
-  const statusFor = async (authority: TestAuthority): Promise<string> => {
-    const { pem: cert, keyPem: key } = await authority.issue();
-    const socket = connect({ host: "127.0.0.1", port: strict.port, ca: trustAnchors(caPem), cert, key });
-    socket.write("GET /v1/a HTTP/1.1\r\nHost: vault\r\nConnection: close\r\n\r\n");
-    let response = "";
-    socket.on("data", (bytes) => (response += bytes));
-    await new Promise((resolve) => socket.once("error", resolve).once("close", resolve));
-    return response.split("\r\n", 1)[0] ?? "";
-  };
-  assert.equal(await statusFor(intermediate), "HTTP/1.1 200 OK");
-  assert.doesNotMatch(await statusFor(stranger), /200/);
+  assert.equal(await statusFor(intermediate, strict.port), "HTTP/1.1 200 OK");
+  assert.doesNotMatch(await statusFor(stranger, strict.port), /200/);
+});
+
+function asPublicCas(...pems: string[]): Disposable {
+  const before = getCACertificates("default");
+  setDefaultCACertificates(pems);
+  return { [Symbol.dispose]: () => setDefaultCACertificates(before) };
+}
+
+test("a listener with an empty client CA file rejects certificates of public CAs", async () => {
+  using _public = asPublicCas(stranger.own.pem);
+  const clientCa = Buffer.alloc(0);
+  await using strict = await aFront({ tls: { ...pair, clientCa, requireClientCertificate: true } });
+  assert.equal(await statusFor(stranger, strict.port), "");
+});
+
+test("a client with an empty CA file rejects certificates of public CAs", async (t) => {
+  using _public = asPublicCas(root.own.pem, caPem);
+  const socket = connect({ host: "127.0.0.1", port: front.port, ...trustOnly("") });
+  t.after(() => socket.destroy());
+  await assert.rejects(once(socket, "secureConnect"), /unable to/);
 });
