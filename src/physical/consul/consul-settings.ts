@@ -16,10 +16,13 @@ export const CONSUL_STORAGE = {
       defaultValue: '"127.0.0.1:8500"',
       ...filledByForeign("CONSUL_HTTP_ADDR"),
     }),
-    scheme: used('"http" or "https". In the variable, `true` means "https".', {
-      defaultValue: '"http"',
-      ...filledByForeign("CONSUL_HTTP_SSL"),
-    }),
+    scheme: used(
+      '"http" or "https", which overrides `http://` in `address`. In the variable, `true` means "https".',
+      {
+        defaultValue: '"http"',
+        ...filledByForeign("CONSUL_HTTP_SSL"),
+      },
+    ),
     path: used("Key prefix.", { defaultValue: '"vault/"' }),
     token: used("ACL token with read and write access to these keys.", {
       secret: true,
@@ -51,9 +54,7 @@ export const CONSUL_STORAGE = {
 } satisfies StanzaShape;
 
 export function readConsul(stanza: ConsulStanza) {
-  const scheme = readScheme(stanza);
-  const address = stanza.word("address") ?? "127.0.0.1:8500";
-  const url = address.includes("://") ? address : `${scheme}://${address}`;
+  const url = readUrl(stanza);
   if (!isUrl(url)) stanza.error("address", "must be host:port, or a socket such as unix:///run/consul.sock");
   return {
     addresses: [url],
@@ -67,6 +68,15 @@ export function readConsul(stanza: ConsulStanza) {
 }
 
 type ConsulStanza = Stanza<keyof (typeof CONSUL_STORAGE)["keys"]>;
+
+function readUrl(stanza: ConsulStanza): string {
+  const scheme = readScheme(stanza);
+  const address = stanza.word("address") ?? "127.0.0.1:8500";
+  if (!address.includes("://")) return `${scheme}://${address}`;
+  // The variable is only a fallback, so it does not override an address in the file.
+  const isOverridden = stanza.isFromOutside("scheme") && !stanza.isFromOutside("address");
+  return scheme === "https" && !isOverridden ? address.replace(/^http:/, "https:") : address;
+}
 
 function readScheme(stanza: ConsulStanza): "http" | "https" {
   if (!stanza.isFromOutside("scheme")) return stanza.wordOf("scheme", ["http", "https"] as const) ?? "http";

@@ -187,6 +187,23 @@ describe("the variables of clients only fill gaps", () => {
   });
 });
 
+test("Consul's scheme https also applies to an http:// address", () => {
+  const text = 'storage "consul" { scheme = "https" }\nlistener "tcp" { tls_disable = true }';
+  const { sharedStore } = accept(text, {
+    environment: { CONSUL_HTTP_ADDR: "http://127.0.0.1:8501" },
+  }).storage;
+  assert.ok(sharedStore?.kind === "consul");
+  assert.deepEqual(sharedStore.addresses, ["https://127.0.0.1:8501"]);
+});
+
+test("CONSUL_HTTP_SSL does not override an http:// address in the file", () => {
+  const text =
+    'storage "consul" { address = "http://127.0.0.1:8500" }\nlistener "tcp" { tls_disable = true }';
+  const { sharedStore } = accept(text, { environment: { CONSUL_HTTP_SSL: "true" } }).storage;
+  assert.ok(sharedStore?.kind === "consul");
+  assert.deepEqual(sharedStore.addresses, ["http://127.0.0.1:8500"]);
+});
+
 test("Consul's variables: the file's token counts first, then that of a file, then the variable", () => {
   const environment = { CONSUL_HTTP_SSL: "true", CONSUL_HTTP_TOKEN_FILE: "/t", CONSUL_HTTP_TOKEN: "env" };
   const storeOf = (keys: string, variables = environment as Record<string, string>) => {
