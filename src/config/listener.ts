@@ -90,7 +90,9 @@ const OWN_KEYS = {
     defaultValue: "false",
   }),
   chroot_namespace: rejected("it is not supported: name the namespace in each request"),
-  disable_replication_status_endpoints: ignored("replication between clusters is not supported"),
+  disable_replication_status_endpoints: ignored(
+    "the endpoints stay open; redact_addresses omits their node addresses",
+  ),
   disable_request_limiter: ignored("the adaptive request limiter is not supported"),
   purpose: ignored("listener roles are not supported"),
   role: ignored(AGENT_ONLY),
