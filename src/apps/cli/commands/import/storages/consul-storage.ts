@@ -45,7 +45,9 @@ export function consulAddress({ settings, environment }: StorageAccess): string 
   if (address.startsWith("unix://")) return address;
   const [, written, place] = /^(?:(https?):\/\/)?(.*)$/.exec(address) ?? [];
   const usesTls = parseBoolean(environment.CONSUL_HTTP_SSL ?? "");
-  return `${settings.get("scheme") ?? written ?? (usesTls ? "https" : "http")}://${place}`;
+  // Only a configured scheme overrides the variable, so that the token is not sent in plain text.
+  const configured = settings.get("scheme") ?? (settings.has("address") ? written : undefined);
+  return `${configured ?? (usesTls ? "https" : (written ?? "http"))}://${place}`;
 }
 
 export async function consulHeaders({ settings, environment }: StorageAccess): Promise<[string, string][]> {
