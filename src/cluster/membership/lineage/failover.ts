@@ -126,17 +126,21 @@ export class Failover {
 
   /**
    * Cancels an incomplete failover: the site's nodes resume replicating.
-   * @throws VaultError unless every node confirms it
+   * @returns the nodes that did not respond, which may be permanently lost
+   * @throws VaultError if a node is still halted
    */
-  async withdraw(): Promise<void> {
-    const nodes = await Promise.all(
-      this.#members().map((member) => this.#stateAfter(member, { kind: "withdraw" })),
-    );
-    const names = nodes.filter(({ state }) => !state || state.isPledged).map(({ nodeId }) => nodeId);
-    if (names.length === 0) return;
+  async withdraw(): Promise<string[]> {
+    const withdraw = async (member: MemberView): Promise<SiteNode> => {
+      const node = await this.#stateAfter(member, { kind: "withdraw" });
+      // A node whose step failed may still report its state.
+      return node.state ? node : await this.#stateAfter(member, { kind: "look" });
+    };
+    const nodes = await Promise.all(this.#members().map(withdraw));
+    const halted = nodes.filter(({ state }) => state?.isPledged).map(({ nodeId }) => nodeId);
+    if (halted.length === 0) return nodes.filter(({ state }) => !state).map(({ nodeId }) => nodeId);
     throw new VaultError(
-      "outcome_unknown",
-      `the failover may still be pending on ${names.join(", ")}: check that each is running, unsealed and has free disk space, then cancel again. No failover is pending on this site's other nodes`,
+      "invalid_request",
+      `the failover is still pending on ${halted.join(", ")}: check the log and the free disk space, then cancel again`,
     );
   }
 

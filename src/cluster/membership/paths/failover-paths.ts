@@ -48,7 +48,11 @@ export function failoverPaths(options: FailoverPathOptions): AnyPath<unknown>[] 
     const { site = "" } = failover;
     return { data: { site, ...viewOf(await failover.look(), wallMs()) } };
   };
-  const cancel = async (): Promise<undefined> => void (await failover.withdraw());
+  const cancel = async (): Promise<Response | undefined> => {
+    const silent = (await failover.withdraw()).join(", ");
+    const warning = `no response from ${silent}: the failover may still be pending there. Start and unseal each node that is not permanently lost, then cancel again`;
+    return silent === "" ? undefined : { warnings: [warning] };
+  };
   const declared = {
     access: "sudo",
     runsOn: "asked",

@@ -53,18 +53,17 @@ export const failoverCommand = defineCommand({
 
 async function cancel(call: Call<FlagSet>, keys: string[] | undefined): Promise<undefined> {
   const what = "Error canceling the failover";
+  let response: Json | undefined;
   if (keys) {
     const client = await call.clientWithoutToken();
     // Version 0.1.0 ignores `cancel`. With `look` it then shows the site, instead of failing over.
     const json = { keys, cancel: true, look: true };
-    const response = await call.attempt(
-      what,
-      client.json({ method: "PUT", path: `${PATH}/with-keys`, json }),
-    );
+    response = await call.attempt(what, client.json({ method: "PUT", path: `${PATH}/with-keys`, json }));
     if (objectOf(objectOf(response).data).nodes)
       throw new CliError(`${what}: this server's version requires a token`, 2);
-  } else await call.request(what, (client) => client.json({ method: "DELETE", path: PATH }));
-  call.terminal.out("Success! No failover is pending at this site.\n");
+  } else response = await call.request(what, (client) => client.json({ method: "DELETE", path: PATH }));
+  printWarnings(call, textsOf(objectOf(response).warnings));
+  call.terminal.out("Success! No failover is pending on the reachable nodes of this site.\n");
 }
 
 /** Succeeds only for a retry of the failover that has just completed. */

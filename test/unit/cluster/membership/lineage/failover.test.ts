@@ -8,7 +8,7 @@ const LINEAGE = { clusterId: "c", lineageId: "first" };
 const MEMBER = { incarnation: 1, nodeId: "node1" };
 const STATE = { lineage: LINEAGE, end: { index: 9, term: 2, terms: [] }, isLeading: false };
 
-function coordinator(step: SiteStep["kind"], respond: () => Promise<typeof STATE>): Failover {
+function coordinator(steps: readonly SiteStep["kind"][], respond: () => Promise<typeof STATE>): Failover {
   const withKey = <T>(use: (key: Uint8Array) => T): T => use(new Uint8Array(32));
   const options = {
     thread: {
@@ -21,13 +21,13 @@ function coordinator(step: SiteStep["kind"], respond: () => Promise<typeof STATE
     cluster: { members: { ids: LINEAGE, member: () => MEMBER } },
     verifier: { unforged: [MEMBER] },
     data: { record: MEMBER },
-    steps: { ask: async (_: unknown, { kind }: SiteStep) => (kind === step ? respond() : STATE) },
+    steps: { ask: async (_: unknown, { kind }: SiteStep) => (steps.includes(kind) ? respond() : STATE) },
   };
   return new Failover(options as never as FailoverOptions);
 }
 
 const failOver = (lead: () => Promise<typeof STATE>) =>
-  coordinator("lead", lead).execute({ lost: [], force: false });
+  coordinator(["lead"], lead).execute({ lost: [], force: false });
 const silent = () => Promise.reject(new ForwardError("unknown", "it does not respond"));
 
 test("the outcome shows whether the new leader is still applying its log", async () => {
@@ -42,11 +42,11 @@ test("the outcome is unknown if the new leader stops responding", async () => {
   await assert.rejects(failOver(silent), { code: "outcome_unknown", message: /node1 stopped responding/ });
 });
 
-test("a cancellation fails if a node does not respond", async () => {
-  await assert.rejects(coordinator("withdraw", silent).withdraw(), /may still be pending on node1/);
+test("a cancellation names the nodes that do not respond", async () => {
+  assert.deepEqual(await coordinator(["withdraw", "look"], silent).withdraw(), ["node1"]);
 });
 
 test("a cancellation fails if a node is still halted", async () => {
   const halted = async () => ({ ...STATE, isPledged: true });
-  await assert.rejects(coordinator("withdraw", halted).withdraw(), /may still be pending on node1/);
+  await assert.rejects(coordinator(["withdraw"], halted).withdraw(), /is still pending on node1/);
 });
