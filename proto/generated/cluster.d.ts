@@ -310,6 +310,9 @@ export namespace coffer {
                 /** ReplacedLineage by. */
                 by: string;
 
+                /** ReplacedLineage signature. */
+                signature: string;
+
                 /**
                  * Creates a new ReplacedLineage instance using the specified properties.
                  * @param [properties] Properties to set
@@ -356,6 +359,9 @@ export namespace coffer {
 
                     /** ReplacedLineage by */
                     by?: string;
+
+                    /** ReplacedLineage signature */
+                    signature?: string;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

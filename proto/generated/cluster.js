@@ -441,6 +441,8 @@ export const coffer = $root.coffer = (() => {
 
                 ReplacedLineage.prototype.by = "";
 
+                ReplacedLineage.prototype.signature = "";
+
                 ReplacedLineage.create = function(properties) {
                     return new ReplacedLineage(properties);
                 };
@@ -463,6 +465,8 @@ export const coffer = $root.coffer = (() => {
                         writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.atMs);
                     if (message.by != null && $Object.hasOwnProperty.call(message, "by") && message.by !== "")
                         writer.uint32(/* id 5, wireType 2 =*/42).string(message.by);
+                    if (message.signature != null && $Object.hasOwnProperty.call(message, "signature") && message.signature !== "")
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.signature);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -538,6 +542,15 @@ export const coffer = $root.coffer = (() => {
                                     message.by = value;
                                 else
                                     delete message.by;
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.signature = value;
+                                else
+                                    delete message.signature;
                                 continue;
                             }
                         }

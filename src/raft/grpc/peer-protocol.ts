@@ -55,6 +55,8 @@ export interface ReplacedLineage {
   readonly atMs: number;
   /** The name of the node that led the successor first. */
   readonly by: string;
+  /** The `signature` of this epoch, if a failover began it. The successor's signature does not cover it. */
+  readonly signature?: string | undefined;
 }
 
 /** A cluster epoch: one history of the cluster's data. Index and term identify an entry only within it. */

@@ -34,3 +34,35 @@ test("a secondary fails over if the primary is lost right after a restore of ano
   await until("it fails over", async () => (await client.put("/v1/sys/site/take-over", {})).expect(200));
   await writeUntilTaken(client, "/v1/sys/mounts/kv", { type: "kv" });
 });
+
+test("an old primary stops after it missed a failover, another cluster's snapshot and a second failover", async () => {
+  const { snapshot, ...credentials } = await anotherCluster();
+  const storageOf = (name: string): string => `site = "site-of-${name}"`;
+  await using cluster = await startCluster({ nodes: 3, voters: 1, seal: "shamir", storageOf });
+  const [first, second, third] = [cluster.node(0), cluster.node(1), cluster.node(2)];
+  const { keys } = cluster;
+  const failOver = async (node: typeof first, mount: string): Promise<void> => {
+    const client = cluster.root(node);
+    await until("it fails over", async () => (await client.put("/v1/sys/site/take-over", {})).expect(200));
+    await writeUntilTaken(client, `/v1/sys/mounts/${mount}`, { type: "kv" });
+  };
+  await first.end("SIGKILL");
+  await failOver(second, "a");
+  await until("the third site follows", async () => (await cluster.root(third).get("/v1/a/x")).expect(404));
+  (await cluster.root(second).send({ method: "POST", path: `${SNAPSHOT}-force`, body: snapshot })).expect(
+    204,
+  );
+  await until("the restore seals it", async () => (await third.client.get("/v1/sys/health")).expect(503));
+  await second.end("SIGKILL");
+  Object.assign(cluster, credentials);
+  await unseal(cluster, third);
+  await failOver(third, "b");
+
+  Object.assign(cluster, { keys });
+  await first.restart();
+  await unseal(cluster, first);
+  await until("the old primary stops", () =>
+    first.output.includes("another site has failed over: this node stops"),
+  );
+  assert.notEqual((await first.client.get("/v1/sys/health")).status, 200);
+});

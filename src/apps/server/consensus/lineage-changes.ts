@@ -10,6 +10,7 @@ import {
   withClusterKeys,
 } from "#cluster/membership/lineage/failover-signature.ts";
 import {
+  ancestorsOf,
   descendsFrom,
   endFor,
   endOf,
@@ -116,7 +117,13 @@ export class LineageChanges {
     // A rival must not overwrite a halt: a pledge resolves the conflict, and `follows` is the only record of
     // which epoch the local data belongs to. The rival greets again after the halt.
     const isRival = relation === "rival" && !this.isHalted;
-    if (!(isNews || isRival || relation === "replaced") || !this.#isAuthentic(theirs, !isNews)) return;
+    if (!(isNews || isRival || relation === "replaced")) return;
+    if (!this.#isAuthentic(theirs, !isNews)) {
+      // A restore may have changed the signing key after the failover that replaced this node's epoch.
+      const first = ancestorsOf(theirs).find((ancestor) => relationOf(own, ancestor) === "replaced");
+      if (first && relation === "replaced") this.greeted(first);
+      return;
+    }
     if (isNews) this.#execute(threads.recordLineage({ cluster: theirs }));
     if (isNews || relation === "replaced") cluster.belongTo(theirs);
     if (isRival) this.#execute(this.#stopFor(theirs));

@@ -53,6 +53,18 @@ export function descendsFrom({ replaced = [] }: Lineage, former: Lineage): boole
   return replaced[former.replaced?.length ?? 0]?.id === former.lineageId;
 }
 
+/** The signed lineages that `lineage` continued, oldest first. */
+export function ancestorsOf({ clusterId, replaced = [] }: Lineage): Lineage[] {
+  return replaced
+    .map(({ id, signature }, at) => ({
+      clusterId,
+      lineageId: id,
+      replaced: replaced.slice(0, at),
+      signature,
+    }))
+    .filter(({ signature }) => signature);
+}
+
 /** The first index at which a node from a replaced lineage is certain to know this lineage's voters. */
 export function leadsFrom({ replaced = [] }: Lineage): number {
   return Math.max(...replaced.map(({ forkIndex }) => forkIndex)) + MAX_CHANGES;

@@ -129,7 +129,7 @@ export function successorOf(own: Lineage, nodes: readonly RespondingNode[], succ
   const distinct = new Map(rivals.flatMap((rival) => endsOf(own, rival)).map((end) => [end.id, end]));
   const replaced = [
     ...(own.replaced ?? []),
-    { id: own.lineageId, forkIndex, terms, atMs, by },
+    { id: own.lineageId, forkIndex, terms, atMs, by, ...(own.signature && { signature: own.signature }) },
     ...[...distinct.values()].map((end) => ({ ...end, atMs, by })),
   ];
   return { clusterId: own.clusterId, lineageId, replaced: replaced.map(within) };

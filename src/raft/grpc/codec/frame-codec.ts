@@ -97,7 +97,7 @@ function helloProto({
   signature = "",
   ...hello
 }: Greeting): coffer.cluster.v1.Hello.$Properties {
-  const ends = replaced.map((lineage) => ({ ...lineage, terms: [...lineage.terms] }));
+  const ends = replaced.map((end) => ({ ...end, terms: [...end.terms], signature: end.signature ?? "" }));
   return { format: FRAME_FORMAT, ...hello, proof, ...(signature && { signature }), replaced: ends };
 }
 
@@ -122,10 +122,11 @@ function helloOf(hello: coffer.cluster.v1.Hello.$Properties): Greeting {
 }
 
 function lineageOf(lineage: coffer.cluster.v1.ReplacedLineage.$Properties): ReplacedLineage {
-  const { id = "", forkIndex = 0, terms = [], atMs = 0, by = "" } = lineage;
+  const { id = "", forkIndex = 0, terms = [], atMs = 0, by = "", signature } = lineage;
   const places = terms.map(({ index = 0, term = 0 }) => ({ index: whole(index), term: whole(term) }));
   const fork = { forkIndex: whole(forkIndex), terms: places };
-  return { id: checkedText(id), ...fork, atMs: whole(atMs), by: checkedText(by) };
+  const signed = signature && { signature: checkedText(signature) };
+  return { id: checkedText(id), ...fork, atMs: whole(atMs), by: checkedText(by), ...signed };
 }
 
 function factsProto({
