@@ -33,6 +33,8 @@ export class Agent {
   readonly #environment = new Map<string, string>();
   readonly #listeners: Listeners;
   readonly #stateFile: StateFile;
+  /** Set while a reload has opened new listeners, but has not replaced the session yet. */
+  #withholdsToken = false;
   #isTokenWritten = false;
   /** Absolute paths. Any other sink is missing, or is from an earlier run or configuration. */
   readonly #writtenSinks = new Set<string>();
@@ -51,7 +53,7 @@ export class Agent {
     this.#supervisor = this.#openSupervisor(settings);
     this.#listeners = new Listeners({
       client: () => this.#session.client,
-      token: () => this.#session.token,
+      token: () => (this.#withholdsToken ? undefined : this.#session.token),
       namespace: () => this.#session.namespace,
       logins: this.#logins,
       logger,
@@ -130,7 +132,7 @@ export class Agent {
     const session = keepsSession ? before : unused.use(this.#openSession(settings, before, previousToken));
     // These two can fail, so they come before anything is stopped.
     const templates = this.#openTemplates(settings, session);
-    await this.#listeners.use(settings);
+    await this.#reloadListeners(settings, keepsSession);
     await closeAll(this.#templates);
     if (hasNewProgram) await this.#supervisor?.stop();
     if (this.#isExiting) throw new Error(EXITING);
@@ -140,6 +142,7 @@ export class Agent {
     for (const template of templates) template.inherit(this.#templates);
     this.#settings = settings;
     this.#session = session;
+    this.#withholdsToken = false;
     this.#templates = templates;
     this.#isTokenWritten = false;
     if (hasNewProgram) this.#supervisor = this.#openSupervisor(settings);
@@ -150,6 +153,17 @@ export class Agent {
     else {
       before[Symbol.dispose]();
       session.begin();
+    }
+  }
+
+  /** New listeners may admit clients that must not act with the token of the replaced login. */
+  async #reloadListeners(settings: AgentSettings, keepsSession: boolean): Promise<void> {
+    this.#withholdsToken = !keepsSession && this.#listeners.differFrom(settings);
+    try {
+      await this.#listeners.use(settings);
+    } catch (error) {
+      this.#withholdsToken = false;
+      throw error;
     }
   }
 

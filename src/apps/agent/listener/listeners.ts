@@ -54,8 +54,7 @@ export class Listeners {
    * @throws the system's error if an address is in use; the current listeners are kept then
    */
   async use(settings: Settings, earlier?: AgentState): Promise<void> {
-    const name = nameOf(settings);
-    if (name === this.#name) {
+    if (!this.differFrom(settings)) {
       this.#renewCertificates();
       return;
     }
@@ -69,6 +68,11 @@ export class Listeners {
       if (before !== undefined) await this.#open(before, state);
       throw error;
     }
+  }
+
+  /** Whether `use` would replace the listeners. */
+  differFrom(settings: Settings): boolean {
+    return nameOf(settings) !== this.#name;
   }
 
   async #open(settings: Settings, earlier: AgentState): Promise<void> {
