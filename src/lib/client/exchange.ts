@@ -175,10 +175,10 @@ async function redirectFor(request: WireRequest, { status, headers }: WireRespon
   }
 }
 
-/** Failures that a retry cannot fix: settings, a rejected redirect, a certificate, HTTP in place of TLS. */
+/** Failures that a retry cannot fix: settings, a rejected redirect, a certificate, a TLS mismatch. */
 function isPermanent({ code, reason }: TransportError): boolean {
   if (code === "SETUP" || code === "REDIRECT" || code === "TOO_LARGE") return true;
-  return reason.startsWith("x509: ") || reason.startsWith("server gave HTTP response");
+  return ["x509: ", "tls: ", "server gave HTTP response"].some((start) => reason.startsWith(start));
 }
 
 function timedOut(request: OutgoingRequest, signal: AbortSignal, error: unknown): TransportError {

@@ -343,6 +343,8 @@ function transportErrorOf(error: unknown, { request, reached }: FailureContext):
 function reasonOf(code: string, error: unknown): string {
   const known = REASONS[code];
   if (known !== undefined) return known;
+  if (code === "EPROTO" && messageOf(error).includes("alert protocol version"))
+    return "tls: the server supports none of the allowed protocol versions";
   if (
     code === "EPROTO" ||
     code === "ERR_SSL_WRONG_VERSION_NUMBER" ||

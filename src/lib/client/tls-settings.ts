@@ -29,6 +29,8 @@ export interface TlsSettings {
   readonly keyBytes?: Uint8Array | undefined;
   readonly serverName?: string | undefined;
   readonly skipVerify?: boolean | undefined;
+  /** Default: TLS 1.2 is accepted too. */
+  readonly requiresTls13?: boolean | undefined;
 }
 
 /** All files that the settings name, with those of the directory. */
@@ -82,7 +84,7 @@ export async function loadTlsSettings(settings: TlsSettings): Promise<SecureOpti
   const ca = settings.skipVerify === true ? undefined : await trustedRoots(settings);
   const identity = await clientIdentity(settings);
   return {
-    minVersion: "TLSv1.2",
+    minVersion: settings.requiresTls13 === true ? "TLSv1.3" : "TLSv1.2",
     rejectUnauthorized: settings.skipVerify !== true,
     checkServerIdentity,
     // Like Go, also trusts a server whose own certificate is in the list.

@@ -33,7 +33,7 @@ export const CONSUL_STORAGE = {
     }),
     ...TLS_KEYS,
     tls_skip_verify: used("Do not verify the agent's certificate. Dangerous.", { defaultValue: "false" }),
-    tls_min_version: ignored("the minimum is TLS 1.2"),
+    tls_min_version: used('"tls12" or "tls13".', { defaultValue: '"tls12"' }),
     consistency_mode: ignored("all reads are consistent"),
     session_ttl: ignored(TIMES),
     lock_wait_time: ignored(TIMES),
@@ -60,7 +60,11 @@ export function readConsul(stanza: ConsulStanza) {
     addresses: [url],
     path: stanza.word("path") ?? "vault/",
     ...readToken(stanza),
-    tls: { ...readTlsFiles(stanza), skipVerify: stanza.flag("tls_skip_verify") ?? false },
+    tls: {
+      ...readTlsFiles(stanza),
+      skipVerify: stanza.flag("tls_skip_verify") ?? false,
+      requiresTls13: requiresTls13(stanza),
+    },
     maxConnections: readMaxConnections(stanza),
     /** `undefined`: this node is not registered in Consul. */
     registration: readRegistration(stanza),
@@ -81,6 +85,14 @@ function readUrl(stanza: ConsulStanza): string {
 function readScheme(stanza: ConsulStanza): "http" | "https" {
   if (!stanza.isFromOutside("scheme")) return stanza.wordOf("scheme", ["http", "https"] as const) ?? "http";
   return stanza.flag("scheme") ? "https" : "http";
+}
+
+/** Other values only cause a warning, so that existing configurations still start. */
+function requiresTls13(stanza: ConsulStanza): boolean {
+  const version = stanza.word("tls_min_version")?.toLowerCase() ?? "tls12";
+  if (version !== "tls12" && version !== "tls13")
+    stanza.warn("tls_min_version", 'is not "tls12" or "tls13", so the minimum is TLS 1.2');
+  return version === "tls13";
 }
 
 /** Precedence: a token in the configuration, the token file variable, then the token variable. */

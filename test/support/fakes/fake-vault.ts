@@ -34,7 +34,7 @@ export type FakeHandler = (
 ) => FakeResponse | "hang up" | undefined;
 
 export interface FakeVaultOptions {
-  readonly tls?: { readonly askForClientCertificate?: boolean };
+  readonly tls?: { readonly askForClientCertificate?: boolean; readonly maxVersion?: "TLSv1.2" };
   readonly socketPath?: string;
   /** Answer a request that asks first (`Expect: 100-continue`) without ever taking its body. */
   readonly rejectBodies?: boolean;
@@ -58,7 +58,9 @@ export class FakeVault implements AsyncDisposable {
     const listener: RequestListener = (incoming, response) =>
       void handle(incoming, response, handler, remembered);
     const server =
-      options.tls === undefined ? createServer(listener) : createSecureServer(tlsOf(options.tls), listener);
+      options.tls === undefined
+        ? createServer(listener)
+        : createSecureServer({ ...tlsOf(options.tls), maxVersion: options.tls.maxVersion }, listener);
     if (options.rejectBodies === true) {
       server.on("checkContinue", (incoming: IncomingMessage, response: ServerResponse) => {
         respond(incoming, response, { handler, remembered, body: "" });

@@ -71,3 +71,11 @@ test("the Azure seal accepts the Azure CLI's name of a cloud", () => {
     accept(`${MINIMAL}seal "azurekeyvault" { vault_name = "v" key_name = "k" environment = "${name}" }`).seal;
   assert.deepEqual(seal("AzureUSGovernment"), seal("AzureUSGovernmentCloud"));
 });
+
+test("an unsupported tls_min_version for Consul selects TLS 1.2 with a warning", () => {
+  const { config, warnings } = decide(
+    `storage "consul" { scheme = "https" tls_min_version = "tls11" }\n${LISTENER}`,
+  );
+  assert.ok(config);
+  assert.match(lines(warnings).join(), /tls_min_version: .* the minimum is TLS 1\.2/);
+});

@@ -4,6 +4,7 @@ storage "consul" {
   path            = "secrets/"
   token           = "secret"
   tls_skip_verify = "false"
+  tls_min_version = "tls13"
 
   disable_registration = "false"
   service              = "secrets"

@@ -38,6 +38,7 @@ export class JsonServer implements Disposable {
         certificateFile: settings.get("tls_cert_file"),
         keyFile: settings.get("tls_key_file"),
         skipVerify: parseBoolean(settings.get("tls_skip_verify") ?? ""),
+        requiresTls13: settings.get("tls_min_version")?.trim().toLowerCase() === "tls13",
       },
       proxy: proxyOfEnvironment(environment),
     });
