@@ -162,6 +162,8 @@ function checkWhole(root: Stanza<AgentKey>, settings: AgentSettings): void {
   if (runsProgram && settings.exitAfterAuth)
     root.error("exit_after_auth", "cannot be true with exec: the agent exits with its child process");
   checkNamespaces(root, settings);
+  if (settings.vault.tls.skipVerify && autoAuth?.method.config.has("ca_cert"))
+    root.warn("auto_auth", "ca_cert in method has no effect: tls_skip_verify also applies to the login");
   if (autoAuth === undefined) checkWithoutLogin(root, settings);
   if (autoAuth?.method.wrapMs !== undefined) checkWrapped(root, settings, autoAuth);
   const hasWork =

@@ -15,7 +15,9 @@ import type { AgentSetting, LoginDescription, LoginField } from "#sdk/logical/de
 const CERTIFICATE_KEYS = {
   client_cert: used("PEM client certificate file.", { defaultValue: "as in `vault`" }),
   client_key: used("PEM file with the client certificate's private key.", { defaultValue: "as in `vault`" }),
-  ca_cert: used("PEM file with the CA certificates to trust.", { defaultValue: "as in `vault`" }),
+  ca_cert: used("PEM file with the CA certificates to trust. Ignored with `tls_skip_verify`.", {
+    defaultValue: "as in `vault`",
+  }),
   reload: ignored("the files are reread at each login"),
   reload_period: ignored("the files are reread at each login"),
 };

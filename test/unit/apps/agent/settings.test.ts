@@ -368,3 +368,12 @@ test("a Unix listener rejects a client certificate requirement that it cannot en
   assert.equal(errorsOf(`${key} = false`), "");
   assert.equal(errorsOf(`${key} = true tls_disable = true`), "");
 });
+
+test("the cert method warns that tls_skip_verify disables its ca_cert", () => {
+  const login = `auto_auth { method "cert" { config { ca_cert = "/ca.pem" } } ${SINK} }`;
+  assert.deepEqual(load(login).warnings, []);
+  assert.match(
+    load(`vault { tls_skip_verify = true }\n${login}`).warnings.join(),
+    /ca_cert .* has no effect: tls_skip_verify/,
+  );
+});
