@@ -29,3 +29,16 @@ export function readTlsFiles(stanza: Stanza<keyof typeof TLS_KEYS>): Omit<TlsFil
     keyFile: stanza.word("tls_key_file"),
   };
 }
+
+/** TLS settings do not enable TLS; only the address does. @param more the backend's own TLS keys */
+export function warnOfUnusedTls<Key extends string = never>(
+  stanza: Stanza<keyof typeof TLS_KEYS | NoInfer<Key>>,
+  addresses: readonly string[],
+  more: readonly Key[] = [],
+): void {
+  if (!addresses.some((address) => address.startsWith("http://"))) return;
+  const keys = ["tls_ca_file", "tls_cert_file", ...more] as const;
+  const key = keys.find((one) => stanza.word(one) !== undefined);
+  if (key !== undefined)
+    stanza.warn(key, "has no effect on http:// addresses: credentials are sent without TLS");
+}

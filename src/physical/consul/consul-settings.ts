@@ -1,7 +1,7 @@
 // storage "consul": the log is in Consul's key-value store. Same keys as in Vault.
 import { filledByForeign, ignored, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
-import { isUrl, readTlsFiles, TIMES, TLS_KEYS } from "../server-keys.ts";
+import { isUrl, readTlsFiles, TIMES, TLS_KEYS, warnOfUnusedTls } from "../server-keys.ts";
 import { COMMON_KEYS, readMaxConnections } from "../store-keys.ts";
 
 export type ConsulStoreOptions = SettingsOf<typeof readConsul>;
@@ -56,6 +56,7 @@ export const CONSUL_STORAGE = {
 export function readConsul(stanza: ConsulStanza) {
   const url = readUrl(stanza);
   if (!isUrl(url)) stanza.error("address", "must be host:port, or a socket such as unix:///run/consul.sock");
+  warnOfUnusedTls(stanza, [url], ["tls_min_version"]);
   return {
     addresses: [url],
     path: stanza.word("path") ?? "vault/",

@@ -79,3 +79,18 @@ test("an unsupported tls_min_version for Consul selects TLS 1.2 with a warning",
   assert.ok(config);
   assert.match(lines(warnings).join(), /tls_min_version: .* the minimum is TLS 1\.2/);
 });
+
+for (const [type, keys, secure] of [
+  ["consul", 'tls_ca_file = "/ca"', 'scheme = "https"'],
+  ["consul", 'tls_min_version = "tls13"', 'address = "https://consul:8501"'],
+  ["etcd", 'tls_ca_file = "/ca"', 'address = "https://etcd:2379"'],
+  ["etcd", 'tls_cert_file = "/c" tls_key_file = "/k"', 'discovery_srv = "example.com"'],
+]) {
+  test(`${keys} for ${type} causes a warning if the address uses HTTP`, () => {
+    const warns = (more = ""): boolean =>
+      /has no effect on http:/.test(
+        lines(decide(`storage "${type}" { ${keys} ${more} }\n${LISTENER}`).warnings).join(),
+      );
+    assert.deepEqual([warns(), warns(secure)], [true, false]);
+  });
+}
