@@ -69,7 +69,8 @@ export async function storeAt(context: StoreContext, provider: Settings): Promis
     namespace: provider.namespace || undefined,
     headers: Object.entries<string>(provider.headers ?? {}),
     tls: {
-      caBytes: bytes(authority),
+      // An empty CA trusts no server; without one, the system's CAs apply.
+      caBytes: typeof authority === "string" ? Buffer.from(authority) : undefined,
       certificateBytes: bytes(certificateText),
       keyBytes: bytes(keyText),
     },
