@@ -3,7 +3,7 @@
 // The result is the same on every node.
 import { assert } from "#lib/base/assert.ts";
 import { decodePayload } from "../entry-payload.ts";
-import { EXPIRY_PREFIX, isArchived } from "../key-areas.ts";
+import { EXPIRY_PREFIX, isArchived, type KeyArea } from "../key-areas.ts";
 import type { PageSize } from "../level/level-ranges.ts";
 import type { RecordSnapshot } from "../level/record-snapshot.ts";
 import {
@@ -32,6 +32,8 @@ export interface RestoredStateOptions {
 
 /** A few milliseconds of work: the thread also serves requests, and a stalled leader loses leadership. */
 const PAGES: PageSize = { bytes: 256 * 1024, records: 500 };
+/** An archive of version 0.1.0 may repeat a record of this small area: the restore ticket. The last one counts. */
+const MAY_REPEAT = "core/" satisfies `${KeyArea}/`;
 
 /** Durable when it resolves. @throws StateDamageError when a piece or record has changed */
 export async function buildRestoredState(options: RestoredStateOptions): Promise<void> {
@@ -62,6 +64,8 @@ class RestoredState {
   readonly #hash = new SetHash();
   /** Keys that the pieces delete. */
   readonly #deleted = new Set<string>();
+  /** Hash elements of the restored records that may repeat. */
+  readonly #elements = new Map<string, Uint8Array>();
   #expiring = 0;
 
   constructor(applied: AppliedState, target: StateStore, others: OtherData) {
@@ -115,6 +119,9 @@ class RestoredState {
       return [];
     }
     const element = elementOf(key, this.#version, value);
+    const overwritten = this.#elements.get(key);
+    if (overwritten) this.#hash.remove(overwritten);
+    if (key.startsWith(MAY_REPEAT)) this.#elements.set(key, element);
     this.#count(key, element);
     return [{ key, value: encodeStored(this.#version, element, value) }];
   }

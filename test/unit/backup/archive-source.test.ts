@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ArchiveSource } from "#backup/archive-source.ts";
+import { TICKET_KEY } from "#cluster/membership/restore-ticket.ts";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { APPLIED_STATE_KEY, encodeAppliedState, INITIAL_STATE } from "#storage/state/applied-state.ts";
@@ -53,4 +54,12 @@ test("a missing record fails the snapshot", async () => {
 
 test("a damaged state can be archived on request", async () => {
   assert.ok((await archivedKeys(changeSecret, true)).includes(SECRET));
+});
+
+test("a state with the ticket of an incomplete restore is archived with one ticket", async () => {
+  const keys = await archivedKeys(
+    (records) => records.set(TICKET_KEY, records.get(SECRET) ?? assert.fail()),
+    true,
+  );
+  assert.equal(keys.filter((key) => key === TICKET_KEY).length, 1);
 });

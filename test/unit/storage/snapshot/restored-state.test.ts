@@ -41,17 +41,20 @@ function entryOf(index: number, writes: readonly Write[]): CommittedEntry & { da
 }
 
 /** A state with data, members and the pieces of an archive. */
-async function before(t: TestContext): Promise<{ store: LevelStore; machine: StateMachine }> {
+async function before(
+  t: TestContext,
+  archived = ARCHIVED,
+): Promise<{ store: LevelStore; machine: StateMachine }> {
   const store = await opened(t);
   const machine = await StateMachine.open(store);
-  const half = ARCHIVED.length >> 1;
+  const half = archived.length >> 1;
   const put = (key: string, value: Uint8Array) => ({ key, value });
   await machine.apply([
     entryOf(1, [put("logical/root/a", utf8("newer")), put("logical/root/gone", utf8("x"))]),
     entryOf(2, [put("member/root/1", utf8("me")), put("expiry/3/token/root/gone", utf8(""))]),
     entryOf(3, [put(pieceKey("another", 0), utf8("of a restore that was given up"))]),
-    entryOf(4, [put(pieceKey(CLAIM, 0), ARCHIVED.subarray(0, half))]),
-    entryOf(5, [put(pieceKey(CLAIM, 1), ARCHIVED.subarray(half))]),
+    entryOf(4, [put(pieceKey(CLAIM, 0), archived.subarray(0, half))]),
+    entryOf(5, [put(pieceKey(CLAIM, 1), archived.subarray(half))]),
   ]);
   return { store, machine };
 }
@@ -61,6 +64,13 @@ async function restored(t: TestContext, from: LevelStore): Promise<LevelStore> {
   await using records = from.freeze();
   await buildRestoredState({ before: records, target, entry: entryOf(6, [switchWrite(CLAIM)]) });
   return target;
+}
+
+async function matchesItsHash(store: LevelStore): Promise<boolean> {
+  const hash = new SetHash();
+  for await (const page of store.rawPages("", LAST_OWN_KEY))
+    for (const [, stored] of page) hash.add(storedElement(stored));
+  return hash.equals(SetHash.decode((await StateMachine.open(store)).applied.setHash));
 }
 
 const textAt = (store: LevelStore, key: string): string | undefined => {
@@ -82,14 +92,19 @@ test("the new state is of the entry that restores, is what its hash says, and kn
   const store = await restored(t, (await before(t)).store);
   const machine = await StateMachine.open(store);
   assert.equal(machine.position, 6);
-  const hash = new SetHash();
-  for await (const page of store.rawPages("", LAST_OWN_KEY))
-    for (const [, stored] of page) hash.add(storedElement(stored));
-  assert.ok(hash.equals(SetHash.decode(machine.applied.setHash)));
+  assert.ok(await matchesItsHash(store));
   assert.equal(machine.applied.expiring, 2);
   for (const sequence of [1, 5, 6]) {
     assert.equal(machine.recall({ origin: 1, sequence, sentAtMs: 5 }).kind, "executed");
   }
+});
+
+test("an archive with two restore tickets restores to an intact state with the last one", async (t) => {
+  const key = "core/root/restore-ticket";
+  const archived = contentOf(["stale", "valid"].map((ticket) => storedRecord(key, utf8(ticket))));
+  const store = await restored(t, (await before(t, archived)).store);
+  assert.equal(textAt(store, key), "valid");
+  assert.ok(await matchesItsHash(store));
 });
 
 test("a replay from before the restore changes nothing of it", async (t) => {
@@ -142,9 +157,6 @@ test("an import adds its records, deletes what it names, and keeps all others", 
   assert.equal(target.get("settings/root/old")?.version, 6);
   assert.deepEqual(await target.keys({ prefix: "restore/", limit: 9 }), ["restore/root/switch"]);
   const after = await StateMachine.open(target);
-  const hash = new SetHash();
-  for await (const page of target.rawPages("", LAST_OWN_KEY))
-    for (const [, stored] of page) hash.add(storedElement(stored));
-  assert.ok(hash.equals(SetHash.decode(after.applied.setHash)));
+  assert.ok(await matchesItsHash(target));
   assert.equal(after.applied.expiring, 2, "one that was there, and one that came");
 });
