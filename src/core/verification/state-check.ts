@@ -13,10 +13,10 @@ import type { NodeReport } from "./verification-record.ts";
 const MAX_NAMED = 10;
 
 /**
- * Skipped: nodes check the hashes of current members continuously, and those of removed members may be
- * encrypted with a key that a restore has replaced.
+ * Not decrypted, because a restore keeps these records but may replace their key. Nodes check the hashes of
+ * current members continuously, and autopilot replaces unreadable site records.
  */
-const MEMBER_SEALS = "member-seal/" satisfies `${KeyArea}/`;
+const KEPT_BY_RESTORE: readonly `${KeyArea}/`[] = ["member-seal/", "site/"];
 
 export class StateCheck {
   readonly #barrier: Pick<Barrier, "decrypt">;
@@ -52,7 +52,8 @@ export class StateCheck {
   }
 
   #opens(key: string, bytes: Uint8Array): boolean {
-    if ((isOutsideKeyring(key) && key !== KEYRING_KEY) || key.startsWith(MEMBER_SEALS)) return true;
+    if (isOutsideKeyring(key) && key !== KEYRING_KEY) return true;
+    if (KEPT_BY_RESTORE.some((area) => key.startsWith(area))) return true;
     try {
       this.#barrier.decrypt(key, decodeStored(bytes).value).fill(0);
       return true;

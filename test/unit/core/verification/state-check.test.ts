@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FAILOVER_KEYS_KEY } from "#cluster/membership/lineage/failover-signature.ts";
+import { MAIN_SITE_KEY, SITE_MOVE_KEY } from "#cluster/membership/main-site.ts";
 import { memberKey } from "#cluster/membership/member.ts";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import { sealRecord } from "#core/barrier/sealed-record.ts";
@@ -61,6 +62,14 @@ test("a record that was moved to another key is named, although its own hash is 
 
 test("the records of DR sites that the keyring does not encrypt are not damaged", () => {
   const records = [`${SITE_ROOT_KEYS}zurich`, FAILOVER_KEYS_KEY].map((key) => stored(key, utf8("not ours")));
+  assert.deepEqual(found(records).damaged, []);
+});
+
+test("site records whose key a restore has replaced are not damaged", () => {
+  const replaced = { term: 1, key: new Uint8Array(32).fill(7) };
+  const records = [MAIN_SITE_KEY, SITE_MOVE_KEY].map((key) =>
+    stored(key, sealRecord(replaced, key, utf8("zurich"))),
+  );
   assert.deepEqual(found(records).damaged, []);
 });
 
