@@ -10,7 +10,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { KvStore } from "#storage/kv-store.ts";
-import { MEMBER_PREFIX, type Member, memberRecord, writeMember } from "./member.ts";
+import { MEMBER_PREFIX, memberRecord, writeMember } from "./member.ts";
 
 interface Ticket {
   readonly number: number;
@@ -71,20 +71,25 @@ export async function proveRestoredMembers(
 ): Promise<void> {
   await transactor.run(async (transaction) => {
     if (!isRestorePending(transaction)) return;
-    for (const member of await presentMembers(store)) writeMember(transaction, member);
+    await proveMembers(transaction, store);
     owner.noteRestore(transaction);
     redeemTicket(transaction);
   });
 }
 
 /** Skips removed members, which accumulate and need no proof. */
-async function presentMembers(store: KvStore): Promise<Member[]> {
-  const members: Member[] = [];
+async function proveMembers(transaction: Transaction, store: KvStore): Promise<void> {
   for (let after: string | undefined; ; ) {
     const records = await store.entries({ prefix: MEMBER_PREFIX, after, limit: PAGE_RECORDS });
-    for (const [, { value }] of records) members.push(memberRecord.decode(value));
+    for (const [key, { value, version }] of records) {
+      const member = memberRecord.decode(value);
+      if (member.removedAtMs !== undefined) continue;
+      // The member may have been removed while the page was read.
+      transaction.require(key, version);
+      writeMember(transaction, member);
+    }
     after = records.at(-1)?.[0];
-    if (records.length < PAGE_RECORDS) return members.filter(({ removedAtMs }) => removedAtMs === undefined);
+    if (records.length < PAGE_RECORDS) return;
   }
 }
 

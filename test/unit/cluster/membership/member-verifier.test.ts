@@ -2,7 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
-import { type Member, memberKey, memberRecord } from "#cluster/membership/member.ts";
+import {
+  MEMBER_PREFIX,
+  type Member,
+  memberKey,
+  memberRecord,
+  writeMember,
+} from "#cluster/membership/member.ts";
 import { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import {
   nextTicket,
@@ -154,4 +160,24 @@ test("after a restore a member is proved, however many were removed before it", 
   await node.takeIn();
   node.look();
   assert.equal(node.verifier.isGenuine(MEMBER.incarnation), true);
+});
+
+test("completing a restore does not undo a concurrent removal of a member", async (t) => {
+  const { node, thread } = await aCore();
+  const { transactor } = thread;
+  const { store } = node.disk;
+  await node.turns.during(
+    transactor.run((transaction) => {
+      writeMember(transaction, MEMBER);
+      transaction.write(ticketRecord, TICKET_KEY, { number: 1 });
+    }),
+  );
+  const outdated = await store.entries({ prefix: MEMBER_PREFIX, limit: 10 });
+  await node.turns.during(
+    transactor.run((transaction) => writeMember(transaction, { ...MEMBER, removedAtMs: 1 })),
+  );
+  t.mock.method(store, "entries").mock.mockImplementationOnce(async () => outdated);
+  await node.turns.during(proveRestoredMembers({ transactor, store }, { noteRestore: () => {} }));
+  const { value } = store.get(memberKey(MEMBER.incarnation)) ?? assert.fail();
+  assert.equal(memberRecord.decode(value).removedAtMs, 1);
 });
