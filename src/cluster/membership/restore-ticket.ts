@@ -3,6 +3,8 @@
 // encrypted ticket that permits this: a state with a valid ticket was restored, and its members are not
 // proved yet. Tickets are numbered and the cluster remembers the highest number issued, so a ticket copied to
 // the disk of a running cluster is not valid there.
+import type { CoreThread } from "#core/state/core-thread.ts";
+import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import type { Transactor } from "#core/state/transactor.ts";
@@ -24,6 +26,12 @@ export const LAST_TICKET_KEY = clusterKey("core", "last-archive");
 const lastTicketRecord = jsonRecord<Ticket>("last-archive", 1);
 
 const PAGE_RECORDS = 1000;
+/** Short, because standbys forward no requests to a leader whose record is not proved. */
+const CHECK_INTERVAL_MS = 1000;
+
+interface RestoreOwner {
+  noteRestore(transaction: Transaction): void;
+}
 
 /**
  * Issues the ticket number for a new archive. A node may write the archive once its state has the number.
@@ -67,13 +75,32 @@ export function isRestorePendingIn(cache: StateCache): boolean {
  */
 export async function proveRestoredMembers(
   { transactor, store }: { readonly transactor: Transactor; readonly store: KvStore },
-  owner: { noteRestore(transaction: Transaction): void },
+  owner: RestoreOwner,
 ): Promise<void> {
   await transactor.run(async (transaction) => {
     if (!isRestorePending(transaction)) return;
     await proveMembers(transaction, store);
     owner.noteRestore(transaction);
     redeemTicket(transaction);
+  });
+}
+
+/** Polls, because a restore can become pending without a leader change, as after a quick auto-unseal. */
+export function restoreCompletionTask(
+  thread: Pick<CoreThread, "transactor" | "cache" | "logger" | "pause"> & { readonly store: KvStore },
+  owner: RestoreOwner,
+): PeriodicLeaderTask {
+  const { cache, logger, pause } = thread;
+  const work = async (): Promise<void> => {
+    cache.refresh();
+    if (isRestorePendingIn(cache)) await proveRestoredMembers(thread, owner);
+  };
+  return new PeriodicLeaderTask({
+    name: "authenticating restored member records",
+    everyMs: CHECK_INTERVAL_MS,
+    work,
+    logger,
+    pause,
   });
 }
 

@@ -1,6 +1,6 @@
 // The leader's background tasks: jobs, expiration, engine tasks, external calls, autopilot and maintenance.
 import type { Autopilot } from "#cluster/membership/autopilot/autopilot.ts";
-import { proveRestoredMembers } from "#cluster/membership/restore-ticket.ts";
+import { restoreCompletionTask } from "#cluster/membership/restore-ticket.ts";
 import type { AuditBroker } from "#core/audit/audit-broker.ts";
 import { storeDeclaredSalts } from "#core/audit/declared-salts.ts";
 import { expiredWaitingLogins } from "#core/identity/mfa/waiting-login.ts";
@@ -110,9 +110,7 @@ function maintenance(
     new PeriodicLeaderTask({ name, everyMs, work, logger, pause });
   return [
     every(CHECK_INTERVAL_MS, "rotating the barrier key", (isFirst) => rotation.check(isFirst)),
-    every(MINUTE_MS, "authenticating restored member records", () =>
-      proveRestoredMembers(thread, effectServices.effectsOwner),
-    ),
+    restoreCompletionTask({ ...thread, logger }, effectServices.effectsOwner),
     every(MINUTE_MS, "adding the identity mount", async () => {
       await transactor.run(addIdentityMount);
     }),

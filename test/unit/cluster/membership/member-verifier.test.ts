@@ -1,6 +1,7 @@
 // A node trusts the record of a member on its disk only if the cluster wrote it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import {
   MEMBER_PREFIX,
@@ -13,10 +14,12 @@ import { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import {
   nextTicket,
   proveRestoredMembers,
+  restoreCompletionTask,
   TICKET_KEY,
   ticketRecord,
 } from "#cluster/membership/restore-ticket.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
+import { TestClock } from "#test/core-harness/test-clock.ts";
 
 const MEMBER: Member = {
   incarnation: 7000,
@@ -180,4 +183,23 @@ test("completing a restore does not undo a concurrent removal of a member", asyn
   await node.turns.during(proveRestoredMembers({ transactor, store }, { noteRestore: () => {} }));
   const { value } = store.get(memberKey(MEMBER.incarnation)) ?? assert.fail();
   assert.equal(memberRecord.decode(value).removedAtMs, 1);
+});
+
+test("the leader completes a restore within a second, without a leader change", async (t) => {
+  const { node, thread } = await aCore();
+  const clock = new TestClock();
+  const noteRestore = t.mock.fn();
+  const task = restoreCompletionTask(
+    { ...thread, store: node.disk.store, pause: clock.pause },
+    { noteRestore },
+  );
+  task.start();
+  await nextTurn();
+  await node.turns.during(
+    thread.transactor.run((transaction) => transaction.write(ticketRecord, TICKET_KEY, { number: 1 })),
+  );
+  clock.tick(1000);
+  await nextTurn();
+  await node.turns.during(task.stop());
+  assert.equal(noteRestore.mock.callCount(), 1);
 });
