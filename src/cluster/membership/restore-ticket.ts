@@ -38,7 +38,7 @@ interface RestoreOwner {
  * @throws VaultError while a restore is pending
  */
 export function nextTicket(transaction: Transaction): number {
-  // A new number would invalidate the restore's ticket, leaving the members unproved and a copy without its hold.
+  // A new number would invalidate the restore's ticket, and so skip the members' proofs and a copy's hold.
   if (isRestorePending(transaction))
     throw new VaultError("not_executed", "not executed: a restore is in progress; try again");
   // At least the log time, so that numbers also grow after the restore of an old archive.
