@@ -18,6 +18,7 @@ import {
   TICKET_KEY,
   ticketRecord,
 } from "#cluster/membership/restore-ticket.ts";
+import { SILENT_LOGGER } from "#lib/base/logger.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { TestClock } from "#test/core-harness/test-clock.ts";
 
@@ -190,7 +191,7 @@ test("the leader completes a restore within a second, without a leader change", 
   const clock = new TestClock();
   const noteRestore = t.mock.fn();
   const task = restoreCompletionTask(
-    { ...thread, store: node.disk.store, pause: clock.pause },
+    { ...thread, store: node.disk.store, pause: clock.pause, logger: SILENT_LOGGER },
     { noteRestore },
   );
   task.start();
