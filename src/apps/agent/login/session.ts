@@ -1,10 +1,12 @@
 // A login at a server: its token, the sinks that receive it, and the secrets that templates read with it.
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
 import { setting } from "#lib/client/environment.ts";
 import { proxyToVault } from "#lib/client/proxy-settings.ts";
 import { withPresentIdentity } from "#lib/client/tls-settings.ts";
 import { type ClientOptions, VaultClient } from "#lib/client/vault-client.ts";
+import { fullPath } from "../cache/cached-request.ts";
 import type { AgentState, LeasedResponse } from "../persist/agent-state.ts";
 import { ChangeWatch } from "../secrets/change-watch.ts";
 import { VaultResponses } from "../secrets/vault-responses.ts";
@@ -62,7 +64,9 @@ export class Session implements Disposable {
       headers: vault.headers,
     };
     this.#client = new VaultClient(connection);
-    this.#sinks = new TokenSinks(this.#client, logger, before === undefined ? undefined : before.#sinks);
+    // The `default` policy allows wrapping only in the token's own namespace.
+    const wrappingClient = this.#client.with({ namespace: tokenNamespace(settings) });
+    this.#sinks = new TokenSinks(wrappingClient, logger, before === undefined ? undefined : before.#sinks);
     this.#renewer =
       autoAuth &&
       new TokenRenewer({
@@ -184,6 +188,13 @@ export class Session implements Disposable {
     const isWritten = await this.#sinks.write(token, sinks, this.#options.onSinkWritten);
     if (isWritten) this.#options.onTokenWritten();
   }
+}
+
+/** The namespace of the login request, plus the one that `mount_path` starts with. */
+function tokenNamespace({ vault, autoAuth }: AgentSettings): string | undefined {
+  const ofLogin = autoAuth?.method.namespace ?? vault.namespace;
+  const [, inPath] = /^(?!auth\/)(.+?)\/auth\//.exec(autoAuth?.method.mountPath ?? "") ?? [];
+  return inPath === undefined ? ofLogin : fullPath(withoutSlashes(ofLogin ?? ""), inPath);
 }
 
 function needsEvents({ exitAfterAuth, templates, envTemplates }: AgentSettings): boolean {

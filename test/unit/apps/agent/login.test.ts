@@ -191,6 +191,35 @@ test("a sink with wrap_ttl gets a wrapping token, and what it can be checked by"
   assert.deepEqual([token, ttl, path], ["once", 300, "sys/wrapping/wrap"]);
 });
 
+for (const [method, expected] of [
+  ['namespace = "team"', "team"],
+  ['namespace = "root"', "root"],
+  ['namespace = "root" mount_path = "team/auth/approle"', "team"],
+  ['mount_path = "app/auth/approle"', "team/dev/app"],
+  ["", "team/dev"],
+]) {
+  test(`a sink's token is wrapped in the namespace of the login: ${method || "default"}`, async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), "coffer-login-"));
+    t.after(() => rmSync(folder, { recursive: true }));
+    await using vault = await FakeVault.start(({ url }) =>
+      url.endsWith("/wrap") ? { json: { wrap_info: { token: "once", ttl: 300 } } } : { json: LOGIN },
+    );
+    writeFileSync(join(folder, "role"), "r");
+    const settings = agentSettings(
+      folder,
+      `vault { address = "${vault.address}" namespace = "team/dev" }
+       exit_after_auth = true
+       auto_auth {
+         method "approle" { ${method} config { role_id_file_path = "${folder}/role" } }
+         sink "file" { wrap_ttl = "5m" config { path = "${folder}/token" } }
+       }`,
+    );
+    await new Agent(settings, recordingLogger()).run();
+    const wrap = vault.requests.find(({ url }) => url === "/v1/sys/wrapping/wrap");
+    assert.equal(wrap?.headers["x-vault-namespace"], `${expected}/`);
+  });
+}
+
 const JWT = (more = "") =>
   `method "jwt" { ${more} config { role = "a" path = "${testFile("test-ca.pem")}" remove_jwt_after_reading = false } }`;
 
