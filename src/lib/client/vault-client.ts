@@ -170,6 +170,14 @@ export class VaultClient implements Disposable {
     throw held;
   }
 
+  /** Discards the body. @throws ApiError, TransportError */
+  async responseHead(request: ApiRequest): Promise<Pick<WireResponse, "status" | "headers">> {
+    return await this.#exchange.run(this.#outgoing(request), async ({ status, headers, body }) => {
+      body.destroy();
+      return { status, headers };
+    });
+  }
+
   /** Streams the body, which the caller must drain or destroy. The time limit covers only the headers. */
   async stream(request: ApiRequest): Promise<Readable> {
     return await this.#exchange.run(this.#outgoing(request), async (response, clearDeadline) => {

@@ -100,12 +100,7 @@ function lets(names: JsonObject[string] | undefined, header: string): boolean {
 
 /** Names of the response headers of an unauthenticated request; none if it fails. */
 export async function headersOf(client: VaultClient, path: string): Promise<string[]> {
-  const { status, headers, body } = await client.relay({
-    method: "GET",
-    target: `/v1/${path}`,
-    headers: [],
-    body: undefined,
-  });
-  body.destroy();
+  const request = { method: "GET", path, expected: () => true };
+  const { status, headers } = await client.with({ token: undefined }).responseHead(request);
   return status < 400 ? Object.keys(headers).map((name) => name.toLowerCase()) : [];
 }

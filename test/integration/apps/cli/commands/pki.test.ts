@@ -136,3 +136,18 @@ test("a health check looks at headers, at what audit devices see, and on request
   assert.match(stdout, /^hardware_backed_root\n-+\n.*\n.*\ninformational/m);
   assert.doesNotMatch(fresh, /hardware_backed_root/);
 });
+
+test("a health check probes headers in the mount's namespace, with an encoded path and no token", async () => {
+  await using server = await FakeVault.start(() => ({ json: { data: {} } }));
+  await runCommand("pki health-check -namespace=team zürich", {
+    environment: { VAULT_ADDR: server.address, VAULT_TOKEN: "token" },
+  });
+  const probes = server.requests.filter(({ url }) => /(ca\/pem|new-nonce)$/.test(url));
+  assert.deepEqual(
+    probes.map(({ url, headers }) => [url, headers["x-vault-namespace"], headers["x-vault-token"]]),
+    [
+      ["/v1/z%C3%BCrich/ca/pem", "team/", undefined],
+      ["/v1/z%C3%BCrich/acme/new-nonce", "team/", undefined],
+    ],
+  );
+});
