@@ -44,10 +44,11 @@ export function consulAddress({ settings, environment }: StorageAccess): string 
   const address = settings.get("address") ?? environment.CONSUL_HTTP_ADDR ?? "127.0.0.1:8500";
   if (address.startsWith("unix://")) return address;
   const [, written, place] = /^(?:(https?):\/\/)?(.*)$/.exec(address) ?? [];
+  if (written === "https") return address;
   const usesTls = parseBoolean(environment.CONSUL_HTTP_SSL ?? "");
   // Only a configured scheme overrides the variable, so that the token is not sent in plain text.
   const configured = settings.get("scheme") ?? (settings.has("address") ? written : undefined);
-  return `${configured ?? (usesTls ? "https" : (written ?? "http"))}://${place}`;
+  return `${configured ?? (usesTls ? "https" : "http")}://${place}`;
 }
 
 export async function consulHeaders({ settings, environment }: StorageAccess): Promise<[string, string][]> {

@@ -13,3 +13,7 @@ test("CONSUL_HTTP_SSL overrides http:// in CONSUL_HTTP_ADDR", () => {
 test("CONSUL_HTTP_SSL does not override http:// in the configured address", () => {
   assert.equal(addressWith({ address: "http://127.0.0.1:8500" }), "http://127.0.0.1:8500");
 });
+
+test("the scheme does not override https:// in the address", () => {
+  assert.equal(addressWith({ address: "https://127.0.0.1:8501", scheme: "http" }), "https://127.0.0.1:8501");
+});
