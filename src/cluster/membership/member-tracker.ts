@@ -149,10 +149,11 @@ export class MemberTracker {
     return heardAtMs === 0 ? undefined : clock.wallMs() - clock.monotonicMs() + heardAtMs;
   }
 
-  /** Called when this node creates a cluster or switches to another lineage. */
+  /** Called when this node creates a cluster, switches to another lineage, or learns of its predecessors. */
   belongTo(ids: ClusterIds): void {
+    // Within one lineage, the node still needs the history to send its state.
+    if (ids.lineageId !== this.#cluster?.lineageId) this.#history.length = 0;
     this.#cluster = ids;
-    this.#history.length = 0;
     this.#announceChange();
   }
 

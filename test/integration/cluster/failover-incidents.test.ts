@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { NodeNetwork } from "#apps/chaos/local/network/node-network.ts";
-import { startCluster, startNodes } from "#test/cluster/start-cluster.ts";
+import { retryJoin, startCluster, startNodes } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
 import { until } from "#test/until.ts";
@@ -303,4 +303,18 @@ test("a lost write hides what needs sudo, or is denied in its stored spelling or
     writes.map(({ path, accessor }) => `${path} by ${accessor}`),
     ["… by …", "… by …", "auth/userpass/users/SHOWN by …"],
   );
+});
+
+test("a node that joins after a failover learns which primary was replaced", async (t) => {
+  const { cluster, ...sites } = await twoSites(t);
+  await sites.partition();
+  await sites.failOver();
+  const joined = await cluster.add({
+    storage: `site = "basel"\n${retryJoin(Number(new URL(cluster.node(1).address).port))}`,
+  });
+  await joined.start();
+  await until("its own failover would demote geneva too", () => {
+    const record = JSON.parse(readFileSync(join(joined.dataDirectory, "node.json"), "utf8"));
+    return record.cluster?.replaced?.length === 1;
+  });
 });

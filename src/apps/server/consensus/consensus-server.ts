@@ -361,6 +361,7 @@ export class ConsensusServer {
     node.log.setRequestsStalled(this.#pulses.tick(everyMs) || isHandicapped);
     const { cluster } = this.#parts;
     cluster.tick();
+    this.#lineages?.tick();
     if (this.#isHalted) {
       node.proposals.tick();
       this.#flush();

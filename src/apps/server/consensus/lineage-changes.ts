@@ -65,6 +65,8 @@ export class LineageChanges {
   /** The node is catching up with an epoch, and handles later ones afterward. */
   #isChanging = false;
   #lastTransition: Promise<void> = Promise.resolve();
+  /** This node's epoch with the predecessors that a member has reported, until it can be verified. */
+  #unverifiedHistory: Lineage | undefined;
   #unverified: { readonly loggedAtMs: number } | undefined;
 
   constructor(options: LineageChangesOptions, halt: Halt | undefined) {
@@ -119,6 +121,7 @@ export class LineageChanges {
     const isRival = relation === "rival" && !this.isHalted;
     if (!(isNews || isRival || relation === "replaced")) return;
     if (!this.#isAuthentic(theirs, !isNews)) {
+      if (isNews) this.#unverifiedHistory = theirs;
       // A restore may have changed the signing key after the failover that replaced this node's epoch.
       const first = ancestorsOf(theirs).find((ancestor) => relationOf(own, ancestor) === "replaced");
       if (first && relation === "replaced") this.greeted(first);
@@ -128,6 +131,17 @@ export class LineageChanges {
     if (isNews || relation === "replaced") cluster.belongTo(theirs);
     if (isRival) this.#execute(this.#stopFor(theirs));
     if (relation === "replaced") this.#execute(this.#replacedBy(theirs, own));
+  }
+
+  /**
+   * A joining node is greeted before it has the keys, and members greet only once per connection. Without the
+   * predecessors of its epoch, its own failover would not demote them.
+   */
+  tick(): void {
+    const reported = this.#unverifiedHistory;
+    if (reported === undefined || this.isHalted) return;
+    this.#unverifiedHistory = undefined;
+    this.greeted(reported);
   }
 
   /** Prepares this site's promotion. Resolves when the log is frozen. */
