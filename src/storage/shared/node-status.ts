@@ -54,6 +54,8 @@ const CELLS = [
   "otherSites",
   /** 1: halted because its site is about to fail over. 2: because another site has. 0: not halted. */
   "halted",
+  /** 1: another site has failed over, and this node has not saved the list of its lost writes yet. */
+  "lostWritesPending",
   /** 1: it fetches the whole state from another member. */
   "pullsState",
   /** Number of request threads on which no audit device accepts entries: they serve no requests. */

@@ -98,6 +98,7 @@ export class LineageChanges {
     const halt = this.#halt;
     if (halt === undefined) return;
     this.#options.status.set("halted", numberOf(halt));
+    if (halt.kind === "follows") this.#options.status.set("lostWritesPending", 1);
     if (halt.kind === "pledged") this.#options.logger.warn(FAILOVER_PENDING);
     if (halt.kind === "rival") this.#options.logger.error(TWO_PRIMARIES);
     // The previous process may have halted without a checkpoint. Then only the log has the newest keys,
@@ -192,6 +193,7 @@ export class LineageChanges {
   async #replacedBy(theirs: Lineage, own: Lineage): Promise<void> {
     const { threads, cluster, logger } = this.#options;
     const former = this.#halt?.kind === "follows" ? this.#halt.former : own;
+    if (!this.#isFollowing) this.#options.status.set("lostWritesPending", 1);
     this.#set({ kind: "follows", former });
     cluster.network.setSuperseded(true);
     logger.warn("another site has failed over: this node stops serving and becomes a DR secondary", {
@@ -247,6 +249,7 @@ export class LineageChanges {
     const isReplaced = (): boolean =>
       this.#halt?.kind === "follows" && this.#halt.state === basename(state.directory);
     if (!isReplaced()) await this.#keepReplacedData(former);
+    this.#options.status.set("lostWritesPending", 0);
     while (!isReplaced()) {
       const { lineage } = cluster;
       const end = lineage && descendsFrom(lineage, former) && endOf(lineage, former.lineageId);

@@ -14,6 +14,7 @@ import { REQUEST_NOTE } from "#core/state/write-note.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
+import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { sealSums } from "#storage/snapshot/archive-sums.ts";
 import { writeArchive } from "#storage/snapshot/write-archive.ts";
 import type { RaftSource } from "./raft-source.ts";
@@ -25,6 +26,7 @@ export interface ReplacedDataOptions {
   readonly state: StateHolder;
   readonly cluster: Pick<MemberTracker, "view">;
   readonly barrier: Barrier;
+  readonly status: NodeStatus;
   readonly logger: Logger;
 }
 
@@ -46,6 +48,8 @@ export async function keepReplacedData(options: ReplacedDataOptions, end: Replac
       return plain ? barrier.encryptUnderFirstKey(REQUEST_NOTE, plain) : note;
     },
   });
+  // The operator needs the list now, and the snapshot may wait for disk space.
+  options.status.set("lostWritesPending", 0);
   if (count === 0 && isComplete) return;
   const hasLostData = count > 0 || !includes(end, source.committed);
   if (hasLostData) await saveState(options, snapshot);

@@ -144,10 +144,15 @@ export class Failover {
     );
   }
 
-  /** The writes that this site lost, for each failover that replaced it. */
-  missingWrites(): Promise<readonly MissingWrites[]> {
+  /** The writes that this site lost, for each failover that replaced it. @throws VaultError */
+  async missingWrites(): Promise<readonly MissingWrites[]> {
     const { data, thread } = this.#options;
-    return readMissingWrites(data.dataDirectory, (name, note) => thread.barrier.tryDecrypt(name, note));
+    if (thread.status.get("lostWritesPending") === 1)
+      throw new VaultError(
+        "not_executed",
+        "this node has not saved its lost writes yet: check its log and free disk space, then try again",
+      );
+    return await readMissingWrites(data.dataDirectory, (name, note) => thread.barrier.tryDecrypt(name, note));
   }
 
   #members(): MemberView[] {

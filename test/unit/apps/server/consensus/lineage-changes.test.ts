@@ -178,6 +178,21 @@ test("a state of a lineage that was replaced during the download is not taken", 
   assert.deepEqual(adopted, ["/absent/state-of-after after first"]);
 });
 
+test("a replaced node reports that its lost writes are not listed while its halt waits for disk space", () => {
+  const cells = new Map<string, number>();
+  const node = {
+    cluster: { lineage: FIRST, belongTo: () => {}, network: { restart: () => {}, setSuperseded: () => {} } },
+    state: { store: { get: () => undefined } },
+    threads,
+    barrier: barrierWith(KEY),
+    status: cells,
+    halt: () => new Promise(() => {}),
+    logger: { warn: () => {} },
+  };
+  new LineageChanges(node as never as LineageChangesOptions, undefined).greeted(RIVAL);
+  assert.equal(cells.get("lostWritesPending"), 1);
+});
+
 test("a replaced node notifies its site while its halt waits for disk space", async (t) => {
   const restart = t.mock.fn();
   const node = {

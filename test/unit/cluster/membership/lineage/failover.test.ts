@@ -42,6 +42,16 @@ test("the outcome is unknown if the new leader stops responding", async () => {
   await assert.rejects(failOver(silent), { code: "outcome_unknown", message: /node1 stopped responding/ });
 });
 
+test("a node that has not saved its lost writes yet does not report that it has none", async () => {
+  const options = {
+    thread: { status: new Map([["lostWritesPending", 1]]) },
+    data: { dataDirectory: "/absent" },
+  };
+  await assert.rejects(new Failover(options as never as FailoverOptions).missingWrites(), {
+    code: "not_executed",
+  });
+});
+
 test("a cancellation names the nodes that do not respond", async () => {
   assert.deepEqual(await coordinator(["withdraw", "look"], silent).withdraw(), ["node1"]);
 });
