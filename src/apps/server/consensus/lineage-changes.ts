@@ -54,7 +54,11 @@ const AGAIN_MS = 500;
 const SAVE_AGAIN_MS = 10_000;
 const REMINDER_MS = 60_000;
 const POLL_MS = 5;
+const REACH_POLL_MS = 50;
+const UNREACHED_MS = 5000;
 
+const NEW_PRIMARY_UNREACHED =
+  "this node cannot replicate from the new primary, and serves no requests. If the new primary is running and reachable, run `coffer operator site missing-writes`, copy this node's data directory, then restart it with an empty one";
 const TWO_PRIMARIES =
   "two sites have failed over, and neither serves requests: run `coffer operator site failover` at the one to keep";
 
@@ -250,6 +254,7 @@ export class LineageChanges {
       this.#halt?.kind === "follows" && this.#halt.state === basename(state.directory);
     if (!isReplaced()) await this.#keepReplacedData(former);
     this.#options.status.set("lostWritesPending", 0);
+    if (!isReplaced()) await this.#reachNewPrimary();
     while (!isReplaced()) {
       const { lineage } = cluster;
       const end = lineage && descendsFrom(lineage, former) && endOf(lineage, former.lineageId);
@@ -268,6 +273,22 @@ export class LineageChanges {
     cluster.network.setSuperseded(this.haltKind === "follows");
     cluster.network.restart();
     logger.info("this node now replicates from the new primary");
+  }
+
+  /**
+   * The failover that halted this node may have a successor that it cannot verify, or a recovery may have
+   * left it. Resuming in that lineage would let a failover here stop the real primary.
+   */
+  async #reachNewPrimary(): Promise<void> {
+    const { cluster, logger } = this.#options;
+    let logAtMs = performance.now() + UNREACHED_MS;
+    while (!cluster.network.table.knowsSuccessors) {
+      if (performance.now() >= logAtMs) {
+        logger.warn(NEW_PRIMARY_UNREACHED);
+        logAtMs += REMINDER_MS;
+      }
+      await delay(REACH_POLL_MS);
+    }
   }
 
   /** The old data is not replaced until this has succeeded, so a failure is logged and retried. */

@@ -35,6 +35,11 @@ export class MemberTable {
     return this.#successors !== undefined;
   }
 
+  /** While superseded: a node that replicates the new lineage has named its members. */
+  get knowsSuccessors(): boolean {
+    return (this.#successors?.size ?? 0) > 0;
+  }
+
   setSuperseded(isSuperseded: boolean): void {
     this.#successors = isSuperseded ? (this.#successors ?? new Map()) : undefined;
     if (!isSuperseded) this.#received = { index: 0, members: [] };

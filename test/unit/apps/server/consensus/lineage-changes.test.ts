@@ -79,7 +79,7 @@ test("a replaced node that restarts replays its log before it saves its data", a
   const saving = Promise.withResolvers<boolean>();
   let hasReplayed = false;
   const node = {
-    cluster: { lineage: successor(FIRST, 70) },
+    cluster: { lineage: successor(FIRST, 70), network: { table: { knowsSuccessors: true } } },
     source: {
       waitingBytes: 0,
       committed: { index: 60, term: 2 },
@@ -102,6 +102,34 @@ test("a replaced node that restarts replays its log before it saves its data", a
   hasReplayed = true;
   replay.resolve();
   assert.equal(await saving.promise, true);
+});
+
+test("a replaced node without lost writes stays halted until it reaches the new primary", async () => {
+  const next = Promise.withResolvers<string>();
+  const table = {
+    get knowsSuccessors(): boolean {
+      next.resolve("looks for the new primary");
+      return true;
+    },
+  };
+  const node = {
+    cluster: { lineage: successor(FIRST, 70), network: { table } },
+    source: {
+      waitingBytes: 0,
+      committed: { index: 60, term: 2 },
+      firstIndex: 1,
+      entriesBehind: () => [],
+      dropUncommitted: () => new Promise(() => next.resolve("resumes")),
+    },
+    state: { directory: "/absent/own" },
+    dataDirectory: "/absent",
+    threads,
+    status: { set: () => {} },
+    halt: async () => {},
+    fail: assert.fail,
+  };
+  new LineageChanges(node as never as LineageChangesOptions, { kind: "follows", former: FIRST }).begin();
+  assert.equal(await next.promise, "looks for the new primary");
 });
 
 test("a node that restarts with a pending failover replays its log", async (t) => {
@@ -128,7 +156,7 @@ test("a state of a lineage that was replaced during the download is not taken", 
     },
     snapshotRequest: () => ({ ids: cluster.lineage }),
     network: {
-      table: { peers: [1] },
+      table: { peers: [1], knowsSuccessors: true },
       view: () => ({ isConnected: true }),
       restart: () => {},
       setSuperseded: () => {},
