@@ -76,6 +76,7 @@ export class MemberTracker {
       address: options.addresses.listen,
       credentials,
       cluster: () => this.#cluster,
+      earlierFailovers: record.earlierFailovers,
       facts: () => this.#ownFacts(),
       nameOf: (peer) => this.nameOf(peer),
       received,

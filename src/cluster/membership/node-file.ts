@@ -45,6 +45,11 @@ export interface NodeRecord {
   readonly site?: string | undefined;
   /** `undefined` until the node creates or joins a cluster. */
   readonly cluster?: ClusterIds;
+  /**
+   * The signed lineages that `operator raft recover` left, oldest first. A recovery cannot sign its own, so
+   * only these can demote the primaries that they replaced.
+   */
+  readonly earlierFailovers?: readonly Lineage[] | undefined;
   /** The members of the cluster that admitted the node, until it has the state with their records. */
   readonly introduction?: KnownMembers;
   /**

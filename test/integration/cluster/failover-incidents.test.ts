@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { NodeNetwork } from "#apps/chaos/local/network/node-network.ts";
+import { runCommand } from "#test/run-command.ts";
+import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { retryJoin, startCluster, startNodes } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
@@ -317,4 +319,23 @@ test("a node that joins after a failover learns which primary was replaced", asy
     const record = JSON.parse(readFileSync(join(joined.dataDirectory, "node.json"), "utf8"));
     return record.cluster?.replaced?.length === 1;
   });
+});
+
+async function recover(node: ClusterNode): Promise<void> {
+  await node.end("SIGTERM");
+  const { code } = await runCommand(`operator raft recover ${node.dataDirectory}`, { responses: [node.name] });
+  assert.equal(code, 0);
+  await node.start();
+}
+
+test("the old primary stops and saves its lost writes after a recovery at the new primary", async (t) => {
+  const { cluster, geneva, ...sites } = await twoSites(t);
+  await sites.partition();
+  await writeUntilTaken(geneva, "/v1/kv/lost", { at: "geneva" });
+  await writeUntilTaken(geneva, REMOVE, { server_id: "node2" });
+  await sites.failOver();
+  await recover(cluster.node(1));
+  sites.heal();
+  assert.ok((await lostAt(geneva)).writes.some(({ path }) => path === "kv/lost"));
+  (await geneva.get("/v1/sys/health")).expect(472);
 });

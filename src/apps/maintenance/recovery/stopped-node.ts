@@ -108,6 +108,7 @@ export class StoppedNode implements AsyncDisposable {
     const recoveredFrom = [...(cluster.recoveredFrom ?? []), cluster.lineageId];
     file.replace({
       ...kept,
+      ...(cluster.replaced?.length && { earlierFailovers: [...(kept.earlierFailovers ?? []), cluster] }),
       cluster: { clusterId: cluster.clusterId, lineageId: randomUuid(), recoveredFrom },
     });
     log.write([workToSoleVoter(portOf(log), membership, { survivor: incarnation })]);

@@ -30,6 +30,16 @@ export function mayLearnOf(own: Lineage, { lineage, known }: Requester): boolean
   return known !== undefined || relationOf(own, lineage) !== "unrelated";
 }
 
+/** The latest failover from before a recovery of `own` that the requester has missed, and must stop for. */
+export function missedFailover(
+  own: Lineage,
+  earlierFailovers: readonly Lineage[],
+  { lineage }: Requester,
+): Lineage | undefined {
+  if (relationOf(own, lineage) !== "unrelated") return undefined;
+  return earlierFailovers.findLast((failover) => ["ahead", "rival"].includes(relationOf(failover, lineage)));
+}
+
 /** @param responder its lineage; `undefined`: version 0.1.0, which also tells its successor "removed" */
 export function acceptsRemoval(own: Lineage, responder: Lineage | undefined): boolean {
   if (responder === undefined) return !own.replaced?.length;

@@ -37,6 +37,8 @@ export interface PeerNetworkOptions {
   readonly credentials: NodeCredentials;
   /** `undefined` while this node belongs to no cluster. */
   readonly cluster: () => Lineage | undefined;
+  /** See `NodeRecord.earlierFailovers`. */
+  readonly earlierFailovers?: readonly Lineage[] | undefined;
   readonly facts: () => OwnFacts;
   /** The node ID, which operators use. */
   readonly nameOf: (peer: number) => string;

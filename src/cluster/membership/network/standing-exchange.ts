@@ -1,7 +1,7 @@
 // Both ends of the member status service. Nodes that cannot replicate with each other, because one has
 // removed the other, exchange their lineages here, so that a DR failover still leaves one primary.
 import type { Introduction, Lineage } from "#raft/grpc/peer-protocol.ts";
-import { acceptsRemoval, mayLearnOf, type Requester, standingOf } from "../lineage/standing.ts";
+import { acceptsRemoval, mayLearnOf, missedFailover, type Requester, standingOf } from "../lineage/standing.ts";
 import type { Member } from "../member.ts";
 import { fetchMemberStatus, type MemberStatusRequest, type MemberStatusResponse } from "./member-status.ts";
 import type { MemberTable } from "./member-table.ts";
@@ -11,6 +11,7 @@ export interface StandingExchangeOptions {
   readonly self: number;
   readonly table: MemberTable;
   readonly cluster: () => Lineage | undefined;
+  readonly earlierFailovers?: readonly Lineage[] | undefined;
   /** Also finds former members. */
   readonly recordOf: (incarnation: number) => Pick<Member, "pins" | "removedAtMs"> | undefined;
   readonly dial: () => DialOptions;
@@ -32,7 +33,7 @@ export class StandingExchange {
   }
 
   respond(question: MemberStatusRequest & { readonly pin: string }): MemberStatusResponse {
-    const { table, cluster, introduced } = this.#options;
+    const { table, cluster, earlierFailovers = [], introduced } = this.#options;
     const requester: Requester = {
       lineage: question.lineage,
       known: this.#knownAs(question.incarnation, question.pin),
@@ -42,6 +43,9 @@ export class StandingExchange {
     if (own === undefined || table.members.size === 0) return { status: "undecided" };
     // The records of a superseded table are those of the replaced lineage.
     const status = table.isSuperseded ? "undecided" : standingOf(own, requester);
+    const missed = missedFailover(own, earlierFailovers, requester);
+    // Without members, the requester stays halted: no node replicates that lineage anymore.
+    if (missed) return { status, lineage: missed };
     if (mayLearnOf(own, requester)) return { status, lineage: own, members: requester.known && table.known };
     const { clusterId, lineageId } = own;
     return status === "removed" ? { status, lineage: { clusterId, lineageId } } : { status };

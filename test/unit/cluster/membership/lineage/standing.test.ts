@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isAuthentic, signed, withFailoverKey } from "#cluster/membership/lineage/failover-signature.ts";
 import { isProven, proven, relationOf } from "#cluster/membership/lineage/lineage.ts";
-import { acceptsRemoval, mayLearnOf, standingOf } from "#cluster/membership/lineage/standing.ts";
+import { acceptsRemoval, mayLearnOf, missedFailover, standingOf } from "#cluster/membership/lineage/standing.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 
 const OLD: Lineage = { clusterId: "c", lineageId: "old" };
@@ -64,4 +64,16 @@ test("a failover that was altered, or signed with other keys, is not authentic",
 test("version 0.1.0 and this version accept each other's failovers", () => {
   assert.equal(isProven(KEYS.rootKey, SIGNED), true);
   assert.equal(isAuthentic(proven(KEYS.rootKey, NEW), KEYS, undefined), true);
+});
+
+test("a recovered node presents its earlier failover only to the lineages that must stop for it", () => {
+  const own = { clusterId: "c", lineageId: "recovered", recoveredFrom: ["new"] };
+  const rival = { ...NEW, lineageId: "rival" };
+  const later = { ...NEW, lineageId: "later", replaced: [END, { ...END, id: "new" }] };
+  assert.deepEqual(
+    [OLD, rival, NEW, later, { ...OLD, lineageId: "guess" }].map((lineage) =>
+      missedFailover(own, [NEW], { lineage, known: undefined }),
+    ),
+    [NEW, NEW, undefined, undefined, undefined],
+  );
 });
