@@ -15,7 +15,7 @@ interface MemberRequest {
   readonly untilMs: number;
 }
 
-/** @throws VaultError if the node rejects the request; ForwardError */
+/** @throws VaultError if the node rejects the request; Error if it fails there; ForwardError */
 export async function queryMember(
   forwarding: Pick<RequestForwarding, "forward">,
   clock: Pick<Clock, "monotonicMs">,
@@ -34,6 +34,7 @@ export async function queryMember(
     remainingMs: () => untilMs - clock.monotonicMs(),
   });
   const response = JSON.parse(utf8Text(body ?? new Uint8Array(0)));
+  if (status === 500) throw new Error("the request failed on that node: check its log");
   if (status >= 300) throw new VaultError("invalid_request", response.errors?.join("; ") ?? String(status));
   return response;
 }
