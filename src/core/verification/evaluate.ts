@@ -1,5 +1,6 @@
 // Turns the nodes' reports into findings and advice.
 import type { Check, CheckStatus } from "#lib/base/check.ts";
+import { formatDurationShort } from "#lib/base/duration.ts";
 import { isOutsideKeyring } from "#storage/key-areas.ts";
 import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
 import type { CheckedMember } from "./missing-reports.ts";
@@ -265,7 +266,7 @@ function ofSnapshots(schedules: readonly ScheduledSnapshots[]): readonly Check[]
     if (ageMs === undefined)
       return overdueMs > FIRST_RUN_MS ? finding("warn", "no snapshot has been saved yet") : [];
     if (ageMs <= 2 * intervalMs) return [];
-    return finding("fail", `the newest is ${Math.floor(ageMs / 3_600_000)} hours old`);
+    return finding("fail", `the newest is ${formatDurationShort(ageMs - (ageMs % 1000))} old`);
   });
 }
 

@@ -240,3 +240,8 @@ test("a schedule whose first snapshot is overdue causes a warning", () => {
     [[], ["warn snapshots daily: no snapshot has been saved yet"]],
   );
 });
+
+test("the age of an overdue snapshot is shown to the second", () => {
+  const snapshots = [{ ...DAILY, intervalMs: 60_000, ageMs: 150_400 }];
+  assert.deepEqual(judged({}, { ...facts, snapshots }), ["fail snapshots daily: the newest is 2m30s old"]);
+});
