@@ -107,8 +107,7 @@ export class OwnMembership {
   }
 
   /** Records that a cluster admitted this node. Resolves when that is durable. */
-  async accept({ clusterId, lineageId, index, members }: Acceptance): Promise<void> {
-    const cluster = { clusterId, lineageId };
+  async accept({ index, members, ...cluster }: Acceptance): Promise<void> {
     const introduction = { index, members };
     this.#identity.update({ cluster, introduction });
     await this.#consensus.call("introduce", { ids: cluster, members: introduction });

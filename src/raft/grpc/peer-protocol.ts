@@ -70,7 +70,7 @@ export interface Lineage {
   readonly proof?: string | undefined;
   /** Like `proof`, but still verifiable after a key change. Absent: version 0.1.0 began or relayed it. */
   readonly signature?: string | undefined;
-  /** Epochs that `operator raft recover` turned into this one. Known only to the recovered node. */
+  /** Epochs that `operator raft recover` turned into this one. Sent on joining, never in a greeting. */
   readonly recoveredFrom?: readonly string[] | undefined;
 }
 

@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { NodeNetwork } from "#apps/chaos/local/network/node-network.ts";
-import { runCommand } from "#test/run-command.ts";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { retryJoin, startCluster, startNodes } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
+import { runCommand } from "#test/run-command.ts";
 import { until } from "#test/until.ts";
 
 const FAILOVER = "/v1/sys/site/take-over";
@@ -323,7 +323,9 @@ test("a node that joins after a failover learns which primary was replaced", asy
 
 async function recover(node: ClusterNode): Promise<void> {
   await node.end("SIGTERM");
-  const { code } = await runCommand(`operator raft recover ${node.dataDirectory}`, { responses: [node.name] });
+  const { code } = await runCommand(`operator raft recover ${node.dataDirectory}`, {
+    responses: [node.name],
+  });
   assert.equal(code, 0);
   await node.start();
 }
@@ -338,4 +340,18 @@ test("the old primary stops and saves its lost writes after a recovery at the ne
   sites.heal();
   assert.ok((await lostAt(geneva)).writes.some(({ path }) => path === "kv/lost"));
   (await geneva.get("/v1/sys/health")).expect(472);
+});
+
+test("a node that joined the old primary after a recovery there is demoted too", async (t) => {
+  const { cluster, ...sites } = await twoSites(t);
+  await sites.partition();
+  await sites.failOver();
+  await recover(cluster.node(0));
+  const joined = await cluster.add({
+    storage: `site = "geneva"\n${retryJoin(Number(new URL(cluster.node(0).address).port))}`,
+  });
+  await joined.start();
+  await until("it has joined", async () => (await cluster.root(joined).get("/v1/kv/before")).expect(200));
+  sites.heal();
+  await until("it is demoted", async () => (await joined.client.get("/v1/sys/health")).expect(472));
 });

@@ -11,6 +11,7 @@ import { type Member, markRemoved, memberKey, memberRecord, writeMember } from "
 import type { MembershipChanges, MembershipSteps } from "../membership-changes.ts";
 import { isPin } from "../network/node-credentials.ts";
 import {
+  type Acceptance,
   type ChallengedNode,
   createChallenge,
   isJoinProof,
@@ -99,13 +100,20 @@ export class Admission {
       consensus.call("clusterStatus"),
     ]);
     if (!view.ids) throw new VaultError("internal", "an initialized cluster has an ID");
-    const acceptance = { ...view.ids, index: status.membersIndex, members: view.members };
+    const { recoveredFrom, ...ids } = view.ids;
+    const acceptance = { ...ids, index: status.membersIndex, members: view.members };
+    const prove = (what: Acceptance): string =>
+      encodeBase64(proveAcceptance(key, { challenge, request }, what));
     return {
       cluster_id: view.ids.clusterId,
       lineage_id: view.ids.lineageId,
       index: String(acceptance.index),
       peers: view.members.map(peerBody),
-      proof: encodeBase64(proveAcceptance(key, { challenge, request }, acceptance)),
+      proof: prove(acceptance),
+      ...(recoveredFrom && {
+        recovered_from: [...recoveredFrom],
+        recovery_proof: prove({ ...acceptance, recoveredFrom }),
+      }),
     };
   }
 

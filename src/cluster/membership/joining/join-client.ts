@@ -102,7 +102,8 @@ export class JoinClient implements Disposable {
         ...(request.site !== undefined && { site: request.site }),
       });
       const acceptance = acceptanceOf(data);
-      const proof = decodeBase64(String(data.proof)) ?? new Uint8Array(0);
+      const sent = acceptance.recoveredFrom ? data.recovery_proof : data.proof;
+      const proof = decodeBase64(String(sent)) ?? new Uint8Array(0);
       if (!equalSecrets(proof, proveAcceptance(key, { challenge, request }, acceptance))) {
         throw new TypeError("the responding server does not hold the cluster's seal");
       }
@@ -158,7 +159,8 @@ function acceptanceOf(data: JsonObject): Acceptance {
   if (typeof clusterId !== "string" || typeof lineageId !== "string" || !Array.isArray(peers)) {
     throw noResponse(RESPONSE);
   }
-  return { clusterId, lineageId, index: Number(index), members: peers.map(contactOf) };
+  const recovery = Array.isArray(data.recovered_from) && { recoveredFrom: data.recovered_from.map(String) };
+  return { clusterId, lineageId, index: Number(index), members: peers.map(contactOf), ...recovery };
 }
 
 function contactOf(peer: Json) {

@@ -20,6 +20,8 @@ export interface JoinRequest extends MemberContact {
 export interface Acceptance {
   readonly clusterId: string;
   readonly lineageId: string;
+  /** Proved separately, because version 0.1.0 checks the proof without it. */
+  readonly recoveredFrom?: readonly string[] | undefined;
   /** Index of the entry that last changed the members. */
   readonly index: number;
   readonly members: readonly MemberContact[];
@@ -140,8 +142,9 @@ function requestText(challenge: string, request: JoinRequest): string {
   return JSON.stringify(site === undefined ? text : [...text, site]);
 }
 
-function acceptanceText({ clusterId, lineageId, index, members }: Acceptance): string {
-  return JSON.stringify([clusterId, lineageId, index, members.map(contactFields)]);
+function acceptanceText({ clusterId, lineageId, index, members, recoveredFrom }: Acceptance): string {
+  const text = [clusterId, lineageId, index, members.map(contactFields)];
+  return JSON.stringify(recoveredFrom === undefined ? text : [...text, recoveredFrom]);
 }
 
 function contactFields({ incarnation, clusterAddr, forwardingAddr, pins }: MemberContact): unknown[] {
