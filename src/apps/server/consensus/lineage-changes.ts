@@ -71,7 +71,7 @@ export class LineageChanges {
   #lastTransition: Promise<void> = Promise.resolve();
   /** This node's epoch with the predecessors that a member has reported, until it can be verified. */
   #unverifiedHistory: Lineage | undefined;
-  #unverified: { readonly loggedAtMs: number } | undefined;
+  #unverified: { readonly lineageId: string; readonly loggedAtMs: number } | undefined;
 
   constructor(options: LineageChangesOptions, halt: Halt | undefined) {
     this.#options = options;
@@ -120,7 +120,7 @@ export class LineageChanges {
     const own = cluster.lineage;
     if (own === undefined || this.#halt?.kind === "leads" || this.#isChanging) return;
     const relation = relationOf(own, theirs);
-    const isNews = relation === "same" && (theirs.replaced?.length ?? 0) > (own.replaced?.length ?? 0);
+    const isNews = relation === "same" && tellsMore(theirs, own);
     // A rival must not overwrite a halt: a pledge resolves the conflict, and `follows` is the only record of
     // which epoch the local data belongs to. The rival greets again after the halt.
     const isRival = relation === "rival" && !this.isHalted;
@@ -282,7 +282,10 @@ export class LineageChanges {
   async #reachNewPrimary(): Promise<void> {
     const { cluster, logger } = this.#options;
     let logAtMs = performance.now() + UNREACHED_MS;
-    while (!cluster.network.table.knowsSuccessors) {
+    // A node that has not learned of the successor yet may still name the members.
+    const isOutdated = (): boolean =>
+      this.hasUnverifiedFailover && this.#unverified?.lineageId !== cluster.lineage?.lineageId;
+    while (!cluster.network.table.knowsSuccessors || isOutdated()) {
       if (performance.now() >= logAtMs) {
         logger.warn(NEW_PRIMARY_UNREACHED);
         logAtMs += REMINDER_MS;
@@ -359,7 +362,7 @@ export class LineageChanges {
         "a node reports a DR failover that this node cannot verify: there may be two primaries. If another site has failed over, stop this node, copy its data directory, and restart it with an empty one",
         { first_leader: theirs.replaced?.at(-1)?.by },
       );
-      this.#unverified = { loggedAtMs: nowMs };
+      this.#unverified = { lineageId: theirs.lineageId, loggedAtMs: nowMs };
     }
     return false;
   }
@@ -373,6 +376,13 @@ export class LineageChanges {
   #execute(step: Promise<unknown>): void {
     step.catch(this.#options.fail);
   }
+}
+
+/** A joining node lacks its epoch's predecessors, and version 0.1.0 drops the signature. */
+function tellsMore(theirs: Lineage, own: Lineage): boolean {
+  return (
+    (theirs.replaced?.length ?? 0) > (own.replaced?.length ?? 0) || (!!theirs.signature && !own.signature)
+  );
 }
 
 /** For `status.halted`. */

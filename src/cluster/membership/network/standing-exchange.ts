@@ -1,7 +1,13 @@
 // Both ends of the member status service. Nodes that cannot replicate with each other, because one has
 // removed the other, exchange their lineages here, so that a DR failover still leaves one primary.
 import type { Introduction, Lineage } from "#raft/grpc/peer-protocol.ts";
-import { acceptsRemoval, mayLearnOf, missedFailover, type Requester, standingOf } from "../lineage/standing.ts";
+import {
+  acceptsRemoval,
+  mayLearnOf,
+  missedFailover,
+  type Requester,
+  standingOf,
+} from "../lineage/standing.ts";
 import type { Member } from "../member.ts";
 import { fetchMemberStatus, type MemberStatusRequest, type MemberStatusResponse } from "./member-status.ts";
 import type { MemberTable } from "./member-table.ts";

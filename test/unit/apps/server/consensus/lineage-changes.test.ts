@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
 import { LineageChanges, type LineageChangesOptions } from "#apps/server/consensus/lineage-changes.ts";
+import { signed } from "#cluster/membership/lineage/failover-signature.ts";
 import { proven } from "#cluster/membership/lineage/lineage.ts";
 import type { Halt } from "#cluster/membership/node-file.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
@@ -104,12 +105,15 @@ test("a replaced node that restarts replays its log before it saves its data", a
   assert.equal(await saving.promise, true);
 });
 
-test("a replaced node without lost writes stays halted until it reaches the new primary", async () => {
+/** Starts a replaced node without lost writes. @returns whether it resumes or waits for the new primary */
+async function afterDemotion(knowsSuccessors: boolean, greeting?: Lineage): Promise<string> {
   const next = Promise.withResolvers<string>();
+  let looks = 0;
   const table = {
     get knowsSuccessors(): boolean {
-      next.resolve("looks for the new primary");
-      return true;
+      // The failure stops the node's wait.
+      if (++looks > 1) throw new Error("waits");
+      return knowsSuccessors;
     },
   };
   const node = {
@@ -121,15 +125,28 @@ test("a replaced node without lost writes stays halted until it reaches the new 
       entriesBehind: () => [],
       dropUncommitted: () => new Promise(() => next.resolve("resumes")),
     },
-    state: { directory: "/absent/own" },
+    state: { directory: "/absent/own", store: { get: () => undefined } },
+    barrier: barrierWith(KEY),
     dataDirectory: "/absent",
     threads,
     status: { set: () => {} },
     halt: async () => {},
-    fail: assert.fail,
+    fail: (error: Error) => next.resolve(error.message),
+    logger: { error: () => {}, warn: () => {} },
   };
-  new LineageChanges(node as never as LineageChangesOptions, { kind: "follows", former: FIRST }).begin();
-  assert.equal(await next.promise, "looks for the new primary");
+  const halt: Halt = { kind: "follows", former: FIRST };
+  const changes = new LineageChanges(node as never as LineageChangesOptions, halt);
+  changes.begin();
+  if (greeting) changes.greeted(greeting);
+  return await next.promise;
+}
+
+test("a replaced node without lost writes stays halted until it reaches the new primary", async () => {
+  assert.deepEqual([await afterDemotion(false), await afterDemotion(true)], ["waits", "resumes"]);
+});
+
+test("a replaced node stays halted while it cannot verify a later failover", async () => {
+  assert.equal(await afterDemotion(true, successor(successor(FIRST, 70), 90)), "waits");
 });
 
 test("a node that restarts with a pending failover replays its log", async (t) => {
@@ -243,7 +260,7 @@ function nodeOf(own: Lineage, halt: Halt | undefined) {
   const recorded: unknown[] = [];
   const errors: string[] = [];
   const options = {
-    cluster: { lineage: own },
+    cluster: { lineage: own, belongTo: () => {} },
     state: { store: { get: () => undefined } },
     source: { waitingBytes: 0 },
     threads: { ...threads, recordLineage: async (record: unknown) => void recorded.push(record) },
@@ -294,6 +311,13 @@ test("a failover that cannot be verified stops nothing, and is logged once and r
   changes.greeted(forged);
   changes.greeted(forged);
   assert.deepEqual([changes.isHalted, changes.hasUnverifiedFailover, errors.length], [false, true, 1]);
+});
+
+test("a node that followed a failover on version 0.1.0 learns its signature after the upgrade", () => {
+  const { changes, recorded } = nodeOf(proven(KEY, successor(FIRST, 70)), undefined);
+  const lineage = signed({ rootKey: KEY, firstKey: KEY }, successor(FIRST, 70));
+  changes.greeted(lineage);
+  assert.deepEqual(recorded, [{ cluster: lineage }]);
 });
 
 function barrierWith(key: Uint8Array) {

@@ -3,7 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isAuthentic, signed, withFailoverKey } from "#cluster/membership/lineage/failover-signature.ts";
 import { isProven, proven, relationOf } from "#cluster/membership/lineage/lineage.ts";
-import { acceptsRemoval, mayLearnOf, missedFailover, standingOf } from "#cluster/membership/lineage/standing.ts";
+import {
+  acceptsRemoval,
+  mayLearnOf,
+  missedFailover,
+  standingOf,
+} from "#cluster/membership/lineage/standing.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 
 const OLD: Lineage = { clusterId: "c", lineageId: "old" };
