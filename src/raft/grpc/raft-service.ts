@@ -15,9 +15,12 @@ export const RUNS_AT = "another process is this member, and runs at ";
 
 type PeerStream = ServerDuplexStream<Buffer, Buffer>;
 
+const OTHER_LINEAGE = "this node belongs to another lineage of the cluster";
+
 export interface RaftServiceOptions {
   /** The greeting that this node would send to `peer`; `undefined` while it belongs to no cluster. */
   readonly helloTo: (peer: number) => Greeting | undefined;
+  readonly lineageId: () => string | undefined;
   readonly facts: () => PeerDescription;
   readonly evaluateCaller: (peer: number, process: number, clusterAddr: string) => CallerVerdict;
   /** Called for each greeting of a member, also before it is rejected. */
@@ -57,7 +60,7 @@ export class RaftService {
       rejectCall(stream, status.PERMISSION_DENIED, "for members only");
       return;
     }
-    let isAgreed = false;
+    let agreed: Greeting | undefined;
     const late = setTimeout(
       () => rejectCall(stream, status.DEADLINE_EXCEEDED, "no handshake was received"),
       this.#options.helloMs,
@@ -65,11 +68,15 @@ export class RaftService {
     stream.on("data", (bytes: Buffer) => {
       const frame = this.#decode(peer, stream, bytes);
       if (frame === undefined) return;
-      if (!isAgreed) {
+      if (agreed === undefined) {
         if (!this.#agree(peer, stream, frame)) return;
-        isAgreed = true;
+        agreed = frame.hello;
         clearTimeout(late);
         this.#replace(`${peer}/${lane}`, stream);
+      } else if (agreed.lineageId !== this.#options.lineageId()) {
+        // This node has followed a failover since, and the peer's entries belong to the replaced log.
+        rejectCall(stream, status.FAILED_PRECONDITION, OTHER_LINEAGE);
+        return;
       }
       if (frame.facts !== undefined) this.#options.learned(peer, frame.facts);
       if (frame.batch !== undefined) this.#options.received(peer, frame.batch);
@@ -135,7 +142,7 @@ export class RaftService {
 function disagreement(own: Greeting, theirs: Greeting | undefined): string | undefined {
   if (theirs === undefined) return "the stream does not begin with a greeting";
   if (theirs.clusterId !== own.clusterId) return "this is a member of another cluster";
-  if (theirs.lineageId !== own.lineageId) return "this node belongs to another lineage of the cluster";
+  if (theirs.lineageId !== own.lineageId) return OTHER_LINEAGE;
   if (theirs.from !== own.to) return "the certificate is another member's";
   if (theirs.to !== own.from) return "the stream is for another node";
   return undefined;

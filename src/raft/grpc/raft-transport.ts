@@ -46,6 +46,7 @@ export class RaftTransport implements Transport {
       greeted: (peer, theirs) => events.greeted(peer, theirs),
       helloMs: this.#limits.helloMs,
       helloTo: (peer) => this.#helloTo(peer),
+      lineageId: () => this.#options.cluster()?.lineageId,
       evaluateCaller: (peer, process, clusterAddr) => {
         const hasMoved = clusterAddr !== "" && clusterAddr !== addressOf(peer);
         return this.#peers.get(peer)?.evaluateCaller({ process, hasMoved }) ?? "welcome";

@@ -67,6 +67,23 @@ test("a member of another lineage is refused, but heard about what it has replac
   assert.equal(other.network.view(1)?.isConnected, false);
 });
 
+test("an open stream is closed once its receiver has switched to another lineage", async (t) => {
+  const [first] = (await nodes(t, 1)) as [PeerNode];
+  const ids = { ...IDS };
+  const demoted = new PeerNode(2, await freePort(), await nodeCertificate("node2"), ids);
+  await demoted.network.listen();
+  t.after(() => demoted.network.close());
+  know(1, [first, demoted]);
+  await connected([first, demoted]);
+  ids.lineageId = "next";
+  first.says(demoted, 7);
+  await until(
+    "it is handled",
+    () => demoted.heard(first, 7) || !first.network.view(2)?.isConnected || undefined,
+  );
+  assert.equal(demoted.heard(first, 7), false);
+});
+
 test("a removed member is cut off at once, and hears that it was removed", async (t) => {
   const all = (await nodes(t, 3)) as [PeerNode, PeerNode, PeerNode];
   const [first, second, third] = all;
