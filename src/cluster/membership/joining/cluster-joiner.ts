@@ -136,7 +136,10 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
       for (const target of targets) {
         if (this.#isDone) return;
         // An admitted node repeats its request until it has the state, in case the leader lost the first.
-        if (await this.#try(target, logged)) pauseMs = MAX_PAUSE_MS;
+        if (!(await this.#try(target, logged))) continue;
+        pauseMs = MAX_PAUSE_MS;
+        // After a DR failover, the next target may be another primary.
+        break;
       }
       const jitteredMs = pauseMs * (0.75 + Math.random() / 2);
       this.#lastFailure = { ...this.#lastFailure, pauseMs: jitteredMs };
@@ -228,12 +231,20 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
   }
 
   async #respond(target: JoinTarget, { challenge, sealed }: JoinChallenge, open: OpenSecret): Promise<void> {
-    const { accepted, logger } = this.#options;
+    const { accepted, isInitialized, logger } = this.#options;
     const request = { ...this.#options.request(), isNonVoter: target.isNonVoter };
     using client = new JoinClient(target);
     const secret = await open(sealed);
     try {
-      await accepted(await client.answer(challenge, request, { secret: secret.reveal(), kind: sealed.kind }));
+      // The state may arrive during a repeated attempt. A late acceptance would erase the node's history of
+      // failovers, or move its data to another primary's lineage.
+      if (isInitialized()) return;
+      const acceptance = await client.answer(challenge, request, {
+        secret: secret.reveal(),
+        kind: sealed.kind,
+      });
+      if (isInitialized()) return;
+      await accepted(acceptance);
     } finally {
       secret.wipe();
     }

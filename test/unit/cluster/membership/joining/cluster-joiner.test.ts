@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { ClusterJoiner, type ClusterJoinerOptions } from "#cluster/membership/joining/cluster-joiner.ts";
 import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
+import { Secret } from "#lib/base/secret.ts";
 import { RecordingLogger } from "#test/core-harness/recording-logger.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
 import { freePort } from "#test/server/free-port.ts";
@@ -82,4 +83,21 @@ test("unseal keys that come right after the first node was unsealed make the nod
   // Eight attempts with the rests between them would take a quarter of a minute.
   assert.ok(performance.now() - since < 5000);
   assert.equal(asked, 8);
+});
+
+test("a node whose state arrives during a join attempt does not ask to be admitted again", async () => {
+  let asked = 0;
+  const challenge = { challenge: "c", sealed_secret: "AAAA", seal_config: { type: "static" } };
+  await using leader = await FakeVault.start(() => {
+    asked++;
+    return { json: { data: challenge } };
+  });
+  const seal = {
+    isJoining: false,
+    openJoinSecret: async () => new Secret(new Uint8Array(32)),
+    pendJoin() {},
+  };
+  using desk = aDesk({ sealType: "static", seal: () => seal, isInitialized: () => asked > 0 });
+  await desk.join(await target(false, leader.address));
+  assert.equal(asked, 1);
 });
