@@ -236,7 +236,7 @@ test("import tells a create-only token that the secret exists", async () => {
     ),
   );
   const run = await runCommand(`kv import -yes ${file} secret/team`, { environment: environmentOf(vault) });
-  assert.match(run.stderr, /Not written: app: it already exists/);
+  assert.match(run.stderr, /Not written: app: permission denied: it probably exists/);
 });
 
 test("import writes nothing to a mount that is not KV", async () => {
