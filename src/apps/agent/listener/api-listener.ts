@@ -20,7 +20,7 @@ import { Listener } from "#lib/http/listener.ts";
 import { hasBody, readBody } from "#lib/http/read-body.ts";
 import { originFormOf, rawPathOf } from "#lib/http/request-target.ts";
 import { NO_HEADER_RULES } from "#lib/http/response-headers.ts";
-import { readTlsFiles } from "#lib/http/tls-options.ts";
+import { readTlsFiles, type TlsOptions } from "#lib/http/tls-options.ts";
 import { tunnel, UPGRADE_HEADERS } from "#lib/http/tunnel.ts";
 import { giveAccess } from "#lib/http/unix-socket.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
@@ -63,13 +63,18 @@ const STATUSES: Readonly<Partial<Record<VaultError["code"], number>>> = {
 export class ApiListener {
   readonly #options: ApiListenerOptions;
   readonly #listener: Listener;
+  #tls: TlsOptions | undefined;
   /** Limits memory, since many clients may send large bodies at the same time. */
   readonly #bodies = new BodyBudget({ memory: BodyBudget.memory(), bytes: MAX_BODY_BYTES });
 
-  /** @throws the system's error for certificate files that cannot be read */
-  constructor(options: ApiListenerOptions) {
+  /**
+   * @param closed a listener with the same settings, whose certificates are used instead of the files
+   * @throws the system's error for certificate files that cannot be read
+   */
+  constructor(options: ApiListenerOptions, closed?: ApiListener) {
     this.#options = options;
     const { place, tls } = options.settings;
+    this.#tls = closed ? closed.#tls : tls && readTlsFiles(tls);
     const app = buildApp({
       respond: (exchange) => this.#respond(exchange),
       rejection,
@@ -79,7 +84,7 @@ export class ApiListener {
     this.#listener = new Listener(app, {
       ...("socketPath" in place ? { host: "", port: 0, socketPath: place.socketPath } : place),
       isAlone: true,
-      tls: tls && readTlsFiles(tls),
+      tls: this.#tls,
       readHeaderTimeoutMs: READ_MS,
       readTimeoutMs: READ_MS,
       idleTimeoutMs: IDLE_MS,
@@ -107,7 +112,10 @@ export class ApiListener {
   /** Loads changed certificates for new connections. @throws as the constructor, and keeps the old one */
   renewCertificate(): void {
     const { tls } = this.#options.settings;
-    if (tls !== undefined) this.#listener.setTls(readTlsFiles(tls));
+    if (tls === undefined) return;
+    const renewed = readTlsFiles(tls);
+    this.#listener.setTls(renewed);
+    this.#tls = renewed;
   }
 
   async close(): Promise<void> {

@@ -6,7 +6,7 @@ import { Origins } from "#apps/broker/origin/origins.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import { readTlsFiles } from "#lib/http/tls-options.ts";
+import { readTlsFiles, type TlsOptions } from "#lib/http/tls-options.ts";
 import type { BrokerSettings } from "../settings/broker.ts";
 
 export interface BrokerListenerOptions {
@@ -23,19 +23,23 @@ export class BrokerListener {
   readonly #settings: BrokerSettings;
   readonly #origins: Origins;
   readonly #proxy: BrokerProxy;
+  #tls: TlsOptions | undefined;
+  #furtherCa: string;
 
-  /** @throws the system's error for files that cannot be read */
-  constructor({ settings, client, onDenied, logger }: BrokerListenerOptions) {
+  /**
+   * @param closed a listener with the same settings, whose certificates are used instead of the files
+   * @throws the system's error for files that cannot be read
+   */
+  constructor({ settings, client, onDenied, logger }: BrokerListenerOptions, closed?: BrokerListener) {
     const { place, mount, otherHosts, caFile, tls } = settings;
     this.#settings = settings;
     this.address = `${tls ? "https" : "http"}://${place.host.includes(":") ? `[${place.host}]` : place.host}:${place.port}`;
-    this.#origins = new Origins({
-      furtherCa: caFile === undefined ? "" : readFileSync(caFile, "utf8"),
-      proxy: proxyOfEnvironment(process.env),
-    });
+    this.#tls = closed ? closed.#tls : tls && readTlsFiles(tls);
+    this.#furtherCa = closed ? closed.#furtherCa : readCa(caFile);
+    this.#origins = new Origins({ furtherCa: this.#furtherCa, proxy: proxyOfEnvironment(process.env) });
     this.#proxy = new BrokerProxy({
       ...place,
-      tls: tls && readTlsFiles(tls),
+      tls: this.#tls,
       cluster: new VaultCluster({ client, mount, onDenied }),
       origins: this.#origins,
       otherHosts,
@@ -51,10 +55,13 @@ export class BrokerListener {
   renewCertificate(): void {
     const { tls, caFile } = this.#settings;
     try {
-      if (tls !== undefined) this.#proxy.setTls(readTlsFiles(tls));
+      const renewed = tls && readTlsFiles(tls);
+      if (renewed !== undefined) this.#proxy.setTls(renewed);
+      this.#tls = renewed;
     } finally {
       // An invalid certificate must not keep a removed CA trusted.
-      if (caFile !== undefined) this.#origins.trust(readFileSync(caFile, "utf8"));
+      this.#furtherCa = readCa(caFile);
+      this.#origins.trust(this.#furtherCa);
     }
   }
 
@@ -62,4 +69,8 @@ export class BrokerListener {
     await this.#proxy.close();
     this.#origins.close();
   }
+}
+
+function readCa(path: string | undefined): string {
+  return path === undefined ? "" : readFileSync(path, "utf8");
 }

@@ -33,11 +33,17 @@ type Settings = Pick<
   readonly vault: Pick<AgentSettings["vault"], "retries">;
 };
 
+interface Opened {
+  readonly listeners: readonly ApiListener[];
+  readonly broker?: BrokerListener | undefined;
+}
+
 const BROKER_RETRIES = 5;
+const NONE: Opened = { listeners: [] };
 
 export class Listeners {
   readonly #options: ListenersOptions;
-  #running: readonly (ApiListener | BrokerListener)[] = [];
+  #opened = NONE;
   #cache: ResponseCache | undefined;
   #metrics: AgentMetrics | undefined;
   /** Identifies the current settings of the listeners. */
@@ -48,10 +54,15 @@ export class Listeners {
     this.#options = options;
   }
 
+  get #running(): readonly (ApiListener | BrokerListener)[] {
+    const { listeners, broker } = this.#opened;
+    return broker === undefined ? listeners : [...listeners, broker];
+  }
+
   /**
    * Replaces the listeners. With the same settings, only certificates are loaded again. The cache is kept.
    * @param earlier state of the previous agent
-   * @throws the system's error if an address is in use; the current listeners are kept then
+   * @throws the system's error if an address is in use or a file is unusable; the current listeners are kept then
    */
   async use(settings: Settings, earlier?: AgentState): Promise<void> {
     if (!this.differFrom(settings)) {
@@ -59,13 +70,16 @@ export class Listeners {
       return;
     }
     const before = this.#settings;
+    const closed = this.#opened;
     const state = earlier ?? { token: this.#options.token(), secrets: [], responses: this.responses() };
     await this.close();
     try {
       await this.#open(settings, state);
     } catch (error) {
       await this.close();
-      if (before !== undefined) await this.#open(before, state);
+      // The previous certificate files may have been moved or damaged since they were read.
+      if (before !== undefined) await this.#open(before, state, closed);
+      this.#renewCertificates();
       throw error;
     }
   }
@@ -75,7 +89,7 @@ export class Listeners {
     return nameOf(settings) !== this.#name;
   }
 
-  async #open(settings: Settings, earlier: AgentState): Promise<void> {
+  async #open(settings: Settings, earlier: AgentState, closed = NONE): Promise<void> {
     const { client, token, namespace, logins, logger, onQuit, onCached, onDenied } = this.#options;
     const [{ ApiListener }, { AgentMetrics }, { ResponseCache }] = await Promise.all([
       import("./api-listener.ts"),
@@ -89,24 +103,27 @@ export class Listeners {
     cache?.takeOver(earlier);
     const metrics = new AgentMetrics(() => token() !== undefined && !logins.isFailing, logins);
     this.#metrics = metrics;
-    const broker = settings.broker && (await this.#openBroker(settings.broker));
+    const broker = settings.broker && (await this.#openBroker(settings.broker, closed.broker));
     const listeners = settings.listeners.map(
-      (one) =>
-        new ApiListener({
-          settings: one,
-          ownToken: settings.ownToken,
-          namespace: settings.prependsNamespace ? namespace : undefined,
-          client,
-          token,
-          metrics,
-          cache,
-          retries: settings.vault.retries,
-          logger,
-          onQuit,
-          onDenied,
-        }),
+      (one, index) =>
+        new ApiListener(
+          {
+            settings: one,
+            ownToken: settings.ownToken,
+            namespace: settings.prependsNamespace ? namespace : undefined,
+            client,
+            token,
+            metrics,
+            cache,
+            retries: settings.vault.retries,
+            logger,
+            onQuit,
+            onDenied,
+          },
+          closed.listeners[index],
+        ),
     );
-    this.#running = broker === undefined ? listeners : [...listeners, broker];
+    this.#opened = { listeners, broker };
     for (const listener of this.#running) {
       await listener.listen();
       logger.info("listening", { address: listener.address });
@@ -115,12 +132,12 @@ export class Listeners {
     this.#settings = settings;
   }
 
-  async #openBroker(settings: BrokerSettings): Promise<BrokerListener> {
+  async #openBroker(settings: BrokerSettings, closed: BrokerListener | undefined): Promise<BrokerListener> {
     const { BrokerListener } = await import("./broker-listener.ts");
     const { client, token, logger, onDenied } = this.#options;
     // Broker requests are safe to retry, and applications keep waiting during an election.
     const own = () => client().with({ token: Secret.ofText(token() ?? ""), retries: BROKER_RETRIES });
-    return new BrokerListener({ settings, client: own, onDenied, logger: logger.named("broker") });
+    return new BrokerListener({ settings, client: own, onDenied, logger: logger.named("broker") }, closed);
   }
 
   #renewCertificates(): void {
@@ -142,7 +159,7 @@ export class Listeners {
 
   async close(): Promise<void> {
     const running = this.#running;
-    this.#running = [];
+    this.#opened = NONE;
     this.#name = "";
     await Promise.all(running.map((listener) => listener.close()));
     this.#cache?.[Symbol.dispose]();

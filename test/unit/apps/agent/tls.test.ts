@@ -1,11 +1,13 @@
 // TLS between clients, the agent and the server.
 import assert from "node:assert/strict";
-import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { copyFileSync, mkdtempDisposableSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:http2";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { test } from "node:test";
+import { connect as connectTls } from "node:tls";
 import { Agent } from "#apps/agent/agent.ts";
 import { agentSettings } from "#test/agent-settings.ts";
 import { type FakeRequest, FakeVault, testFile } from "#test/fakes/fake-vault.ts";
@@ -57,3 +59,33 @@ test("the agent trusts the CA in BAO_CACERT_BYTES", async (t) => {
     (folder) => `template { destination = "${folder}/a" contents = "a" }`,
   );
 });
+
+for (const block of ['listener "tcp"', "broker"]) {
+  test(`${block} keeps serving if a reload fails after its certificate was removed`, async () => {
+    const port = await freePort();
+    await using vault = await FakeVault.start(echo);
+    await using stack = new AsyncDisposableStack();
+    const { path } = stack.use(mkdtempDisposableSync(join(tmpdir(), "coffer-agent-")));
+    writeFileSync(join(path, "token"), "own-token");
+    copyFileSync(testFile("test-server.pem"), join(path, "old.pem"));
+    const settings = (certificate: string) =>
+      agentSettings(
+        path,
+        `vault { address = "${vault.address}" }
+         auto_auth { method "token_file" { config { token_file_path = "${path}/token" } } }
+         ${block} {
+           address       = "127.0.0.1:${port}"
+           tls_cert_file = "${path}/${certificate}"
+           tls_key_file  = "${testFile("test-server.key")}"
+         }`,
+      );
+    const agent = new Agent(settings("old.pem"), recordingLogger());
+    void agent.run();
+    stack.defer(() => agent.stop("SIGTERM"));
+    await until("the login", () => vault.requests[0]);
+    rmSync(join(path, "old.pem"));
+    await assert.rejects(agent.reload(settings("missing.pem")), /missing\.pem/);
+    const socket = connectTls({ host: "127.0.0.1", port, ca: CA });
+    await once(socket, "secureConnect").finally(() => socket.destroy());
+  });
+}
