@@ -5,6 +5,7 @@ import type { Pool, PoolOptions, ResultSetHeader, RowDataPacket } from "mysql2/p
 import { MYSQL_OPTIONS, namedForMysql } from "#lib/base/mysql-driver.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
 import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
+import { mysqlAuthPlugins } from "#lib/crypto/mysql-auth-plugins.ts";
 import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
 import { classifyBy } from "../fault-of.ts";
 import { MissingTableError } from "../missing-table.ts";
@@ -186,6 +187,7 @@ function poolOptions(options: MysqlStoreOptions): PoolOptions {
     stream: () => namedForMysql(connect({ ...server, keepAlive: true, noDelay: true }), server.host),
     user: username,
     password,
+    authPlugins: mysqlAuthPlugins(password),
     ...(tlsCaFile !== undefined && {
       ssl: { ca: trustAnchors(readFileSync(tlsCaFile)), verifyIdentity: true },
     }),

@@ -37,6 +37,13 @@ runStoreContract({
       await assert.rejects(storeIn(server(), { password: "wrong" }), /Access denied for user 'admin'/);
     });
 
+    test("an account with ed25519 logs in", async () => {
+      await server().query("INSTALL SONAME 'auth_ed25519'");
+      await server().query("CREATE USER eda@'%' IDENTIFIED VIA ed25519 USING PASSWORD('pw')");
+      await server().query("GRANT ALL ON vault.* TO eda@'%'");
+      await (await storeIn(server(), { username: "eda", password: "pw", table: "signed" })).close();
+    });
+
     test("a new authority of the server is trusted without a restart", () =>
       requireNewAuthority(server(), (tlsCaFile) => storeIn(server(), { table: "renewed", tlsCaFile })));
   },

@@ -1,9 +1,9 @@
 // MySQL and MariaDB. The driver is loaded with the first connection, since few clusters need it.
-import type { AuthPlugin } from "mysql2";
 import type { Connection, QueryError } from "mysql2/promise";
 import { MYSQL_OPTIONS, namedForMysql } from "#lib/base/mysql-driver.ts";
 import { cleanPem } from "#lib/base/pem.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
+import { mysqlAuthPlugins } from "#lib/crypto/mysql-auth-plugins.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import {
@@ -95,7 +95,7 @@ async function logIn(settings: MysqlSettings, given: string, line: Line): Promis
     ...("path" in place && { socketPath: place.path }),
     stream: () => namedForMysql(line.open(place), certifiedName),
     ...(tls !== "off" && { ssl: tlsOf(settings) }),
-    authPlugins: loginMethods(password),
+    authPlugins: mysqlAuthPlugins(password),
     enableCleartextPlugin: settings.sendsClearPassword,
     ...MYSQL_OPTIONS,
     connectTimeout: Math.max(1, Math.floor(line.remainingMs())),
@@ -151,16 +151,4 @@ function failureOf(error: unknown, { place }: MysqlSettings): Error {
     });
   const reason = code === NO_TLS ? new Error("it does not support TLS (tls=false)") : error;
   return connectionFailure(reason, { field: "connection_url", address, authorities: "tls_ca" });
-}
-
-const NONCE_BYTES = 32;
-
-/** By server plugin name. */
-function loginMethods(password: string): Record<string, AuthPlugin> {
-  return {
-    client_ed25519: () => async (nonce) => {
-      const { signWithPassword } = await import("#lib/crypto/ed25519-password.ts");
-      return Buffer.from(signWithPassword(password, nonce.subarray(0, NONCE_BYTES)));
-    },
-  };
 }

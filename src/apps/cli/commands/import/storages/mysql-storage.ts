@@ -4,6 +4,7 @@ import type { Connection, QueryOptions, RowDataPacket } from "mysql2/promise";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { MYSQL_OPTIONS, namedForMysql } from "#lib/base/mysql-driver.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
+import { mysqlAuthPlugins } from "#lib/crypto/mysql-auth-plugins.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { fileIn, PAGE_ENTRIES, type StorageAccess } from "./storage-settings.ts";
 
@@ -42,10 +43,12 @@ async function open({ settings, environment }: StorageAccess): Promise<Connectio
     /^(?<host>\[[^\]]*\]|[^:]*)(?::(?<port>\d+))?$/.exec(settings.get("address") ?? "")?.groups ?? {};
   const place = { host: host?.replace(/^\[|\]$/g, "") || "127.0.0.1", port: Number(port ?? 3306) };
   const ca = await fileIn(settings, "tls_ca_file");
+  const password = environment.VAULT_MYSQL_PASSWORD || (settings.get("password") ?? "");
   const connection = await createConnection({
     ...place,
     user: environment.VAULT_MYSQL_USERNAME || (settings.get("username") ?? ""),
-    password: environment.VAULT_MYSQL_PASSWORD || (settings.get("password") ?? ""),
+    password,
+    authPlugins: mysqlAuthPlugins(password),
     ...MYSQL_OPTIONS,
     // The driver only half-closes the socket, so an unresponsive server would keep the command running.
     stream: () => namedForMysql(connect(place).unref(), place.host),

@@ -31,6 +31,17 @@ test("the table of a Vault in MySQL", { skip: mariadbMissing() }, async () => {
   await assertAllRead(mysqlEntries({ ...access({ ...settings, username: "other" }), environment }));
 });
 
+test("a MariaDB import logs in with ed25519", { skip: mariadbMissing() }, async () => {
+  await using server = await Mariadb.start();
+  await server.query("CREATE DATABASE vault");
+  await server.query("CREATE TABLE vault.vault (vault_key varbinary(3072), vault_value mediumblob)");
+  await server.query("INSTALL SONAME 'auth_ed25519'");
+  await server.query("CREATE USER eda@'%' IDENTIFIED VIA ed25519 USING PASSWORD('pw')");
+  await server.query("GRANT SELECT ON vault.* TO eda@'%'");
+  const settings = { address: `127.0.0.1:${server.port}`, username: "eda", password: "pw" };
+  assert.deepEqual(await Array.fromAsync(mysqlEntries(access(settings))), []);
+});
+
 test("the table of a Vault in PostgreSQL", { skip: postgresqlMissing() }, async () => {
   await using server = await Postgresql.start();
   await server.query("CREATE TABLE vault_kv_store (parent_path text, path text, key text, value bytea)");
