@@ -3,6 +3,7 @@ import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
 import { classifyBy } from "../fault-of.ts";
 import { HttpAccess, type HttpAccessOptions } from "../http-access.ts";
+import { AUTH_DISABLED, checkCommonName } from "./etcd-errors.ts";
 
 export interface EtcdStoreOptions extends HttpAccessOptions {
   readonly path: string;
@@ -15,6 +16,8 @@ const MAX_VALUE_BYTES = 640 * 1024;
 const UNAUTHENTICATED = 16;
 /** The error for a signed token (`--auth-token jwt`) after any password or permission has changed. */
 const OUTDATED_TOKEN = "revision of auth store is old";
+/** The errors for a request without a token, once authentication is enabled. */
+const NEEDS_LOGIN = /user name is empty|permission denied/;
 /** Then writes fail until the alarm is disarmed (https://etcd.io/docs/v3.6/op-guide/maintenance). */
 const FULL = "database space exceeded";
 const MAKE_ROOM = "compact and defragment it, then run: etcdctl alarm disarm";
@@ -38,6 +41,7 @@ export class EtcdStore implements SharedStore {
   readonly #access: HttpAccess;
   readonly #options: EtcdStoreOptions;
   readonly #root: string;
+  /** Empty while etcd has authentication disabled. */
   #token: string | undefined;
 
   private constructor(options: EtcdStoreOptions) {
@@ -131,8 +135,10 @@ export class EtcdStore implements SharedStore {
   async #request(call: string, body: object): Promise<EtcdResponse> {
     const { username } = this.#options;
     if (username !== undefined) this.#token ??= await this.#logIn();
+    const isAnonymous = this.#token === "";
     const response = await this.#send(call, body);
-    if (username === undefined || !isOfToken(response)) return required(response);
+    const needsLogin = isOfToken(response) || (isAnonymous && NEEDS_LOGIN.test(response.message ?? ""));
+    if (username === undefined || !needsLogin) return required(response);
     this.#token = await this.#logIn();
     return required(await this.#send(call, body));
   }
@@ -140,7 +146,9 @@ export class EtcdStore implements SharedStore {
   async #logIn(): Promise<string> {
     const { username: name, password = "" } = this.#options;
     this.#token = undefined;
-    const { token } = required(await this.#send("auth/authenticate", { name, password }));
+    const response = await this.#send("auth/authenticate", { name, password });
+    if (response.message?.includes(AUTH_DISABLED)) return "";
+    const { token } = required(response);
     if (token === undefined) throw new Error("etcd returned no token");
     return token;
   }
@@ -164,6 +172,7 @@ function responseOf(status: number, content: Uint8Array): EtcdResponse {
   try {
     response = JSON.parse(utf8Text(content)) as EtcdResponse | null;
   } catch {
+    checkCommonName(Buffer.from(content).toString());
     throw new Error(
       `the response of etcd (status ${status}) is not JSON: is its gRPC gateway disabled, or is there a proxy in front of it?`,
     );

@@ -86,6 +86,21 @@ test("etcd: a node goes on when somebody changes users or rights", { skip: etcdM
   await store.close();
 });
 
+test("etcd: credentials work before and after authentication is enabled", {
+  skip: etcdMissing(),
+}, async (t) => {
+  await using server = await KeyValueServer.etcd();
+  const login = { username: "root", password: "root-pw" };
+  const store = await EtcdStore.open({ ...common, ...login, addresses: [server.address], path: "/auth/" });
+  t.after(() => store.close());
+  await store.put("log/01", new Uint8Array([1]));
+  await administer(server, "user/add", { name: "root", password: "root-pw" });
+  await administer(server, "role/add", { name: "root" });
+  await administer(server, "user/grant", { user: "root", role: "root" });
+  await administer(server, "enable", {});
+  assert.deepEqual(await store.get("log/01"), new Uint8Array([1]));
+});
+
 runStoreContract({
   name: "Consul",
   skip: consulMissing(),

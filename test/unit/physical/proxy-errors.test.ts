@@ -37,3 +37,8 @@ for (const [type, status, body] of [
     await assert.rejects(store.get("cluster/lease"));
   });
 }
+
+test("etcd: a rejected common name is not reported as a proxy's error", async (t) => {
+  const store = await behindProxy(t, "etcd", 400, "CommonName of client sending a request against gateway");
+  await assert.rejects(store.get("cluster/lease"), /use a certificate without a common name/);
+});

@@ -3,6 +3,7 @@
 import { posix } from "node:path";
 import { concatBytes, EMPTY_BYTES, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
+import { AUTH_DISABLED, checkCommonName } from "#physical/etcd/etcd-errors.ts";
 import { withLostSlash } from "#sdk/vault-format/lost-slash.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { type JsonResponse, JsonServer, rejection } from "./json-server.ts";
@@ -51,15 +52,19 @@ async function login(server: JsonServer, { settings, environment }: StorageAcces
   const name = environment.ETCD_USERNAME || settings.get("username");
   const password = environment.ETCD_PASSWORD || settings.get("password");
   if (!name || !password) return [];
-  const { token } = wellDone(await server.ask("POST", "/v3/auth/authenticate", { name, password }));
+  const response = await server.ask("POST", "/v3/auth/authenticate", { name, password });
+  if (rejection("etcd", response).message.includes(AUTH_DISABLED)) return [];
+  const { token } = wellDone(response);
   return [["Authorization", String(token)]] as const;
 }
 
 function wellDone(response: JsonResponse): JsonObject {
   if (response.status === 404)
     throw new Error("this etcd has no /v3 gateway: version 3.4 or later is needed");
-  if (response.status !== 200 || !isJsonObject(response.json)) throw rejection("etcd", response);
-  return response.json;
+  if (response.status === 200 && isJsonObject(response.json)) return response.json;
+  const error = rejection("etcd", response);
+  checkCommonName(error.message);
+  throw error;
 }
 
 function bytesOf(text: string): Uint8Array {

@@ -144,6 +144,24 @@ test("the keys of a Vault in etcd, as they were at the first page", async () => 
   await assertAllRead(etcdEntries(access({ ...settings, path: "//vault/./" })));
 });
 
+test("an etcd import with credentials works if authentication is disabled", async () => {
+  await using server = await FakeVault.start(({ url }) =>
+    url === "/v3/auth/authenticate"
+      ? { status: 400, json: { code: 9, message: "etcdserver: authentication is not enabled" } }
+      : { json: { header: { revision: "1" } } },
+  );
+  const settings = { address: server.address, username: "reader", password: "pw" };
+  assert.deepEqual(await Array.fromAsync(etcdEntries(access(settings))), []);
+});
+
+test("an etcd import says how to replace a certificate with a common name", async () => {
+  await using server = await FakeVault.start(() => ({
+    status: 400,
+    json: { message: "CommonName of client sending a request against gateway" },
+  }));
+  await assert.rejects(etcdEntries(access({ address: server.address })).next(), /without a common name/);
+});
+
 test("the keys of a Vault in Consul, but one that is gone since it was listed", async () => {
   await using server = await FakeVault.start(({ method, url, body, headers }) => {
     assert.equal(headers["x-consul-token"], "secret");
