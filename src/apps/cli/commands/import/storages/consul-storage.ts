@@ -53,7 +53,7 @@ export function consulAddress({ settings, environment }: StorageAccess): string 
 
 export async function consulHeaders({ settings, environment }: StorageAccess): Promise<[string, string][]> {
   const { CONSUL_HTTP_TOKEN, CONSUL_HTTP_TOKEN_FILE: file, CONSUL_HTTP_AUTH: user } = environment;
-  const token = settings.get("token") || CONSUL_HTTP_TOKEN || (file && (await readFile(file, "utf8")).trim());
+  const token = settings.get("token") || (file && (await readFile(file, "utf8")).trim()) || CONSUL_HTTP_TOKEN;
   const headers: [string, string][] = [];
   if (token) headers.push(["X-Consul-Token", token]);
   if (user) headers.push(["Authorization", `Basic ${Buffer.from(user).toString("base64")}`]);

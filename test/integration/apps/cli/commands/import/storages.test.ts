@@ -201,10 +201,10 @@ test("a Consul listing that omits keys which the token may not read stops the im
   await assert.rejects(Array.fromAsync(entries), /may not read all keys/);
 });
 
-test("a Consul import uses the token in CONSUL_HTTP_TOKEN_FILE", async (t) => {
+test("a Consul import prefers CONSUL_HTTP_TOKEN_FILE to CONSUL_HTTP_TOKEN", async (t) => {
   const directory = await mkdtemp(join(tmpdir(), "coffer-consul-"));
   t.after(() => rm(directory, { recursive: true }));
-  const environment = { CONSUL_HTTP_TOKEN_FILE: join(directory, "token") };
+  const environment = { CONSUL_HTTP_TOKEN_FILE: join(directory, "token"), CONSUL_HTTP_TOKEN: "stale" };
   await writeFile(environment.CONSUL_HTTP_TOKEN_FILE, "secret\n");
   await using server = await FakeVault.start(({ headers }) => ({
     status: headers["x-consul-token"] === "secret" ? 404 : 403,
