@@ -62,7 +62,7 @@ export class Listeners {
   /**
    * Replaces the listeners. With the same settings, only certificates are loaded again. The cache is kept.
    * @param earlier state of the previous agent
-   * @throws the system's error if an address is in use or a file is unusable; the current listeners are kept then
+   * @throws the system's error for an address in use or an unusable file; the listeners are then kept
    */
   async use(settings: Settings, earlier?: AgentState): Promise<void> {
     if (!this.differFrom(settings)) {
