@@ -75,7 +75,9 @@ function itemsOf(data: Json, files: readonly string[]): SecretFile {
     const skipped = [...new Set([...attachments, ...inArchive])].map(asAttachment);
     if (listIn(recordIn(item, "login"), "fido2Credentials").length > 0)
       skipped.unshift({ name: "passkey", why: "not supported" });
-    found.add({ folder, title, values, concealed, skipped, isDeleted: textIn(item, "deletedDate") !== "" });
+    const isDeleted = textIn(item, "deletedDate") !== "";
+    const isArchived = textIn(item, "archivedDate") !== "";
+    found.add({ folder, title, values, concealed, skipped, isDeleted, isArchived });
   }
   const unowned = [...archived.values()].flat().map(asAttachment);
   if (unowned.length > 0) found.add({ folder: "", title: "attachments", values: [], skipped: unowned });

@@ -139,6 +139,8 @@ export interface Product {
   readonly signature: readonly string[];
   /** Columns with the product's own bookkeeping, which are not imported. */
   readonly ignored: readonly string[];
+  /** The column that is empty or `false` unless the item is archived. */
+  readonly archived?: string;
 }
 
 const PRODUCTS: readonly Product[] = [
@@ -146,13 +148,19 @@ const PRODUCTS: readonly Product[] = [
     name: "Bitwarden",
     signature: ["login_password", "login_uri"],
     ignored: ["favorite", "type", "reprompt"],
+    archived: "archiveddate",
   },
   {
     name: "KeePassXC",
     signature: ["group", "title", "last modified"],
     ignored: ["icon", "last modified", "created"],
   },
-  { name: "1Password", signature: ["otpauth", "archived"], ignored: ["favorite", "archived"] },
+  {
+    name: "1Password",
+    signature: ["otpauth", "archived"],
+    ignored: ["favorite", "archived"],
+    archived: "archived",
+  },
   { name: "1Password", signature: ["notesplain"], ignored: ["uuid", "type"] },
   { name: "LastPass", signature: ["grouping", "extra"], ignored: ["fav"] },
   {

@@ -18,6 +18,7 @@ export interface Item {
   /** Parts that are not imported, such as attachments. */
   readonly skipped?: readonly LeftOut[];
   readonly isDeleted?: boolean;
+  readonly isArchived?: boolean;
 }
 
 /** Whether a name must not be displayed. */
@@ -32,6 +33,7 @@ export class FoundItems {
   readonly #secrets = new Map<string, FoundSecret>();
   readonly #leftOut: LeftOut[] = [];
   readonly #splitPaths: string[] = [];
+  readonly #archivedPaths: string[] = [];
   readonly #lastNumbers = new Map<string, number>();
   #nameCharacters = 0;
 
@@ -62,12 +64,15 @@ export class FoundItems {
   get file(): SecretFile {
     const items = this.#pending.splice(0);
     const inFile = revealsAnyOf(items);
-    for (const item of items) this.#addItem(item, inFile);
+    // An archived item must not take the path of the current item with the same title.
+    for (const item of items) if (!item.isArchived) this.#addItem(item, inFile);
+    for (const item of items) if (item.isArchived) this.#addItem(item, inFile);
     return {
       format: this.#format,
       secrets: [...this.#secrets.values()],
       leftOut: this.#leftOut,
       splitPaths: this.#splitPaths,
+      archivedPaths: this.#archivedPaths,
     };
   }
 
@@ -107,6 +112,7 @@ export class FoundItems {
     const stored = omitted.length > 0 ? valuesByName([...Object.entries(data), ...omitted]) : data;
     const path = this.addSecret(`${shownFolder.replaceAll("\\", "/")}/${name}`, stored, user);
     if (item.isSplit) this.#splitPaths.push(path);
+    if (item.isArchived) this.#archivedPaths.push(path);
   }
 
   #countNames(names: readonly string[]): void {

@@ -54,7 +54,8 @@ function addItem(found: FoundItems, folder: string, item: Json): void {
     ...names.map((name) => ({ name, why: "attachment" as const })),
     ...links.map((field) => ({ name: textIn(field, "title"), why: "not supported" as const })),
   ];
-  found.add({ folder, title, values, concealed, skipped, isDeleted: item.trashed === true });
+  const state = { isDeleted: item.trashed === true, isArchived: item.state === "archived" };
+  found.add({ folder, title, values, concealed, skipped, ...state });
 }
 
 /** A title that several sections use starts with the section's, such as `Prod password`. */

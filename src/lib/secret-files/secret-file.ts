@@ -5,6 +5,8 @@ export interface SecretFile {
   readonly leftOut: readonly LeftOut[];
   /** Paths of secrets whose custom fields were split at line breaks, although they may be one value. */
   readonly splitPaths: readonly string[];
+  /** Paths of secrets that are archived in the password manager, and may be outdated. */
+  readonly archivedPaths: readonly string[];
 }
 
 export interface FoundSecret {

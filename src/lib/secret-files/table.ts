@@ -104,6 +104,7 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     return [[role ?? header[at] ?? "", value]];
   };
   const isKeePass = product?.name === "KeePassXC";
+  const archivedAt = product?.archived === undefined ? -1 : names.indexOf(product.archived);
   for (const { cells } of rows) {
     const [title = "", group = ""] = (["title", "folder"] as const).map(
       (role) => cells[columnOf.get(role) ?? -1],
@@ -114,7 +115,8 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     // Custom fields come last, so that they cannot take the name of a standard column.
     const values = [...cells.flatMap(pairsOf), ...custom];
     const isDeleted = isKeePass && RECYCLE_BIN.test(group);
-    found.add({ folder, title, values, isDeleted, isSplit: custom.length > 1 });
+    const isArchived = !/^(?:false)?$/i.test(cells[archivedAt] ?? "");
+    found.add({ folder, title, values, isDeleted, isArchived, isSplit: custom.length > 1 });
   }
 }
 

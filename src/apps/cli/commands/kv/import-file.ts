@@ -95,13 +95,15 @@ export const importFile = defineCommand({
     if (call.shared["output-curl-string"] && !plan)
       throw new CliError("-output-curl-string would print secret values: use -plan to preview the import");
     requireSomebody(call, { yes, plan });
-    const { secrets, leftOut, splitPaths } = await readGiven(call, call.argument(0), optionsOf(call.flags));
+    const file = await readGiven(call, call.argument(0), optionsOf(call.flags));
+    const { secrets, leftOut, splitPaths, archivedPaths } = file;
     const target = await findSecret(call, call.argument(1), call.flags.mount);
     requireKv(target);
     const rows = secrets.map(({ path, data }) => [path, Object.keys(data).join(", ")]);
     printTable(call, [["Secret", "Keys"], ...rows]);
     for (const { name, why } of leftOut) call.warn(`Left out: ${name} (${why})`);
     if (splitPaths.length > 0) call.warn(`${SPLIT_WARNING}: ${splitPaths.join(", ")}`);
+    if (archivedPaths.length > 0) call.warn(`Archived items are included: ${archivedPaths.join(", ")}`);
     if (plan) return 0;
     const folder = target.apiPath("data");
     if (!yes && !(await isConfirmed(call, `Import these secrets under ${folder}/?`))) return 1;

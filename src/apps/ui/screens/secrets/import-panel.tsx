@@ -107,7 +107,7 @@ function Choices({ of, onChoice }: { of: AmbiguousFile; onChoice(choice: ReadOpt
 const MAX_SHOWN = 20;
 
 function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps & { plan: Plan }) {
-  const { leftOut, splitPaths, taken, format } = plan;
+  const { taken, format } = plan;
   /** A file with a single secret, such as `.env`, has only its file name to go by. */
   const [name, setName] = useState(plan.secrets.length === 1 ? plan.secrets[0]?.path : undefined);
   const secrets =
@@ -138,10 +138,7 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
       {!isWhole && secrets.length > MAX_SHOWN && (
         <ShowAll count={secrets.length} onShow={() => setWhole(true)} />
       )}
-      {splitPaths.length > 0 && (
-        <Notice kind="plain">{fill(t.fileSplitFields, { paths: splitPaths.join(", ") })}</Notice>
-      )}
-      {leftOut.length > 0 && <NotTaken all={leftOut} />}
+      <Warnings plan={plan} />
       {clashes.length > 0 && !isDone && (
         <Check
           label={fill(t.replaceExisting, { count: numberText(clashes.length) })}
@@ -201,6 +198,20 @@ const REASONS: Readonly<Record<LeftOut["why"], string>> = {
   "comment after the value": t.isCommentAfterValue,
   "not supported": t.isNotSupported,
 };
+
+function Warnings({ plan: { splitPaths, archivedPaths, leftOut } }: { plan: Plan }) {
+  return (
+    <>
+      {splitPaths.length > 0 && (
+        <Notice kind="plain">{fill(t.fileSplitFields, { paths: splitPaths.join(", ") })}</Notice>
+      )}
+      {archivedPaths.length > 0 && (
+        <Notice kind="plain">{fill(t.fileArchivedItems, { paths: archivedPaths.join(", ") })}</Notice>
+      )}
+      {leftOut.length > 0 && <NotTaken all={leftOut} />}
+    </>
+  );
+}
 
 function NotTaken({ all }: { all: readonly LeftOut[] }) {
   return (
