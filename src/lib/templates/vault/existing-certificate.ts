@@ -2,7 +2,7 @@
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
-import { addressText } from "#lib/crypto/x509/ip-address.ts";
+import { addressBytes, addressText } from "#lib/crypto/x509/ip-address.ts";
 import { valuesOf } from "#lib/crypto/x509/name.ts";
 import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { toBytes } from "../text/byte-text.ts";
@@ -59,11 +59,20 @@ function isPair(certificate: string, key: string): boolean {
 
 /** If the template now requests other names, it needs a new certificate. */
 function isFor(facts: Certificate, data: Readonly<Record<string, string>>): boolean {
+  return facts.commonName === (data.common_name?.trim() ?? "") && hasSans(facts, data);
+}
+
+/** Whether it has exactly these SANs, apart from the common name, which the server may add. */
+function hasSans(facts: Certificate, data: Readonly<Record<string, string>>): boolean {
   const { commonName, dnsNames, emailAddresses, uris, native } = facts;
-  const names = new Set(["", commonName, ...dnsNames, ...emailAddresses, ...uris]);
-  const wanted = [data.common_name?.trim() ?? "", ...namesIn(data.alt_names), ...namesIn(data.uri_sans)];
+  const names = new Set([commonName, ...dnsNames, ...emailAddresses, ...uris]);
+  const wanted = new Set([commonName, ...namesIn(data.alt_names), ...namesIn(data.uri_sans)]);
   const addresses = namesIn(data.ip_sans);
-  return wanted.every((name) => names.has(name)) && addresses.every((address) => native.checkIP(address));
+  return (
+    names.symmetricDifference(wanted).size === 0 &&
+    (native.subjectAltName?.match(/IP Address:/g)?.length ?? 0) <= addresses.length &&
+    addresses.every((address) => addressBytes(address) !== undefined && native.checkIP(address))
+  );
 }
 
 /**
@@ -80,16 +89,10 @@ function isForRequest(facts: Certificate, csr: string, data: Readonly<Record<str
     uri_sans: uris.join(),
     ip_sans: addresses.map(addressText).join(),
   };
-  // Other names in the certificate show that the role takes the SANs from the parameters.
-  const known = new Set([facts.commonName, ...dns, ...emails, ...uris]);
-  const hasCsrSans =
-    Object.values(csrSans).some((list) => list !== "") &&
-    isFor(facts, csrSans) &&
-    [...facts.dnsNames, ...facts.emailAddresses, ...facts.uris].every((name) => known.has(name)) &&
-    (facts.native.subjectAltName?.match(/IP Address:/g)?.length ?? 0) <= addresses.length;
+  const hasCsrSans = Object.values(csrSans).some((list) => list !== "") && hasSans(facts, csrSans);
   return (
     (facts.commonName === "" || commonNames.includes(facts.commonName)) &&
-    (hasCsrSans || isFor(facts, { ...data, common_name: "" }))
+    (hasCsrSans || hasSans(facts, data))
   );
 }
 

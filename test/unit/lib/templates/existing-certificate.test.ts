@@ -15,17 +15,24 @@ const { pem, keyPem } = await issue({
   names: [{ type: "dns", value: "www.shop" }, ...OTHER_NAMES],
 });
 
-const REQUESTS: readonly (readonly [data: Readonly<Record<string, string>>, isIn: boolean])[] = [
-  [{ common_name: "web.shop" }, true],
-  [{ common_name: "web.shop", alt_names: "www.shop, web.shop" }, true],
-  [{ common_name: "web.shop", alt_names: "api.shop" }, false],
-  [{ common_name: "web.shop", ip_sans: "10.0.0.1", uri_sans: "spiffe://shop/web" }, true],
-  [{ common_name: "web.shop", ip_sans: "10.0.0.1,10.0.0.2" }, false],
-  [{ common_name: "web.shop", uri_sans: "spiffe://shop/api" }, false],
+const SANS = { alt_names: "www.shop", ip_sans: "10.0.0.1", uri_sans: "spiffe://shop/web" };
+
+const CHANGES: readonly (readonly [change: Readonly<Record<string, string>>, isIn: boolean])[] = [
+  [{}, true],
+  [{ alt_names: "www.shop, web.shop" }, true],
+  [{ alt_names: "api.shop" }, false],
+  [{ alt_names: "" }, false],
+  [{ common_name: "www.shop", alt_names: "web.shop" }, false],
+  [{ ip_sans: "10.0.0.1,10.0.0.2" }, false],
+  [{ ip_sans: "10.0.0" }, false],
+  [{ ip_sans: "" }, false],
+  [{ uri_sans: "spiffe://shop/api" }, false],
+  [{ uri_sans: "" }, false],
 ];
 
-for (const [data, isIn] of REQUESTS) {
-  test(`the certificate in the file ${isIn ? "has" : "lacks"} the names ${Object.values(data).join(", ")}`, () => {
+for (const [change, isIn] of CHANGES) {
+  test(`a request with ${JSON.stringify(change)} ${isIn ? "keeps" : "replaces"} the certificate`, () => {
+    const data = { common_name: "web.shop", ...SANS, ...change };
     const found = certificateIn(`${pem}\n${keyPem}`, { kind: "certificate", path: "pki/issue/web", data });
     assert.equal(found?.response.certificate, isIn ? `${pem}\n` : undefined);
   });
@@ -35,15 +42,15 @@ const CSRS: readonly (readonly [name: string, san: string, data: Record<string, 
   [
     ["web.shop", "www.shop", {}, true],
     ["api.shop", "www.shop", {}, false],
-    ["node", "node", { common_name: "web.shop" }, true],
+    ["node", "node", { common_name: "web.shop", ...SANS }, true],
     ["web.shop", "www.shop", { common_name: "ignored.shop", alt_names: "ignored.shop" }, true],
-    ["web.shop", "node", { common_name: "ignored.shop", alt_names: "www.shop" }, true],
+    ["web.shop", "node", { common_name: "ignored.shop", ...SANS }, true],
     ["node", "www.shop", { common_name: "api.shop" }, false],
-    ["web.shop", "node", { alt_names: "api.shop" }, false],
-    ["web.shop", "", {}, true],
-    ["web.shop", "", { alt_names: "www.shop" }, true],
-    ["web.shop", "", { alt_names: "www.shop,api.shop" }, false],
-    ["web.shop", "web.shop", { alt_names: "www.shop,api.shop" }, false],
+    ["web.shop", "node", { ...SANS, alt_names: "api.shop" }, false],
+    ["web.shop", "", {}, false],
+    ["web.shop", "", SANS, true],
+    ["web.shop", "", { ...SANS, alt_names: "www.shop,api.shop" }, false],
+    ["web.shop", "web.shop", { ...SANS, alt_names: "www.shop,api.shop" }, false],
   ];
 
 for (const [name, san, parameters, isKept] of CSRS) {
@@ -66,6 +73,7 @@ for (const [name, san, parameters, isKept] of CSRS) {
 }
 
 test("a certificate is reused if it is repeated, but not if another one has the same names", async () => {
+  const { pem, keyPem } = await issue({ subject: "CN=web.shop" });
   const other = await issue({ subject: "CN=web.shop" });
   const call = { kind: "certificate", path: "pki/issue/web", data: { common_name: "web.shop" } } as const;
   assert.ok(certificateIn([pem, keyPem, pem].join("\n"), call));
