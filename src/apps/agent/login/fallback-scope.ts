@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { digestOf } from "#lib/crypto/hash-function.ts";
 import type { AgentSettings } from "../settings/agent-settings.ts";
+import { namespacePart } from "../settings/settings-parts.ts";
 
 export interface FallbackScope {
   /** Identifies the login that created the token. */
@@ -53,7 +54,7 @@ const digest = (text: string): string => encodeBase64(digestOf("sha2-256", utf8(
 function loginPart({ autoAuth, vault }: AgentSettings): string {
   const { type, mountPath, namespace = vault.namespace, config = [] } = autoAuth?.method ?? {};
   const credentials = [...config].filter(([key]) => !key.startsWith("remove_"));
-  return JSON.stringify([type, mountPath, namespace, credentials.toSorted()]);
+  return JSON.stringify([type, mountPath, namespacePart(namespace), credentials.toSorted()]);
 }
 
 function consumerPart(settings: AgentSettings): string {

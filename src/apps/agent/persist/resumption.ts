@@ -1,6 +1,7 @@
 // Decides which session takes over a saved token. Whichever it is renews the leases that files contain, but
 // only the login that created the token may use it.
 import { existsSync } from "node:fs";
+import { withoutSlashes } from "#lib/base/slashes.ts";
 import { nameOfDependency } from "#lib/templates/vault/dependency.ts";
 import { isToken } from "../login/active-token.ts";
 import { identityOf, isSameLogin } from "../login/fallback-scope.ts";
@@ -9,6 +10,7 @@ import type { Session, SessionStart } from "../login/session.ts";
 import { isCertificate } from "../secrets/certificate-status.ts";
 import { fileOf, type HeldSecrets, INIT_CONTAINER_FILES, NEXT_PROCESS } from "../secrets/held-secrets.ts";
 import type { AgentSettings } from "../settings/agent-settings.ts";
+import { namespacePart } from "../settings/settings-parts.ts";
 import type { AgentState } from "./agent-state.ts";
 
 export interface Successor {
@@ -21,7 +23,10 @@ export interface Successor {
 
 /** Ignores timeouts and TLS files, in which an init container and its sidecar may differ. */
 export function serverOf({ vault, autoAuth }: AgentSettings): string {
-  return JSON.stringify([vault.address, vault.namespace ?? autoAuth?.method.namespace]);
+  return JSON.stringify([
+    withoutSlashes(vault.address),
+    namespacePart(vault.namespace ?? autoAuth?.method.namespace),
+  ]);
 }
 
 /** The agent's own token stays, because its lookup shows whether the new address is the same cluster. */

@@ -281,3 +281,12 @@ for (const call of ['pkiCert \\"pki/3600\\").Cert | trimSpace', 'secret \\"pki/3
     await exited();
     assert.equal(readFileSync(join(folder, "out"), "utf8"), "lease-2");
   });
+
+test("a restart with another spelling of the namespace keeps the lease", async (t) => {
+  const { restart, holds, renewals, server } = await agentWith(t, RENDERED);
+  await restart(RENDERED, 'namespace = "team"');
+  await holds("lease-2");
+  await restart(RENDERED, 'namespace = "team/"');
+  await renewals("lease-2");
+  assert.equal(server.leases, 2);
+});
