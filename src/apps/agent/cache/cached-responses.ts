@@ -90,7 +90,8 @@ export class CachedResponses {
       case "lease prefix":
         this.forgetWhere(({ grant, request: { namespace, path } }) => {
           const id = grant.kind === "lease" ? namespaceInPath(path, grant.id) + grant.id : path;
-          return fullPath(namespace, id).startsWith(value);
+          // As on the server, a prefix matches whole path segments.
+          return `${fullPath(namespace, id)}/`.startsWith(value.endsWith("/") ? value : `${value}/`);
         });
         break;
       case "accessor":

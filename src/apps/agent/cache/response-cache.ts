@@ -9,6 +9,7 @@ import { isCapped, namespaceInPath, RENEWAL_FRACTION } from "#lib/client/renewal
 import { ApiError } from "#lib/client/response.ts";
 import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
+import { isInvalidToken } from "../login/active-token.ts";
 import type { AgentState } from "../persist/agent-state.ts";
 import { COUNTED_REQUEST_MS, Limiter } from "../process/backoff.ts";
 import { RefreshSchedule } from "../secrets/refresh-schedule.ts";
@@ -46,6 +47,9 @@ const MAX_RESPONSE_BYTES = 1024 * 1024;
 const LAST_PART = 0.9;
 const MAX_RENEWALS = 10;
 const LEAST_WAIT_MS = 1000;
+/** A client waits for the lookup. */
+const LOOKUP_TIMEOUT_MS = 2000;
+const CREATES_TOKEN = /(?:^|\/)auth\/token\/create/;
 
 export class ResponseCache implements Disposable {
   readonly #options: ResponseCacheOptions;
@@ -73,7 +77,10 @@ export class ResponseCache implements Disposable {
   async respond(relayed: RelayedRequest, send: Send): Promise<HttpResponse> {
     this.#followLogin();
     const request = cachedRequest(relayed);
-    if (!isCacheable(relayed)) return this.#revoking(request, relayed, await send(relayed));
+    if (!isCacheable(relayed)) return await this.#revoking(request, relayed, await send(relayed));
+    // An orphan token stays cached after the token that requested it is revoked.
+    if (this.#hasOrphanFor(request) && (await this.#isRevoked(request)))
+      return await this.#ask(request, relayed, send);
     const found = this.#find(request);
     if (found !== undefined) return found;
     const first = this.#underWay.get(request.key);
@@ -153,13 +160,42 @@ export class ResponseCache implements Disposable {
     const grant = grantOf(read);
     if (grant !== undefined && whole instanceof Uint8Array)
       this.#keep(request, { ...read, body: whole }, grant);
-    return this.#revoking(request, relayed, read);
+    return await this.#revoking(request, relayed, read);
   }
 
-  #revoking(request: CachedRequest, { body }: RelayedRequest, response: HttpResponse): HttpResponse {
+  async #revoking(
+    request: CachedRequest,
+    { body }: RelayedRequest,
+    response: HttpResponse,
+  ): Promise<HttpResponse> {
     const revocation = response.status < 300 ? revocationOf({ ...request, body }) : undefined;
     if (revocation !== undefined) this.#cached.revoke(revocation);
+    if (revocation?.kind === "accessor" || revocation?.kind === "lease prefix") await this.#checkOwnTokens();
     return withHeaders(response, { "x-cache": "MISS" });
+  }
+
+  /** The cache knows neither the accessors nor the login paths of the agent's own tokens. */
+  async #checkOwnTokens(): Promise<void> {
+    const requests = new Map<string, CachedRequest>();
+    for (const { parent, request } of this.#cached.values())
+      if (parent !== undefined && !this.#cached.hasToken(parent)) requests.set(parent, request);
+    for (const [token, request] of requests) {
+      if (!(await this.#isRevoked(request))) continue;
+      this.#cached.forgetToken(token);
+      if (token === this.#options.token()) this.#options.onDenied?.();
+    }
+  }
+
+  #hasOrphanFor({ key, path }: CachedRequest): boolean {
+    const cached = CREATES_TOKEN.test(path) ? this.#cached.use(key) : undefined;
+    return cached !== undefined && cached.parent === undefined;
+  }
+
+  /** False if the server is unavailable, or only denies the lookup. */
+  async #isRevoked({ token, namespace }: CachedRequest): Promise<boolean> {
+    const access = { token: Secret.ofText(token), namespace, retries: 0, timeoutMs: LOOKUP_TIMEOUT_MS };
+    const lookup = this.#options.client().with(access).read("auth/token/lookup-self");
+    return await lookup.then(() => false, isInvalidToken);
   }
 
   /** Caches logins, and responses to its own token or a cached one. It renews no leases of other tokens. */

@@ -230,3 +230,38 @@ test("responses of another server are not passed on to the next cache", async ()
   programs.server = "second";
   assert.deepEqual(programs.cache.responses(), []);
 });
+
+test("revoking a prefix keeps the leases of a path that only starts with the same letters", async () => {
+  await using programs = await Programs.open();
+  await programs.ask("db/creds/x");
+  await programs.ask("sys/leases/revoke-prefix/db/cred", { method: "PUT" });
+  assert.equal((await programs.ask("db/creds/x")).cache, "HIT");
+});
+
+const denial = (message: string) => ({ status: 403, json: { errors: [message] } });
+
+for (const [lookupError, expected] of [
+  ["invalid token", "MISS"],
+  ["permission denied", "HIT"],
+] as const) {
+  for (const path of ["auth/token/revoke-accessor", "sys/leases/revoke-prefix/auth/approle"])
+    test(`after ${path}, a lease is a ${expected} if the agent's token gets "${lookupError}"`, async () => {
+      const respond = leases();
+      await using programs = await Programs.open((request) =>
+        request.url.endsWith("lookup-self") ? denial(lookupError) : respond(request),
+      );
+      await programs.ask("db/creds/x");
+      await programs.ask(path, { method: "POST", body: { accessor: "own" } });
+      assert.equal((await programs.ask("db/creds/x")).cache, expected);
+    });
+
+  test(`an orphan token is a ${expected} if the client's token gets "${lookupError}"`, async () => {
+    const auth = { client_token: "orphan", lease_duration: 3600, renewable: true, orphan: true };
+    await using programs = await Programs.open(({ url }) =>
+      url.endsWith("lookup-self") ? denial(lookupError) : { json: { auth } },
+    );
+    const create = () => programs.ask("auth/token/create/role", { method: "POST", token: "client" });
+    await create();
+    assert.equal((await create()).cache, expected);
+  });
+}
