@@ -31,7 +31,7 @@ export function serverOf({ vault, autoAuth }: AgentSettings): string {
 
 /** The agent's own token stays, because its lookup shows whether the new address is the same cluster. */
 export function usableState(saved: AgentState | undefined, settings: AgentSettings): AgentState | undefined {
-  const state = saved && withInitFiles(withoutDeletedCertificates(saved), settings);
+  const state = saved && withScope(withInitFiles(withoutDeletedCertificates(saved), settings), settings);
   const server = serverOf(settings);
   if (state?.server === undefined || state.server === server) return state;
   // The same path names another secret in another namespace.
@@ -40,6 +40,15 @@ export function usableState(saved: AgentState | undefined, settings: AgentSettin
 }
 
 const namespaceIn = (server: string): unknown => JSON.parse(server)[1];
+
+/** A scope covers only the settings, but another role ID in the same file is also another login. */
+function withScope(state: AgentState, settings: AgentSettings): AgentState {
+  const { login, scope } = state;
+  if (scope === undefined || login?.settings !== scope.login) return state;
+  const configured = identityOf(settings);
+  const hasOtherSubject = login.settings === configured.settings && !isSameLogin(login, configured);
+  return hasOtherSubject ? { ...state, scope: { ...scope, login: "" } } : state;
+}
 
 /** No template of this agent replaces the files that only the init container renders. */
 function withInitFiles(state: AgentState, { templates }: AgentSettings): AgentState {

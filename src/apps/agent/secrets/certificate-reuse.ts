@@ -28,6 +28,15 @@ export function reusableCertificate(
   name: string,
   templates: readonly CertificateUse[],
 ): ReusedCertificate | undefined {
+  try {
+    return findCertificate(name, templates);
+  } catch {
+    // A file or argument is malformed. If the argument is, the server rejects it by name.
+    return undefined;
+  }
+}
+
+function findCertificate(name: string, templates: readonly CertificateUse[]): ReusedCertificate | undefined {
   const users = templates.filter(({ calls }) => calls.has(name));
   const call = users[0]?.calls.get(name);
   const destinations = users.flatMap(({ destination }) => destination ?? []);

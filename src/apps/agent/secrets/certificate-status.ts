@@ -1,48 +1,73 @@
-// Asks the server about a certificate from an earlier run. An operator may have revoked it, or it may have a
-// lease that the agent does not know, and the server revokes it when the token of that lease expires.
+// Asks the server about a certificate from an earlier run. It may be revoked, or the template may now name
+// another mount. None of these requests needs a token.
 import type { Logger } from "#lib/base/logger.ts";
-import { numberOf } from "#lib/client/json-text.ts";
+import { numberOf, textsOf } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import type { VaultSecret } from "#lib/templates/vault/dependency.ts";
-import { leasedSecretOf } from "./leases.ts";
+import type { VaultDependency, VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
+import { chainAmong } from "#lib/templates/vault/issuer-chain.ts";
 import type { Entry } from "./secret-entry.ts";
 
-const ISSUING_ENDPOINT = /\/(?:issuer\/[^/]+\/)?(?:(?:issue|sign|sign-verbatim)\/[^/]+|sign-verbatim)$/;
-
-/** @param client needs no token */
-export async function isStillReusable(client: VaultClient, entry: Entry, logger: Logger): Promise<boolean> {
-  const { reused } = entry;
-  if (reused === undefined || performance.now() >= reused.untilMs) return false;
-  const serial = reused.serialNumber.toLowerCase().replace(/..(?!$)/g, "$&:");
-  return !(await isRevoked(client, entry, serial, logger));
+/** From the rendered files or the persistent cache. */
+export interface EarlierCertificate {
+  readonly response: VaultResponse;
+  /** Hexadecimal, with colons. */
+  readonly serial: string;
+  /** When it must be replaced, by the monotonic clock. */
+  readonly untilMs: number;
+  /** Set until the server has confirmed the issuers: the destinations whose files supplied them. */
+  readonly issuersFrom?: readonly string[] | undefined;
 }
+
+const ISSUING_ENDPOINT = /\/(?:cel\/|issuer\/[^/]+\/)?(?:(?:issue|sign|sign-verbatim)\/[^/]+|sign-verbatim)$/;
+/** Each takes a request. */
+const MAX_ISSUERS = 32;
 
 /** Includes the result of a `secret` call, since a template may use either function. */
 export function isCertificate(secret: VaultSecret | undefined): boolean {
   return secret?.data?.entries.has("certificate") === true;
 }
 
-/** For a leased certificate from the persistent cache. */
-export async function isResumedRevoked(client: VaultClient, entry: Entry, logger: Logger): Promise<boolean> {
-  const serial = leasedSecretOf(entry.response)?.data?.entries.get("serial_number");
-  return typeof serial === "string" && (await isRevoked(client, entry, serial, logger));
+/**
+ * An unknown status counts as valid, since roles with `no_store` never have one. Never rejects.
+ * @returns undefined if a new certificate is needed
+ */
+export async function checkedCertificate(
+  client: VaultClient,
+  { name, dependency, reused }: Entry,
+  logger: Logger,
+): Promise<EarlierCertificate | undefined> {
+  if (reused === undefined || performance.now() >= reused.untilMs) return undefined;
+  const { serial } = reused;
+  try {
+    const status = await client.read(`${mountOf(dependency)}/cert/${serial}`);
+    const isRevoked = Boolean(numberOf(status?.data?.revocation_time));
+    const checked = isRevoked ? undefined : await withIssuers(client, dependency, reused);
+    const reason = isRevoked ? "is revoked" : "is not from an issuer of this mount";
+    if (checked === undefined)
+      logger.warn(`${name}: the certificate in the file ${reason}; requesting a new one`, { serial });
+    return checked;
+  } catch (error) {
+    logger.warn(`${name}: could not check the certificate in the file: ${(error as Error).message}`);
+    return reused;
+  }
 }
 
-/** An unknown status counts as valid, since roles with `no_store` never have one. Never rejects. */
-async function isRevoked(
+const mountOf = ({ path }: VaultDependency): string => path.replace(ISSUING_ENDPOINT, "");
+
+/** Files may contain only a part of the chain. @returns undefined if no issuer of the mount has signed it */
+async function withIssuers(
   client: VaultClient,
-  { name, dependency }: Entry,
-  serial: string,
-  logger: Logger,
-): Promise<boolean> {
-  const mount = dependency.path.replace(ISSUING_ENDPOINT, "");
-  try {
-    const status = await client.read(`${mount}/cert/${serial}`);
-    if (!numberOf(status?.data?.revocation_time)) return false;
-  } catch (error) {
-    logger.warn(`${name}: could not check whether the certificate is revoked: ${(error as Error).message}`);
-    return false;
-  }
-  logger.warn(`${name}: the certificate in the file is revoked; requesting a new one`, { serial });
-  return true;
+  call: VaultDependency,
+  reused: EarlierCertificate,
+): Promise<EarlierCertificate | undefined> {
+  const { response, issuersFrom } = reused;
+  if (issuersFrom === undefined || response.kind !== "certificate" || call.kind !== "certificate")
+    return reused;
+  const ids = textsOf((await client.list(`${mountOf(call)}/issuers`))?.data?.keys);
+  if (ids.length === 0 || ids.length > MAX_ISSUERS) return reused;
+  const chains: (readonly string[])[] = [];
+  for (const id of ids)
+    chains.push(textsOf((await client.read(`${mountOf(call)}/issuer/${id}/json`))?.data?.ca_chain));
+  const caChain = chainAmong(chains, response, call.data);
+  return caChain && { ...reused, response: { ...response, caChain }, issuersFrom: undefined };
 }

@@ -42,7 +42,7 @@ export function refreshPlan(
   if (rotationMs !== undefined) return { action: "read again", afterMs: rotationMs };
   const endingMs = secret.leaseId === "" ? untilEndMs(secret, nowMs) : lifeMs;
   if (endingMs <= 0) return plain;
-  return { action: "read again", afterMs: endingMs * (rules.leaseThreshold - SPREAD * random) };
+  return { action: "read again", afterMs: endingMs * dueFraction(rules, random) };
 }
 
 /** How long an existing certificate can still be used, as for a new one. Negative if it must be replaced. */
@@ -51,7 +51,11 @@ export function untilDueMs(
   rules: RefreshRules,
   { nowMs, random }: { nowMs: number; random: number },
 ): number {
-  return notBeforeMs + (notAfterMs - notBeforeMs) * (rules.leaseThreshold - SPREAD * random) - nowMs;
+  return notBeforeMs + (notAfterMs - notBeforeMs) * dueFraction(rules, random) - nowMs;
+}
+
+function dueFraction({ leaseThreshold }: RefreshRules, random: number): number {
+  return leaseThreshold - Math.min(SPREAD, leaseThreshold / 2) * random;
 }
 
 /** For tokens, AppRole secret IDs and certificates. Not positive if it has expired, or never does. */

@@ -5,7 +5,7 @@ import {
   type VaultResponse,
 } from "#lib/templates/vault/dependency.ts";
 import type { Backoff } from "../process/backoff.ts";
-import type { ReusedCertificate } from "./certificate-reuse.ts";
+import type { EarlierCertificate } from "./certificate-status.ts";
 import { leasedSecretOf, leaseLifeMs } from "./leases.ts";
 import type { RefreshPlan } from "./refresh-plan.ts";
 
@@ -15,8 +15,8 @@ export interface Entry {
   readonly name: string;
   readonly dependency: VaultDependency;
   response: VaultResponse | undefined;
-  /** A certificate from the files, until it must be replaced. It becomes the response once it is checked. */
-  reused: (ReusedCertificate & { readonly untilMs: number }) | undefined;
+  /** While this is set, a refresh checks the certificate instead of requesting another. */
+  reused: EarlierCertificate | undefined;
   /** When the response arrived or was renewed, by the monotonic clock. */
   freshAtMs: number;
   dueAtMs: number;

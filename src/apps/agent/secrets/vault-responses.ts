@@ -14,7 +14,7 @@ import type { LeasedResponse } from "../persist/agent-state.ts";
 import { Backoff, COUNTED_REQUEST_MS, Limiter } from "../process/backoff.ts";
 import type { TemplateConfig } from "../settings/template-config.ts";
 import type { ReusedCertificate } from "./certificate-reuse.ts";
-import { isCertificate, isResumedRevoked, isStillReusable } from "./certificate-status.ts";
+import { checkedCertificate, isCertificate } from "./certificate-status.ts";
 import { leasedSecretOf, leaseLifeMs, renewedLease, responseOf } from "./leases.ts";
 import { failureKind, Outage } from "./outage.ts";
 import { refreshPlan, untilDueMs } from "./refresh-plan.ts";
@@ -106,7 +106,8 @@ export class VaultResponses implements Disposable {
     const afterMs = untilDueMs(kept, this.#rules, { nowMs: Date.now(), random: Math.random() });
     const entry = newEntry(dependency);
     if (afterMs <= 0 || this.#entries.has(entry.name)) return;
-    entry.reused = { ...kept, untilMs: performance.now() + afterMs };
+    const { response, serial, destinations: issuersFrom } = kept;
+    entry.reused = { response, serial, issuersFrom, untilMs: performance.now() + afterMs };
     this.#entries.set(entry.name, entry);
     this.#readNow(entry);
     const next = { next_in: formatDurationShort(Math.round(afterMs)) };
@@ -118,10 +119,10 @@ export class VaultResponses implements Disposable {
 
   /** Discards a reused certificate that has no issuers, or whose issuers may be incomplete for this file. */
   requireIssuers(name: string, destination: string | undefined): void {
-    const reused = this.#entries.get(name)?.reused;
-    if (reused === undefined) return;
-    const wasSearched = reused.destinations.some((path) => path === destination);
-    if (!wasSearched || reused.response.caChain.length === 0) this.#entries.delete(name);
+    const { issuersFrom, response } = this.#entries.get(name)?.reused ?? {};
+    if (issuersFrom === undefined || response?.kind !== "certificate") return;
+    const wasSearched = issuersFrom.some((path) => path === destination);
+    if (!wasSearched || response.caChain.length === 0) this.#entries.delete(name);
   }
 
   /** Reads changed secrets again, except those with a lease, since that would create new credentials. */
@@ -195,19 +196,12 @@ export class VaultResponses implements Disposable {
     entry.isOnlyHeld = known?.isOnlyHeld ?? true;
     this.#entries.set(entry.name, entry);
     this.#plan(entry, lease.freshAtMs);
-    if (isCertificate(lease.secret)) void this.#checkResumed(entry);
-    else this.onResponse(entry.name);
-  }
-
-  async #checkResumed(entry: Entry): Promise<void> {
-    const { response, name } = entry;
-    entry.isUnchecked = true;
-    const isRevoked = await isResumedRevoked(this.#options.client, entry, this.#options.logger);
-    entry.isUnchecked = false;
-    if (this.#entries.get(name) !== entry) return;
-    if (!isRevoked || entry.response !== response) return this.onResponse(name);
-    entry.response = undefined;
-    this.#readNow(entry);
+    const serial = lease.secret.data?.entries.get("serial_number");
+    if (isCertificate(lease.secret) && typeof serial === "string" && entry.action === "read again") {
+      entry.reused = { response: entry.response, serial, untilMs: entry.dueAtMs };
+      entry.isUnchecked = true;
+      this.#readNow(entry);
+    } else this.onResponse(entry.name);
   }
 
   #readNow(entry: Entry): void {
@@ -273,8 +267,9 @@ export class VaultResponses implements Disposable {
       this.#outage.end();
       const isRead = entry.action === "read again";
       // A status check returns the same certificate, which needs no new render.
-      const isNew = isRead && response !== entry.response;
+      const isNew = isRead && (response !== entry.response || entry.isUnchecked);
       entry.response = response;
+      entry.isUnchecked = false;
       entry.hasOldLease = false;
       entry.hasFailed = false;
       entry.failures = 0;
@@ -296,10 +291,10 @@ export class VaultResponses implements Disposable {
       if (renewed !== undefined) return renewed;
     }
     if (entry.isOnlyHeld) return undefined;
-    const { reused } = entry;
-    if (reused && (await isStillReusable(this.#options.client, entry, this.#options.logger)))
-      return reused.response;
-    entry.reused = undefined;
+    const checked = await checkedCertificate(this.#options.client, entry, this.#options.logger);
+    // The server revokes a leased certificate with its token.
+    entry.reused = entry.hasOldLease ? undefined : checked;
+    if (entry.reused !== undefined) return entry.reused.response;
     const response = await fetcher.fetch(entry.dependency);
     // Not earlier: if the read fails too, the server may recover in time to renew the lease.
     entry.action = "read again";
@@ -316,7 +311,8 @@ export class VaultResponses implements Disposable {
     const moment = { nowMs: Date.now(), random: Math.random(), wasRenewed };
     const plan = refreshPlan(entry.response, this.#rules, moment);
     entry.action = plan.action;
-    entry.freshAtMs = freshAtMs;
+    // A status check does not extend a lease.
+    if (entry.reused === undefined) entry.freshAtMs = freshAtMs;
     const nextCheckMs = freshAtMs + this.#rules.staticSecretIntervalMs;
     entry.dueAtMs = entry.reused ? Math.min(entry.reused.untilMs, nextCheckMs) : freshAtMs + plan.afterMs;
     this.#schedule.wakeFor(entry);

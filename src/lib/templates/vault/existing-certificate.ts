@@ -1,8 +1,10 @@
 // Finds an earlier `pkiCert` certificate in the rendered file, so that a restart does not issue another.
+import { domainToASCII } from "node:url";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
-import { addressBytes, addressText } from "#lib/crypto/x509/ip-address.ts";
+import { type SubjectNames, subjectNamesOf } from "#lib/crypto/x509/general-names.ts";
+import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
 import { valuesOf } from "#lib/crypto/x509/name.ts";
 import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { toBytes } from "../text/byte-text.ts";
@@ -11,8 +13,8 @@ import type { VaultDependency, VaultResponse } from "./dependency.ts";
 
 export interface ExistingCertificate {
   readonly response: VaultResponse & { readonly kind: "certificate" };
-  /** Hexadecimal. */
-  readonly serialNumber: string;
+  /** Hexadecimal, with colons. */
+  readonly serial: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
 }
@@ -35,9 +37,8 @@ export function certificateIn(
     const facts = label === "CERTIFICATE" ? readCertificate(der) : undefined;
     return facts === undefined ? [] : [{ pem: pemOf(label, der), facts }];
   });
-  const keys = blocks
-    .filter(({ label }) => label.endsWith("PRIVATE KEY"))
-    .map(({ label, der }) => pemOf(label, der));
+  const keyLabel = dependency.data.private_key_format === "pkcs8" ? /^PRIVATE KEY$/ : /PRIVATE KEY$/;
+  const keys = blocks.filter(({ label }) => keyLabel.test(label)).map(({ label, der }) => pemOf(label, der));
   const { csr } = dependency.data;
   const [own, ...others] = certificates.filter(
     ({ facts }) =>
@@ -49,7 +50,8 @@ export function certificateIn(
   if (key === undefined) return undefined;
   const { notBeforeMs, notAfterMs, native } = own.facts;
   const response = responseOf(own, key, issuersOf(own, certificates));
-  return { response, serialNumber: native.serialNumber, notBeforeMs, notAfterMs };
+  const serial = native.serialNumber.toLowerCase().replace(/..(?!$)/g, "$&:");
+  return { response, serial, notBeforeMs, notAfterMs };
 }
 
 function isPair(certificate: string, key: string): boolean {
@@ -59,20 +61,29 @@ function isPair(certificate: string, key: string): boolean {
 
 /** If the template now requests other names, it needs a new certificate. */
 function isFor(facts: Certificate, data: Readonly<Record<string, string>>): boolean {
-  return facts.commonName === (data.common_name?.trim() ?? "") && hasSans(facts, data);
+  return facts.commonName === (data.common_name?.trim() ?? "") && hasSans(facts, requestedSans(data));
 }
 
 /** Whether it has exactly these SANs, apart from the common name, which the server may add. */
-function hasSans(facts: Certificate, data: Readonly<Record<string, string>>): boolean {
-  const { commonName, dnsNames, emailAddresses, uris, native } = facts;
-  const names = new Set([commonName, ...dnsNames, ...emailAddresses, ...uris]);
-  const wanted = new Set([commonName, ...namesIn(data.alt_names), ...namesIn(data.uri_sans)]);
-  const addresses = namesIn(data.ip_sans);
-  return (
-    names.symmetricDifference(wanted).size === 0 &&
-    (native.subjectAltName?.match(/IP Address:/g)?.length ?? 0) <= addresses.length &&
-    addresses.every((address) => addressBytes(address) !== undefined && native.checkIP(address))
-  );
+function hasSans({ commonName, extensions }: Certificate, wanted: readonly string[]): boolean {
+  const own = encodedName(commonName);
+  const names = new Set([own, ...sansOf(subjectNamesOf(extensions))]);
+  return names.symmetricDifference(new Set([own, ...wanted])).size === 0;
+}
+
+function sansOf({ dns, emails, uris, addresses, others }: SubjectNames): string[] {
+  const otherNames = others.map(({ oid, value }) => `${oid};${value}`);
+  return [...dns, ...emails, ...uris, ...addresses.map((bytes) => `IP:${bytes.toHex()}`), ...otherNames];
+}
+
+/** In the form of `sansOf`. */
+function requestedSans(data: Readonly<Record<string, string>>): string[] {
+  return [
+    ...namesIn(data.alt_names).map(encodedName),
+    ...namesIn(data.uri_sans),
+    ...namesIn(data.ip_sans).map((address) => `IP:${addressBytes(address)?.toHex()}`),
+    ...namesIn(data.other_sans).map((name) => name.replace(/;utf-?8:/i, ";")),
+  ];
 }
 
 /**
@@ -83,17 +94,17 @@ function isForRequest(facts: Certificate, csr: string, data: Readonly<Record<str
   const request = readCertificateRequest(csr);
   if (!request) return false;
   const commonNames = [...valuesOf(request.subjectAttributes, "common_name"), data.common_name?.trim() ?? ""];
-  const { dns, emails, uris, addresses } = request.names;
-  const csrSans = {
-    alt_names: [...dns, ...emails].join(),
-    uri_sans: uris.join(),
-    ip_sans: addresses.map(addressText).join(),
-  };
-  const hasCsrSans = Object.values(csrSans).some((list) => list !== "") && hasSans(facts, csrSans);
+  const csrSans = sansOf(request.names);
+  const hasCsrSans = csrSans.length > 0 && hasSans(facts, csrSans);
   return (
     (facts.commonName === "" || commonNames.includes(facts.commonName)) &&
-    (hasCsrSans || hasSans(facts, data))
+    (hasCsrSans || hasSans(facts, requestedSans(data)))
   );
+}
+
+/** SANs contain internationalized domain names as Punycode. */
+function encodedName(name: string): string {
+  return /^\p{ASCII}*$/u.test(name) ? name : domainToASCII(name) || name;
 }
 
 function namesIn(list = ""): string[] {

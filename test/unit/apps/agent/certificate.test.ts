@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { after, before, type TestContext, test } from "node:test";
 import { Agent } from "#apps/agent/agent.ts";
 import { agentSettings } from "#test/agent-settings.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
@@ -37,7 +37,7 @@ after(async () => {
 
 function respond({ url }: FakeRequest) {
   if (url.includes("lookup-self")) return { json: { data: { ttl: 0 } } };
-  if (!url.includes("pki/issue")) return statuses.get(url) ?? { status: 404, json: { errors: [] } };
+  if (!url.includes("pki/issue/")) return statuses.get(url) ?? { status: 404, json: { errors: [] } };
   issued++;
   return { json: { data: JSON.parse(next), lease_id: leaseId, lease_duration: leaseId ? 3600 : 0 } };
 }
@@ -231,4 +231,29 @@ test("the status checks of a valid certificate do not render it again", async (t
   void agent.run();
   await until("three checks", () => vault.requests.filter((request) => request.url === url)[2], 10_000);
   assert.equal(read("renders"), "xx");
+});
+
+function serveIssuers(t: TestContext, ...chains: TestAuthority[][]): void {
+  t.after(() => statuses.clear());
+  statuses.set("/v1/pki/issuers?list=true", { json: { data: { keys: Object.keys(chains) } } });
+  for (const [id, chain] of chains.entries())
+    statuses.set(`/v1/pki/issuer/${id}/json`, {
+      json: { data: { ca_chain: chain.map(({ own }) => own.pem) } },
+    });
+}
+
+test("a restart replaces a certificate that no issuer of the mount has signed", async (t) => {
+  await prepare("p.shop");
+  await run("p.shop");
+  serveIssuers(t, [await TestAuthority.root("CN=shop authority")]);
+  assert.equal(await run("p.shop"), 1);
+});
+
+test("a reused certificate gets the part of its chain that the files lack", async (t) => {
+  await prepare("q.shop");
+  await run("q.shop");
+  const root = await TestAuthority.root("CN=root");
+  serveIssuers(t, [root], [authority, root]);
+  await run("q.shop", "{{ len .CAChain }}");
+  assert.equal(read("web.pem"), "2");
 });

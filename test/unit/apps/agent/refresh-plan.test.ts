@@ -65,3 +65,8 @@ test("a lease at its max TTL is replaced after two thirds of its last renewal", 
     afterMs: 800_000,
   });
 });
+
+test("jitter takes at most half of a small threshold", () => {
+  const leased = respond("{}", { leaseId: "aws/sts/a/1", leaseDurationSeconds: 1000 });
+  assert.equal(refreshPlan(leased, { ...RULES, leaseThreshold: 0.01 }, { ...NOW, random: 1 }).afterMs, 5000);
+});

@@ -290,3 +290,32 @@ test("a restart with another spelling of the namespace keeps the lease", async (
   await renewals("lease-2");
   assert.equal(server.leases, 2);
 });
+
+const CHECKS_OFTEN = 'template_config { static_secret_render_interval = "1s" }';
+
+test("a saved certificate is replaced when it is revoked after the restart", async (t) => {
+  const blocks = file("out", certificate(3600)) + PERSISTENT + CHECKS_OFTEN;
+  const { restart, server, holds, renewals } = await agentWith(t, blocks);
+  await restart(blocks);
+  await renewals("token-1");
+  server.revoked = "lease-1";
+  await holds("lease-2");
+});
+
+test("a saved certificate is replaced after a new login", async (t) => {
+  const blocks = file("out", certificate(3600)) + PERSISTENT;
+  const { restart, server, holds } = await agentWith(t, blocks);
+  await restart(blocks);
+  server.rejected = "token-1";
+  await holds("lease-2");
+});
+
+test("a restart with another role ID withholds the token in the sink from a new template", async (t) => {
+  const { stop, restart, folder, server, renewals } = await agentWith(t, RENDERED);
+  await stop();
+  writeFileSync(join(folder, "role"), "other role");
+  server.denied = "/v1/auth/approle/login";
+  await restart(RENDERED + file("added", leaseOf("b")));
+  await renewals("lease-1");
+  assert.equal(server.leases, 1);
+});

@@ -1,5 +1,6 @@
 import "reflect-metadata";
 import assert from "node:assert/strict";
+import { createPrivateKey } from "node:crypto";
 import { test } from "node:test";
 import { Pkcs10CertificateRequestGenerator, SubjectAlternativeNameExtension } from "@peculiar/x509";
 import { certificateIn } from "#lib/templates/vault/existing-certificate.ts";
@@ -28,6 +29,7 @@ const CHANGES: readonly (readonly [change: Readonly<Record<string, string>>, isI
   [{ ip_sans: "" }, false],
   [{ uri_sans: "spiffe://shop/api" }, false],
   [{ uri_sans: "" }, false],
+  [{ other_sans: "1.3.6.1.4.1.311.20.2.3;UTF8:web@shop" }, false],
 ];
 
 for (const [change, isIn] of CHANGES) {
@@ -78,4 +80,22 @@ test("a certificate is reused if it is repeated, but not if another one has the 
   const call = { kind: "certificate", path: "pki/issue/web", data: { common_name: "web.shop" } } as const;
   assert.ok(certificateIn([pem, keyPem, pem].join("\n"), call));
   assert.equal(certificateIn([pem, keyPem, other.pem, other.keyPem].join("\n"), call), undefined);
+});
+
+test("an internationalized name matches its Punycode", async () => {
+  const { pem, keyPem } = await issue({
+    subject: "CN=web",
+    names: [{ type: "dns", value: "xn--bcher-kva.shop" }],
+  });
+  const data = { common_name: "web", alt_names: "bücher.shop" };
+  assert.ok(certificateIn(`${pem}\n${keyPem}`, { kind: "certificate", path: "pki/issue/web", data }));
+});
+
+test("a key in another format is not reused for private_key_format=pkcs8", () => {
+  const data = { common_name: "web.shop", ...SANS, private_key_format: "pkcs8" };
+  const isReused = (type: "sec1" | "pkcs8") => {
+    const file = `${pem}\n${createPrivateKey(keyPem).export({ type, format: "pem" })}`;
+    return certificateIn(file, { kind: "certificate", path: "pki/issue/web", data }) !== undefined;
+  };
+  assert.deepEqual([isReused("sec1"), isReused("pkcs8")], [false, true]);
 });

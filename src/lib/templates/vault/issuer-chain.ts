@@ -1,0 +1,30 @@
+// Selects the chain that a PKI mount would send with a certificate that it issued earlier.
+import { pemOf } from "#lib/base/pem.ts";
+import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
+import type { VaultResponse } from "./dependency.ts";
+
+/**
+ * @param chains the `ca_chain` of each issuer, which starts with the issuer's own certificate
+ * @param data the parameters of the `pkiCert` call
+ * @returns undefined if none of the issuers has signed the certificate
+ */
+export function chainAmong(
+  chains: readonly (readonly string[])[],
+  { certificate, caChain: known }: VaultResponse & { readonly kind: "certificate" },
+  data: Readonly<Record<string, string>>,
+): string[] | undefined {
+  const [leaf] = readCertificates(certificate);
+  const omitsRoots = /^(?:1|t|true)$/i.test(data.remove_roots_from_chain ?? "");
+  const matching = chains
+    .map((pems) => readCertificates(pems.join("\n")).filter((one) => one !== undefined))
+    .filter(([issuer]) => leaf && issuer && isSignedBy(leaf, issuer))
+    // Templates always get the issuing CA, even if it is a root.
+    .map((chain) => chain.filter((one, at) => at === 0 || !omitsRoots || !isSignedBy(one, one)))
+    .map((chain) => chain.map(({ der }) => `${pemOf("CERTIFICATE", der)}\n`));
+  // Cross-signed and reissued CAs share their key.
+  return matching.find(([issuer]) => issuer === known[0]) ?? matching[0];
+}
+
+function isSignedBy({ native }: Certificate, { native: issuer }: Certificate): boolean {
+  return native.issuer === issuer.subject && native.verify(issuer.publicKey);
+}
