@@ -27,7 +27,18 @@ export async function clientOf(
   const credential = credentialOf(cachedStorage, client);
   if (credential) return credential;
   const intermediates = clientIntermediates.flatMap((der) => readCertificate(der) ?? []);
-  return await importedClientOf(cachedStorage, client, intermediates, nowMs);
+  const imported = await importedClientOf(cachedStorage, client, intermediates, nowMs);
+  // A self-signed device certificate is often a CA, so its key could sign a replacement.
+  return imported?.chain.some((one) => isRevoked(cachedStorage, one)) ? undefined : imported?.owner;
+}
+
+export interface ImportedClient {
+  readonly owner: RoleName;
+  /** From the client's certificate to the imported CA. */
+  readonly chain: readonly Certificate[];
+  readonly caName: string;
+  /** Whether other clients of that CA can have another scope or role. */
+  readonly isCaShared: boolean;
 }
 
 /**
@@ -39,12 +50,11 @@ export async function importedClientOf(
   client: Certificate,
   intermediates: readonly Certificate[],
   nowMs: number,
-): Promise<RoleName | undefined> {
+): Promise<ImportedClient | undefined> {
   // Log time may lag the wall clock that the certificate was issued by.
   const validMs = Math.min(Math.max(nowMs, client.notBeforeMs), client.notAfterMs);
   const pause = timeSlices();
-  let closest: RoleName | undefined;
-  let shortest = Number.POSITIVE_INFINITY;
+  let closest: ImportedClient | undefined;
   for (const name of await listAuthorities(cachedStorage)) {
     await pause();
     const authority = readAuthority(cachedStorage, name);
@@ -52,10 +62,10 @@ export async function importedClientOf(
     if (!issuer || !authority.clients) continue;
     const search = { client, trusted: [issuer], intermediates, nowMs: validMs, pause };
     const { value: chain } = await trustedChains(search).next();
-    if (!chain || chain.length >= shortest) continue;
-    shortest = chain.length;
+    if (!chain || (closest && chain.length >= closest.chain.length)) continue;
     const { scope, role } = authority.clients;
-    closest = { scope: nameFrom(scope, client), role: nameFrom(role, client) };
+    const owner = { scope: nameFrom(scope, client), role: nameFrom(role, client) };
+    closest = { owner, chain, caName: name, isCaShared: "field" in scope || "field" in role };
   }
   return closest;
 }

@@ -1,7 +1,8 @@
 // <mount>/scope/:scope/role/:role/credential: client certificates.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { pemOf, readPem } from "#lib/base/pem.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
+import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { readCertificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import { hasWeakNumbers } from "#lib/crypto/x509/new-key.ts";
 import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
@@ -175,7 +176,7 @@ function lookUp(
 const MAX_CHAIN = 100;
 
 /** Succeeds only if the certificate is rejected from then on. */
-async function revoke(_mount: KmipMount, call: WriteCall<typeof revokeFields>): Promise<undefined> {
+async function revoke(mount: KmipMount, call: WriteCall<typeof revokeFields>): Promise<undefined> {
   const { cachedStorage, fields, nowMs } = call;
   const { scope = "", role = "", serial_number: given = "", certificate = "" } = fields;
   if ((given === "") === (certificate === ""))
@@ -192,11 +193,21 @@ async function revoke(_mount: KmipMount, call: WriteCall<typeof revokeFields>): 
   // A record without an issuer is of an imported CA, whose serial numbers other CAs may use too.
   if (issued?.issuer && isOwn(issued.revokedFrom ?? issued)) return;
   const chain = readCertificates(certificate).filter((one) => one !== undefined);
-  if (!shown || !isOwn(await importedClientOf(cachedStorage, shown, chain, nowMs)))
+  const imported = shown && (await importedClientOf(cachedStorage, shown, chain, nowMs));
+  if (!shown || !imported || !isOwn(imported.owner))
     throwInvalid(
       "nothing was revoked: the role has no such certificate; for a client of an imported CA, send certificate with its intermediate CAs",
     );
+  if (shown.isCa && imported.isCaShared) requireCaControl(call, `${mount.context.path}ca/${imported.caName}`);
   revokeImported(cachedStorage, shown, { scope, role });
+}
+
+function requireCaControl(call: WriteCall<typeof revokeFields>, path: string): void {
+  if (call.subRequests().may("delete", path)) return;
+  throw new VaultError(
+    "permission_denied",
+    `${PERMISSION_DENIED}: this CA certificate may have clients in other roles, so revoking it requires delete on the imported CA`,
+  );
 }
 
 function requireSerial(text: string): string {

@@ -49,3 +49,34 @@ test("an oversized certificate chain is rejected before it is parsed", async () 
   const { errors } = await core.post("kmip/scope/storage/role/array/credential/revoke", { certificate });
   assert.match(errors.join(), /certificate is larger than 128 KiB/);
 });
+
+const REVOKE = "kmip/scope/storage/role/array/credential/revoke";
+const issuing = await root.intermediate("CN=array");
+
+for (const [what, revoked] of [
+  ["an imported CA", root],
+  ["an intermediate CA", issuing],
+] as const)
+  test(`revoking ${what} denies the certificates below it`, async () => {
+    const core = await aKmipCore();
+    await done(importCa(core, "a", root.own.pem));
+    const client = { core, certificate: (await issuing.issue()).der, intermediates: [issuing.own.der] };
+    const key = await aKey(client);
+    await done(core.post(REVOKE, { certificate: revoked.own.pem }));
+    await assert.rejects(ask(client, "get", [id(key)]));
+  });
+
+for (const [capability, status] of [
+  ["read", 403],
+  ["delete", 204],
+] as const)
+  test(`revoking a CA of several roles with ${capability} on the imported CA returns ${status}`, async () => {
+    const core = await aKmipCore();
+    await done(
+      core.post("kmip/ca/a/import", { ca_pem: root.own.pem, scope_name: "storage", role_field: "CN" }),
+    );
+    core.policies.set("revoker", { [REVOKE]: ["update"], "kmip/ca/a": [capability] });
+    const { auth } = await core.post("auth/token/create", { policies: ["revoker"] });
+    const response = await core.post(REVOKE, { certificate: issuing.own.pem }, auth?.client_token);
+    assert.equal(response.status, status);
+  });
