@@ -80,7 +80,9 @@ export class TokenSessions {
   readonly #cryptoki: Cryptoki;
   #isReady = false;
   /** By slot. */
-  readonly #open = new Map<bigint, OpenToken & { readonly pinName: string }>();
+  readonly #open = new Map<bigint, OpenToken>();
+  /** The name of the PIN that each slot has received since the library was initialized. */
+  readonly #pinNames = new Map<bigint, string>();
   /** By address. */
   readonly #tokens = new Map<string, TokenInfo>();
 
@@ -109,6 +111,7 @@ export class TokenSessions {
 
   close(): void {
     this.#open.clear();
+    this.#pinNames.clear();
     this.#tokens.clear();
     if (!this.#isReady) return;
     this.#isReady = false;
@@ -124,14 +127,17 @@ export class TokenSessions {
     const token = this.#tokenAt(address);
     const pinName = encodeHex(sha256(Buffer.concat([Buffer.from(`${token.serial}\0`), pin])));
     if (rejectedPins.includes(pinName)) throw new RejectedPinError(token.label, pinName);
+    if ((this.#pinNames.get(token.slot) ?? pinName) !== pinName) {
+      // A login applies to all sessions of a process, and SoftHSM caches the PIN until it is finalized.
+      this.close();
+      return this.#sessionOf({ token: address, pin }, rejectedPins);
+    }
     const known = this.#open.get(token.slot);
-    if (known?.pinName === pinName) return known;
-    // A login applies to all sessions of a process, so a different PIN needs a new login.
-    if (known) this.#cryptoki.call("C_CloseAllSessions", token.slot);
-    this.#open.delete(token.slot);
+    if (known) return known;
+    this.#pinNames.set(token.slot, pinName);
     const handle = ulongs(0);
     this.#cryptoki.call("C_OpenSession", token.slot, SERIAL_SESSION | READ_WRITE, null, null, handle);
-    const opened = { cryptoki: this.#cryptoki, session: handleAt(handle), handles: new Map(), pinName };
+    const opened = { cryptoki: this.#cryptoki, session: handleAt(handle), handles: new Map() };
     this.#login(token, opened.session, pin, pinName);
     this.#open.set(token.slot, opened);
     return opened;

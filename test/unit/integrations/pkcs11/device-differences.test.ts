@@ -21,6 +21,7 @@ const TAG_BYTES = 16;
 const SLOTS = [3, 7];
 
 class Device implements Cryptoki {
+  pin = "1234";
   readonly calls: FunctionName[] = [];
   readonly #memory: Uint8Array[] = [];
   readonly #sessions = new TokenSessions(this);
@@ -51,7 +52,7 @@ class Device implements Cryptoki {
   }
 
   run<T>(work: (operations: TokenOperations) => T): T {
-    return this.#sessions.run({ token: {}, pin: utf8("1234") }, [], (token) => work(operationsOf(token)));
+    return this.#sessions.run({ token: {}, pin: utf8(this.pin) }, [], (token) => work(operationsOf(token)));
   }
 
   crypt(verb: "Encrypt" | "Decrypt" = "Encrypt"): Uint8Array {
@@ -161,4 +162,16 @@ test("slot IDs and handles keep all 64 bits, as AWS CloudHSM requires", () => {
   device.behavior.C_EncryptInit = (...values) => void used.push(values[0], values[2]);
   device.crypt();
   assert.deepEqual(used, [slot, session, key]);
+});
+
+test("a changed PIN reinitializes the library, because SoftHSM caches the previous one", () => {
+  const device = new Device();
+  for (const pin of ["1234", "5678", "5678"]) {
+    device.pin = pin;
+    device.crypt();
+  }
+  assert.deepEqual(
+    device.calls.filter((name) => name === "C_Login" || name === "C_Finalize"),
+    ["C_Login", "C_Finalize", "C_Login"],
+  );
 });
