@@ -7,7 +7,7 @@ import { isBitwarden, readBitwarden } from "./bitwarden.ts";
 import { ASSIGNMENT, COMMENT_OR_EMPTY, isBase64, scanEnv } from "./env-file.ts";
 import { FoundItems } from "./found-items.ts";
 import { parseJson } from "./json-file.ts";
-import { isRecord, type Json } from "./json-parts.ts";
+import { isRecord, type Json, recordIn } from "./json-parts.ts";
 import { readKeePass } from "./keepass.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
 import { readNamed } from "./named-values.ts";
@@ -61,6 +61,11 @@ export async function readSecretFile(given: Given): Promise<SecretFile> {
   if (secrets.length === 0 && leftOut.every(({ why }) => why === "no name and value"))
     throw new UnreadableFile("unknown");
   return found;
+}
+
+/** SOPS encrypts only the values, so its files parse like plaintext ones. */
+function rejectSops(mac: unknown): void {
+  if (typeof mac === "string" && mac.startsWith("ENC[")) throw new UnreadableFile("encrypted with SOPS");
 }
 
 async function read(given: Given): Promise<SecretFile> {
@@ -204,6 +209,7 @@ async function readYaml(text: string, title: string): Promise<SecretFile> {
 
 function mappingOf(data: unknown): Json {
   if (!isRecord(data)) throw new UnreadableFile(Array.isArray(data) ? "list" : "unknown");
+  rejectSops(recordIn(data, "sops").mac);
   return data;
 }
 
@@ -211,6 +217,7 @@ function readEnv(text: string, title: string, { escapes }: ReadOptions): SecretF
   const lines = text.split("\n", LIMITS.values.max + 1);
   checkLimit(lines.length, LIMITS.values);
   const { values, ignored, replaced, unclear, commented, escaped, trimmed } = scanEnv(text, escapes);
+  rejectSops(values.sops_mac);
   const [ambiguous] = escapes === undefined ? escaped : [];
   const section = ignored.find((line) => SECTION.test(lines[line - 1] ?? ""));
   if (section !== undefined) throw new UnreadableFile("has sections", `line ${section}`);

@@ -36,6 +36,7 @@ export type Fault =
   | "KeePass database"
   | "encrypted for one account"
   | "encrypted with Argon2"
+  | "encrypted with SOPS"
   | "needs a password"
   | "wrong password"
   | "needs HTTPS"

@@ -283,3 +283,13 @@ test("import names the ZIP feature that it does not support", async () => {
   encrypted.writeUInt16LE(1, encrypted.indexOf("PK\x01\x02") + 8);
   await assert.rejects(read("a.1pux", encrypted), /password-protected ZIP is not supported/);
 });
+
+const SOPS_VALUE = "ENC[AES256_GCM,data:ab==,iv:YY=,tag:UQ=,type:str]";
+for (const [name, text] of [
+  ["a.env", `A=${SOPS_VALUE}\nsops_mac=${SOPS_VALUE}`],
+  ["a.yaml", `a: ${SOPS_VALUE}\nsops:\n  mac: ${SOPS_VALUE}`],
+  ["a.json", JSON.stringify({ a: SOPS_VALUE, sops: { mac: SOPS_VALUE } })],
+  ["k8s.yaml", `apiVersion: v1\nkind: Secret\nstringData:\n  a: ${SOPS_VALUE}\nsops:\n  mac: ${SOPS_VALUE}`],
+] as const)
+  test(`${name} is rejected if SOPS has encrypted it`, () =>
+    rejects("encrypted with SOPS", read(name, text)));

@@ -36,6 +36,7 @@ const ADVICE: Partial<Record<Fault, string>> = {
   spreadsheet: "save it as CSV",
   unknown: "specify -file-format, such as -file-format=yaml, or export the secrets as CSV or JSON",
   "encrypted for one account": "export it again as JSON, or encrypted with a password",
+  "encrypted with SOPS": "decrypt it with sops first",
   "encrypted with Argon2": "export it again as JSON without encryption",
 };
 

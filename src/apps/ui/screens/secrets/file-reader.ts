@@ -14,6 +14,7 @@ const FAULTS = {
   "KeePass database": t.fileKeePass,
   "encrypted for one account": t.fileOfAccount,
   "encrypted with Argon2": t.fileArgon,
+  "encrypted with SOPS": t.fileSops,
   "needs a password": t.fileLocked,
   "wrong password": t.filePasswordWrong,
   "needs HTTPS": t.fileNeedsHttps,
