@@ -3,20 +3,9 @@
 import type { Logger } from "#lib/base/logger.ts";
 import { numberOf, textsOf } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import type { VaultDependency, VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
+import type { VaultDependency, VaultSecret } from "#lib/templates/vault/dependency.ts";
 import { chainAmong } from "#lib/templates/vault/issuer-chain.ts";
-import type { Entry } from "./secret-entry.ts";
-
-/** From the rendered files or the persistent cache. */
-export interface EarlierCertificate {
-  readonly response: VaultResponse;
-  /** Hexadecimal, with colons. */
-  readonly serial: string;
-  /** When it must be replaced, by the monotonic clock. */
-  readonly untilMs: number;
-  /** Set until the server has confirmed the issuers: the destinations whose files supplied them. */
-  readonly issuersFrom?: readonly string[] | undefined;
-}
+import type { EarlierCertificate, Entry } from "./secret-entry.ts";
 
 const ISSUING_ENDPOINT = /\/(?:cel\/|issuer\/[^/]+\/)?(?:(?:issue|sign|sign-verbatim)\/[^/]+|sign-verbatim)$/;
 /** Each takes a request. */

@@ -5,11 +5,21 @@ import {
   type VaultResponse,
 } from "#lib/templates/vault/dependency.ts";
 import type { Backoff } from "../process/backoff.ts";
-import type { EarlierCertificate } from "./certificate-status.ts";
 import { leasedSecretOf, leaseLifeMs } from "./leases.ts";
 import type { RefreshPlan } from "./refresh-plan.ts";
 
 export const NEVER = Number.POSITIVE_INFINITY;
+
+/** From the rendered files or the persistent cache. */
+export interface EarlierCertificate {
+  readonly response: VaultResponse;
+  /** Hexadecimal, with colons. */
+  readonly serial: string;
+  /** When it must be replaced, by the monotonic clock. */
+  readonly untilMs: number;
+  /** Set until the server has confirmed the issuers: the destinations whose files supplied them. */
+  readonly issuersFrom?: readonly string[] | undefined;
+}
 
 export interface Entry {
   readonly name: string;
