@@ -8,17 +8,15 @@ import { cleanPem, pemBlocks, pemOf } from "./pem.ts";
 /** X509_CERT_AUX, as `openssl x509 -trustout -addtrust serverAuth -addtrust clientAuth` writes it. */
 const TRUSTED_FOR_TLS = Uint8Array.fromHex("30163014" + "06082b06010505070301" + "06082b06010505070302");
 
-/** For the option `ca` of a TLS context. */
-export function trustAnchors(source: string | Uint8Array): string {
+/** For the option `ca` of a TLS context. In one string, a corrupt certificate would hide all later ones. */
+export function trustAnchors(source: string | Uint8Array): string[] {
   const anchors = pemBlocks(source).filter(({ label }) => /^(X509 )?CERTIFICATE$/.test(label));
   // Node treats an empty string as no option, and would trust every public CA.
-  if (anchors.length === 0) return cleanPem(source) || "\n";
-  return anchors
-    .map(({ der }) => `${pemOf("TRUSTED CERTIFICATE", concatBytes(der, TRUSTED_FOR_TLS))}\n`)
-    .join("");
+  if (anchors.length === 0) return [cleanPem(source) || "\n"];
+  return anchors.map(({ der }) => `${pemOf("TRUSTED CERTIFICATE", concatBytes(der, TRUSTED_FOR_TLS))}\n`);
 }
 
 /** TLS client options that trust only these certificates, as CAs or as a server's own. */
-export function trustOnly(source: string | Uint8Array): { ca: string; allowPartialTrustChain: true } {
+export function trustOnly(source: string | Uint8Array): { ca: string[]; allowPartialTrustChain: true } {
   return { ca: trustAnchors(source), allowPartialTrustChain: true };
 }

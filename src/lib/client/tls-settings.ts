@@ -128,8 +128,8 @@ async function loadConnectionOptions(settings: TlsSettings): Promise<ConnectionO
 }
 
 async function trustedRoots(settings: TlsSettings): Promise<string[]> {
-  if (settings.caFile !== undefined) return [trustAnchors(await readPem("CA certificate", settings.caFile))];
-  if (settings.caBytes !== undefined) return [trustAnchors(settings.caBytes)];
+  if (settings.caFile !== undefined) return trustAnchors(await readPem("CA certificate", settings.caFile));
+  if (settings.caBytes !== undefined) return trustAnchors(settings.caBytes);
   if (settings.caDirectory !== undefined) return await readDirectory(settings.caDirectory);
   return systemAuthorities();
 }
@@ -145,7 +145,7 @@ async function readDirectory(directory: string): Promise<string[]> {
   const files = caFilesIn(directory);
   if (files.length === 0) throw new Error(`the CA directory ${directory} is empty`);
   const read = files.sort().map((file) => readPem("CA certificate", file));
-  return (await Promise.all(read)).map(trustAnchors);
+  return (await Promise.all(read)).flatMap(trustAnchors);
 }
 
 function caFilesIn(directory: string): string[] {

@@ -2,9 +2,11 @@
 import { readFileSync } from "node:fs";
 import type { SecureContextOptions } from "node:tls";
 import { utf8 } from "#lib/base/bytes.ts";
-import { cleanPem, pemFault } from "#lib/base/pem.ts";
+import { cleanPem, pemBlocks, pemFault, pemOf } from "#lib/base/pem.ts";
 import { passphraseIn } from "#lib/base/text-file.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
+import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
+import { readCertificates } from "#lib/crypto/x509/certificate.ts";
 
 export interface TlsOptions {
   certificate: Uint8Array;
@@ -32,26 +34,30 @@ export interface TlsFiles extends Pick<TlsOptions, "minVersion" | "maxVersion"> 
   readonly clientCertificates: "disabled" | "optional" | "required";
 }
 
-/** `inspectCertificatePair` of lib/crypto, which this layer cannot import. */
-type InspectPair = (pair: {
-  certificatePem: Uint8Array;
-  keyPem: Uint8Array;
-  passphrase: Uint8Array | undefined;
-}) => unknown;
-
 /** @throws Error that names a file that cannot be read or used */
-export function readTlsFiles(tls: TlsFiles, inspectPair: InspectPair): TlsOptions {
+export function readTlsFiles(tls: TlsFiles): TlsOptions {
   const options = optionsOf(tls);
-  const { certificate: certificatePem, privateKey: keyPem, passphrase } = options;
+  const { certificate: certificatePem, privateKey, passphrase } = options;
+  // OpenSSL uses the first key of a file.
+  const key = pemBlocks(privateKey).find(({ label }) => label.endsWith("PRIVATE KEY"));
   const pair = {
     certificatePem,
-    keyPem,
+    keyPem: key ? pemOf(key.label, key.der, key.headers) : privateKey,
     passphrase: passphrase === undefined ? undefined : utf8(passphrase),
   };
   // OpenSSL accepts a key of another type than the certificate's, and then fails every handshake.
-  if (inspectPair(pair) === "mismatch")
+  if (inspectCertificatePair(pair) === "mismatch")
     throw new Error(`${tls.keyFile} is not the key of the certificate in ${tls.certFile}`);
   return options;
+}
+
+/** For a listener that applies new files at a reload, and all other settings only at a restart. */
+export function reloadedTls<Tls extends TlsFiles>(running: Tls, configured: TlsFiles): Tls {
+  const { certFile, keyFile, keyPassphraseFile } = configured;
+  // Without its CA file, the remaining requirement would admit the clients of public CAs instead.
+  const keepsCa = running.clientCertificates === "required" && configured.clientCertificates !== "required";
+  const clientCaFile = configured.clientCaFile ?? (keepsCa ? running.clientCaFile : undefined);
+  return { ...running, certFile, keyFile, keyPassphraseFile, clientCaFile };
 }
 
 function optionsOf(tls: TlsFiles): TlsOptions {
@@ -74,7 +80,7 @@ function optionsOf(tls: TlsFiles): TlsOptions {
 /** A file that is still being written would lock out every client. */
 function readClientCa(path: string): Uint8Array {
   const pem = cleanPem(readFileSync(path));
-  if (!/-----END [A-Z0-9 ]*CERTIFICATE-----/.test(pem)) throw new Error(`${path} contains no certificate`);
+  if (!readCertificates(pem).some(Boolean)) throw new Error(`${path} contains no certificate`);
   return utf8(pem);
 }
 

@@ -10,7 +10,6 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { failureOf, waitBeforeRetry } from "#lib/client/resend.ts";
 import { TransportError, type WireResponse } from "#lib/client/transport.ts";
 import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
-import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { buildApp } from "#lib/http/app.ts";
 import { BodyBudget } from "#lib/http/body-budget.ts";
 import { endToEndHeaders } from "#lib/http/end-to-end-headers.ts";
@@ -75,7 +74,7 @@ export class ApiListener {
   constructor(options: ApiListenerOptions, closed?: ApiListener) {
     this.#options = options;
     const { place, tls } = options.settings;
-    this.#tls = closed ? closed.#tls : tls && readTlsFiles(tls, inspectCertificatePair);
+    this.#tls = closed ? closed.#tls : tls && readTlsFiles(tls);
     const app = buildApp({
       respond: (exchange) => this.#respond(exchange),
       rejection,
@@ -114,7 +113,7 @@ export class ApiListener {
   renewCertificate(): void {
     const { tls } = this.#options.settings;
     if (tls === undefined) return;
-    const renewed = readTlsFiles(tls, inspectCertificatePair);
+    const renewed = readTlsFiles(tls);
     this.#listener.setTls(renewed);
     this.#tls = renewed;
   }

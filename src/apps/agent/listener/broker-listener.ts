@@ -6,7 +6,6 @@ import { Origins } from "#apps/broker/origin/origins.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { readTlsFiles, type TlsOptions } from "#lib/http/tls-options.ts";
 import type { BrokerSettings } from "../settings/broker.ts";
 
@@ -35,7 +34,7 @@ export class BrokerListener {
     const { place, mount, otherHosts, caFile, tls } = settings;
     this.#settings = settings;
     this.address = `${tls ? "https" : "http"}://${place.host.includes(":") ? `[${place.host}]` : place.host}:${place.port}`;
-    this.#tls = closed ? closed.#tls : tls && readTlsFiles(tls, inspectCertificatePair);
+    this.#tls = closed ? closed.#tls : tls && readTlsFiles(tls);
     this.#furtherCa = closed ? closed.#furtherCa : readCa(caFile);
     this.#origins = new Origins({ furtherCa: this.#furtherCa, proxy: proxyOfEnvironment(process.env) });
     this.#proxy = new BrokerProxy({
@@ -56,7 +55,7 @@ export class BrokerListener {
   renewCertificate(): void {
     const { tls, caFile } = this.#settings;
     try {
-      const renewed = tls && readTlsFiles(tls, inspectCertificatePair);
+      const renewed = tls && readTlsFiles(tls);
       if (renewed !== undefined) this.#proxy.setTls(renewed);
       this.#tls = renewed;
     } finally {

@@ -6,7 +6,6 @@ import { servesWebSocket, upgrade } from "#http-api/upgrade.ts";
 import { buildVaultApp, VaultApi } from "#http-api/vault-api.ts";
 import type { Logger, LogLevel } from "#lib/base/logger.ts";
 import { fileFingerprint } from "#lib/client/file-fingerprints.ts";
-import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import type { App, AppOptions } from "#lib/http/app.ts";
 import type { CrossOriginRules } from "#lib/http/cross-origin.ts";
@@ -14,7 +13,7 @@ import type { ExchangeHandler } from "#lib/http/exchange.ts";
 import { Listener, type ListenerOptions } from "#lib/http/listener.ts";
 import { RequestLog } from "#lib/http/request-log.ts";
 import type { ResponseHeaderRules } from "#lib/http/response-headers.ts";
-import { readTlsFiles, type TlsOptions } from "#lib/http/tls-options.ts";
+import { readTlsFiles, reloadedTls, type TlsOptions } from "#lib/http/tls-options.ts";
 import { giveAccess } from "#lib/http/unix-socket.ts";
 import type { UpgradeOptions } from "#lib/http/upgrade.ts";
 import type { ServedListener as ListenerConfig } from "../listener-certificates/served-listener.ts";
@@ -172,7 +171,7 @@ class RunningListener {
     this.#app = this.#makeApp();
     // Started before the files are read, so that no change is missed.
     this.#watch = config.tls && this.#watchCertificate(config.tls);
-    const tls = config.tls && readTlsFiles(config.tls, inspectCertificatePair);
+    const tls = config.tls && readTlsFiles(config.tls);
     const fetch: App["fetch"] = (...given) => this.#app.fetch(...given);
     this.#listener = new Listener(
       { fetch },
@@ -207,8 +206,7 @@ class RunningListener {
     this.#access.reload(config.access);
     this.#app = this.#makeApp();
     if (!this.#tls || !config.tls) return;
-    const { certFile, keyFile, keyPassphraseFile, clientCaFile } = config.tls;
-    const tls = { ...this.#tls, certFile, keyFile, keyPassphraseFile, clientCaFile };
+    const tls = reloadedTls(this.#tls, config.tls);
     const watch = this.#watchCertificate(tls);
     try {
       this.#takeTls(tls);
@@ -292,7 +290,7 @@ class RunningListener {
 
   /** @throws the system's or the TLS library's error; the former certificate stays in use */
   #takeTls(tls: TlsConfig): void {
-    const options = readTlsFiles(tls, inspectCertificatePair);
+    const options = readTlsFiles(tls);
     this.#listener.setTls(options);
     this.#certificateEndMs = endOf(options);
   }

@@ -82,3 +82,10 @@ test("a client with an empty CA file rejects certificates of public CAs", async 
   t.after(() => socket.destroy());
   await assert.rejects(once(socket, "secureConnect"), /unable to/);
 });
+
+test("a corrupt certificate does not hide the later CAs of a bundle", async () => {
+  const corrupt = stranger.own.pem.split("\n").toSpliced(2, 1).join("\n");
+  const clientCa = Buffer.from(`${corrupt}\n${caPem}`);
+  await using strict = await aFront({ tls: { ...pair, clientCa, requireClientCertificate: true } });
+  assert.equal(await statusFor(intermediate, strict.port), "HTTP/1.1 200 OK");
+});

@@ -15,7 +15,7 @@ test("roots come from the file, else the bytes, else every file of the directory
   const caFile = testFile("test-ca.pem");
   const caBytes = await readFile(testFile("test-server.pem"));
   assert.equal((await loadTlsSettings({ caFile, caBytes, caDirectory: directory })).ca?.length, 1);
-  assert.deepEqual((await loadTlsSettings({ caBytes, caDirectory: directory })).ca, [trustAnchors(caBytes)]);
+  assert.deepEqual((await loadTlsSettings({ caBytes, caDirectory: directory })).ca, trustAnchors(caBytes));
   assert.equal((await loadTlsSettings({ caDirectory: directory })).ca?.length, 2);
 });
 
@@ -52,7 +52,7 @@ test("the CA directory can have subdirectories, or be a file", async (t) => {
   await mkdir(join(directory, "team"));
   await copyFile(testFile("test-ca.pem"), file);
   for (const caDirectory of [directory, file]) {
-    assert.deepEqual((await loadTlsSettings({ caDirectory })).ca, [trustAnchors(await readFile(file))]);
+    assert.deepEqual((await loadTlsSettings({ caDirectory })).ca, trustAnchors(await readFile(file)));
     assert.ok(tlsFiles({ caDirectory }).includes(file), "a change of the file is detected");
   }
 });

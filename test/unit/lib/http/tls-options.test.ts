@@ -5,8 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { createSecureContext } from "node:tls";
-import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
-import { readTlsFiles, secureContextOf, type TlsFiles } from "#lib/http/tls-options.ts";
+import { readTlsFiles, reloadedTls, secureContextOf, type TlsFiles } from "#lib/http/tls-options.ts";
 
 const sample = (name: string) =>
   readFileSync(join(import.meta.dirname, "../../config/testdata", name), "utf8");
@@ -35,15 +34,12 @@ for (const [what, certificatePem, keyPem, passphrase] of saved) {
       writeFileSync(join(folder, name), content);
       return join(folder, name);
     };
-    const options = readTlsFiles(
-      {
-        ...OTHERS,
-        certFile: write("chain.crt", certificatePem),
-        keyFile: write("own.key", keyPem),
-        keyPassphraseFile: passphrase && write("passphrase", passphrase),
-      },
-      inspectCertificatePair,
-    );
+    const options = readTlsFiles({
+      ...OTHERS,
+      certFile: write("chain.crt", certificatePem),
+      keyFile: write("own.key", keyPem),
+      keyPassphraseFile: passphrase && write("passphrase", passphrase),
+    });
     assert.ok(createSecureContext(secureContextOf(options)));
   });
 }
@@ -54,29 +50,40 @@ test("a file that is cut off is named", (t) => {
   const certFile = join(folder, "cut.crt");
   writeFileSync(certFile, certificate + certificate.slice(0, -50));
   assert.throws(
-    () =>
-      readTlsFiles(
-        { ...OTHERS, certFile, keyFile: certFile, keyPassphraseFile: undefined },
-        inspectCertificatePair,
-      ),
+    () => readTlsFiles({ ...OTHERS, certFile, keyFile: certFile, keyPassphraseFile: undefined }),
     /cut\.crt contains a corrupt PEM block, number 2 of 2/,
   );
 });
 
 for (const [what, files, reason] of [
   ["a key of another type", { keyFile: "other.key" }, /other\.key is not the key of the certificate/],
+  ["a wrong key before the right one", { keyFile: "two.key" }, /two\.key is not the key/],
+  ["a corrupt client CA", { clientCaFile: "corrupt.crt" }, /corrupt\.crt contains no certificate/],
   ["an empty client CA file", { clientCaFile: "empty.crt" }, /empty\.crt contains no certificate/],
 ] as const)
   test(`${what} is rejected by name`, (t) => {
     const folder = mkdtempSync(join(tmpdir(), "coffer-tls-"));
     t.after(() => rmSync(folder, { recursive: true }));
     const other = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" });
-    const contents = { "own.crt": certificate, "own.key": key, "other.key": other, "empty.crt": "" };
+    const contents = {
+      "own.crt": certificate,
+      "own.key": key,
+      "other.key": other,
+      "empty.crt": "",
+      "two.key": other + key,
+      "corrupt.crt": certificate.split("\n").toSpliced(2, 1).join("\n"),
+    };
     for (const [name, content] of Object.entries(contents)) writeFileSync(join(folder, name), content);
     const names = Object.entries({ certFile: "own.crt", keyFile: "own.key", ...files });
     const paths = Object.fromEntries(names.map(([setting, name]) => [setting, join(folder, name)]));
-    assert.throws(() => readTlsFiles({ ...OTHERS, ...paths } as TlsFiles, inspectCertificatePair), reason);
+    assert.throws(() => readTlsFiles({ ...OTHERS, ...paths } as TlsFiles), reason);
   });
+
+test("a reload that turns off client certificates keeps the CA file of the running requirement", () => {
+  const configured = { ...OTHERS, certFile: "a", keyFile: "b", keyPassphraseFile: undefined };
+  const running: TlsFiles = { ...configured, clientCertificates: "required", clientCaFile: "ca" };
+  assert.deepEqual(reloadedTls(running, configured), running);
+});
 
 const OTHERS: Omit<TlsFiles, "certFile" | "keyFile" | "keyPassphraseFile"> = {
   minVersion: "TLSv1.2",
