@@ -7,6 +7,7 @@ import { trustedChains } from "#lib/crypto/x509/trusted-chain.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import {
+  isSameHolder,
   listAuthorities,
   type NameSource,
   readAuthority,
@@ -23,13 +24,13 @@ export async function clientOf(
   nowMs: number,
 ): Promise<RoleName | undefined> {
   const client = clientCertificate && readCertificate(clientCertificate);
-  if (!client || isRevoked(cachedStorage, client)) return undefined;
+  if (!client) return undefined;
   const credential = credentialOf(cachedStorage, client);
   if (credential) return credential;
   const intermediates = clientIntermediates.flatMap((der) => readCertificate(der) ?? []);
   const imported = await importedClientOf(cachedStorage, client, intermediates, nowMs);
   // A self-signed device certificate is often a CA, so its key could sign a replacement.
-  return imported?.chain.some((one) => isRevoked(cachedStorage, one)) ? undefined : imported?.owner;
+  return imported && isRevoked(cachedStorage, imported.chain) ? undefined : imported?.owner;
 }
 
 export interface ImportedClient {
@@ -54,20 +55,33 @@ export async function importedClientOf(
   // Log time may lag the wall clock that the certificate was issued by.
   const validMs = Math.min(Math.max(nowMs, client.notBeforeMs), client.notAfterMs);
   const pause = timeSlices();
+  const rejecting: RejectingCa[] = [];
   let closest: ImportedClient | undefined;
   for (const name of await listAuthorities(cachedStorage)) {
     await pause();
     const authority = readAuthority(cachedStorage, name);
     const issuer = authority?.clients && readCertificate(authority.certificate);
     if (!issuer || !authority.clients) continue;
-    const search = { client, trusted: [issuer], intermediates, nowMs: validMs, pause };
-    const { value: chain } = await trustedChains(search).next();
-    if (!chain || (closest && chain.length >= closest.chain.length)) continue;
     const { scope, role } = authority.clients;
     const owner = { scope: nameFrom(scope, client), role: nameFrom(role, client) };
-    closest = { owner, chain, caName: name, isCaShared: "field" in scope || "field" in role };
+    const search = { client, trusted: [issuer], intermediates, nowMs: validMs, pause };
+    const { value: chain } = await trustedChains(search).next();
+    if (!chain) rejecting.push({ issuer, owner });
+    else if (!closest || chain.length < closest.chain.length)
+      closest = { owner, chain, caName: name, isCaShared: "field" in scope || "field" in role };
   }
-  return closest;
+  return closest && rejecting.some((ca) => skips(closest, ca)) ? undefined : closest;
+}
+
+interface RejectingCa {
+  readonly issuer: Certificate;
+  readonly owner: RoleName;
+}
+
+/** If the imported copy of a renewed CA expires, its clients must not get the role of its parent. */
+function skips({ chain, owner }: ImportedClient, ca: RejectingCa): boolean {
+  const isSameRole = ca.owner.scope === owner.scope && ca.owner.role === owner.role;
+  return !isSameRole && chain.slice(0, -1).some((one) => isSameHolder(one, ca.issuer));
 }
 
 const ATTRIBUTES = {

@@ -1,6 +1,8 @@
 // The CAs that a mount trusts: the one that `config` creates, and named ones. An imported CA has no key here,
 // and its certificates identify the client's scope and role.
+import { sameBytes } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { Identity } from "./issue.ts";
@@ -45,4 +47,9 @@ export function deleteAuthority(cachedStorage: StorageView, name: string): void 
 /** Excludes the mount's own CA. */
 export function listAuthorities(cachedStorage: ReadStorageView, page: ListOptions = {}): Promise<string[]> {
   return cachedStorage.list(FOLDER, page);
+}
+
+/** A renewed CA certificate has the same clients. */
+export function isSameHolder(a: Certificate, b: Certificate): boolean {
+  return sameBytes(a.subject, b.subject) && sameBytes(a.publicKey, b.publicKey);
 }

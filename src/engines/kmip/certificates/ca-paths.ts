@@ -1,10 +1,10 @@
 // <mount>/ca: the server's CA certificates, and generated or imported named CAs.
 
-import { sameBytes } from "#lib/base/bytes.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { requireChainSize } from "#lib/crypto/x509/submitted-certificates.ts";
+import { isUsable, isValidAt } from "#lib/crypto/x509/trusted-chain.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { holdingPem } from "#sdk/logical/fields/field.ts";
@@ -18,6 +18,7 @@ import { readListeners } from "../listeners/listener-records.ts";
 import {
   type Authority,
   deleteAuthority,
+  isSameHolder,
   listAuthorities,
   type NameSource,
   OWN,
@@ -125,7 +126,7 @@ async function generate(
 }
 
 async function importAuthority(
-  _mount: KmipMount,
+  { context }: KmipMount,
   { cachedStorage, fields: sent, warn }: WriteCall<typeof importFields>,
 ): Promise<undefined> {
   const { name = "", ca_pem: pem = "" } = sent;
@@ -133,6 +134,7 @@ async function importAuthority(
   if (before && !before.clients) requireFree(before);
   requireChainSize("ca_pem", pem);
   const parsed = readCertificate(pem) ?? throwInvalid("ca_pem must be one PEM-encoded certificate");
+  checkUsable(parsed, context.wallMs(), warn);
   const scope = sourceOf("scope", sent.scope_name, sent.scope_field);
   const role = sourceOf("role", sent.role_name, sent.role_field);
   const clients = { scope, role };
@@ -143,6 +145,18 @@ async function importAuthority(
     if (listener.otherCas.includes(name)) await requireCaNamesFit(cachedStorage, listener, warn);
 }
 
+function checkUsable(certificate: Certificate, nowMs: number, warn: (text: string) => void): void {
+  if (!certificate.isForClients) throwInvalid("ca_pem: its extended key usage must include clientAuth");
+  if (!isUsable(certificate, certificate.notBeforeMs))
+    throwInvalid("ca_pem has a critical extension that is not supported");
+  if (!isValidAt(certificate, nowMs))
+    warn("ca_pem has expired or is not valid yet, so it admits no client now");
+  if (!certificate.isCa)
+    warn(
+      "ca_pem lacks the basic constraint CA:TRUE, so it admits only the client with this exact certificate",
+    );
+}
+
 /** Devices often keep their certificate and private key in one file. */
 function withoutKeys(pem: string): string {
   const blocks = pemBlocks(pem);
@@ -150,10 +164,9 @@ function withoutKeys(pem: string): string {
   return kept.length === blocks.length ? pem : kept.map(({ label, der }) => pemOf(label, der)).join("\n");
 }
 
-/** A renewed CA certificate has the same clients. */
-function isSameCa(authority: Authority | undefined, { subject, publicKey }: Certificate): boolean {
+function isSameCa(authority: Authority | undefined, certificate: Certificate): boolean {
   const known = authority?.clients && readCertificate(authority.certificate);
-  return known !== undefined && sameBytes(known.subject, subject) && sameBytes(known.publicKey, publicKey);
+  return known !== undefined && isSameHolder(known, certificate);
 }
 
 /** A client's role does not depend on its listener, so one of two mappings would be ignored. */

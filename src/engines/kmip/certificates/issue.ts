@@ -1,5 +1,6 @@
 // Issues CA, server and client certificates, backdated by a day for appliances with clock skew.
 import { pemOf } from "#lib/base/pem.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { signLeaf, signOwnCertificate } from "#lib/crypto/authority-certificates.ts";
 import { alternativeNames, DAY_MS, SERIAL_BYTES } from "#lib/crypto/self-signed-certificate.ts";
@@ -67,6 +68,8 @@ interface Leaf {
 export async function issue({ context }: KmipMount, authority: Identity, leaf: Leaf): Promise<Uint8Array> {
   const certificate = readCertificate(authority.certificate);
   if (!certificate) throw new TypeError("cannot parse the stored CA certificate");
+  if (certificate.notAfterMs <= context.wallMs())
+    throwInvalid("the CA has expired: create another with ca/:name/generate");
   const { subject, publicKey, ttlSeconds = Number.POSITIVE_INFINITY, reachedAt } = leaf;
   return signLeaf(
     { certificate, key: AsymmetricKey.ofSecretPem(authority.key) },

@@ -115,7 +115,8 @@ async function saveConfig(
     );
   const authority = known ?? (await newAuthority(mount, "Coffer KMIP", { shape }));
   if (!known) writeAuthority(cachedStorage, OWN, authority);
-  const isSameServer = before && String([before.names, before.ips]) === String([config.names, config.ips]);
+  const isSameServer =
+    before && JSON.stringify([before.names, before.ips]) === JSON.stringify([config.names, config.ips]);
   const identity = isSameServer
     ? before.identity
     : await newServerIdentity(mount, authority, { names: config.names, addresses: config.ips });

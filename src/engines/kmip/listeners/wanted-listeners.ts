@@ -1,5 +1,7 @@
 // The listeners that each node must open for a mount (apps/server/request/kmip).
 import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { OWN, readAuthority } from "../certificates/authorities.ts";
 import type { Identity } from "../certificates/issue.ts";
@@ -22,7 +24,7 @@ export interface ListenerSpec {
 export async function listenerSpecs(cachedStorage: ReadStorageView): Promise<ListenerSpec[]> {
   const config = readConfig(cachedStorage);
   const trusted = (names: readonly string[]) =>
-    names.map((name) => readAuthority(cachedStorage, name)?.certificate ?? "").join("\n");
+    names.map((name) => anchorsIn(readAuthority(cachedStorage, name)?.certificate ?? "")).join("\n");
   const others = await readListeners(cachedStorage);
   const ofConfig = config?.addresses.map((address) => ({
     address,
@@ -43,4 +45,10 @@ export async function listenerSpecs(cachedStorage: ReadStorageView): Promise<Lis
       ciphers: opensslCipherNames(tls.suites),
     })),
   ];
+}
+
+/** A CA's own issuers would admit its siblings' clients. OpenSSL needs them only for a device's certificate. */
+function anchorsIn(pem: string): string {
+  const own = pem.split("-----BEGIN ").length > 2 ? readCertificate(pem) : undefined;
+  return own?.isCa ? pemOf("CERTIFICATE", own.der) : pem;
 }

@@ -95,7 +95,7 @@ export function isValidAt({ notBeforeMs, notAfterMs }: Certificate, nowMs: numbe
   return notBeforeMs <= nowMs && nowMs <= notAfterMs;
 }
 
-function isUsable(certificate: Certificate, nowMs: number): boolean {
+export function isUsable(certificate: Certificate, nowMs: number): boolean {
   const { extensions, isForClients } = certificate;
   const isUnderstood = extensions.every(({ oid, isCritical }) => !isCritical || UNDERSTOOD.has(oid));
   return isForClients && isUnderstood && isValidAt(certificate, nowMs);

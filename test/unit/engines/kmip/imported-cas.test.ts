@@ -1,6 +1,11 @@
+import "reflect-metadata";
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ExtendedKeyUsage, ExtendedKeyUsageExtension } from "@peculiar/x509";
+import { localMountData } from "#apps/server/request/local-mount-data.ts";
+import { listenerSpecs } from "#engines/kmip/listeners/wanted-listeners.ts";
 import { pemOf } from "#lib/base/pem.ts";
+import { readCertificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { aKey, aKmipCore, ask, done, id } from "#test/kmip/kmip-stage.ts";
@@ -80,3 +85,81 @@ for (const [capability, status] of [
     const response = await core.post(REVOKE, { certificate: issuing.own.pem }, auth?.client_token);
     assert.equal(response.status, status);
   });
+
+const RENEWAL = { subject: "CN=array", isCa: true, keys: issuing.own.keys };
+const issuingClient = async (core: TestCore) => ({
+  core,
+  certificate: (await issuing.issue()).der,
+  intermediates: [issuing.own.der],
+});
+
+test("revoking a CA also denies clients that send another certificate of its key", async () => {
+  const core = await aKmipCore();
+  await done(importCa(core, "a", root.own.pem));
+  await done(core.post(REVOKE, { certificate: (await root.issue(RENEWAL)).pem }));
+  await assert.rejects(aKey(await issuingClient(core)));
+});
+
+test("clients of an expired imported CA do not get the scope of its parent", async () => {
+  const core = await aKmipCore();
+  const expired = await root.issue({ ...RENEWAL, notAfter: new Date(Date.now() - 60_000) });
+  await done(importCa(core, "a", root.own.pem));
+  await done(importCa(core, "b", expired.pem, "team"));
+  await assert.rejects(aKey(await issuingClient(core)));
+});
+
+test("another scope cannot revoke a CA by signing a copy of its certificate", async () => {
+  const core = await aKmipCore();
+  const other = await TestAuthority.root();
+  await done(importCa(core, "a", root.own.pem));
+  await done(importCa(core, "b", other.own.pem, "team"));
+  const { serialNumber } = readCertificate(issuing.own.der) ?? assert.fail();
+  const copy = await other.issue({ ...RENEWAL, serialNumber });
+  await done(core.post(REVOKE.replace("storage", "team"), { certificate: copy.pem }));
+  assert.ok(await aKey(await issuingClient(core)));
+});
+
+test("a certificate that is only for servers is rejected at the import", async () => {
+  const { pem } = await root.issue({
+    extensions: [new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth])],
+  });
+  assert.match((await importCa(await aKmipCore(), "a", pem)).errors.join(), /must include clientAuth/);
+});
+
+test("importing a certificate that is no CA warns that it admits one client", async () => {
+  const { warnings } = await importCa(await aKmipCore(), "a", (await root.issue()).pem);
+  assert.match(warnings.join(), /only the client with this exact certificate/);
+});
+
+function specsOf({ thread: { barrier, cache, mounts }, store, clock }: TestCore) {
+  cache.refresh();
+  const thread = { store, barrier, cache, logTimeMs: () => clock.logTimeMs() };
+  return listenerSpecs(localMountData(thread, mounts.at("root", "kmip/") ?? assert.fail()).cachedStorage);
+}
+
+test("a listener does not trust the root that was imported along with an intermediate CA", async () => {
+  const core = await aKmipCore();
+  await done(importCa(core, "a", `${issuing.own.pem}\n${root.own.pem}`));
+  await done(core.post("kmip/ca/own/generate"));
+  await done(
+    core.post("kmip/listener/a", { address: "127.0.0.1:5697", ca: "own", additional_client_cas: "a" }),
+  );
+  const trusted = readCertificates((await specsOf(core)).at(-1)?.clientAuthorities ?? "");
+  assert.deepEqual(trusted.map((one) => one?.commonName).sort(), ["array", "own"]);
+});
+
+test("moving an address from server_hostnames to server_ips reissues the server's certificate", async () => {
+  const core = await aKmipCore();
+  await done(core.post("kmip/config", { server_hostnames: "a,127.0.0.2", server_ips: "127.0.0.3" }));
+  await done(core.post("kmip/config", { server_hostnames: "a", server_ips: "127.0.0.2,127.0.0.3" }));
+  const [spec] = await specsOf(core);
+  assert.ok(readCertificate(spec?.identity.certificate ?? "")?.native.checkIP("127.0.0.2"));
+});
+
+test("an expired CA issues no credential", async () => {
+  const core = await aKmipCore();
+  await done(core.post("kmip/ca/old/generate", { ttl: 60 }));
+  core.clock.advanceMs(120_000);
+  const { errors } = await core.post("kmip/scope/storage/role/array/credential/generate", { ca: "old" });
+  assert.match(errors.join(), /the CA has expired/);
+});
