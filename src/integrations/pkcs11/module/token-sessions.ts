@@ -20,7 +20,7 @@ export class RejectedPinError extends TokenError {
   constructor(token: string, pinName: string) {
     super(
       "PIN refused",
-      `the token ${token} rejected the PIN: Coffer does not send it again until it changes`,
+      `the token ${token} rejected the PIN: Coffer does not send it again until the node restarts`,
     );
     this.pinName = pinName;
   }
@@ -83,6 +83,8 @@ export class TokenSessions {
   readonly #open = new Map<bigint, OpenToken>();
   /** The name of the PIN that each slot has received since the library was initialized. */
   readonly #pinNames = new Map<bigint, string>();
+  /** Requests that were queued before a rejection do not list it. */
+  readonly #rejectedPins = new Set<string>();
   /** By address. */
   readonly #tokens = new Map<string, TokenInfo>();
 
@@ -126,7 +128,8 @@ export class TokenSessions {
     this.#initialize();
     const token = this.#tokenAt(address);
     const pinName = encodeHex(sha256(Buffer.concat([Buffer.from(`${token.serial}\0`), pin])));
-    if (rejectedPins.includes(pinName)) throw new RejectedPinError(token.label, pinName);
+    if (rejectedPins.includes(pinName) || this.#rejectedPins.has(pinName))
+      throw new RejectedPinError(token.label, pinName);
     if ((this.#pinNames.get(token.slot) ?? pinName) !== pinName) {
       // A login applies to all sessions of a process, and SoftHSM caches the PIN until it is finalized.
       this.close();
@@ -174,10 +177,10 @@ export class TokenSessions {
         bytes.fill(0);
       }
     } catch (error) {
+      const isRejected = hasCode(error, ...PIN_REJECTIONS);
+      if (isRejected) this.#rejectedPins.add(pinName);
       this.#cryptoki.call("C_CloseAllSessions", slot);
-      if (error instanceof CryptokiError && PIN_REJECTIONS.includes(error.code))
-        throw new RejectedPinError(label, pinName);
-      throw error;
+      throw isRejected ? new RejectedPinError(label, pinName) : error;
     }
   }
 

@@ -70,7 +70,7 @@ test("a wrong PIN is sent once, whatever is tried again, in a new process too", 
   const { find, module, notes } = standIn();
   const rejected = failsAs(
     "PIN refused",
-    /the token stand-in rejected the PIN: Coffer does not send it again until it changes/,
+    /the token stand-in rejected the PIN: Coffer does not send it again until the node restarts/,
   );
   for (let attempt = 0; attempt < 3; attempt++) await assert.rejects(find("any", "wrong"), rejected);
   module.close();
@@ -110,3 +110,9 @@ function isAlive(pid: number): boolean {
     return false;
   }
 }
+
+test("concurrent requests send a wrong PIN only once", async () => {
+  const { find, notes } = standIn();
+  await Promise.allSettled([1, 2, 3].map(() => find("any", "wrong")));
+  assert.deepEqual(notes("logins"), ["wrong"]);
+});
