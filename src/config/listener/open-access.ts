@@ -43,7 +43,7 @@ export const LISTENER_TELEMETRY = {
     }),
     disallow_metrics: used("Disable metrics.", { defaultValue: "false", reloads: true }),
     metrics_only: used("Serve only metrics.", { defaultValue: "false", reloads: true }),
-    metrics_path: used("Additional metrics path, such as /metrics. Requires metrics_only.", {
+    metrics_path: used("Metrics path instead of /v1/sys/metrics, such as /metrics. Requires metrics_only.", {
       reloads: true,
     }),
   },

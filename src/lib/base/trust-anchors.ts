@@ -5,15 +5,19 @@
 import { concatBytes } from "./bytes.ts";
 import { cleanPem, pemBlocks, pemOf } from "./pem.ts";
 
+const TRUSTED = "TRUSTED CERTIFICATE";
 /** X509_CERT_AUX, as `openssl x509 -trustout -addtrust serverAuth -addtrust clientAuth` writes it. */
 const TRUSTED_FOR_TLS = Uint8Array.fromHex("30163014" + "06082b06010505070301" + "06082b06010505070302");
 
 /** For the option `ca` of a TLS context. In one string, a corrupt certificate would hide all later ones. */
 export function trustAnchors(source: string | Uint8Array): string[] {
-  const anchors = pemBlocks(source).filter(({ label }) => /^(X509 )?CERTIFICATE$/.test(label));
+  const anchors = pemBlocks(source).filter(({ label }) => /^(X509 |TRUSTED )?CERTIFICATE$/.test(label));
   // Node treats an empty string as no option, and would trust every public CA.
   if (anchors.length === 0) return [cleanPem(source) || "\n"];
-  return anchors.map(({ der }) => `${pemOf("TRUSTED CERTIFICATE", concatBytes(der, TRUSTED_FOR_TLS))}\n`);
+  return anchors.map(({ label, der }) => {
+    const trusted = label === TRUSTED ? der : concatBytes(der, TRUSTED_FOR_TLS);
+    return `${pemOf(TRUSTED, trusted)}\n`;
+  });
 }
 
 /** TLS client options that trust only these certificates, as CAs or as a server's own. */

@@ -39,6 +39,7 @@ export function renewalReason(
   if (required.authority.isRevoked(leaf.serialNumber)) return "it was revoked";
   const names = namesOf(leaf);
   if (!required.names.every((name) => names.includes(name))) return "it is missing a requested name";
+  if (!names.every((name) => required.names.includes(name))) return "it has a name that is not requested";
   return partOfLife(current, nowMs) >= RENEWED_AT - spread * SPREAD ? "it expires soon" : undefined;
 }
 

@@ -9,6 +9,7 @@ import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { CertificateFile, describeCertificate, leafOf, type NewCertificate } from "./certificate-file.ts";
+import { followMovedListeners } from "./moved-listeners.ts";
 import { certificateNames } from "./served-listener.ts";
 
 export interface StartCertificatesOptions {
@@ -21,12 +22,17 @@ export interface StartCertificatesOptions {
 /** Makes sure that each listener with `tls_issuer` has a certificate that clients can check. */
 export async function prepareStartCertificates(options: StartCertificatesOptions): Promise<void> {
   const { config, dataDirectory, wallMs, logger } = options;
-  for (const [at, { tls, address }] of config.listeners.entries()) {
-    if (!tls?.issuer) continue;
+  const wanted = config.listeners.map(
+    ({ tls, address }) =>
+      tls?.issuer && certificateNames(tls.issuer, { ...config.addresses, host: address.host }),
+  );
+  followMovedListeners(dataDirectory, wanted, wallMs);
+  for (const [at, { tls }] of config.listeners.entries()) {
+    const names = wanted[at];
+    if (!tls?.issuer || !names) continue;
     const file = new CertificateFile(dataDirectory, at);
     const last = file.read();
     if (last && leafOf(last).notAfterMs > wallMs) continue;
-    const names = certificateNames(tls.issuer, { ...config.addresses, host: address.host });
     const given = configured(tls);
     const made = given ?? (await selfSigned(names));
     file.write(made);

@@ -89,3 +89,9 @@ test("a corrupt certificate does not hide the later CAs of a bundle", async () =
   await using strict = await aFront({ tls: { ...pair, clientCa, requireClientCertificate: true } });
   assert.equal(await statusFor(intermediate, strict.port), "HTTP/1.1 200 OK");
 });
+
+test("a bundle can mix plain certificates with those that have trust settings", async () => {
+  const caBytes = Buffer.from(trustAnchors(caPem).join("") + stranger.own.pem);
+  using client = new VaultClient({ address, retries: 0, tls: { caBytes } });
+  assert.ok(await client.read("a"));
+});

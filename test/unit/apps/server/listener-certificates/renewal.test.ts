@@ -71,3 +71,8 @@ test("only the server's user may read the key, and clients trust the former CA f
   assert.deepEqual([chain, authorities], [[leaf.der], [ca.own.der, former]]);
   assert.doesNotMatch(readFileSync(file.authoritiesPath, "utf8"), /PRIVATE/);
 });
+
+test("a certificate is renewed when one of its names is removed", () => {
+  const fewer = { ...wanted, names: ["a.example.org"] };
+  assert.equal(renewalReason(current, fewer, on(1)), "it has a name that is not requested");
+});

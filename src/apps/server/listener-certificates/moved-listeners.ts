@@ -1,0 +1,36 @@
+// Certificate files are numbered by the position of their listener, which changes when another listener is
+// added or removed. A sealed node cannot request a new certificate, so it finds the old one by its names.
+import { readdirSync } from "node:fs";
+import { CertificateFile, type ListenerCertificate, leafOf, namesOf } from "./certificate-file.ts";
+
+type Names = readonly string[] | undefined;
+
+/** @param wanted the names of each listener; undefined for one without `tls_issuer` */
+export function followMovedListeners(dataDirectory: string, wanted: readonly Names[], nowMs: number): void {
+  if (!wanted.some(Boolean)) return;
+  const stored = storedCertificates(dataDirectory, nowMs);
+  const unused = new Map([...stored].filter(([at, certificate]) => !fits(certificate, wanted[at])));
+  for (const [at, names] of wanted.entries()) {
+    const moved = fits(stored.get(at), names) ? undefined : [...unused].find(([, one]) => fits(one, names));
+    if (moved === undefined) continue;
+    const [from, certificate] = moved;
+    unused.delete(from);
+    new CertificateFile(dataDirectory, at).write(certificate);
+  }
+}
+
+/** Those that have not expired, by the index of their listener. */
+function storedCertificates(dataDirectory: string, nowMs: number): Map<number, ListenerCertificate> {
+  const stored = new Map<number, ListenerCertificate>();
+  for (const name of readdirSync(dataDirectory)) {
+    const at = Number(/^listener-(\d+)\.pem$/.exec(name)?.[1]) - 1;
+    const certificate = at >= 0 ? new CertificateFile(dataDirectory, at).read() : undefined;
+    if (certificate && leafOf(certificate).notAfterMs > nowMs) stored.set(at, certificate);
+  }
+  return stored;
+}
+
+function fits(certificate: ListenerCertificate | undefined, names: Names): boolean {
+  if (certificate === undefined || names === undefined) return false;
+  return new Set(namesOf(leafOf(certificate))).symmetricDifference(new Set(names)).size === 0;
+}
