@@ -1,12 +1,12 @@
 // Writes every request and response to all enabled audit devices, and fails requests that no device has
 // recorded. Each request thread has its own broker; all of them append to the same files.
 import { EMPTY_BYTES, utf8 } from "#lib/base/bytes.ts";
-import { andThen, isPromise, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
+import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { AuditLog, AuditOutcome, AuditSubject } from "../model/audit-log.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { ActiveDevice, entryOf, hashedValuesOf } from "./active-device.ts";
+import { AuditBatch, auditFailed, isAnyRecorded } from "./audit-batch.ts";
 import type { AuditDevice, AuditMeter, Scheduler } from "./audit-device.ts";
 import { AuditedHeaders } from "./audited-headers.ts";
 import type { DeviceRequest, StoredDevice } from "./device-record.ts";
@@ -17,89 +17,6 @@ import { type AuditEntry, type EntryKind, hasLargeData } from "./entry/audit-ent
 import { MountTexts } from "./entry/mount-text.ts";
 import { TimeText } from "./entry/timestamp.ts";
 import { FailureLog } from "./failure-log.ts";
-
-interface AuditBatchOptions {
-  devices: readonly ActiveDevice[];
-  meter: AuditMeter;
-  monotonicMs(): number;
-}
-
-/** The entries of one event loop turn: one append per device, one result for all waiting requests. */
-class AuditBatch {
-  readonly devices: readonly ActiveDevice[];
-  readonly #options: AuditBatchOptions;
-  readonly #lines: string[];
-  readonly #counts = { request: 0, response: 0 };
-  readonly #waiting: Partial<Record<EntryKind, Promise<void>>> = {};
-  readonly #verdict = Promise.withResolvers<boolean>();
-  readonly #startedAtMs: number;
-  #length = 0;
-
-  constructor(options: AuditBatchOptions) {
-    this.#options = options;
-    this.devices = options.devices;
-    this.#lines = options.devices.map(() => "");
-    this.#startedAtMs = options.monotonicMs();
-  }
-
-  /** Number of characters that are waiting to be written. */
-  get length(): number {
-    return this.#length;
-  }
-
-  /**
-   * @param lines one for each device, in their order
-   * @returns resolves once a device has recorded the entry. Rejects with VaultError audit_failed
-   */
-  add(kind: EntryKind, lines: readonly string[]): Promise<void> {
-    lines.forEach((line, at) => {
-      this.#lines[at] += line;
-      this.#length += line.length;
-    });
-    this.#counts[kind]++;
-    this.#waiting[kind] ??= this.#verdict.promise.then((isKept) => {
-      if (!isKept) throw auditFailed(kind);
-    });
-    return this.#waiting[kind];
-  }
-
-  write(): void {
-    const count = this.#counts.request + this.#counts.response;
-    const taken = this.devices.map((device, at) => device.append(Buffer.from(this.#lines[at] ?? ""), count));
-    this.#lines.length = 0;
-    this.#settle(taken);
-  }
-
-  #settle(taken: readonly MaybePromise<boolean>[]): void {
-    if (taken.includes(true)) {
-      this.#decide(true);
-      return;
-    }
-    const later = taken.filter((each) => isPromise(each));
-    let open = later.length;
-    if (open === 0) this.#decide(false);
-    for (const each of later) {
-      void each.then((isTaken) => {
-        open--;
-        if (isTaken || open === 0) this.#decide(isTaken);
-      });
-    }
-  }
-
-  #decide(isKept: boolean): void {
-    const { meter, monotonicMs } = this.#options;
-    const tookMs = monotonicMs() - this.#startedAtMs;
-    for (const kind of ["request", "response"] as const) {
-      if (this.#counts[kind] > 0) meter.entries(kind, this.#counts[kind], tookMs, isKept);
-      this.#counts[kind] = 0;
-    }
-    this.#verdict.resolve(isKept);
-  }
-}
-
-function auditFailed(kind: EntryKind): VaultError {
-  return new VaultError("audit_failed", `failed to audit ${kind}, cannot continue`);
-}
 
 export interface AuditBrokerOptions extends Pick<CoreThread, "cache" | "logger" | "clock"> {
   factory: DeviceFactory;
@@ -237,17 +154,41 @@ export class AuditBroker implements AuditLog {
     const { devices } = this.#set;
     if (devices.length === 0) return undefined;
     if (!hasLargeData(subject, outcome)) return this.#append(kind, subject, outcome);
-    return this.#prepare(devices, subject, outcome).then(() => this.#append(kind, subject, outcome));
+    return this.#recordLarge(kind, subject, outcome);
   }
 
-  async #prepare(
-    devices: readonly ActiveDevice[],
-    subject: AuditSubject,
-    outcome: AuditOutcome,
-  ): Promise<void> {
+  async #recordLarge(kind: EntryKind, subject: AuditSubject, outcome: AuditOutcome): Promise<void> {
     const pause = timeSlices();
-    // A failure here recurs in `#line`, which reports it.
-    for (const { entry } of devices) await entry?.prepare(subject, outcome, pause).catch(() => {});
+    let length = 0;
+    for (const { entry } of this.#set.devices) {
+      // A failure here recurs in `#line`, which reports it.
+      length += (await entry?.prepare(subject, outcome, pause).catch(() => 0)) ?? 0;
+      if (length > MAX_TURN_LENGTH) return await this.#appendSingly(kind, subject, outcome);
+    }
+    await this.#append(kind, subject, outcome);
+  }
+
+  /** One device at a time, so that neither the stall nor the memory in use grows with their number. */
+  async #appendSingly(kind: EntryKind, subject: AuditSubject, outcome: AuditOutcome): Promise<void> {
+    const { meter, clock } = this.#options;
+    const [pause, startedAtMs] = [timeSlices(), clock.monotonicMs()];
+    const results = new Map<ActiveDevice, MaybePromise<boolean>>();
+    // The devices may change during each pause.
+    const next = (): ActiveDevice | undefined => this.#set.devices.find((one) => !results.has(one));
+    for (let device = next(); device !== undefined; device = next()) {
+      const { path, entry } = device;
+      await entry?.prepare(subject, outcome, pause).catch(() => 0);
+      await pause();
+      const bytes = Buffer.from(
+        this.#line(path, () => entry?.line(kind, subject, outcome, this.#now()) ?? "", kind),
+      );
+      await pause();
+      if (device === next()) results.set(device, device.append(bytes, 1));
+      await pause();
+    }
+    const isKept = results.size === 0 || (await isAnyRecorded([...results.values()]));
+    meter.entries(kind, 1, clock.monotonicMs() - startedAtMs, isKept);
+    if (!isKept) throw auditFailed(kind);
   }
 
   #append(kind: EntryKind, subject: AuditSubject, outcome: AuditOutcome): MaybePromise<void> {

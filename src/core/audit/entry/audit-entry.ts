@@ -33,6 +33,9 @@ interface RequestText {
   tail: string;
 }
 
+/** Longer text is built again for the response, or every device would hold its copy at the same time. */
+const MAX_CACHED_LENGTH = 4 * 1024 * 1024;
+
 /** Whether building the entry in one step would stall the thread. Such an entry needs `prepare`. */
 export function hasLargeData({ request }: AuditSubject, { response }: AuditOutcome): boolean {
   return (
@@ -53,14 +56,15 @@ export class AuditEntry {
     this.#response = new ResponseText({ ...options, auth: this.#auth });
   }
 
-  /** Hashes the data of the entry in time slices, ahead of `line`. */
-  async prepare(subject: AuditSubject, { response }: AuditOutcome, pause: Pause): Promise<void> {
+  /** Hashes the data of the entry in time slices, ahead of `line`. @returns about the line's length */
+  async prepare(subject: AuditSubject, { response }: AuditOutcome, pause: Pause): Promise<number> {
     const { parameters } = subject.request;
     if (parameters.size > 0 && !this.#requests.has(subject)) {
       const data = await new LargeDataText(this.#requestRules(subject), pause).ofMembers(parameters);
       this.#requests.set(subject, this.#describe(subject, data));
     }
-    if (response) await this.#response.prepare(subject, response, pause);
+    const responseLength = response ? await this.#response.prepare(subject, response, pause) : 0;
+    return responseLength + (this.#requests.get(subject)?.tail.length ?? 0);
   }
 
   /** The whole line, including the newline. */
@@ -88,6 +92,7 @@ export class AuditEntry {
       text = this.#describe(subject, parametersText(subject.request.parameters, this.#requestRules(subject)));
       this.#requests.set(subject, text);
     }
+    if (text.tail.length > MAX_CACHED_LENGTH) this.#requests.delete(subject);
     return `${text.head}"operation":"${operation}",${text.tail}`;
   }
 

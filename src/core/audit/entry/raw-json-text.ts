@@ -42,7 +42,6 @@ export class RawJsonText {
 
   text(): string {
     this.advance(this.#bytes.length);
-    this.#flush(this.#at);
     return this.#text;
   }
 
@@ -50,6 +49,7 @@ export class RawJsonText {
   advance(bytes: number): boolean {
     const end = Math.min(this.#at + bytes, this.#bytes.length);
     while (this.#at < end) this.#step(this.#bytes[this.#at] ?? 0);
+    this.#flush(this.#at);
     return this.#at < this.#bytes.length;
   }
 

@@ -36,12 +36,14 @@ export class ResponseText {
     this.#options = options;
   }
 
-  /** Builds the text of large data in time slices, ahead of `of`. */
-  async prepare(subject: AuditSubject, result: CoreResponse, pause: Pause): Promise<void> {
+  /** Builds the text of large data in time slices, ahead of `of`. @returns its length */
+  async prepare(subject: AuditSubject, result: CoreResponse, pause: Pause): Promise<number> {
     const data = this.#dataOf(result);
-    if (!data) return;
+    if (!data) return 0;
     const rules = dataRules(subject, this.#options, this.#options.mounts.of(subject.mount).clearResponseKeys);
-    this.#prepared.set(result, await new LargeDataText(rules, pause).of(data, false));
+    const text = this.#prepared.get(result) ?? (await new LargeDataText(rules, pause).of(data, false));
+    this.#prepared.set(result, text);
+    return text.length;
   }
 
   of(subject: AuditSubject, { response, error }: AuditOutcome): string {

@@ -57,3 +57,26 @@ test("a large response is recorded with every value hashed", async () => {
   const list: string[] = scratch.entries("a.log").at(-1)?.response.data.list;
   assert.equal(list.filter((one) => one.startsWith("hmac-sha256:")).length, STRINGS.length);
 });
+
+const hugeSubject = () => aSubject({ parameters: new Map([["pad", raw(Array(60_000).fill("a"))]]) });
+
+test("every device records a huge request in both of its entries", async () => {
+  using scratch = new ScratchDirectory();
+  const declared = ["a", "b"].map((name) => declaredFile(`${name}/`, scratch.file(name)));
+  const { audit, core } = await auditedCore({ declared });
+  core.thread.cache.refresh();
+  const subject = hugeSubject();
+  await audit.request(subject, {});
+  await audit.response(subject, {});
+  const lengths = ["a", "b"].flatMap((name) =>
+    scratch.entries(name).map(({ request }) => request.data.pad.length),
+  );
+  assert.deepEqual(lengths, Array(4).fill(60_000));
+});
+
+test("a huge request fails if no device records it", async () => {
+  using scratch = new ScratchDirectory();
+  const { audit, core } = await auditedCore({ declared: [declaredFile("a/", scratch.file("."))] });
+  core.thread.cache.refresh();
+  await assert.rejects(async () => await audit.request(hugeSubject(), {}), /failed to audit request/);
+});
