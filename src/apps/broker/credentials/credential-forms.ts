@@ -1,6 +1,6 @@
 // The forms in which a response may contain a credential, each with the text that overwrites it.
 import { type Filling, withCredentials } from "./fill-in.ts";
-import { inUrlOf, type RequestHead } from "./place-credential.ts";
+import { basicOf, inUrlOf, type RequestHead } from "./place-credential.ts";
 
 export interface CredentialForm {
   /** Its special characters also match their escapes. */
@@ -15,10 +15,33 @@ export interface CredentialForm {
 export function formsOfAll(head: RequestHead, fillings: readonly Filling[]): readonly CredentialForm[] {
   // In a Basic header, the encoding of the password depends on the length of the real username.
   const sent = withCredentials(head, fillings);
-  return fillings
+  const forms = fillings
     .flatMap((filling) => secretsOf(sent, filling))
     .sort((one, other) => other.text.length - one.text.length)
     .flatMap(({ text, placeholder, inRequest }) => formsOf(text, placeholder, inRequest));
+  return [...fillings.flatMap((filling) => basicForm(head, sent, filling) ?? []), ...forms];
+}
+
+/**
+ * Git LFS sends back the Basic header that the API has repeated, so it must decode to the placeholder again.
+ * That includes the characters at the credential's edges, which the other base64 forms omit.
+ */
+function basicForm(
+  head: RequestHead,
+  sent: RequestHead,
+  { service: { placeholder }, credential }: Filling,
+): CredentialForm | undefined {
+  const pairOf = ({ headers }: RequestHead): Buffer =>
+    Buffer.from(basicOf(headers.authorization ?? "")?.pair ?? "");
+  const [own, real] = [pairOf(head), pairOf(sent)];
+  const start = own.lastIndexOf(placeholder);
+  const end = start + Buffer.byteLength(placeholder);
+  // A form without the whole credential would let a client confirm guesses of a part.
+  if (start < 0 || own.length !== real.length || real.toString("utf8", start, end) !== credential)
+    return undefined;
+  const groupsOf = (pair: Buffer): string =>
+    pair.toString("base64", start - (start % 3), Math.ceil(end / 3) * 3);
+  return { secret: groupsOf(real), cover: Buffer.from(groupsOf(own)), mayWrap: true };
 }
 
 interface Secret {

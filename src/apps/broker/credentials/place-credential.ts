@@ -139,7 +139,7 @@ function isInFormat(sent: string, { place, placeFormat, placeholder }: Service):
   );
 }
 
-function basicOf(header: string): { readonly scheme: string; readonly pair: string } | undefined {
+export function basicOf(header: string): { readonly scheme: string; readonly pair: string } | undefined {
   const [, scheme, encoded = ""] = /^(basic\s+)(.+)$/i.exec(header) ?? [];
   return scheme === undefined ? undefined : { scheme, pair: Buffer.from(encoded, "base64").toString() };
 }

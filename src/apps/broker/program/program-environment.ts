@@ -96,8 +96,7 @@ function gitVariables(environment: Environment, services: readonly UsableService
     const header = `Authorization: Basic ${Buffer.from(`x-access-token:${placeholder}`).toString("base64")}`;
     return [
       [`http.https://${host}/.extraHeader`, header],
-      [`url.https://${host}/.insteadOf`, `git@${host}:`],
-      [`url.https://${host}/.insteadOf`, `ssh://git@${host}/`],
+      ...sshPrefixes(host).map((prefix) => [`url.https://${host}/.insteadOf`, prefix]),
     ];
   });
   const numbered = settings.flatMap(([key, value], at) => [
@@ -105,6 +104,12 @@ function gitVariables(environment: Environment, services: readonly UsableService
     [`GIT_CONFIG_VALUE_${before + at}`, value],
   ]);
   return { ...Object.fromEntries(numbered), GIT_CONFIG_COUNT: String(before + settings.length) };
+}
+
+/** @param host may have a port, which is that of HTTPS */
+function sshPrefixes(host: string): readonly string[] {
+  const name = host.replace(/:\d+$/, "");
+  return [`git@${name}:`, `ssh://git@${name}/`, `ssh://git@${name}:22/`, `git+ssh://git@${name}/`];
 }
 
 /** One per host. Services whose variables are in effect come first, so that Git uses the same account. */

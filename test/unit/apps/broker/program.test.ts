@@ -1,5 +1,6 @@
 // What `broker run` gives to a program.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import files from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
 import type { AddressInfo } from "node:net";
@@ -68,15 +69,26 @@ test("hosts that programs ask without the proxy are named", () => {
 test("settings of git that are there already stay", () => {
   const before = { GIT_CONFIG_COUNT: "1", GIT_CONFIG_KEY_0: "user.name", GIT_CONFIG_VALUE_0: "Ann" };
   const environment = programEnvironment(before, [github], access);
-  assert.deepEqual([environment.GIT_CONFIG_COUNT, environment.GIT_CONFIG_KEY_0], ["4", "user.name"]);
+  assert.deepEqual([environment.GIT_CONFIG_COUNT, environment.GIT_CONFIG_KEY_0], ["6", "user.name"]);
   assert.equal(environment.GIT_CONFIG_KEY_1, "http.https://github.com/.extraHeader");
 });
+
+for (const prefix of ["git@github.com:", "ssh://git@github.com:22/", "git+ssh://git@github.com/"])
+  test(`Git rewrites ${prefix} to the service's HTTPS port`, () => {
+    const env = programEnvironment(
+      { PATH: process.env.PATH },
+      [{ ...github, hosts: ["github.com:8443"] }],
+      access,
+    );
+    const url = execFileSync("git", ["ls-remote", "--get-url", `${prefix}a/b`], { env, encoding: "utf8" });
+    assert.equal(url, "https://github.com:8443/a/b\n");
+  });
 
 test("Git uses the same service as the variable that two services set", () => {
   const environment = programEnvironment({}, [github, { ...github, placeholder: "ghp_work" }], access);
   assert.deepEqual(
     [environment.GITHUB_TOKEN, environment.GIT_CONFIG_COUNT, environment.GIT_CONFIG_VALUE_0],
-    ["ghp_work", "3", `Authorization: Basic ${btoa("x-access-token:ghp_work")}`],
+    ["ghp_work", "5", `Authorization: Basic ${btoa("x-access-token:ghp_work")}`],
   );
 });
 

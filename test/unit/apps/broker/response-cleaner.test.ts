@@ -229,3 +229,12 @@ test("base64 of a Basic header is redacted if two services fill it", () => {
     assert.ok(!new ResponseCleaner(forms).text(echo).includes(echo.slice(-24, -8)), id);
   }
 });
+
+for (const pair of ["a:KEY", "ab:KEY", "abc:KEY", "KEY:x"])
+  test(`a repeated Basic header of ${pair} becomes the client's own header`, () => {
+    const [placeholder, credential] = ["z".repeat(40), "1".repeat(40)];
+    const header = (key: string) => `Basic ${btoa(pair.replace("KEY", key))}`;
+    const head = { method: "GET", target: "/", headers: { authorization: header(placeholder) } };
+    const forms = formsOfAll(head, [{ service: aService({ placeholder }), credential }]);
+    assert.equal(new ResponseCleaner(forms).text(header(credential)), header(placeholder));
+  });
