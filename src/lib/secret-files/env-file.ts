@@ -89,12 +89,6 @@ export function parseEnv(text: string): Record<string, string> {
   return scanEnv(text).values;
 }
 
-/** Numbers of the lines that yield no value and are neither empty nor comments. */
-export function linesLeftOut(text: string): readonly number[] {
-  const { ignored, unclear } = scanEnv(text);
-  return [...ignored, ...unclear].sort((a, b) => a - b);
-}
-
 function endOfLine(text: string, from: number): number {
   const end = text.indexOf("\n", from);
   return end < 0 ? text.length : end;

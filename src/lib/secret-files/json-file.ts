@@ -5,21 +5,20 @@ import { checkLimit, LIMITS } from "./limits.ts";
 import { UnreadableFile } from "./secret-file.ts";
 
 export function parseJson(text: string): Json {
-  const duplicateAt = scan(text);
+  const duplicateLine = lineOfDuplicateKey(text);
   let data: unknown;
   try {
     data = JSON.parse(text);
   } catch (error) {
     throw new UnreadableFile("not valid", /\((line \d+ column \d+)\)$/.exec(String(error))?.[1]);
   }
-  if (duplicateAt !== undefined)
-    throw new UnreadableFile("duplicate key", `line ${text.slice(0, duplicateAt).split("\n").length}`);
+  if (duplicateLine !== undefined) throw new UnreadableFile("duplicate key", `line ${duplicateLine}`);
   if (!isRecord(data)) throw new UnreadableFile("list");
   return data;
 }
 
-/** Checks the limits. @returns the position of the first duplicate key, of which `JSON.parse` drops one */
-function scan(text: string): number | undefined {
+/** Checks the limits. @returns the line of the first duplicate key, of which `JSON.parse` drops one */
+export function lineOfDuplicateKey(text: string): number | undefined {
   const open: Set<string>[] = [];
   let duplicateAt: number | undefined;
   let [start, end, values] = [0, 0, 0];
@@ -38,7 +37,7 @@ function scan(text: string): number | undefined {
       start = end;
     }
   }
-  return duplicateAt;
+  return duplicateAt === undefined ? undefined : text.slice(0, duplicateAt).split("\n").length;
 }
 
 function unescapedKey(quoted: string): string {

@@ -7,7 +7,7 @@ import { isBitwarden, readBitwarden } from "./bitwarden.ts";
 import { ASSIGNMENT, COMMENT_OR_EMPTY, isBase64, scanEnv } from "./env-file.ts";
 import { FoundItems } from "./found-items.ts";
 import { parseJson } from "./json-file.ts";
-import { isRecord, type Json, recordIn } from "./json-parts.ts";
+import { isRecord, type Json } from "./json-parts.ts";
 import { readKeePass } from "./keepass.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
 import { readNamed } from "./named-values.ts";
@@ -21,6 +21,7 @@ import {
   type TextFormat,
   UnreadableFile,
 } from "./secret-file.ts";
+import { isSopsFile } from "./sops.ts";
 import { readTable } from "./table.ts";
 import { DELIMITER_LINE } from "./table-layout.ts";
 import { parseYaml } from "./yaml-file.ts";
@@ -63,11 +64,6 @@ export async function readSecretFile(given: Given): Promise<SecretFile> {
   return found;
 }
 
-/** SOPS encrypts only the values, so its files parse like plaintext ones. */
-function rejectSops(mac: unknown): void {
-  if (typeof mac === "string" && mac.startsWith("ENC[")) throw new UnreadableFile("encrypted with SOPS");
-}
-
 async function read(given: Given): Promise<SecretFile> {
   const { name, bytes, password } = given;
   checkFileSize(bytes.length);
@@ -77,6 +73,7 @@ async function read(given: Given): Promise<SecretFile> {
   const decoded = textOf(bytes);
   const text = withLineFeeds(decoded);
   if (text.trim() === "") throw new UnreadableFile("nothing in it");
+  if (isSopsFile(text)) throw new UnreadableFile("encrypted with SOPS");
   const title = titleOf(name);
   switch (given.format ?? formatOf(name.toLowerCase(), text)) {
     case "xml":
@@ -209,7 +206,6 @@ async function readYaml(text: string, title: string): Promise<SecretFile> {
 
 function mappingOf(data: unknown): Json {
   if (!isRecord(data)) throw new UnreadableFile(Array.isArray(data) ? "list" : "unknown");
-  rejectSops(recordIn(data, "sops").mac);
   return data;
 }
 
@@ -217,7 +213,6 @@ function readEnv(text: string, title: string, { escapes }: ReadOptions): SecretF
   const lines = text.split("\n", LIMITS.values.max + 1);
   checkLimit(lines.length, LIMITS.values);
   const { values, ignored, replaced, unclear, commented, escaped, trimmed } = scanEnv(text, escapes);
-  rejectSops(values.sops_mac);
   const [ambiguous] = escapes === undefined ? escaped : [];
   const section = ignored.find((line) => SECTION.test(lines[line - 1] ?? ""));
   if (section !== undefined) throw new UnreadableFile("has sections", `line ${section}`);

@@ -14,7 +14,7 @@ import { pgpKeysOf } from "#apps/ui/screens/start/pgp-keys.ts";
 import { commandOf } from "#apps/ui/screens/tools/typed-command.ts";
 import { find, incrementalFind, MAX_FOUND } from "#apps/ui/search/find.ts";
 import { redirectedPath } from "#apps/ui/state/old-address.ts";
-import { formatEnv, linesLeftOut, parseEnv } from "#lib/secret-files/env-file.ts";
+import { formatEnv, parseEnv } from "#lib/secret-files/env-file.ts";
 import { seededRandom } from "#test/seeded-random.ts";
 
 test("an .env file is read as shells and compose files read it", () => {
@@ -42,10 +42,6 @@ SPACED = a b   # not this
     HASH: "#1",
     SPACED: "a b",
   });
-});
-
-test("lines that an .env file should not have are named", () => {
-  assert.deepEqual(linesLeftOut('A=1\r\n\r\nkey: value\n# text\nB="two\nlines"\nnonsense'), [3, 7]);
 });
 
 test("an .env file has no escapes where single quotes suffice, since readers disagree on them", () => {

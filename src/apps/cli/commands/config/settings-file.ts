@@ -4,6 +4,7 @@ import { readProperties, writeProperties } from "#lib/base/properties.ts";
 import { scanEnv } from "#lib/secret-files/env-file.ts";
 import { isRecord } from "#lib/secret-files/json-parts.ts";
 import { UnreadableFile } from "#lib/secret-files/secret-file.ts";
+import { isSopsFile } from "#lib/secret-files/sops.ts";
 import { parseYaml } from "#lib/secret-files/yaml-file.ts";
 import { CliError } from "../../cli-error.ts";
 
@@ -32,6 +33,7 @@ export async function readSettings(
   format: FileFormat,
   warn: Warn = () => {},
 ): Promise<FileSettings> {
+  if (isSopsFile(text)) warn("the file is encrypted with SOPS, so its values are ciphertext");
   if (format === "properties") {
     const all = readProperties(text, (key) => warn(`${key} is set twice; the last value is used`));
     const commented = all.filter(({ comment }) => comment !== "");
@@ -46,11 +48,13 @@ export async function readSettings(
 }
 
 function readEnv(text: string, warn: Warn): Record<string, string> {
-  const { values, ignored, replaced, unclear, commented } = scanEnv(text);
+  const { values, ignored, replaced, unclear, commented, escaped, trimmed } = scanEnv(text);
   if (unclear.length > 0) throw new CliError(`The value on line ${unclear[0]} needs single quotes`);
   if (ignored.length > 0) throw new CliError(`Line ${ignored[0]} does not have the form NAME=value`);
   for (const line of replaced) warn(`the name on line ${line} is set again later; the last value is used`);
   for (const line of commented) warn(`the comment on line ${line} is not part of the value`);
+  for (const line of escaped) warn(`the value on line ${line} keeps its backslashes, as in a shell`);
+  for (const line of trimmed) warn(`the whitespace around the value on line ${line} is removed`);
   return values;
 }
 

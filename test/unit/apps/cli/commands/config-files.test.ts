@@ -131,3 +131,14 @@ for (const [format, text, expected] of [
     assert.match(warnings.join(), expected);
   });
 }
+
+for (const [text, expected] of [
+  ["A='ab\\\\cd'", /keeps its backslashes/],
+  ["A=abc\u00a0", /whitespace/],
+  ["sops_mac=ENC[AES256_GCM,data:DA==,type:str]", /SOPS/],
+] as const)
+  test(`${JSON.stringify(text)} is imported with a warning`, async () => {
+    const warnings: string[] = [];
+    await readSettings(text, "env", (warning) => warnings.push(warning));
+    assert.match(warnings.join(), expected);
+  });
