@@ -4,7 +4,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import { numberOf, textsOf } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { VaultDependency, VaultSecret } from "#lib/templates/vault/dependency.ts";
-import { chainAmong } from "#lib/templates/vault/issuer-chain.ts";
+import { chainsAmong } from "#lib/templates/vault/issuer-chain.ts";
 import type { EarlierCertificate, Entry } from "./secret-entry.ts";
 
 const ISSUING_ENDPOINT = /\/(?:cel\/|issuer\/[^/]+\/)?(?:(?:issue|sign|sign-verbatim)\/[^/]+|sign-verbatim)$/;
@@ -57,6 +57,7 @@ async function withIssuers(
   const chains: (readonly string[])[] = [];
   for (const id of ids)
     chains.push(textsOf((await client.read(`${mountOf(call)}/issuer/${id}/json`))?.data?.ca_chain));
-  const caChain = chainAmong(chains, response, call.data);
+  const [caChain, ...others] = chainsAmong(chains, response, call.data);
+  if (others.length > 0) return reused;
   return caChain && { ...reused, response: { ...response, caChain }, issuersFrom: undefined };
 }

@@ -9,7 +9,12 @@ import { Backoff } from "../process/backoff.ts";
 import { FileWatcher } from "../process/file-watcher.ts";
 import type { HeapLimiter } from "../process/heap-limiter.ts";
 import type { TemplateText, WaitSettings } from "../settings/template-blocks.ts";
-import { type CertificateCalls, type CertificateUse, reusableCertificate } from "./certificate-reuse.ts";
+import {
+  type CertificateCalls,
+  type CertificateUse,
+  literalCallsIn,
+  reusableCertificate,
+} from "./certificate-reuse.ts";
 import type { VaultResponses } from "./vault-responses.ts";
 
 export interface LiveTemplateOptions {
@@ -56,6 +61,7 @@ export class LiveTemplate implements Disposable {
   readonly #usesCertificates: boolean;
   readonly #usesIssuers: boolean;
   readonly #otherOutputs: readonly string[];
+  readonly #literalCalls: ReadonlySet<string>;
   readonly #files: LocalFiles;
   readonly #readFiles = new FileWatcher(() => this.#schedule());
   readonly #backoff = new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS);
@@ -81,6 +87,7 @@ export class LiveTemplate implements Disposable {
     this.#usesCertificates = contents.includes("pkiCert");
     this.#usesIssuers = contents.includes(".CA");
     this.#otherOutputs = [...contents.toString().matchAll(WRITTEN_FILE)].map(([, path = ""]) => path);
+    this.#literalCalls = literalCallsIn(contents.toString());
     this.#template = new Template(contents, {
       name,
       ...(text.leftDelimiter !== undefined && { leftDelimiter: text.leftDelimiter }),
@@ -207,6 +214,7 @@ export class LiveTemplate implements Disposable {
       destination: this.#options.destination,
       otherOutputs: this.#otherOutputs,
       usesIssuers: this.#usesIssuers,
+      literalCalls: this.#literalCalls,
     };
   }
 

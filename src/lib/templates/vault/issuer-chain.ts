@@ -6,13 +6,13 @@ import type { VaultResponse } from "./dependency.ts";
 /**
  * @param chains the `ca_chain` of each issuer, which starts with the issuer's own certificate
  * @param data the parameters of the `pkiCert` call
- * @returns undefined if none of the issuers has signed the certificate
+ * @returns none if no issuer has signed the certificate, and several if its issuer is unknown
  */
-export function chainAmong(
+export function chainsAmong(
   chains: readonly (readonly string[])[],
   { certificate, caChain: known }: VaultResponse & { readonly kind: "certificate" },
   data: Readonly<Record<string, string>>,
-): string[] | undefined {
+): string[][] {
   const [leaf] = readCertificates(certificate);
   const omitsRoots = /^(?:1|t|true)$/i.test(data.remove_roots_from_chain ?? "");
   const matching = chains
@@ -22,7 +22,8 @@ export function chainAmong(
     .map((chain) => chain.filter((one, at) => at === 0 || !omitsRoots || !isSignedBy(one, one)))
     .map((chain) => chain.map(({ der }) => `${pemOf("CERTIFICATE", der)}\n`));
   // Cross-signed and reissued CAs share their key.
-  return matching.find(([issuer]) => issuer === known[0]) ?? matching[0];
+  const inFile = matching.find(([issuer]) => issuer === known[0]);
+  return inFile ? [inFile] : matching;
 }
 
 function isSignedBy({ native }: Certificate, { native: issuer }: Certificate): boolean {

@@ -257,3 +257,15 @@ test("a reused certificate gets the part of its chain that the files lack", asyn
   await run("q.shop", "{{ len .CAChain }}");
   assert.equal(read("web.pem"), "2");
 });
+
+test("a restart finds the key of a call that is inside the block of another secret", async () => {
+  statuses.set("/v1/kv/a", { json: { data: { a: "b" } } });
+  const contents =
+    '{{ with secret "kv/a" }}{{ (pkiCert "pki/issue/web" "common_name=r.shop").Key }}{{ end }}';
+  const nested = `template { destination = "${folder}/nested" contents = ${JSON.stringify(contents)} }`;
+  const settings = settingsFor("r.shop", { plain: "{{ .Cert }}" }, true, nested);
+  await prepare("r.shop");
+  const before = issued;
+  for (const _ of ["start", "restart"]) await new Agent(settings, recordingLogger()).run();
+  assert.equal(issued - before, 1);
+});
