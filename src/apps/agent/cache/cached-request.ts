@@ -68,3 +68,12 @@ export function pathOf(target: string): string {
 export function fullPath(namespace: string, path: string): string {
   return namespace === "" || namespace === "root" ? path : `${namespace}/${path}`;
 }
+
+/** The server then only describes the path. */
+export function asksForHelp({ method, target }: RelayedRequest): boolean {
+  return method === "HELP" || new URLSearchParams(target.replace(/^[^?]*/, "")).has("help");
+}
+
+export function isUpdate(request: RelayedRequest): boolean {
+  return (request.method === "POST" || request.method === "PUT") && !asksForHelp(request);
+}

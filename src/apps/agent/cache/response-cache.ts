@@ -14,10 +14,10 @@ import type { AgentState } from "../persist/agent-state.ts";
 import { COUNTED_REQUEST_MS, Limiter } from "../process/backoff.ts";
 import { RefreshSchedule } from "../secrets/refresh-schedule.ts";
 import { jsonObjectOf, wholeOrStream } from "./bodies.ts";
-import { type CachedRequest, cachedRequest, fullPath, isCacheable } from "./cached-request.ts";
+import { type CachedRequest, cachedRequest, fullPath, isCacheable, isUpdate } from "./cached-request.ts";
 import { type CachedResponse, type Grant, grantOf } from "./cached-response.ts";
 import { CachedResponses, type CacheLimits } from "./cached-responses.ts";
-import { revocationOf } from "./revocation.ts";
+import { mayRevokeAnyToken, revocationOf } from "./revocation.ts";
 
 export interface ResponseCacheOptions {
   /** Without a token. A new login may replace it. */
@@ -79,8 +79,8 @@ export class ResponseCache implements Disposable {
     const request = cachedRequest(relayed);
     if (!isCacheable(relayed)) return await this.#revoking(request, relayed, await send(relayed));
     // An orphan token stays cached after the token that requested it is revoked.
-    if (this.#hasOrphanFor(request) && (await this.#isRevoked(request)))
-      return await this.#ask(request, relayed, send);
+    if (this.#hasOrphanFor(request) && !(await this.#isAccepted(request)))
+      return withHeaders(await send(relayed), { "x-cache": "MISS" });
     const found = this.#find(request);
     if (found !== undefined) return found;
     const first = this.#underWay.get(request.key);
@@ -165,12 +165,13 @@ export class ResponseCache implements Disposable {
 
   async #revoking(
     request: CachedRequest,
-    { body }: RelayedRequest,
+    relayed: RelayedRequest,
     response: HttpResponse,
   ): Promise<HttpResponse> {
-    const revocation = response.status < 300 ? revocationOf({ ...request, body }) : undefined;
+    const isDone = response.status < 300 && isUpdate(relayed);
+    const revocation = isDone ? revocationOf({ ...request, body: relayed.body }) : undefined;
     if (revocation !== undefined) this.#cached.revoke(revocation);
-    if (revocation?.kind === "accessor" || revocation?.kind === "lease prefix") await this.#checkOwnTokens();
+    if (revocation !== undefined && mayRevokeAnyToken(revocation)) await this.#checkOwnTokens();
     return withHeaders(response, { "x-cache": "MISS" });
   }
 
@@ -192,10 +193,18 @@ export class ResponseCache implements Disposable {
   }
 
   /** False if the server is unavailable, or only denies the lookup. */
-  async #isRevoked({ token, namespace }: CachedRequest): Promise<boolean> {
+  #isRevoked(request: CachedRequest): Promise<boolean> {
+    return this.#readAs(request, "auth/token/lookup-self").then(() => false, isInvalidToken);
+  }
+
+  /** False if the server is unavailable. Listing the visible mounts needs a valid token, but no policy. */
+  #isAccepted(request: CachedRequest): Promise<boolean> {
+    return this.#readAs(request, "sys/internal/ui/mounts").then(Boolean, () => false);
+  }
+
+  #readAs({ token, namespace }: CachedRequest, path: string): Promise<unknown> {
     const access = { token: Secret.ofText(token), namespace, retries: 0, timeoutMs: LOOKUP_TIMEOUT_MS };
-    const lookup = this.#options.client().with(access).read("auth/token/lookup-self");
-    return await lookup.then(() => false, isInvalidToken);
+    return this.#options.client().with(access).read(path);
   }
 
   /** Caches logins, and responses to its own token or a cached one. It renews no leases of other tokens. */

@@ -46,5 +46,11 @@ export function revocationOf({ path, namespace = "", token, body }: RevokingRequ
 }
 
 function textIn(body: Uint8Array | undefined, name: string): string {
-  return textOf(jsonObjectOf(body)?.[name]);
+  const json = jsonObjectOf(body);
+  return textOf(json ? json[name] : new URLSearchParams(new TextDecoder().decode(body)).get(name));
+}
+
+/** Whether it can affect a token that it does not name. */
+export function mayRevokeAnyToken({ kind, value }: Revocation): boolean {
+  return kind === "accessor" || kind === "lease prefix" || (kind === "lease" && value.startsWith("auth/"));
 }

@@ -1,5 +1,4 @@
 // Serves local clients: forwards most requests to the server and handles the agent's own endpoints.
-import { rmSync } from "node:fs";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
@@ -22,7 +21,7 @@ import { originFormOf, rawPathOf } from "#lib/http/request-target.ts";
 import { NO_HEADER_RULES } from "#lib/http/response-headers.ts";
 import { readTlsFiles, type TlsOptions } from "#lib/http/tls-options.ts";
 import { tunnel, UPGRADE_HEADERS } from "#lib/http/tunnel.ts";
-import { giveAccess } from "#lib/http/unix-socket.ts";
+import { giveAccess, removeStaleSocket } from "#lib/http/unix-socket.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
 import { wholeOrStream } from "../cache/bodies.ts";
 import { isTokenHeader, pathOf, tokenOf } from "../cache/cached-request.ts";
@@ -31,7 +30,7 @@ import { SERVER_UNREACHABLE } from "../secrets/outage.ts";
 import type { OwnToken } from "../settings/forwarding.ts";
 import type { AgentListenerSettings } from "../settings/listener.ts";
 import type { AgentMetrics } from "./agent-metrics.ts";
-import { usesToken, withoutToken, withReadableResponse } from "./own-token.ts";
+import { usesToken, withoutToken, withPlainBody, withReadableResponse } from "./own-token.ts";
 
 export interface ApiListenerOptions extends ForwardingAccess {
   readonly settings: AgentListenerSettings;
@@ -103,8 +102,7 @@ export class ApiListener {
   /** @throws the system's error if the address is in use */
   async listen(): Promise<void> {
     const { place } = this.#options.settings;
-    // Removes the socket of an agent that was killed.
-    if ("socketPath" in place) rmSync(place.socketPath, { force: true });
+    if ("socketPath" in place) await removeStaleSocket(place.socketPath);
     await this.#listener.listen();
     if ("socketPath" in place) giveAccess(place);
   }
@@ -160,7 +158,7 @@ export class ApiListener {
     const body = hasBody(incoming)
       ? await readInTurn(exchange, { bytes: MAX_BODY_BYTES }, this.#bodies)
       : undefined;
-    const request = { ...this.#relayed(incoming), body };
+    const request = withPlainBody({ ...this.#relayed(incoming), body });
     const { ownToken, token } = this.#options;
     if (ownToken === "never" || !usesToken(request, token() ?? "")) return this.#relay(request, incoming);
     return withoutToken(await this.#relay(withReadableResponse(request), incoming));

@@ -2,24 +2,36 @@
 // the token nor its accessor.
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { isJsonObject, stringifyJson } from "#lib/client/json-text.ts";
+import { isJsonObject, stringifyJson, textOf } from "#lib/client/json-text.ts";
 import type { RelayedRequest } from "#lib/client/vault-client.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import { jsonObjectOf } from "../cache/bodies.ts";
-import { cachedRequest, pathOf } from "../cache/cached-request.ts";
+import { asksForHelp, isUpdate, pathOf, tokenOf } from "../cache/cached-request.ts";
 
 /** The path may start with a namespace. */
 const ABOUT_TOKEN = /(?:^|\/)auth\/token\/(?:lookup|renew)(-self)?\/?$/;
 
-/** Whether the request looks up or renews the token `own`. */
+/** Whether the response may contain the token `own`. @param request from `withPlainBody` */
 export function usesToken(request: RelayedRequest, own: string): boolean {
+  const path = pathOf(request.target);
+  // Vault adds the sender's token to the help of some paths.
+  const isAbout = ABOUT_TOKEN.test(path) || (asksForHelp(request) && path.includes("auth/token/"));
+  return isAbout && (namedToken(request) ?? tokenOf(request)) === own;
+}
+
+/** Without one, the server looks up the sender's token. */
+function namedToken(request: RelayedRequest): string | undefined {
   const found = ABOUT_TOKEN.exec(pathOf(request.target));
-  if (found === null) return false;
-  const [, isOfSender] = found;
-  // The server ignores the body of other methods, and then looks up the sender's token.
-  const readsBody = isOfSender === undefined && (request.method === "POST" || request.method === "PUT");
-  const named = readsBody ? jsonObjectOf(request.body)?.token : undefined;
-  return (named || cachedRequest(request).token) === own;
+  const readsBody = found !== null && found[1] === undefined && isUpdate(request);
+  return (readsBody && textOf(jsonObjectOf(request.body)?.token)) || undefined;
+}
+
+/** Makes the server see the same named token. Vault reads JSON with a byte order mark as a form. */
+export function withPlainBody(request: RelayedRequest): RelayedRequest {
+  if (namedToken(request) === undefined) return request;
+  const headers = request.headers.filter(([name]) => !name.startsWith("content-"));
+  const body = utf8(stringifyJson(jsonObjectOf(request.body) ?? {}));
+  return { ...request, headers: [...headers, ["content-type", "application/json"]], body };
 }
 
 /**
@@ -40,7 +52,7 @@ export async function withoutToken(response: HttpResponse): Promise<HttpResponse
   if (received === undefined) return { ...response, body: whole };
   const { data, auth } = received;
   const shown = {
-    ...received,
+    ...withoutMembers(received, ["id"]),
     ...(isJsonObject(data) && { data: withoutMembers(data, ["id", "accessor"]) }),
     ...(isJsonObject(auth) && { auth: { ...auth, client_token: "", accessor: "" } }),
   };

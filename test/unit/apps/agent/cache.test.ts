@@ -244,7 +244,11 @@ for (const [lookupError, expected] of [
   ["invalid token", "MISS"],
   ["permission denied", "HIT"],
 ] as const) {
-  for (const path of ["auth/token/revoke-accessor", "sys/leases/revoke-prefix/auth/approle"])
+  for (const path of [
+    "auth/token/revoke-accessor",
+    "sys/leases/revoke-prefix/auth/approle",
+    "sys/leases/revoke/auth/approle/login/1",
+  ])
     test(`after ${path}, a lease is a ${expected} if the agent's token gets "${lookupError}"`, async () => {
       const respond = leases();
       await using programs = await Programs.open((request) =>
@@ -254,14 +258,26 @@ for (const [lookupError, expected] of [
       await programs.ask(path, { method: "POST", body: { accessor: "own" } });
       assert.equal((await programs.ask("db/creds/x")).cache, expected);
     });
+}
 
-  test(`an orphan token is a ${expected} if the client's token gets "${lookupError}"`, async () => {
+for (const [status, expected] of [
+  [200, "HIT"],
+  [403, "MISS"],
+  [429, "MISS"],
+] as const)
+  test(`an orphan token is a ${expected} if the check of the client's token returns ${status}`, async () => {
     const auth = { client_token: "orphan", lease_duration: 3600, renewable: true, orphan: true };
     await using programs = await Programs.open(({ url }) =>
-      url.endsWith("lookup-self") ? denial(lookupError) : { json: { auth } },
+      url.endsWith("/mounts") ? { status, json: { data: {} } } : { json: { auth } },
     );
     const create = () => programs.ask("auth/token/create/role", { method: "POST", token: "client" });
     await create();
     assert.equal((await create()).cache, expected);
   });
-}
+
+test("the help of a revocation path evicts nothing", async () => {
+  await using programs = await Programs.open();
+  await programs.ask("db/creds/x");
+  await programs.ask("sys/leases/revoke-prefix/db?help=1", { method: "PUT" });
+  assert.equal((await programs.ask("db/creds/x")).cache, "HIT");
+});

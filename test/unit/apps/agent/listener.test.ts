@@ -271,3 +271,8 @@ test("/proxy/v1/metrics also has Vault Proxy's names for the auto-auth metrics",
   assert.match(json.text, /"vault\.proxy\.authenticated","Value":1.*"vault\.proxy\.auth\.success"/);
   assert.doesNotMatch((await pod.ask("api", { path: "/agent/v1/metrics" })).text, /vault\.proxy/);
 });
+
+test("a Unix listener does not replace a regular file", async () => {
+  await using pod = await Pod.open((at) => unix(at, "api"));
+  await assert.rejects(pod.reload(unix(pod.folder, "token")), /exists and is not a socket/);
+});

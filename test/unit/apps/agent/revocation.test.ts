@@ -21,3 +21,8 @@ test("a revoked prefix starts at the root namespace", () => {
   const request = { namespace: "team", path: "child/sys/leases/revoke-prefix/db/creds", token: "own", body };
   assert.deepEqual(revocationOf(request), { kind: "lease prefix", value: "team/child/db/creds" });
 });
+
+test("a revocation can have a form body", () => {
+  const request = { path: "sys/leases/revoke", token: "own", body: utf8("lease_id=db%2F1") };
+  assert.deepEqual(revocationOf(request), { kind: "lease", value: "db/1" });
+});
