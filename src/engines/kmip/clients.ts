@@ -7,7 +7,9 @@ import { trustedChains } from "#lib/crypto/x509/trusted-chain.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import {
+  type ClientMapping,
   isSameHolder,
+  lastMappingOf,
   listAuthorities,
   type NameSource,
   readAuthority,
@@ -55,7 +57,7 @@ export async function importedClientOf(
   // Log time may lag the wall clock that the certificate was issued by.
   const validMs = Math.min(Math.max(nowMs, client.notBeforeMs), client.notAfterMs);
   const pause = timeSlices();
-  const rejecting: RejectingCa[] = [];
+  const mappings: [Certificate, ClientMapping][] = [];
   let closest: ImportedClient | undefined;
   for (const name of await listAuthorities(cachedStorage)) {
     await pause();
@@ -66,22 +68,22 @@ export async function importedClientOf(
     const owner = { scope: nameFrom(scope, client), role: nameFrom(role, client) };
     const search = { client, trusted: [issuer], intermediates, nowMs: validMs, pause };
     const { value: chain } = await trustedChains(search).next();
-    if (!chain) rejecting.push({ issuer, owner });
-    else if (!closest || chain.length < closest.chain.length)
+    mappings.push([issuer, authority.clients]);
+    if (chain && (!closest || chain.length < closest.chain.length))
       closest = { owner, chain, caName: name, isCaShared: "field" in scope || "field" in role };
   }
-  return closest && rejecting.some((ca) => skips(closest, ca)) ? undefined : closest;
-}
-
-interface RejectingCa {
-  readonly issuer: Certificate;
-  readonly owner: RoleName;
-}
-
-/** If the imported copy of a renewed CA expires, its clients must not get the role of its parent. */
-function skips({ chain, owner }: ImportedClient, ca: RejectingCa): boolean {
-  const isSameRole = ca.owner.scope === owner.scope && ca.owner.role === owner.role;
-  return !isSameRole && chain.slice(0, -1).some((one) => isSameHolder(one, ca.issuer));
+  if (!closest) return undefined;
+  // Clients of a CA whose import has expired or is gone must not get another role from its parent.
+  const skipped = closest.chain
+    .slice(0, -1)
+    .flatMap(
+      (one) => mappings.find(([ca]) => isSameHolder(one, ca))?.[1] ?? lastMappingOf(cachedStorage, one) ?? [],
+    );
+  const { scope, role } = closest.owner;
+  const isSame = skipped.every(
+    (one) => nameFrom(one.scope, client) === scope && nameFrom(one.role, client) === role,
+  );
+  return isSame ? closest : undefined;
 }
 
 const ATTRIBUTES = {

@@ -1,8 +1,9 @@
 // The CAs that a mount trusts: the one that `config` creates, and named ones. An imported CA has no key here,
 // and its certificates identify the client's scope and role.
-import { sameBytes } from "#lib/base/bytes.ts";
+import { concatBytes, sameBytes } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import type { Certificate } from "#lib/crypto/x509/certificate.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { Identity } from "./issue.ts";
@@ -14,9 +15,14 @@ export type SubjectField = (typeof SUBJECT_FIELDS)[number];
 /** A name for all clients, or the part of their certificates that has it. */
 export type NameSource = { readonly name: string } | { readonly field: SubjectField };
 
+export interface ClientMapping {
+  readonly scope: NameSource;
+  readonly role: NameSource;
+}
+
 export interface Authority extends Identity {
   /** Set for an imported CA. Absent: this mount issues and records the certificates. */
-  readonly clients?: { readonly scope: NameSource; readonly role: NameSource };
+  readonly clients?: ClientMapping;
 }
 
 const authorityRecord = jsonRecord<Authority>("kmip-authority", 1);
@@ -37,11 +43,30 @@ export function requireAuthority(cachedStorage: ReadStorageView, name: string): 
 }
 
 export function writeAuthority(cachedStorage: StorageView, name: string, authority: Authority): void {
+  keepMapping(cachedStorage, name);
   cachedStorage.write(authorityRecord, keyOf(name), authority);
+  keepMapping(cachedStorage, name);
 }
 
 export function deleteAuthority(cachedStorage: StorageView, name: string): void {
+  keepMapping(cachedStorage, name);
   cachedStorage.delete(keyOf(name));
+}
+
+const mappingRecord = jsonRecord<ClientMapping>("kmip-last-mapping", 1);
+const mappingKeyOf = ({ subject, publicKey }: Certificate): string =>
+  `last-mapping/${sha256(concatBytes(subject, publicKey)).toHex()}`;
+
+/** It outlives the import, so that the clients of a deleted or replaced CA do not get its parent's role. */
+export function lastMappingOf(cachedStorage: ReadStorageView, ca: Certificate): ClientMapping | undefined {
+  return cachedStorage.read(mappingRecord, mappingKeyOf(ca));
+}
+
+/** Also called before a change, because imports of version 0.1.0 have no such record. */
+function keepMapping(cachedStorage: StorageView, name: string): void {
+  const { certificate = "", clients } = readAuthority(cachedStorage, name) ?? {};
+  const ca = readCertificate(certificate);
+  if (ca && clients) cachedStorage.write(mappingRecord, mappingKeyOf(ca), clients);
 }
 
 /** Excludes the mount's own CA. */

@@ -15,6 +15,7 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { requireCaNamesFit } from "../listeners/client-ca-names.ts";
 import { readListeners } from "../listeners/listener-records.ts";
+import { isRevokedAlone } from "../scopes/revocation.ts";
 import {
   type Authority,
   deleteAuthority,
@@ -66,7 +67,7 @@ export const caPaths: readonly AnyPath<KmipMount>[] = [
     operations: {
       read: reads(showAuthority, { summary: "Read a CA's certificate." }),
       delete: writes(removeAuthority, {
-        summary: "Delete a CA. Clients of an imported CA are then rejected.",
+        summary: "Delete a CA. Clients of an imported CA are rejected, unless its parent has the same role.",
       }),
     },
   }),
@@ -135,6 +136,7 @@ async function importAuthority(
   requireChainSize("ca_pem", pem);
   const parsed = readCertificate(pem) ?? throwInvalid("ca_pem must be one PEM-encoded certificate");
   checkUsable(parsed, context.wallMs(), warn);
+  if (await isRevokedAlone(cachedStorage, parsed)) throwInvalid("ca_pem has been revoked in this mount");
   const scope = sourceOf("scope", sent.scope_name, sent.scope_field);
   const role = sourceOf("role", sent.role_name, sent.role_field);
   const clients = { scope, role };

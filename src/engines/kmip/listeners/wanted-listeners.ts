@@ -15,6 +15,8 @@ export interface ListenerSpec {
   readonly identity: Identity;
   /** PEM of the trusted client CAs. */
   readonly clientAuthorities: string;
+  /** Whether any of them is imported, and so may be a device's own certificate. */
+  readonly hasImports: boolean;
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion;
   /** OpenSSL names. `undefined`: the defaults. */
@@ -30,6 +32,7 @@ export async function listenerSpecs(cachedStorage: ReadStorageView): Promise<Lis
     address,
     identity: config.identity,
     clientAuthorities: trusted([OWN]),
+    hasImports: false,
     minVersion: config.minVersion,
     maxVersion: "tls13" as const,
     ciphers: undefined,
@@ -40,6 +43,7 @@ export async function listenerSpecs(cachedStorage: ReadStorageView): Promise<Lis
       address,
       identity,
       clientAuthorities: trusted(clientCasOf(tls)),
+      hasImports: tls.otherCas.some((name) => readAuthority(cachedStorage, name)?.clients),
       minVersion: tls.minVersion,
       maxVersion: tls.maxVersion,
       ciphers: opensslCipherNames(tls.suites),
@@ -47,7 +51,7 @@ export async function listenerSpecs(cachedStorage: ReadStorageView): Promise<Lis
   ];
 }
 
-/** A CA's own issuers would admit its siblings' clients. OpenSSL needs them only for a device's certificate. */
+/** A CA's own issuers would admit its siblings' clients. A device selects its certificate by them. */
 function anchorsIn(pem: string): string {
   const own = pem.split("-----BEGIN ").length > 2 ? readCertificate(pem) : undefined;
   return own?.isCa ? pemOf("CERTIFICATE", own.der) : pem;

@@ -199,7 +199,7 @@ async function revoke(mount: KmipMount, call: WriteCall<typeof revokeFields>): P
       "nothing was revoked: the role has no such certificate; for a client of an imported CA, send certificate with its intermediate CAs",
     );
   if (shown.isCa && imported.isCaShared) requireCaControl(call, `${mount.context.path}ca/${imported.caName}`);
-  revokeImported(cachedStorage, imported.chain, { scope, role });
+  await revokeImported(cachedStorage, imported.chain, { scope, role });
 }
 
 function requireCaControl(call: WriteCall<typeof revokeFields>, path: string): void {

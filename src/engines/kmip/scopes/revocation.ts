@@ -1,12 +1,13 @@
 // Revokes client certificates: those that the mount issued, and those of imported CAs.
 import { assert } from "#lib/base/assert.ts";
-import { concatBytes, utf8 } from "#lib/base/bytes.ts";
+import { concatBytes, EMPTY_BYTES, utf8 } from "#lib/base/bytes.ts";
 import { pemOf } from "#lib/base/pem.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
-import type { Certificate } from "#lib/crypto/x509/certificate.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { findInSlices } from "#sdk/framework/time-slices.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
-import { isSameHolder } from "../certificates/authorities.ts";
+import { isSameHolder, listAuthorities, readAuthority } from "../certificates/authorities.ts";
 import { type Credential, decimalSerial, readCredential, writeCredential } from "./credentials.ts";
 import type { RoleName } from "./role.ts";
 
@@ -15,12 +16,21 @@ const revokedRecord = bytesRecord("kmip-revoked", 1);
 /**
  * Not a hash of the whole certificate: its holder can alter an ECDSA signature and keep it valid. A CA's
  * serial number is omitted, because its clients can send any of its renewed certificates.
- * @param signer keeps another CA from revoking a copy of these fields. Absent for the imported certificate
  */
-function keyOf({ subject, publicKey, serialNumber, isCa }: Certificate, signer?: Certificate): string {
-  const parts = [signer?.publicKey.toHex(), subject.toHex(), publicKey.toHex(), isCa ? "" : serialNumber];
-  return `revoked/${sha256(parts.join()).toHex()}`;
+function folderOf({ subject, publicKey, serialNumber, isCa }: Certificate): string {
+  return `revoked/${sha256([subject.toHex(), publicKey.toHex(), isCa ? "" : serialNumber].join()).toHex()}/`;
 }
+
+/**
+ * The record's value is the signer's certificate.
+ * @param signer keeps another CA from revoking a copy of the fields. Absent for an imported certificate
+ */
+function keyOf(certificate: Certificate, signer?: Certificate): string {
+  return folderOf(certificate) + (signer ? sha256(signer.publicKey).toHex() : "imported");
+}
+
+const isSignedBy = ({ native }: Certificate, signer: Certificate): boolean =>
+  native.verify(signer.native.publicKey);
 
 /** The key of records that name no signer. They are read, but not written. */
 function unboundKeyOf({ issuer, serialNumber, publicKey }: Certificate): string {
@@ -32,6 +42,33 @@ export function isRevoked(cachedStorage: ReadStorageView, chain: readonly Certif
   return chain.some((one, at) =>
     [keyOf(one), keyOf(one, chain[at + 1]), unboundKeyOf(one)].some((key) => cachedStorage.has(key)),
   );
+}
+
+/** For a certificate without a chain, such as one that is about to be imported. */
+export async function isRevokedAlone(
+  cachedStorage: ReadStorageView,
+  certificate: Certificate,
+): Promise<boolean> {
+  if (isRevoked(cachedStorage, [certificate])) return true;
+  const folder = folderOf(certificate);
+  const found = await findInSlices(await cachedStorage.list(folder), (name) => {
+    const signer = readCertificate(cachedStorage.read(revokedRecord, folder + name) ?? EMPTY_BYTES);
+    return signer !== undefined && isSignedBy(certificate, signer);
+  });
+  return found !== undefined;
+}
+
+/** Chains stop at an imported certificate, so its revocation must not depend on a signer. */
+async function hasImportedCopy(
+  cachedStorage: ReadStorageView,
+  certificate: Certificate,
+  signer: Certificate,
+): Promise<boolean> {
+  const found = await findInSlices(await listAuthorities(cachedStorage), (name) => {
+    const copy = readCertificate(readAuthority(cachedStorage, name)?.certificate ?? "");
+    return copy !== undefined && isSameHolder(copy, certificate) && isSignedBy(copy, signer);
+  });
+  return found !== undefined;
 }
 
 /** The record stays until the certificate expires, without a role, so that a repeated request succeeds. */
@@ -47,15 +84,19 @@ export function revokeIssued(cachedStorage: StorageView, serial: string, credent
 }
 
 /** Revokes the first certificate. @param chain as for `isRevoked` */
-export function revokeImported(
+export async function revokeImported(
   cachedStorage: StorageView,
   chain: readonly Certificate[],
   owner: RoleName,
-): void {
+): Promise<void> {
   const [certificate, signer] = chain;
   assert(certificate !== undefined, "a chain is never empty");
-  const isImported = chain.length === 2 && signer !== undefined && isSameHolder(certificate, signer);
-  cachedStorage.write(revokedRecord, keyOf(certificate, isImported ? undefined : signer), new Uint8Array());
+  const isBound = signer !== undefined && !(await hasImportedCopy(cachedStorage, certificate, signer));
+  cachedStorage.write(
+    revokedRecord,
+    keyOf(certificate, isBound ? signer : undefined),
+    signer?.der ?? EMPTY_BYTES,
+  );
   // Nodes of version 0.1.0 do not read that list, but they reject a credential without a role.
   const serial = decimalSerial(certificate);
   cachedStorage.noteTarget("serial_number", serial);

@@ -12,6 +12,11 @@ export interface KmipListenerOptions {
   readonly host: string;
   readonly port: number;
   readonly tls: SecureContextOptions;
+  /**
+   * DER of client certificates that need no chain. OpenSSL tries only the first trusted certificate with a
+   * subject, and the devices of one vendor often share theirs.
+   */
+  readonly pinned?: readonly Uint8Array[];
   readonly limits?: Partial<KmipLimits>;
   /** `undefined`: the outcome is unknown, and the connection closes without a response. */
   respond(message: Uint8Array, client: Connection): Promise<Uint8Array | undefined>;
@@ -52,7 +57,7 @@ export class KmipListener {
     this.#server = createServer({
       ...options.tls,
       requestCert: true,
-      rejectUnauthorized: true,
+      rejectUnauthorized: !options.pinned?.length,
       handshakeTimeout: this.#limits.handshakeMs,
       noDelay: true,
       keepAlive: true,
@@ -63,8 +68,9 @@ export class KmipListener {
       socket.once("close", () => this.#accepted.delete(socket));
     });
     this.#server.on("secureConnection", (socket) => {
+      const client = peerOf(socket);
       // A handshake may complete after the listener has closed.
-      if (this.#server.listening) void this.#serve(socket);
+      if (this.#server.listening && this.#admits(socket, client)) void this.#serve(socket, client);
       else socket.destroy();
     });
     this.#server.on("tlsClientError", (error, socket) => {
@@ -93,8 +99,19 @@ export class KmipListener {
     await closed;
   }
 
-  async #serve(socket: TLSSocket): Promise<void> {
-    const client = peerOf(socket);
+  #admits(socket: TLSSocket, client: Connection): boolean {
+    const certificate = socket.getPeerX509Certificate();
+    const isPinned =
+      certificate !== undefined &&
+      this.#options.pinned?.some((der) => certificate.raw.equals(der)) &&
+      certificate.validFromDate.getTime() <= Date.now() &&
+      Date.now() <= certificate.validToDate.getTime();
+    if (isPinned || (certificate && socket.authorized)) return true;
+    this.#options.rejected(certificate ? String(socket.authorizationError) : "no client certificate", client);
+    return false;
+  }
+
+  async #serve(socket: TLSSocket, client: Connection): Promise<void> {
     const endMs = socket.getPeerX509Certificate()?.validToDate.getTime() ?? 0;
     const reader = new MessageReader(this.#limits.messageBytes);
     this.#open.set(socket, false);

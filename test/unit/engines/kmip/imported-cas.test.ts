@@ -163,3 +163,31 @@ test("an expired CA issues no credential", async () => {
   const { errors } = await core.post("kmip/scope/storage/role/array/credential/generate", { ca: "old" });
   assert.match(errors.join(), /the CA has expired/);
 });
+
+test("revoking the renewal of an imported intermediate CA denies its clients", async () => {
+  const core = await aKmipCore();
+  await done(importCa(core, "a", root.own.pem));
+  await done(importCa(core, "b", issuing.own.pem));
+  await done(core.post(REVOKE, { certificate: (await root.issue(RENEWAL)).pem }));
+  await assert.rejects(aKey(await issuingClient(core)));
+});
+
+test("the renewal of a revoked CA cannot be imported", async () => {
+  const core = await aKmipCore();
+  await done(importCa(core, "a", root.own.pem));
+  await done(core.post(REVOKE, { certificate: issuing.own.pem }));
+  assert.match(
+    (await importCa(core, "b", (await root.issue(RENEWAL)).pem)).errors.join(),
+    /has been revoked/,
+  );
+});
+
+for (const change of ["deleted", "replaced"])
+  test(`clients of a ${change} import do not get the scope of its parent`, async () => {
+    const core = await aKmipCore();
+    await done(importCa(core, "a", root.own.pem));
+    await done(importCa(core, "b", issuing.own.pem, "team"));
+    const { own } = await root.intermediate("CN=array");
+    await done(change === "deleted" ? core.delete("kmip/ca/b") : importCa(core, "b", own.pem, "team"));
+    await assert.rejects(aKey(await issuingClient(core)));
+  });

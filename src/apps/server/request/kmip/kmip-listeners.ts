@@ -16,6 +16,7 @@ import { parseHostPort } from "#lib/address/host-port.ts";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { Connection } from "#lib/base/connection.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { pemBlocks } from "#lib/base/pem.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
@@ -200,6 +201,7 @@ export class KmipListeners {
       const listener = new KmipListener({
         ...place,
         tls: tlsOf(wanted),
+        pinned: wanted.hasImports ? pemBlocks(wanted.clientAuthorities).map(({ der }) => der) : [],
         respond: (message, client) => respondToMessage(from, message, client),
         rejected: (reason, { remoteAddress }) => this.#complain(address, reason, remoteAddress),
       });

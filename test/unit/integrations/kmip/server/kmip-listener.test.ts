@@ -23,13 +23,19 @@ interface Started {
   readonly listener: KmipListener;
 }
 
-async function start(t: TestContext, limits: Partial<KmipLimits> = {}, respond = asIs): Promise<Started> {
+async function start(
+  t: TestContext,
+  limits: Partial<KmipLimits> = {},
+  respond = asIs,
+  pinned: Uint8Array[] = [],
+): Promise<Started> {
   const rejections: string[] = [];
   const listener = new KmipListener({
     host: "127.0.0.1",
     port: 0,
     tls: { cert: server.certificatePem, key: server.keyPem, ca: authority.certificatePem },
     limits,
+    pinned,
     respond,
     rejected: (reason) => rejections.push(reason),
   });
@@ -133,3 +139,25 @@ test("a connection without a handshake does not delay closing", { timeout: 10_00
   await later.ask(QUERY);
   await listener.close(60_000);
 });
+
+const device = await makeSelfSignedCertificate({ names: ["device"], addresses: [] });
+const twin = await makeSelfSignedCertificate({ names: ["device"], addresses: [] });
+
+for (const [what, identity, isServed] of [
+  ["the pinned certificate", device, true],
+  ["a certificate of the CA", client, true],
+  ["another certificate with the same subject", twin, false],
+  ["no certificate", undefined, false],
+] as const)
+  test(`a listener with a pinned certificate ${isServed ? "serves" : "rejects"} a client with ${what}`, async (t) => {
+    const { to } = await start(t, {}, asIs, [device.der]);
+    const ask = async () => {
+      using connection = await KmipConnection.open({
+        ...to,
+        cert: identity?.certificatePem,
+        key: identity?.keyPem,
+      });
+      return await connection.ask(QUERY);
+    };
+    assert.equal(await ask().then(Boolean, () => false), isServed);
+  });
