@@ -167,7 +167,6 @@ class ManagedCertificate {
     const made = { ...issued, madeAtMs: clock.wallMs() };
     this.#current = made;
     this.#spread = random();
-    this.#waitMs = 0;
     this.#lastComplaint = "";
     this.#logger.info("the listener has a new certificate", {
       listener: at + 1,
@@ -177,6 +176,7 @@ class ManagedCertificate {
     });
     // A role that omits names, or a validity of one second, must not cause endless requests.
     if (renewalReason(made, required, { ...moment, nowMs: clock.wallMs() })) this.#wait();
+    else this.#waitMs = 0;
   }
 
   #failed({ message }: Error): void {

@@ -1,6 +1,6 @@
 // Certificate files are numbered by the position of their listener, which changes when another listener is
 // added or removed. A sealed node cannot request a new certificate, so it finds the old one by its names.
-import { readdirSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { CertificateFile, type ListenerCertificate, leafOf, namesOf } from "./certificate-file.ts";
 
 type Names = readonly string[] | undefined;
@@ -16,6 +16,8 @@ export function followMovedListeners(dataDirectory: string, wanted: readonly Nam
     const [from, certificate] = moved;
     unused.delete(from);
     new CertificateFile(dataDirectory, at).write(certificate);
+    // If the listener moves back, it must not find an outdated copy.
+    if (wanted[from] === undefined) rmSync(new CertificateFile(dataDirectory, from).path);
   }
 }
 

@@ -4,6 +4,7 @@ import type { TlsOptions } from "#config/listener/tls.ts";
 import type { TlsIssuer } from "#config/listener/tls-issuer.ts";
 import type { ListenerOptions } from "#config/listener.ts";
 import { isEveryInterface, isLoopbackHost } from "#lib/address/host-port.ts";
+import { addressBytes, addressText } from "#lib/crypto/x509/ip-address.ts";
 import { CertificateFile } from "./certificate-file.ts";
 
 type ServedTls = TlsOptions & { readonly certFile: string; readonly keyFile: string };
@@ -37,10 +38,16 @@ export function certificateNames(
   { names }: Pick<TlsIssuer, "names">,
   { apiAddr, host }: ReachedAt,
 ): string[] {
-  if (names) return [...new Set(names.map((name) => name.toLowerCase()))];
+  if (names) return [...new Set(names.map(canonicalName))];
   const advertised = URL.parse(apiAddr)?.hostname.replace(/^\[|\]$/g, "") ?? "";
   const isEvery = isEveryInterface(host);
   const own = [advertised, ...(isEvery ? [] : [host]), hostname().toLowerCase()];
   const local = isEvery || isLoopbackHost(host) ? ["localhost", "127.0.0.1", "::1"] : [];
-  return [...new Set([...own, ...local].filter((name) => name !== ""))];
+  return [...new Set([...own, ...local].filter((name) => name !== "").map(canonicalName))];
+}
+
+/** As it is read back from a certificate. */
+function canonicalName(name: string): string {
+  const address = addressBytes(name);
+  return (address && addressText(address)) ?? name.toLowerCase();
 }

@@ -8,7 +8,11 @@ import { followMovedListeners } from "#apps/server/listener-certificates/moved-l
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 
 for (const [title, wanted, expected] of [
-  ["certificates follow their listeners after an insertion", [undefined, ["a"], ["b"]], ["a", "a", "b"]],
+  [
+    "certificates follow their listeners after an insertion",
+    [undefined, ["a"], ["b"]],
+    [undefined, "a", "b"],
+  ],
   ["certificates follow listeners that swap places", [["b"], ["a"]], ["b", "a", undefined]],
   ["a new listener does not take a certificate that is in use", [["a"], ["b"], ["a"]], ["a", "b", undefined]],
 ] as const)

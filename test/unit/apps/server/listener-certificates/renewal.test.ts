@@ -76,3 +76,9 @@ test("a certificate is renewed when one of its names is removed", () => {
   const fewer = { ...wanted, names: ["a.example.org"] };
   assert.equal(renewalReason(current, fewer, on(1)), "it has a name that is not requested");
 });
+
+test("an IPv6 address is requested in its canonical form", () => {
+  assert.deepEqual(certificateNames({ names: ["2001:0db8::0010"] }, { apiAddr: "", host: "" }), [
+    "2001:db8::10",
+  ]);
+});
