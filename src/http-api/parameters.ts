@@ -65,8 +65,19 @@ export function parseBody(
   const body = withoutMark(bytes);
   const first = firstLetter(body);
   if (first === undefined) return new Map();
-  if (contentType?.startsWith(FORM) && first !== OPEN_OBJECT && first !== OPEN_LIST) return parseForm(body);
-  return isNull(body) ? new Map() : parseJson(body, limits);
+  const isForm = contentType?.startsWith(FORM) && first !== OPEN_OBJECT && first !== OPEN_LIST;
+  if (!isForm && isNull(body)) return new Map();
+  const parameters = isForm ? parseForm(body) : parseJson(body, limits);
+  if (body.length > MAX_NAMES_LENGTH) requireShortNames(parameters);
+  return parameters;
+}
+
+/** Unlike values, names are decoded for every request, and every audit device writes them in full. */
+const MAX_NAMES_LENGTH = 4 * 1024 * 1024;
+
+function requireShortNames(parameters: ReadonlyMap<string, Parameter>): void {
+  if (parameters.keys().reduce((length, name) => length + name.length, 0) > MAX_NAMES_LENGTH)
+    throwInvalid(`parameter names can have at most ${MAX_NAMES_LENGTH} characters in total`);
 }
 
 /** Editors on Windows write a byte order mark, and curl sends the file as it is. */

@@ -39,7 +39,9 @@ const MAX_CACHED_LENGTH = 4 * 1024 * 1024;
 /** Whether building the entry in one step would stall the thread. Such an entry needs `prepare`. */
 export function hasLargeData({ request }: AuditSubject, { response }: AuditOutcome): boolean {
   return (
-    isLarge(request.parameters.values()) || isLarge([response?.response?.rawData ?? response?.response?.data])
+    isLarge(request.parameters.keys()) ||
+    isLarge(request.parameters.values()) ||
+    isLarge([response?.response?.rawData ?? response?.response?.data])
   );
 }
 

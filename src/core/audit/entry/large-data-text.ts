@@ -24,8 +24,9 @@ function remainingAfter(values: Iterable<JsonValue | undefined>, bytes: number):
     left -= VALUE_BYTES;
     if (typeof value === "string") left -= value.length;
     else if (value instanceof RawJson) left -= value.bytes.length;
+    else if (Array.isArray(value)) left = remainingAfter(value, left);
     else if (isContainer(value))
-      left = remainingAfter(Array.isArray(value) ? value : Object.values(value), left);
+      left = remainingAfter(Object.values(value), remainingAfter(Object.keys(value), left));
     if (left < 0) break;
   }
   return left;

@@ -80,3 +80,5 @@ test("a huge request fails if no device records it", async () => {
   core.thread.cache.refresh();
   await assert.rejects(async () => await audit.request(hugeSubject(), {}), /failed to audit request/);
 });
+
+test("long keys count toward the size of an entry", () => assert.ok(isLarge([{ ["k".repeat(20_000)]: 1 }])));
