@@ -6,6 +6,8 @@ export interface UsableService {
   readonly placeholder: string;
   readonly variables: readonly string[];
   readonly place: string;
+  /** Empty for the default header, and from servers of version 0.1.0. */
+  readonly placeName?: string;
 }
 
 export interface ProxyAccess {
@@ -92,11 +94,12 @@ function variablesOf({
 /** Makes git send the placeholder without a prompt or credential helper, and use HTTPS instead of SSH. */
 function gitVariables(environment: Environment, services: readonly UsableService[]): Environment {
   const before = Number(environment.GIT_CONFIG_COUNT) || 0;
-  const settings = [...gitPlaceholders(services)].flatMap(([host, placeholder]) => {
+  const placeholders = gitPlaceholders(services);
+  const settings = [...placeholders].flatMap(([host, placeholder]) => {
     const header = `Authorization: Basic ${Buffer.from(`x-access-token:${placeholder}`).toString("base64")}`;
     return [
       [`http.https://${host}/.extraHeader`, header],
-      ...sshPrefixes(host).map((prefix) => [`url.https://${host}/.insteadOf`, prefix]),
+      ...sshPrefixes(host, placeholders).map((prefix) => [`url.https://${host}/.insteadOf`, prefix]),
     ];
   });
   const numbered = settings.flatMap(([key, value], at) => [
@@ -107,8 +110,10 @@ function gitVariables(environment: Environment, services: readonly UsableService
 }
 
 /** @param host may have a port, which is that of HTTPS */
-function sshPrefixes(host: string): readonly string[] {
+function sshPrefixes(host: string, all: ReadonlyMap<string, string>): readonly string[] {
   const name = host.replace(/:\d+$/, "");
+  // Next to the default port, another one is usually not for Git, such as that of a container registry.
+  if (host !== ([name, `${name}:443`].find((one) => all.has(one)) ?? host)) return [];
   return [`git@${name}:`, `ssh://git@${name}/`, `ssh://git@${name}:22/`, `git+ssh://git@${name}/`];
 }
 
@@ -127,8 +132,11 @@ function gitPlaceholders(services: readonly UsableService[]): ReadonlyMap<string
   return placeholders;
 }
 
-function isForGit({ place }: UsableService): boolean {
-  return place === "header" || place === "basic";
+function isForGit({ place, placeName }: UsableService): boolean {
+  return (
+    place === "basic" ||
+    (place === "header" && /(?:^|,)\s*authorization\s*(?:,|$)/i.test(placeName || "authorization"))
+  );
 }
 
 /** Skips API-only hosts, which would bloat the environment. */

@@ -84,6 +84,26 @@ for (const prefix of ["git@github.com:", "ssh://git@github.com:22/", "git+ssh://
     assert.equal(url, "https://github.com:8443/a/b\n");
   });
 
+test("a service on another port does not take over a host's SSH remotes", () => {
+  const env = programEnvironment(
+    { PATH: process.env.PATH },
+    [{ ...github, hosts: ["github.com:5050"] }, github],
+    access,
+  );
+  const url = execFileSync("git", ["ls-remote", "--get-url", "git@github.com:a/b"], {
+    env,
+    encoding: "utf8",
+  });
+  assert.equal(url, "https://github.com/a/b\n");
+});
+
+test("Git does not use a service for another header", () => {
+  assert.equal(
+    programEnvironment({}, [{ ...github, placeName: "PRIVATE-TOKEN" }], access).GIT_CONFIG_COUNT,
+    "0",
+  );
+});
+
 test("Git uses the same service as the variable that two services set", () => {
   const environment = programEnvironment({}, [github, { ...github, placeholder: "ghp_work" }], access);
   assert.deepEqual(

@@ -169,6 +169,7 @@ function usableService(service: JsonObject): UsableService {
     variables: textsOf(service.variables),
     placeholder: textOf(service.placeholder),
     place: textOf(service.place),
+    placeName: textOf(service.place_name),
   };
 }
 
