@@ -287,6 +287,7 @@ test("import names the ZIP feature that it does not support", async () => {
 const SOPS_VALUE = "ENC[AES256_GCM,data:ab==,iv:YY=,tag:UQ=,type:str]";
 for (const [name, text] of [
   ["a.properties", `A=${SOPS_VALUE}\nsops_mac=${SOPS_VALUE}`],
+  ["spaced.json", `{ "a" : "${SOPS_VALUE}", "sops" : { "mac" : "${SOPS_VALUE}" } }`],
   ["a.env", `A=${SOPS_VALUE}\nsops_mac=${SOPS_VALUE}`],
   ["a.yaml", `a: ${SOPS_VALUE}\nsops:\n  mac: ${SOPS_VALUE}`],
   ["a.json", JSON.stringify({ a: SOPS_VALUE, sops: { mac: SOPS_VALUE } })],

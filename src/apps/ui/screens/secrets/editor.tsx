@@ -1,6 +1,7 @@
 // The form for the values of a secret, as rows or as JSON.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { withLineFeeds } from "#lib/base/text-file.ts";
 import type { JsonObject } from "../../api/json.ts";
 import { Check, Field, Form, Switch } from "../../parts/field.tsx";
 import { FileButton, textOfFile } from "../../parts/file-button.tsx";
@@ -68,7 +69,7 @@ export function Editor({ title, children, initial, save, onCancel }: EditorProps
   /** Replaces an entry of the same name. */
   const take = async (chosen: File): Promise<void> => {
     try {
-      const file = await textOfFile(chosen);
+      const file = withLineFeeds(await textOfFile(chosen));
       const read = dataOfFile(file);
       const merged = { ...(form === "rows" ? dataOf(rows) : dataOfText(text)), ...read };
       change(withOneRow(entriesOf(merged)), JSON.stringify(merged, null, 2));

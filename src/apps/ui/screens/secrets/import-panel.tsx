@@ -215,8 +215,8 @@ function Warnings({ plan: { splitPaths, archivedPaths, leftOut } }: { plan: Plan
 
 function NotTaken({ all }: { all: readonly LeftOut[] }) {
   return (
-    // A duplicate key loses a value, which the user must see.
-    <details open={all.some(({ why }) => why === "set again later")}>
+    // A duplicate key or a comment can lose a value, which the user must see.
+    <details open={all.some(({ why }) => why === "set again later" || why === "comment after the value")}>
       <summary>
         {t.leftOut} <span class="muted">{fill(t.countOf, { count: all.length })}</span>
       </summary>
