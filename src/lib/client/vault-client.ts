@@ -186,8 +186,14 @@ export class VaultClient implements Disposable {
     });
   }
 
-  /** Sends another client's request unchanged, once. The caller reads or destroys the response's body. */
-  async relay(request: RelayedRequest): Promise<WireResponse> {
+  /**
+   * Sends another client's request unchanged, once. The caller reads or destroys the response's body.
+   * @param read runs within the request's timeout
+   */
+  async relay(
+    request: RelayedRequest,
+    read = async (response: WireResponse): Promise<WireResponse> => response,
+  ): Promise<WireResponse> {
     const outgoing = {
       ...request,
       address: this.#address,
@@ -195,10 +201,7 @@ export class VaultClient implements Disposable {
       repeatable: false,
       expected: () => true,
     };
-    return await this.#exchange.run(outgoing, async (response, clearDeadline) => {
-      clearDeadline();
-      return response;
-    });
+    return await this.#exchange.run(outgoing, read);
   }
 
   close(): void {

@@ -1,5 +1,6 @@
 import { chmodSync, chownSync, lstatSync, readFileSync, rmSync, statSync } from "node:fs";
 import { connect } from "node:net";
+import { basename } from "node:path";
 import { ownerIds } from "#lib/base/id-table.ts";
 
 export interface SocketPlace {
@@ -30,9 +31,20 @@ function isServed(socketPath: string): Promise<boolean> {
     });
     socket.once("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "ECONNREFUSED" || error.code === "ENOENT") resolve(false);
+      else if (error.code === "EACCES" && isUnbound(socketPath)) resolve(false);
       else reject(error);
     });
   });
+}
+
+/** For a socket that was given to another user. Only Linux lists the sockets that are in use. */
+function isUnbound(socketPath: string): boolean {
+  try {
+    // The list has the path as its process spelled it.
+    return !readFileSync("/proc/net/unix", "utf8").includes(`${basename(socketPath)}\n`);
+  } catch {
+    return false;
+  }
 }
 
 /** The owner is changed last, since the permissions of other users' files cannot be changed. */

@@ -4,9 +4,11 @@ import { matchesGlob } from "#lib/base/glob.ts";
 import { SafeError } from "./function-error.ts";
 import { FUNCTION_NAMES, functionsFor } from "./functions/all.ts";
 import { defineOpen } from "./functions/define.ts";
+import { certificateDependency } from "./functions/vault.ts";
 import { Budget, DEFAULT_LIMITS, type Limits } from "./language/budget.ts";
 import type { EvaluatorOptions } from "./language/evaluator.ts";
 import { execute } from "./language/execution.ts";
+import { literalCalls } from "./language/literal-calls.ts";
 import { parseTemplate, type Templates } from "./language/parser.ts";
 import type { TemplatePorts } from "./ports.ts";
 import { ofBuffer, toBuffer, toBytes } from "./text/byte-text.ts";
@@ -63,6 +65,19 @@ export class Template {
         right: toBytes(options.rightDelimiter || "}}"),
       },
       isFunction: (name) => FUNCTION_NAMES.has(name),
+    });
+  }
+
+  /** The names of the `pkiCert` calls with literal arguments, whether or not a rendering reaches them. */
+  literalCertificates(): string[] {
+    const nodes = [...this.#templates.values()].flatMap(({ statements }) => statements);
+    return literalCalls(nodes, "pkiCert").flatMap(([path = "", ...data]) => {
+      try {
+        return nameOfDependency(certificateDependency(path, data));
+      } catch {
+        // Rendering reports the invalid argument.
+        return [];
+      }
     });
   }
 

@@ -1,6 +1,9 @@
 // Reads the bodies of requests and responses that pass through the cache.
 import { isJsonObject, type JsonObject, parseJson } from "#lib/client/json-text.ts";
 
+/** Larger responses are not cached. */
+export const MAX_RESPONSE_BYTES = 1024 * 1024;
+
 /** @returns the body, or a stream if it exceeds `maxBytes`, to bound memory */
 export async function wholeOrStream(
   body: ReadableStream<Uint8Array>,

@@ -13,7 +13,7 @@ import { isInvalidToken } from "../login/active-token.ts";
 import type { AgentState } from "../persist/agent-state.ts";
 import { COUNTED_REQUEST_MS, Limiter } from "../process/backoff.ts";
 import { RefreshSchedule } from "../secrets/refresh-schedule.ts";
-import { jsonObjectOf, wholeOrStream } from "./bodies.ts";
+import { jsonObjectOf, MAX_RESPONSE_BYTES, wholeOrStream } from "./bodies.ts";
 import { type CachedRequest, cachedRequest, fullPath, isCacheable, isUpdate } from "./cached-request.ts";
 import { type CachedResponse, type Grant, grantOf } from "./cached-response.ts";
 import { CachedResponses, type CacheLimits } from "./cached-responses.ts";
@@ -42,7 +42,7 @@ type Send = (request: RelayedRequest) => Promise<HttpResponse>;
 
 /** The agent's container may have 128 MiB. A response with a lease takes 1 to 10 kB. */
 const LIMITS: CacheLimits = { maxResponses: 10_000, maxBytes: 16 * 1024 * 1024 };
-const MAX_RESPONSE_BYTES = 1024 * 1024;
+const MAX_SHARED_ATTEMPTS = 3;
 /** A response is not returned after this fraction of its lifetime, since the client needs time to use it. */
 const LAST_PART = 0.9;
 const MAX_RENEWALS = 10;
@@ -57,7 +57,7 @@ export class ResponseCache implements Disposable {
   readonly #schedule: RefreshSchedule<CachedResponse>;
   readonly #limiter = new Limiter(MAX_RENEWALS, COUNTED_REQUEST_MS);
   /** Requests in progress: equal requests wait for the same response. */
-  readonly #underWay = new Map<string, Promise<unknown>>();
+  readonly #underWay = new Map<string, Promise<HttpResponse>>();
   #server: string | undefined;
   #ownToken: string | undefined;
   #isClosed = false;
@@ -80,15 +80,21 @@ export class ResponseCache implements Disposable {
     if (!isCacheable(relayed)) return await this.#revoking(request, relayed, await send(relayed));
     // An orphan token stays cached after the token that requested it is revoked.
     if (this.#hasOrphanFor(request) && !(await this.#isAccepted(request)))
-      return withHeaders(await send(relayed), { "x-cache": "MISS" });
+      return await this.#ask(request, relayed, send);
+    for (let failures = 0; failures < MAX_SHARED_ATTEMPTS; failures++) {
+      const first = this.#underWay.get(request.key);
+      // After a temporary failure, one waiting request takes over. After an uncached response, all are sent.
+      if (
+        !first ||
+        (await first.then(
+          ({ status }) => !isTemporary(status),
+          () => false,
+        ))
+      )
+        break;
+    }
     const found = this.#find(request);
     if (found !== undefined) return found;
-    const first = this.#underWay.get(request.key);
-    if (first !== undefined) {
-      await first.catch(() => undefined);
-      const response = this.#find(request);
-      if (response !== undefined) return response;
-    }
     const sending = this.#ask(request, relayed, send);
     if (!this.#underWay.has(request.key)) {
       this.#underWay.set(request.key, sending);
@@ -213,8 +219,10 @@ export class ResponseCache implements Disposable {
     const isOwn = token !== "" && (token === this.#options.token() || this.#cached.hasToken(token));
     const isLogin = grant.kind === "token" && (grant.isOrphan || token === "");
     if (this.#isClosed || (!isOwn && !isLogin)) return;
+    // Clients have both leases, so the later one is renewed too, under a key that no request matches.
+    const isExtra = (this.#cached.use(request.key)?.grant ?? grant).id !== grant.id;
     const cached: CachedResponse = {
-      request,
+      request: isExtra ? { ...request, key: grant.id } : request,
       // Cookies are for one client.
       response: { ...response, cookies: undefined },
       grant,

@@ -2,12 +2,10 @@
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { setTimeout as delay } from "node:timers/promises";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { failureOf, waitBeforeRetry } from "#lib/client/resend.ts";
-import { TransportError, type WireResponse } from "#lib/client/transport.ts";
+import type { WireResponse } from "#lib/client/transport.ts";
 import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
 import { buildApp } from "#lib/http/app.ts";
 import { BodyBudget } from "#lib/http/body-budget.ts";
@@ -23,14 +21,14 @@ import { readTlsFiles, type TlsOptions } from "#lib/http/tls-options.ts";
 import { tunnel, UPGRADE_HEADERS } from "#lib/http/tunnel.ts";
 import { giveAccess, removeStaleSocket } from "#lib/http/unix-socket.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
-import { wholeOrStream } from "../cache/bodies.ts";
-import { isTokenHeader, pathOf, tokenOf } from "../cache/cached-request.ts";
+import { isCacheable, isTokenHeader, pathOf, tokenOf } from "../cache/cached-request.ts";
 import type { ResponseCache } from "../cache/response-cache.ts";
 import { SERVER_UNREACHABLE } from "../secrets/outage.ts";
 import type { OwnToken } from "../settings/forwarding.ts";
 import type { AgentListenerSettings } from "../settings/listener.ts";
 import type { AgentMetrics } from "./agent-metrics.ts";
 import { usesToken, withoutToken, withPlainBody, withReadableResponse } from "./own-token.ts";
+import { awaitedBy, relayWithRetries } from "./relay.ts";
 
 export interface ApiListenerOptions extends ForwardingAccess {
   readonly settings: AgentListenerSettings;
@@ -166,8 +164,9 @@ export class ApiListener {
 
   async #relay(request: RelayedRequest, incoming: IncomingMessage): Promise<HttpResponse> {
     const { cache, metrics } = this.#options;
+    const isAwaited = awaitedBy(incoming);
     const send = async (relayed: RelayedRequest): Promise<HttpResponse> =>
-      responseOf(await this.#send(relayed, incoming));
+      responseOf(await this.#send(relayed, isAwaited));
     if (cache === undefined) return await send(request);
     const response = await cache.respond(request, send);
     metrics.cacheAsked(response.headers?.["x-cache"] === "HIT");
@@ -178,7 +177,10 @@ export class ApiListener {
     try {
       this.#admit(incoming);
       const { headers, ...rest } = this.#relayed(incoming);
-      const response = await this.#send({ ...rest, headers: [...headers, ...UPGRADE_HEADERS] }, incoming);
+      const response = await this.#send(
+        { ...rest, headers: [...headers, ...UPGRADE_HEADERS] },
+        awaitedBy(incoming),
+      );
       if (response.channel === undefined) return { ...headOf(response), body: await buffer(response.body) };
       if (incoming.socket.destroyed) response.channel.destroy();
       return tunnel(response.channel, response);
@@ -193,11 +195,11 @@ export class ApiListener {
   }
 
   /** @throws VaultError upstream_failed */
-  async #send(request: RelayedRequest, { socket }: IncomingMessage): Promise<WireResponse> {
-    const { client, metrics, retries, token, onDenied } = this.#options;
+  async #send(request: RelayedRequest, isAwaited: () => boolean): Promise<WireResponse> {
+    const { cache, client, metrics, retries, token, onDenied } = this.#options;
     try {
-      const isAwaited = (): boolean => !socket.destroyed;
-      const response = await relayWithRetries(request, { client, retries, isAwaited });
+      const isBuffered = cache !== undefined && isCacheable(request);
+      const response = await relayWithRetries(request, { client, retries, isAwaited, isBuffered });
       metrics.forwarded(response.status);
       if (response.status === 403 && tokenOf(request) === token()) onDenied();
       return response;
@@ -260,69 +262,6 @@ function rejection(error: unknown): HttpResponse {
     body: utf8(`${JSON.stringify({ errors: [message] })}\n`),
     ...(isRejection && error.headers && { headers: error.headers }),
   };
-}
-
-interface RelayOptions {
-  /** A new login may replace it. */
-  readonly client: () => VaultClient;
-  readonly retries: number;
-  /** Whether the client is still waiting for the response. */
-  readonly isAwaited: () => boolean;
-}
-
-/** The timeout of Vault's clients. */
-const MAX_MS = 60_000;
-const READS = new Set(["GET", "HEAD", "LIST"]);
-/** These paths report the state of one node. A failure is a valid response and is not retried. */
-const OF_NODE = /^\/v1\/sys\/(?:health|seal-status|leader|init|ha-status)(?:\?|$)/;
-
-/**
- * Retries while the server is unavailable or has no leader, but repeats a write only if it was certainly not
- * executed. @throws TransportError of the last attempt
- */
-async function relayWithRetries(request: RelayedRequest, rules: RelayOptions): Promise<WireResponse> {
-  const limit = OF_NODE.test(request.target) ? 0 : rules.retries;
-  const repeatable = READS.has(request.method);
-  const endsAtMs = performance.now() + MAX_MS;
-  for (let number = 0; ; number++) {
-    const received = await rules.client().relay(request).catch(asFailure);
-    const { outcome, hasNoLeader } = repeatable ? { outcome: received } : await checkLeader(received);
-    const isFailure = outcome instanceof TransportError || outcome.status >= 400;
-    const attempt = { number, limit, repeatable: repeatable || hasNoLeader === true };
-    const waitMs = isFailure ? waitBeforeRetry(attempt, failureOf(outcome), Date.now()) : undefined;
-    const isOver = waitMs === undefined || performance.now() + waitMs > endsAtMs;
-    if (isOver || !rules.isAwaited()) {
-      if (outcome instanceof TransportError) throw outcome;
-      return outcome;
-    }
-    if (!(outcome instanceof TransportError)) outcome.body.resume();
-    await delay(waitMs);
-  }
-}
-
-/** During an election, a Vault standby sends this with status 500, without executing the request. */
-const NO_LEADER = '{"errors":["local node not active but active cluster node not found"]}';
-const MAX_ERROR_BYTES = 1024;
-
-/** @returns an outcome whose body can still be read */
-async function checkLeader(
-  outcome: WireResponse | TransportError,
-): Promise<{ outcome: WireResponse | TransportError; hasNoLeader?: boolean }> {
-  if (outcome instanceof TransportError || outcome.status !== 500) return { outcome };
-  const read = await wholeOrStream(
-    Readable.toWeb(outcome.body) as ReadableStream<Uint8Array>,
-    MAX_ERROR_BYTES,
-  );
-  const isWhole = read instanceof Uint8Array;
-  return {
-    outcome: { ...outcome, body: Readable.from(isWhole ? [read] : read, { objectMode: false }) },
-    hasNoLeader: isWhole && new TextDecoder().decode(read).trim() === NO_LEADER,
-  };
-}
-
-function asFailure(error: unknown): TransportError {
-  if (error instanceof TransportError) return error;
-  throw error;
 }
 
 interface ForwardingAccess {

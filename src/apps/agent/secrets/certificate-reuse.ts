@@ -16,18 +16,9 @@ export interface CertificateUse {
   /** Paths of `writeToFile`. */
   readonly otherOutputs: readonly string[];
   readonly usesIssuers: boolean;
-  /** From `literalCallsIn`. Rendering does not reach a call in the block of a secret that is still missing. */
-  readonly literalCalls: ReadonlySet<string>;
+  /** Names of calls that rendering may reach once the template has its other secrets. */
+  readonly laterCalls: readonly string[];
 }
-
-const LITERAL_CALL = /\bpkiCert((?:\s+"[^"\n]*")+)(?!\s*["`($.\w])/g;
-
-/** The calls whose arguments are all string literals. */
-export function literalCallsIn(source: string): ReadonlySet<string> {
-  return new Set(source.matchAll(LITERAL_CALL).map(([, all = ""]) => keyOf(all.match(/"[^"]*"/g) ?? [])));
-}
-
-const keyOf = (quoted: readonly string[]): string => quoted.toSorted().join(" ");
 
 export interface ReusedCertificate extends ExistingCertificate {
   /** The templates whose files were searched. Other templates may need issuers that these files lack. */
@@ -50,8 +41,7 @@ export function reusableCertificate(
 function findCertificate(name: string, templates: readonly CertificateUse[]): ReusedCertificate | undefined {
   const call = templates.find(({ calls }) => calls.has(name))?.calls.get(name);
   if (call === undefined) return undefined;
-  const key = keyOf([`"${call.path}"`, ...Object.entries(call.data).map((pair) => `"${pair.join("=")}"`)]);
-  const users = templates.filter(({ calls, literalCalls }) => calls.has(name) || literalCalls.has(key));
+  const users = templates.filter(({ calls, laterCalls }) => calls.has(name) || laterCalls.includes(name));
   const destinations = users.flatMap(({ destination }) => destination ?? []);
   // Deleting a file is the way to force a new certificate.
   if (!destinations.every((path) => existsSync(path))) return undefined;

@@ -9,12 +9,7 @@ import { Backoff } from "../process/backoff.ts";
 import { FileWatcher } from "../process/file-watcher.ts";
 import type { HeapLimiter } from "../process/heap-limiter.ts";
 import type { TemplateText, WaitSettings } from "../settings/template-blocks.ts";
-import {
-  type CertificateCalls,
-  type CertificateUse,
-  literalCallsIn,
-  reusableCertificate,
-} from "./certificate-reuse.ts";
+import { type CertificateCalls, type CertificateUse, reusableCertificate } from "./certificate-reuse.ts";
 import type { VaultResponses } from "./vault-responses.ts";
 
 export interface LiveTemplateOptions {
@@ -61,7 +56,7 @@ export class LiveTemplate implements Disposable {
   readonly #usesCertificates: boolean;
   readonly #usesIssuers: boolean;
   readonly #otherOutputs: readonly string[];
-  readonly #literalCalls: ReadonlySet<string>;
+  readonly #literalCalls: readonly string[];
   readonly #files: LocalFiles;
   readonly #readFiles = new FileWatcher(() => this.#schedule());
   readonly #backoff = new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS);
@@ -69,7 +64,7 @@ export class LiveTemplate implements Disposable {
   /** The dependencies of the last complete rendering, which may still wait to be written. */
   #completeDependencies: ReadonlySet<string> = new Set();
   /** Undefined before the first rendering, and while another is due. */
-  #certificateCalls: CertificateCalls | undefined;
+  #reached: Pick<CertificateUse, "calls" | "laterCalls"> | undefined;
   #missing = new Set<string>();
   #timer: NodeJS.Timeout | undefined;
   #latestMs = 0;
@@ -87,7 +82,6 @@ export class LiveTemplate implements Disposable {
     this.#usesCertificates = contents.includes("pkiCert");
     this.#usesIssuers = contents.includes(".CA");
     this.#otherOutputs = [...contents.toString().matchAll(WRITTEN_FILE)].map(([, path = ""]) => path);
-    this.#literalCalls = literalCallsIn(contents.toString());
     this.#template = new Template(contents, {
       name,
       ...(text.leftDelimiter !== undefined && { leftDelimiter: text.leftDelimiter }),
@@ -95,6 +89,7 @@ export class LiveTemplate implements Disposable {
       errorOnMissingKey: text.errorOnMissingKey,
       deniedFunctions: text.deniedFunctions,
     });
+    this.#literalCalls = this.#usesCertificates ? this.#template.literalCertificates() : [];
     this.#files = new LocalFiles(process.cwd(), text.sandboxPath);
   }
 
@@ -140,7 +135,7 @@ export class LiveTemplate implements Disposable {
   #renderOnce(): Evaluation {
     const evaluation = this.#evaluate({ isDryRun: false });
     this.#dependencies = evaluation.dependencies;
-    this.#certificateCalls = evaluation.certificateCalls;
+    this.#reached = this.#callsOf(evaluation);
     this.#awaitsFile = evaluation.awaitsFile;
     this.#readFiles.watch(evaluation.inputFiles);
     return evaluation;
@@ -208,13 +203,23 @@ export class LiveTemplate implements Disposable {
 
   #certificateUse(): CertificateUse | undefined {
     if (!this.#usesCertificates) return undefined;
-    this.#certificateCalls ??= this.#evaluate({ isDryRun: true }).certificateCalls;
+    this.#reached ??= this.#callsOf(this.#evaluate({ isDryRun: true }));
     return {
-      calls: this.#certificateCalls,
+      ...this.#reached,
       destination: this.#options.destination,
       otherOutputs: this.#otherOutputs,
       usesIssuers: this.#usesIssuers,
-      literalCalls: this.#literalCalls,
+    };
+  }
+
+  #callsOf({
+    certificateCalls,
+    missing,
+    awaitsFile,
+  }: Evaluation): Pick<CertificateUse, "calls" | "laterCalls"> {
+    return {
+      calls: certificateCalls,
+      laterCalls: missing.length > 0 || awaitsFile ? this.#literalCalls : [],
     };
   }
 
@@ -242,7 +247,7 @@ export class LiveTemplate implements Disposable {
   }
 
   #schedule(): void {
-    this.#certificateCalls = undefined;
+    this.#reached = undefined;
     // As in Vault Agent, `wait` delays only changes, not the first rendering.
     const wait = this.#renderings > 0 ? this.#options.wait : undefined;
     const { minMs, maxMs } = wait ?? (this.#missing.size > 0 ? INCOMPLETE_WAIT : NO_WAIT);

@@ -30,16 +30,17 @@ export function vaultFunctions(findResponse: FindResponse): Functions {
     }),
     pkiCert: defineOpen([], "string", (path, ...data) => {
       if (path === undefined) return null;
-      const response = findResponse({
-        kind: "certificate",
-        path: readDependency(path).path,
-        data: pairsOf(data),
-      });
+      const response = findResponse(certificateDependency(path, data));
       return response?.kind === "certificate" ? certificateValue(response) : null;
     }),
     // Not in consul-template.
     secretFolder: define(["string"], (path) => folderOf(path, findResponse)),
   };
+}
+
+/** @throws for invalid arguments of `pkiCert` */
+export function certificateDependency(path: string, data: readonly string[]): VaultDependency {
+  return { kind: "certificate", path: readDependency(path).path, data: pairsOf(data) };
 }
 
 function pairsOf(arguments_: readonly string[]): Record<string, string> {

@@ -281,3 +281,17 @@ test("the help of a revocation path evicts nothing", async () => {
   await programs.ask("sys/leases/revoke-prefix/db?help=1", { method: "PUT" });
   assert.equal((await programs.ask("db/creds/x")).cache, "HIT");
 });
+
+test("after a temporary failure, the waiting requests still share one lease", async () => {
+  const [failures, respond] = [[{ status: 503, json: {} }], leases()];
+  await using programs = await Programs.open((request) => failures.pop() ?? respond(request));
+  await Promise.all([1, 2, 3, 4].map(() => programs.ask("db/creds/x")));
+  assert.equal(programs.vault.requests.length, 2);
+});
+
+test("if identical requests get different leases, the cache keeps all of them", async () => {
+  const [failures, respond] = [[{ status: 403, json: {} }], leases()];
+  await using programs = await Programs.open((request) => failures.pop() ?? respond(request));
+  await Promise.all([1, 2, 3].map(() => programs.ask("db/creds/x")));
+  assert.equal(programs.cache.responses().length, 2);
+});

@@ -1,0 +1,110 @@
+// Sends a client's request to the server, with the proxy's timeout and retries.
+import type { IncomingMessage } from "node:http";
+import { Readable } from "node:stream";
+import { setTimeout as delay } from "node:timers/promises";
+import { failureOf, waitBeforeRetry } from "#lib/client/resend.ts";
+import { TransportError, type WireResponse } from "#lib/client/transport.ts";
+import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
+import { MAX_RESPONSE_BYTES, wholeOrStream } from "../cache/bodies.ts";
+
+interface RelayOptions {
+  /** A new login may replace it. */
+  readonly client: () => VaultClient;
+  readonly retries: number;
+  /** Whether the client is still waiting for the response. */
+  readonly isAwaited: () => boolean;
+  /** Whether identical requests wait for a JSON body, which the timeout must then cover. */
+  readonly isBuffered: boolean;
+}
+
+/** The timeout of Vault's clients. */
+const MAX_MS = 60_000;
+const READS = new Set(["GET", "HEAD", "LIST"]);
+/** These paths report the state of one node. A failure is a valid response and is not retried. */
+const OF_NODE = /^\/v1\/sys\/(?:health|seal-status|leader|init|ha-status)(?:\?|$)/;
+
+const HALF_CLOSED_MS = 250;
+
+/**
+ * A client that has disconnected looks like one that has only half-closed, as `nc -N` does. Its write is
+ * therefore sent at once or not at all.
+ */
+export function awaitedBy({ socket, method = "GET" }: IncomingMessage): () => boolean {
+  const lateAtMs = READS.has(method) ? Number.POSITIVE_INFINITY : performance.now() + HALF_CLOSED_MS;
+  return () => !socket.destroyed && !(socket.readableEnded && performance.now() > lateAtMs);
+}
+
+/**
+ * Retries while the server is unavailable or has no leader, but repeats a write only if it was certainly not
+ * executed. @throws TransportError of the last attempt
+ */
+export async function relayWithRetries(request: RelayedRequest, rules: RelayOptions): Promise<WireResponse> {
+  const limit = OF_NODE.test(request.target) ? 0 : rules.retries;
+  const repeatable = READS.has(request.method);
+  const endsAtMs = performance.now() + MAX_MS;
+  const read = async (response: WireResponse): Promise<WireResponse> => {
+    const isJson = response.headers["content-type"] === "application/json";
+    return response.status === 500 || (rules.isBuffered && isJson)
+      ? await buffered(request, response)
+      : response;
+  };
+  for (let number = 0; ; number++) {
+    // After a wait, an abandoned write could overwrite a newer one.
+    if (!rules.isAwaited()) throw new Error("the client has disconnected");
+    const received = await rules.client().relay(request, read).catch(asFailure);
+    const { outcome, hasNoLeader } = repeatable ? { outcome: received } : await checkLeader(received);
+    const isFailure = outcome instanceof TransportError || outcome.status >= 400;
+    const attempt = { number, limit, repeatable: repeatable || hasNoLeader === true };
+    const waitMs = isFailure ? waitBeforeRetry(attempt, failureOf(outcome), Date.now()) : undefined;
+    const isOver = waitMs === undefined || performance.now() + waitMs > endsAtMs;
+    if (isOver || !rules.isAwaited()) {
+      if (outcome instanceof TransportError) throw outcome;
+      return outcome;
+    }
+    if (!(outcome instanceof TransportError)) outcome.body.resume();
+    await delay(waitMs);
+  }
+}
+
+/** @throws TransportError if the body is cut off */
+async function buffered({ method, target }: RelayedRequest, response: WireResponse): Promise<WireResponse> {
+  try {
+    return (await readAhead(response, MAX_RESPONSE_BYTES)).outcome;
+  } catch (cause) {
+    const failure = {
+      reason: "the response is incomplete",
+      code: "ECONNRESET",
+      delivery: "unknown",
+    } as const;
+    throw new TransportError({ method, url: target, ...failure, cause });
+  }
+}
+
+/** @returns a response whose body can still be read, and that body unless it is longer than `maxBytes` */
+async function readAhead(
+  response: WireResponse,
+  maxBytes: number,
+): Promise<{ outcome: WireResponse; whole: Uint8Array | undefined }> {
+  const read = await wholeOrStream(Readable.toWeb(response.body) as ReadableStream<Uint8Array>, maxBytes);
+  const isWhole = read instanceof Uint8Array;
+  const body = Readable.from(isWhole ? [read] : read, { objectMode: false });
+  return { outcome: { ...response, body }, whole: isWhole ? read : undefined };
+}
+
+/** During an election, a Vault standby sends this with status 500, without executing the request. */
+const NO_LEADER = '{"errors":["local node not active but active cluster node not found"]}';
+const MAX_ERROR_BYTES = 1024;
+
+/** @returns an outcome whose body can still be read */
+async function checkLeader(
+  outcome: WireResponse | TransportError,
+): Promise<{ outcome: WireResponse | TransportError; hasNoLeader?: boolean }> {
+  if (outcome instanceof TransportError || outcome.status !== 500) return { outcome };
+  const read = await readAhead(outcome, MAX_ERROR_BYTES);
+  return { outcome: read.outcome, hasNoLeader: new TextDecoder().decode(read.whole).trim() === NO_LEADER };
+}
+
+function asFailure(error: unknown): TransportError {
+  if (error instanceof TransportError) return error;
+  throw error;
+}
