@@ -65,9 +65,9 @@ export function parseBody(
   const body = withoutMark(bytes);
   const first = firstLetter(body);
   if (first === undefined) return new Map();
-  const isForm = contentType?.startsWith(FORM) && first !== OPEN_OBJECT && first !== OPEN_LIST;
-  if (!isForm && isNull(body)) return new Map();
-  const parameters = isForm ? parseForm(body) : parseJson(body, limits);
+  if (contentType?.startsWith(FORM) && first !== OPEN_OBJECT && first !== OPEN_LIST) return parseForm(body);
+  if (isNull(body)) return new Map();
+  const parameters = parseJson(body, limits);
   if (body.length > MAX_NAMES_LENGTH) requireShortNames(parameters);
   return parameters;
 }
@@ -117,10 +117,18 @@ function rejectionOf({ kind, message }: JsonError): VaultError {
   );
 }
 
+/** Fits the longest JSON string with every byte percent-encoded. */
+const MAX_FORM_BYTES = 4 * 1024 * 1024;
+const [PLUS, SPACE] = [0x2b, 0x20];
+
 function parseForm(body: Uint8Array): ReadonlyMap<string, Parameter> {
+  if (body.length > MAX_FORM_BYTES)
+    throw new VaultError("too_large", `a form can have at most ${MAX_FORM_BYTES} bytes: send JSON instead`);
+  // Replacing in a string allocates for each match.
+  const spaced = body.map((byte) => (byte === PLUS ? SPACE : byte));
   let text: string;
   try {
-    text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(body);
+    text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(spaced);
   } catch {
     throwInvalid("the form is not valid UTF-8");
   }

@@ -20,6 +20,9 @@ const CLOSE_OBJECT = 0x7d;
 // Estimated allocation of a parser for each value, after OpenBao's estimate.
 const VALUE_MEMORY = 16;
 const CONTAINER_MEMORY = 64;
+/** V8 hashes a longer string by its length alone, so an object with many such names takes quadratic time. */
+const LONG_NAME_BYTES = 16_383;
+const MAX_LONG_NAMES = 16;
 
 export class JsonScanner {
   readonly #bytes: Uint8Array;
@@ -29,6 +32,7 @@ export class JsonScanner {
   readonly #counts: number[] = [];
   #at = 0;
   #strings = 0;
+  #longNames = 0;
   #memory = 0;
   #tokens = 0;
 
@@ -144,7 +148,10 @@ export class JsonScanner {
       const most = `more than ${this.#limits.maxObjectEntries} members in an object`;
       throw size(`exceeded maximum number of strings: ${most}`);
     }
-    if (this.#string(0) > this.#limits.maxStringBytes) {
+    const length = this.#string(0);
+    if (length > LONG_NAME_BYTES && ++this.#longNames > MAX_LONG_NAMES)
+      throw size(`at most ${MAX_LONG_NAMES} names can be longer than ${LONG_NAME_BYTES} bytes`);
+    if (length > this.#limits.maxStringBytes) {
       throw new JsonError("shape", `exceeded maximum name length of ${this.#limits.maxStringBytes} bytes`);
     }
     const end = this.#at;
