@@ -32,7 +32,7 @@ export async function clientOf(
   const intermediates = clientIntermediates.flatMap((der) => readCertificate(der) ?? []);
   const imported = await importedClientOf(cachedStorage, client, intermediates, nowMs);
   // A self-signed device certificate is often a CA, so its key could sign a replacement.
-  return imported && isRevoked(cachedStorage, imported.chain) ? undefined : imported?.owner;
+  return imported?.isAdmitted && !isRevoked(cachedStorage, imported.chain) ? imported.owner : undefined;
 }
 
 export interface ImportedClient {
@@ -42,6 +42,8 @@ export interface ImportedClient {
   readonly caName: string;
   /** Whether other clients of that CA can have another scope or role. */
   readonly isCaShared: boolean;
+  /** False if the import of its closest CA has expired or is gone, and a parent CA gives another role. */
+  readonly isAdmitted: boolean;
 }
 
 /**
@@ -58,32 +60,28 @@ export async function importedClientOf(
   const validMs = Math.min(Math.max(nowMs, client.notBeforeMs), client.notAfterMs);
   const pause = timeSlices();
   const mappings: [Certificate, ClientMapping][] = [];
-  let closest: ImportedClient | undefined;
-  for (const name of await listAuthorities(cachedStorage)) {
+  let closest: { chain: readonly Certificate[]; caName: string; mapping: ClientMapping } | undefined;
+  for (const caName of await listAuthorities(cachedStorage)) {
     await pause();
-    const authority = readAuthority(cachedStorage, name);
-    const issuer = authority?.clients && readCertificate(authority.certificate);
-    if (!issuer || !authority.clients) continue;
-    const { scope, role } = authority.clients;
-    const owner = { scope: nameFrom(scope, client), role: nameFrom(role, client) };
+    const { certificate = "", clients: mapping } = readAuthority(cachedStorage, caName) ?? {};
+    const issuer = mapping && readCertificate(certificate);
+    if (!issuer || !mapping) continue;
     const search = { client, trusted: [issuer], intermediates, nowMs: validMs, pause };
     const { value: chain } = await trustedChains(search).next();
-    mappings.push([issuer, authority.clients]);
-    if (chain && (!closest || chain.length < closest.chain.length))
-      closest = { owner, chain, caName: name, isCaShared: "field" in scope || "field" in role };
+    mappings.push([issuer, mapping]);
+    if (chain && (!closest || chain.length < closest.chain.length)) closest = { chain, caName, mapping };
   }
   if (!closest) return undefined;
-  // Clients of a CA whose import has expired or is gone must not get another role from its parent.
-  const skipped = closest.chain
-    .slice(0, -1)
-    .flatMap(
-      (one) => mappings.find(([ca]) => isSameHolder(one, ca))?.[1] ?? lastMappingOf(cachedStorage, one) ?? [],
-    );
-  const { scope, role } = closest.owner;
-  const isSame = skipped.every(
-    (one) => nameFrom(one.scope, client) === scope && nameFrom(one.role, client) === role,
+  const { chain, caName, mapping } = closest;
+  const mappingOf = (one: Certificate): ClientMapping | undefined =>
+    mappings.find(([ca]) => isSameHolder(one, ca))?.[1] ?? lastMappingOf(cachedStorage, one);
+  const all = [...chain.slice(0, -1).flatMap((one) => mappingOf(one) ?? []), mapping];
+  const { scope, role } = all[0] ?? mapping;
+  const owner = { scope: nameFrom(scope, client), role: nameFrom(role, client) };
+  const isAdmitted = all.every(
+    (one) => nameFrom(one.scope, client) === owner.scope && nameFrom(one.role, client) === owner.role,
   );
-  return isSame ? closest : undefined;
+  return { owner, chain, caName, isCaShared: "field" in scope || "field" in role, isAdmitted };
 }
 
 const ATTRIBUTES = {

@@ -1,7 +1,5 @@
 // The listeners that each node must open for a mount (apps/server/request/kmip).
 import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
-import { pemOf } from "#lib/base/pem.ts";
-import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { OWN, readAuthority } from "../certificates/authorities.ts";
 import type { Identity } from "../certificates/issue.ts";
@@ -13,8 +11,8 @@ export interface ListenerSpec {
   /** `host:port`. */
   readonly address: string;
   readonly identity: Identity;
-  /** PEM of the trusted client CAs. */
-  readonly clientAuthorities: string;
+  /** PEM of each trusted certificate. Its issuers may follow, which only help devices to select theirs. */
+  readonly clientAuthorities: readonly string[];
   /** Whether any of them is imported, and so may be a device's own certificate. */
   readonly hasImports: boolean;
   readonly minVersion: TlsVersion;
@@ -26,7 +24,7 @@ export interface ListenerSpec {
 export async function listenerSpecs(cachedStorage: ReadStorageView): Promise<ListenerSpec[]> {
   const config = readConfig(cachedStorage);
   const trusted = (names: readonly string[]) =>
-    names.map((name) => anchorsIn(readAuthority(cachedStorage, name)?.certificate ?? "")).join("\n");
+    names.flatMap((name) => readAuthority(cachedStorage, name)?.certificate ?? []);
   const others = await readListeners(cachedStorage);
   const ofConfig = config?.addresses.map((address) => ({
     address,
@@ -49,10 +47,4 @@ export async function listenerSpecs(cachedStorage: ReadStorageView): Promise<Lis
       ciphers: opensslCipherNames(tls.suites),
     })),
   ];
-}
-
-/** A CA's own issuers would admit its siblings' clients. A device selects its certificate by them. */
-function anchorsIn(pem: string): string {
-  const own = pem.split("-----BEGIN ").length > 2 ? readCertificate(pem) : undefined;
-  return own?.isCa ? pemOf("CERTIFICATE", own.der) : pem;
 }

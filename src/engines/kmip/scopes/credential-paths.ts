@@ -194,11 +194,15 @@ async function revoke(mount: KmipMount, call: WriteCall<typeof revokeFields>): P
   if (issued?.issuer && isOwn(issued.revokedFrom ?? issued)) return;
   const chain = readCertificates(certificate).filter((one) => one !== undefined);
   const imported = shown && (await importedClientOf(cachedStorage, shown, chain, nowMs));
-  if (!shown || !imported || !isOwn(imported.owner))
+  const isSharedCa = shown?.isCa && imported?.isCaShared;
+  // Such a CA's own subject usually names no role.
+  const hasNoRole =
+    isSharedCa && imported && !readRole(cachedStorage, imported.owner.scope, imported.owner.role);
+  if (!imported || !(hasNoRole || isOwn(imported.owner)))
     throwInvalid(
       "nothing was revoked: the role has no such certificate; for a client of an imported CA, send certificate with its intermediate CAs",
     );
-  if (shown.isCa && imported.isCaShared) requireCaControl(call, `${mount.context.path}ca/${imported.caName}`);
+  if (isSharedCa) requireCaControl(call, `${mount.context.path}ca/${imported.caName}`);
   await revokeImported(cachedStorage, imported.chain, { scope, role });
 }
 

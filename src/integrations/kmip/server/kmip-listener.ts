@@ -12,11 +12,8 @@ export interface KmipListenerOptions {
   readonly host: string;
   readonly port: number;
   readonly tls: SecureContextOptions;
-  /**
-   * DER of client certificates that need no chain. OpenSSL tries only the first trusted certificate with a
-   * subject, and the devices of one vendor often share theirs.
-   */
-  readonly pinned?: readonly Uint8Array[];
+  /** Replaces OpenSSL's verification of the client's chain. The client may have sent no certificate. */
+  readonly verify?: ((client: Connection) => Promise<boolean>) | undefined;
   readonly limits?: Partial<KmipLimits>;
   /** `undefined`: the outcome is unknown, and the connection closes without a response. */
   respond(message: Uint8Array, client: Connection): Promise<Uint8Array | undefined>;
@@ -57,7 +54,7 @@ export class KmipListener {
     this.#server = createServer({
       ...options.tls,
       requestCert: true,
-      rejectUnauthorized: !options.pinned?.length,
+      rejectUnauthorized: options.verify === undefined,
       handshakeTimeout: this.#limits.handshakeMs,
       noDelay: true,
       keepAlive: true,
@@ -68,9 +65,8 @@ export class KmipListener {
       socket.once("close", () => this.#accepted.delete(socket));
     });
     this.#server.on("secureConnection", (socket) => {
-      const client = peerOf(socket);
       // A handshake may complete after the listener has closed.
-      if (this.#server.listening && this.#admits(socket, client)) void this.#serve(socket, client);
+      if (this.#server.listening) void this.#serve(socket);
       else socket.destroy();
     });
     this.#server.on("tlsClientError", (error, socket) => {
@@ -99,19 +95,16 @@ export class KmipListener {
     await closed;
   }
 
-  #admits(socket: TLSSocket, client: Connection): boolean {
-    const certificate = socket.getPeerX509Certificate();
-    const isPinned =
-      certificate !== undefined &&
-      this.#options.pinned?.some((der) => certificate.raw.equals(der)) &&
-      certificate.validFromDate.getTime() <= Date.now() &&
-      Date.now() <= certificate.validToDate.getTime();
-    if (isPinned || (certificate && socket.authorized)) return true;
-    this.#options.rejected(certificate ? String(socket.authorizationError) : "no client certificate", client);
+  async #admits(socket: TLSSocket, client: Connection): Promise<boolean> {
+    const { verify, rejected } = this.#options;
+    if (verify === undefined || (await verify(client).catch(() => false))) return true;
+    const reason = socket.authorizationError ?? "no valid chain to a CA of this listener";
+    rejected(client.clientCertificate ? String(reason) : "no client certificate", client);
     return false;
   }
 
-  async #serve(socket: TLSSocket, client: Connection): Promise<void> {
+  async #serve(socket: TLSSocket): Promise<void> {
+    const client = peerOf(socket);
     const endMs = socket.getPeerX509Certificate()?.validToDate.getTime() ?? 0;
     const reader = new MessageReader(this.#limits.messageBytes);
     this.#open.set(socket, false);
@@ -121,6 +114,7 @@ export class KmipListener {
     socket.setTimeout(this.#limits.idleMs, () => socket.destroy());
     let late: NodeJS.Timeout | undefined;
     try {
+      if (!(await this.#admits(socket, client))) return;
       // The last response may still be unsent when the loop ends.
       for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
         reader.add(chunk);

@@ -2,10 +2,11 @@ import "reflect-metadata";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ExtendedKeyUsage, ExtendedKeyUsageExtension } from "@peculiar/x509";
+import { clientCheck } from "#apps/server/request/kmip/client-check.ts";
 import { localMountData } from "#apps/server/request/local-mount-data.ts";
 import { listenerSpecs } from "#engines/kmip/listeners/wanted-listeners.ts";
 import { pemOf } from "#lib/base/pem.ts";
-import { readCertificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { aKey, aKmipCore, ask, done, id } from "#test/kmip/kmip-stage.ts";
@@ -78,7 +79,7 @@ for (const [capability, status] of [
   test(`revoking a CA of several roles with ${capability} on the imported CA returns ${status}`, async () => {
     const core = await aKmipCore();
     await done(
-      core.post("kmip/ca/a/import", { ca_pem: root.own.pem, scope_name: "storage", role_field: "CN" }),
+      core.post("kmip/ca/a/import", { ca_pem: root.own.pem, scope_name: "storage", role_field: "OU" }),
     );
     core.policies.set("revoker", { [REVOKE]: ["update"], "kmip/ca/a": [capability] });
     const { auth } = await core.post("auth/token/create", { policies: ["revoker"] });
@@ -138,15 +139,19 @@ function specsOf({ thread: { barrier, cache, mounts }, store, clock }: TestCore)
 }
 
 test("a listener does not trust the root that was imported along with an intermediate CA", async () => {
-  const core = await aKmipCore();
-  await done(importCa(core, "a", `${issuing.own.pem}\n${root.own.pem}`));
-  await done(core.post("kmip/ca/own/generate"));
-  await done(
-    core.post("kmip/listener/a", { address: "127.0.0.1:5697", ca: "own", additional_client_cas: "a" }),
-  );
-  const trusted = readCertificates((await specsOf(core)).at(-1)?.clientAuthorities ?? "");
-  assert.deepEqual(trusted.map((one) => one?.commonName).sort(), ["array", "own"]);
+  const verify = await clientCheck([`${issuing.own.pem}\n${root.own.pem}`], Date.now);
+  assert.deepEqual([await verify(await peerOf(issuing)), await verify(await peerOf(root))], [true, false]);
 });
+
+test("a listener trusts both keys of a rekeyed CA", async () => {
+  const rekeyed = await TestAuthority.root();
+  const verify = await clientCheck([root.own.pem, rekeyed.own.pem], Date.now);
+  assert.deepEqual([await verify(await peerOf(root)), await verify(await peerOf(rekeyed))], [true, true]);
+});
+
+async function peerOf(ca: TestAuthority) {
+  return { remoteAddress: "127.0.0.1", remotePort: 1, clientCertificate: (await ca.issue()).der };
+}
 
 test("moving an address from server_hostnames to server_ips reissues the server's certificate", async () => {
   const core = await aKmipCore();
@@ -191,3 +196,11 @@ for (const change of ["deleted", "replaced"])
     await done(change === "deleted" ? core.delete("kmip/ca/b") : importCa(core, "b", own.pem, "team"));
     await assert.rejects(aKey(await issuingClient(core)));
   });
+
+test("a renewed intermediate CA belongs to the role of its own import", async () => {
+  const core = await aKmipCore();
+  await done(importCa(core, "a", root.own.pem, "team"));
+  await done(importCa(core, "b", issuing.own.pem));
+  await done(core.post(REVOKE, { certificate: (await root.issue(RENEWAL)).pem }));
+  await assert.rejects(aKey(await issuingClient(core)));
+});

@@ -16,12 +16,12 @@ import { parseHostPort } from "#lib/address/host-port.ts";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { Connection } from "#lib/base/connection.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { pemBlocks } from "#lib/base/pem.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { NodeRequester } from "../requests-of-node.ts";
+import { clientCheck } from "./client-check.ts";
 import {
   assignPorts,
   listenersOf,
@@ -201,7 +201,7 @@ export class KmipListeners {
       const listener = new KmipListener({
         ...place,
         tls: tlsOf(wanted),
-        pinned: wanted.hasImports ? pemBlocks(wanted.clientAuthorities).map(({ der }) => der) : [],
+        verify: wanted.hasImports ? await clientCheck(wanted.clientAuthorities, from.wallMs) : undefined,
         respond: (message, client) => respondToMessage(from, message, client),
         rejected: (reason, { remoteAddress }) => this.#complain(address, reason, remoteAddress),
       });
@@ -236,7 +236,7 @@ export function tlsOf({ identity, clientAuthorities, minVersion, maxVersion, cip
   return {
     cert: identity.certificate,
     key: identity.key,
-    ca: trustAnchors(clientAuthorities),
+    ca: trustAnchors(clientAuthorities.join("\n")),
     minVersion: TLS[minVersion],
     maxVersion: TLS[maxVersion],
     ...(ciphers !== undefined && { ciphers }),

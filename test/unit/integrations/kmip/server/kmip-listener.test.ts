@@ -3,12 +3,14 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { type TestContext, test } from "node:test";
 import type { ConnectionOptions } from "node:tls";
+import { clientCheck } from "#apps/server/request/kmip/client-check.ts";
 import { writeRequest } from "#integrations/kmip/message/messages.ts";
 import { decodeItem } from "#integrations/kmip/message/ttlv.ts";
 import { find, OPERATION, textOf } from "#integrations/kmip/message/vocabulary.ts";
 import { type KmipLimits, KmipListener } from "#integrations/kmip/server/kmip-listener.ts";
 import { createCa, issueCertificate } from "#lib/crypto/own-authority.ts";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { issue } from "#test/certificates/test-authority.ts";
 import { KmipConnection } from "#test/kmip/kmip-connection.ts";
 
 const authority = await createCa("keys");
@@ -27,7 +29,7 @@ async function start(
   t: TestContext,
   limits: Partial<KmipLimits> = {},
   respond = asIs,
-  pinned: Uint8Array[] = [],
+  trusted?: string[],
 ): Promise<Started> {
   const rejections: string[] = [];
   const listener = new KmipListener({
@@ -35,7 +37,7 @@ async function start(
     port: 0,
     tls: { cert: server.certificatePem, key: server.keyPem, ca: authority.certificatePem },
     limits,
-    pinned,
+    verify: trusted && (await clientCheck(trusted, Date.now)),
     respond,
     rejected: (reason) => rejections.push(reason),
   });
@@ -140,7 +142,8 @@ test("a connection without a handshake does not delay closing", { timeout: 10_00
   await listener.close(60_000);
 });
 
-const device = await makeSelfSignedCertificate({ names: ["device"], addresses: [] });
+const issued = await issue({ subject: "CN=device" });
+const device = { ...issued, certificatePem: issued.pem };
 const twin = await makeSelfSignedCertificate({ names: ["device"], addresses: [] });
 
 for (const [what, identity, isServed] of [
@@ -150,7 +153,7 @@ for (const [what, identity, isServed] of [
   ["no certificate", undefined, false],
 ] as const)
   test(`a listener with a pinned certificate ${isServed ? "serves" : "rejects"} a client with ${what}`, async (t) => {
-    const { to } = await start(t, {}, asIs, [device.der]);
+    const { to } = await start(t, {}, asIs, [device.pem, authority.certificatePem]);
     const ask = async () => {
       using connection = await KmipConnection.open({
         ...to,
