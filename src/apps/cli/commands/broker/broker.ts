@@ -5,7 +5,7 @@ import { DEFAULT_MOUNT } from "#lib/base/broker-policies.ts";
 import { type FlagSet, textFlag } from "#lib/base/flags/flag.ts";
 import { PLAIN_NAME } from "#lib/base/plain-name.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
-import { isJsonObject, type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
+import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
@@ -89,9 +89,18 @@ async function ask(call: AddCall, what: string): Promise<string> {
 
 async function enable(call: AddCall, path: string, body: JsonObject): Promise<void> {
   const mounts = await call.readExisting("Error listing secrets engines", "sys/mounts");
-  if (isJsonObject(mounts?.data?.[`${path}/`])) return;
+  const existing = mounts?.data?.[`${path}/`];
+  if (isJsonObject(existing)) {
+    // Another engine may accept the same writes, and overwrite a secret.
+    if (engineOf(existing) === engineOf(body)) return;
+    throw new CliError(`${path}/ must be a ${engineOf(body)} mount, but its type is ${engineOf(existing)}`);
+  }
   await call.post(`Error enabling ${path}/`, `sys/mounts/${path}`, body);
   call.say(`Enabled ${path}/`);
+}
+
+function engineOf({ type, options }: JsonObject): string {
+  return type === "kv" ? `kv-v${textOf(objectOf(options).version) || 1}` : textOf(type);
 }
 
 type StoredService = JsonObject | "missing" | "denied";

@@ -190,3 +190,10 @@ test("an invalid service name is rejected before any request", async () => {
   assert.match(stderr, /"a\/b" is not a valid service name/);
   assert.equal(vault.requests.length, 0);
 });
+
+for (const path of ["broker", "broker-credentials"])
+  test(`a KV version 1 mount at ${path}/ is rejected`, async () => {
+    await using server = await aServer();
+    await server.core.post(`sys/mounts/${path}`, { type: "kv" });
+    assert.match((await server.run("add shop hosts=a.example", "key")).stderr, /its type is kv-v1/);
+  });
