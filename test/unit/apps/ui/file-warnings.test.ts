@@ -14,7 +14,10 @@ for (const [text, ...warning] of [
   ["A=abc\u00a0", "checkValue", [1]],
   ["A=1\nA=2", "fileRepeatsKey", [1]],
   ['{"A": 1,\n"A": 2}', "fileRepeatsKey", [2]],
-  ["sops_mac=ENC[AES256_GCM,data:DA==,type:str]", "fileSops", []],
+  ["sops_mac=ENC[AES256_GCM,data:DA==,iv:YY=,tag:UQ=,type:str]", "fileSops", []],
 ] as const)
   test(`the editor warns about ${JSON.stringify(text)}`, () =>
     assert.deepEqual(fileWarnings(text), [warning]));
+
+test("a mention of the SOPS format is no ciphertext", () =>
+  assert.deepEqual(fileWarnings("# ENC[AES256_GCM,data:...]"), []));

@@ -135,7 +135,7 @@ for (const [format, text, expected] of [
 for (const [text, expected] of [
   ["A='ab\\\\cd'", /keeps its backslashes/],
   ["A=abc\u00a0", /whitespace/],
-  ["sops_mac=ENC[AES256_GCM,data:DA==,type:str]", /SOPS/],
+  ["sops_mac=ENC[AES256_GCM,data:DA==,iv:YY=,tag:UQ=,type:str]", /SOPS/],
 ] as const)
   test(`${JSON.stringify(text)} is imported with a warning`, async () => {
     const warnings: string[] = [];
