@@ -52,6 +52,7 @@ export interface OutgoingRequest {
   readonly target: string;
   readonly headers: readonly (readonly [string, string])[];
   readonly body: BodySource | undefined;
+  readonly isWanted?: () => boolean;
   readonly repeatable: boolean;
   /** Error statuses that count as normal responses for this request. */
   readonly expected: (status: number) => boolean;

@@ -63,13 +63,15 @@ export class NodeTransport implements Transport {
     return await new Promise((resolve, reject) => {
       const outgoing = open(dialer, request);
       let reached = false;
+      const onConnected = (): void => {
+        reached = request.isWanted?.() ?? true;
+        if (!reached) outgoing.destroy(new Error("the request was abandoned before it was sent"));
+        else if (request.isWanted) sendBody(outgoing, request);
+      };
       outgoing.once("socket", (socket) => {
-        reached = !socket.connecting;
-        // A reused connection emits no connect event, so the listener would leak.
-        if (reached) return;
-        socket.once(request.address.scheme === "https" ? "secureConnect" : "connect", () => {
-          reached = true;
-        });
+        // A reused connection emits no connect event.
+        if (!socket.connecting) onConnected();
+        else socket.once(request.address.scheme === "https" ? "secureConnect" : "connect", onConnected);
       });
       outgoing.once("error", (error) => reject(transportErrorOf(error, { request, reached })));
       outgoing.once("response", (incoming) => {
@@ -87,7 +89,7 @@ export class NodeTransport implements Transport {
           resolve({ ...responseOf(incoming), channel });
         });
       }
-      sendBody(outgoing, request);
+      if (!request.isWanted) sendBody(outgoing, request);
     });
   }
 

@@ -14,6 +14,8 @@ export interface WireRequest {
   /** A stream is sent only once. Its length is in the headers if known. */
   readonly body: BodySource | Readable | undefined;
   readonly signal: AbortSignal;
+  /** Asked once the connection is established. If false, the request fails without being sent. */
+  readonly isWanted?: () => boolean;
 }
 
 /** A request as messages name it. */

@@ -64,6 +64,8 @@ export interface RelayedRequest {
   readonly target: string;
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly body: Uint8Array | undefined;
+  /** As in `WireRequest`. */
+  readonly isWanted?: () => boolean;
 }
 
 export interface ApiResponse {

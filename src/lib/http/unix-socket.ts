@@ -1,6 +1,14 @@
-import { chmodSync, chownSync, lstatSync, readFileSync, rmSync, statSync } from "node:fs";
+import {
+  chmodSync,
+  chownSync,
+  lchownSync,
+  lstatSync,
+  readFileSync,
+  rmSync,
+  type Stats,
+  statSync,
+} from "node:fs";
 import { connect } from "node:net";
-import { basename } from "node:path";
 import { ownerIds } from "#lib/base/id-table.ts";
 
 export interface SocketPlace {
@@ -18,7 +26,8 @@ export async function removeStaleSocket(socketPath: string): Promise<void> {
   if (!found) return;
   if (!found.isSocket())
     throw new Error(`cannot listen on ${socketPath}: the file exists and is not a socket`);
-  if (await isServed(socketPath)) throw new Error(`cannot listen on ${socketPath}: address already in use`);
+  if (await isServed(socketPath).catch((error) => isServedAsOwner(socketPath, found, error)))
+    throw new Error(`cannot listen on ${socketPath}: address already in use`);
   rmSync(socketPath, { force: true });
 }
 
@@ -31,20 +40,24 @@ function isServed(socketPath: string): Promise<boolean> {
     });
     socket.once("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "ECONNREFUSED" || error.code === "ENOENT") resolve(false);
-      else if (error.code === "EACCES" && isUnbound(socketPath)) resolve(false);
       else reject(error);
     });
   });
 }
 
-/** For a socket that was given to another user. Only Linux lists the sockets that are in use. */
-function isUnbound(socketPath: string): boolean {
+/** A process with only CAP_CHOWN cannot connect to a socket that it has given to another user. */
+async function isServedAsOwner(
+  socketPath: string,
+  { uid }: Stats,
+  denial: NodeJS.ErrnoException,
+): Promise<boolean> {
+  if (denial.code !== "EACCES") throw denial;
   try {
-    // The list has the path as its process spelled it.
-    return !readFileSync("/proc/net/unix", "utf8").includes(`${basename(socketPath)}\n`);
+    lchownSync(socketPath, process.geteuid?.() ?? uid, -1);
   } catch {
-    return false;
+    throw denial;
   }
+  return await isServed(socketPath).finally(() => lchownSync(socketPath, uid, -1));
 }
 
 /** The owner is changed last, since the permissions of other users' files cannot be changed. */

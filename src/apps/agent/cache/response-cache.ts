@@ -42,7 +42,8 @@ type Send = (request: RelayedRequest) => Promise<HttpResponse>;
 
 /** The agent's container may have 128 MiB. A response with a lease takes 1 to 10 kB. */
 const LIMITS: CacheLimits = { maxResponses: 10_000, maxBytes: 16 * 1024 * 1024 };
-const MAX_SHARED_ATTEMPTS = 3;
+/** After this time, a request waits for no further identical one, since each has its own retries. */
+const SHARED_WAIT_MS = 5000;
 /** A response is not returned after this fraction of its lifetime, since the client needs time to use it. */
 const LAST_PART = 0.9;
 const MAX_RENEWALS = 10;
@@ -81,7 +82,8 @@ export class ResponseCache implements Disposable {
     // An orphan token stays cached after the token that requested it is revoked.
     if (this.#hasOrphanFor(request) && !(await this.#isAccepted(request)))
       return await this.#ask(request, relayed, send);
-    for (let failures = 0; failures < MAX_SHARED_ATTEMPTS; failures++) {
+    const untilMs = performance.now() + SHARED_WAIT_MS;
+    while (performance.now() < untilMs) {
       const first = this.#underWay.get(request.key);
       // After a temporary failure, one waiting request takes over. After an uncached response, all are sent.
       if (

@@ -23,7 +23,8 @@ const READS = new Set(["GET", "HEAD", "LIST"]);
 /** These paths report the state of one node. A failure is a valid response and is not retried. */
 const OF_NODE = /^\/v1\/sys\/(?:health|seal-status|leader|init|ha-status)(?:\?|$)/;
 
-const HALF_CLOSED_MS = 250;
+/** Enough for a TLS handshake with a distant server. */
+const HALF_CLOSED_MS = 1000;
 
 /**
  * A client that has disconnected looks like one that has only half-closed, as `nc -N` does. Its write is
@@ -50,8 +51,8 @@ export async function relayWithRetries(request: RelayedRequest, rules: RelayOpti
   };
   for (let number = 0; ; number++) {
     // After a wait, an abandoned write could overwrite a newer one.
-    if (!rules.isAwaited()) throw new Error("the client has disconnected");
-    const received = await rules.client().relay(request, read).catch(asFailure);
+    const wanted = { ...request, isWanted: rules.isAwaited };
+    const received = await rules.client().relay(wanted, read).catch(asFailure);
     const { outcome, hasNoLeader } = repeatable ? { outcome: received } : await checkLeader(received);
     const isFailure = outcome instanceof TransportError || outcome.status >= 400;
     const attempt = { number, limit, repeatable: repeatable || hasNoLeader === true };

@@ -78,8 +78,10 @@ export class VaultResponses implements Disposable {
 
   /** Applies to the next request. A shorter interval makes static secrets due now. */
   useRules(rules: TemplateConfig, retries: number): void {
-    if (rules.staticSecretIntervalMs < this.#rules.staticSecretIntervalMs)
+    if (rules.staticSecretIntervalMs < this.#rules.staticSecretIntervalMs) {
       this.refresh(({ kind }) => kind === "read" || kind === "list");
+      for (const entry of this.#entries.values()) if (entry.reused) this.#readNow(entry);
+    }
     this.#rules = rules;
     this.#retries = retries;
     this.#limiter = new Limiter(rules.maxRequests, COUNTED_REQUEST_MS);

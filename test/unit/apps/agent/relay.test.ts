@@ -29,6 +29,6 @@ test("a write on a half-closed connection is awaited only at first", (t) => {
   const clock = t.mock.method(performance, "now", () => 0);
   const isAwaited = awaitedBy({ method: "PUT", socket: { destroyed: false, readableEnded: true } } as never);
   const atFirst = isAwaited();
-  clock.mock.mockImplementation(() => 1000);
+  clock.mock.mockImplementation(() => 2000);
   assert.deepEqual([atFirst, isAwaited()], [true, false]);
 });
