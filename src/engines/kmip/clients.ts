@@ -35,11 +35,14 @@ export async function clientOf(
   return imported?.isAdmitted && !isRevoked(cachedStorage, imported.chain) ? imported.owner : undefined;
 }
 
+type NamedMapping = ClientMapping & { readonly caName?: string };
+
 export interface ImportedClient {
   readonly owner: RoleName;
   /** From the client's certificate to the imported CA. */
   readonly chain: readonly Certificate[];
-  readonly caName: string;
+  /** The import that assigns the role. Undefined if it was deleted or replaced. */
+  readonly caName: string | undefined;
   /** Whether other clients of that CA can have another scope or role. */
   readonly isCaShared: boolean;
   /** False if the import of its closest CA has expired or is gone, and a parent CA gives another role. */
@@ -59,24 +62,25 @@ export async function importedClientOf(
   // Log time may lag the wall clock that the certificate was issued by.
   const validMs = Math.min(Math.max(nowMs, client.notBeforeMs), client.notAfterMs);
   const pause = timeSlices();
-  const mappings: [Certificate, ClientMapping][] = [];
-  let closest: { chain: readonly Certificate[]; caName: string; mapping: ClientMapping } | undefined;
+  const mappings: [Certificate, NamedMapping][] = [];
+  let closest: { chain: readonly Certificate[]; mapping: NamedMapping } | undefined;
   for (const caName of await listAuthorities(cachedStorage)) {
     await pause();
-    const { certificate = "", clients: mapping } = readAuthority(cachedStorage, caName) ?? {};
+    const { certificate = "", clients } = readAuthority(cachedStorage, caName) ?? {};
+    const mapping = clients && { ...clients, caName };
     const issuer = mapping && readCertificate(certificate);
     if (!issuer || !mapping) continue;
     const search = { client, trusted: [issuer], intermediates, nowMs: validMs, pause };
     const { value: chain } = await trustedChains(search).next();
     mappings.push([issuer, mapping]);
-    if (chain && (!closest || chain.length < closest.chain.length)) closest = { chain, caName, mapping };
+    if (chain && (!closest || chain.length < closest.chain.length)) closest = { chain, mapping };
   }
   if (!closest) return undefined;
-  const { chain, caName, mapping } = closest;
-  const mappingOf = (one: Certificate): ClientMapping | undefined =>
+  const { chain, mapping } = closest;
+  const mappingOf = (one: Certificate): NamedMapping | undefined =>
     mappings.find(([ca]) => isSameHolder(one, ca))?.[1] ?? lastMappingOf(cachedStorage, one);
   const all = [...chain.slice(0, -1).flatMap((one) => mappingOf(one) ?? []), mapping];
-  const { scope, role } = all[0] ?? mapping;
+  const { scope, role, caName } = all[0] ?? mapping;
   const owner = { scope: nameFrom(scope, client), role: nameFrom(role, client) };
   const isAdmitted = all.every(
     (one) => nameFrom(one.scope, client) === owner.scope && nameFrom(one.role, client) === owner.role,

@@ -4,6 +4,7 @@ import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { requireChainSize } from "#lib/crypto/x509/submitted-certificates.ts";
+import { hasStrongKey } from "#lib/crypto/x509/tls-client-rules.ts";
 import { isUsable, isValidAt } from "#lib/crypto/x509/trusted-chain.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { filterInSlices } from "#sdk/framework/time-slices.ts";
@@ -151,6 +152,8 @@ function checkUsable(certificate: Certificate, nowMs: number, warn: (text: strin
   if (!certificate.isForClients) throwInvalid("ca_pem: its extended key usage must include clientAuth");
   if (!isUsable(certificate, certificate.notBeforeMs))
     throwInvalid("ca_pem has a critical extension that is not supported");
+  if (!hasStrongKey(certificate))
+    throwInvalid("ca_pem needs an RSA key of at least 2048 bits, or an EC key of at least 224 bits");
   if (!isValidAt(certificate, nowMs))
     warn("ca_pem has expired or is not valid yet, so it admits no client now");
   if (!certificate.isCa)

@@ -202,12 +202,18 @@ async function revoke(mount: KmipMount, call: WriteCall<typeof revokeFields>): P
     throwInvalid(
       "nothing was revoked: the role has no such certificate; for a client of an imported CA, send certificate with its intermediate CAs",
     );
-  if (isSharedCa) requireCaControl(call, `${mount.context.path}ca/${imported.caName}`);
+  if (isSharedCa) requireCaControl(mount, call, imported.caName);
   await revokeImported(cachedStorage, imported.chain, { scope, role });
 }
 
-function requireCaControl(call: WriteCall<typeof revokeFields>, path: string): void {
-  if (call.subRequests().may("delete", path)) return;
+function requireCaControl(
+  { context }: KmipMount,
+  call: WriteCall<typeof revokeFields>,
+  name: string | undefined,
+): void {
+  if (name === undefined)
+    throwInvalid("nothing was revoked: the import of this CA is gone, so import it again first");
+  if (call.subRequests().may("delete", `${context.path}ca/${name}`)) return;
   throw new VaultError(
     "permission_denied",
     `${PERMISSION_DENIED}: this CA certificate may have clients in other roles, so revoking it requires delete on the imported CA`,

@@ -204,3 +204,19 @@ test("a renewed intermediate CA belongs to the role of its own import", async ()
   await done(core.post(REVOKE, { certificate: (await root.issue(RENEWAL)).pem }));
   await assert.rejects(aKey(await issuingClient(core)));
 });
+
+test("delete on a parent's import does not allow revoking another team's imported CA", async () => {
+  const core = await aKmipCore();
+  await done(importCa(core, "a", root.own.pem));
+  await done(
+    core.post("kmip/ca/b/import", { ca_pem: issuing.own.pem, scope_name: "team", role_field: "OU" }),
+  );
+  core.policies.set("revoker", { [REVOKE]: ["update"], "kmip/ca/a": ["delete"] });
+  const { auth } = await core.post("auth/token/create", { policies: ["revoker"] });
+  const { status } = await core.post(
+    REVOKE,
+    { certificate: (await root.issue(RENEWAL)).pem },
+    auth?.client_token,
+  );
+  assert.equal(status, 403);
+});

@@ -1,12 +1,10 @@
 // Verifies the clients of a listener with imported certificates. OpenSSL would also trust their issuers, and
 // tries only the first certificate with a subject, which rekeyed CAs and the devices of one vendor share.
 import type { Connection } from "#lib/base/connection.ts";
-import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { meetsTlsClientRules } from "#lib/crypto/x509/tls-client-rules.ts";
 import { trustedChains } from "#lib/crypto/x509/trusted-chain.ts";
 import { mapInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
-
-/** OpenSSL's minimum for TLS certificates. */
-const MIN_RSA_BITS = 2048;
 
 /** @param authorities as in `ListenerSpec` */
 export async function clientCheck(
@@ -19,11 +17,7 @@ export async function clientCheck(
     if (!client) return false;
     const intermediates = clientIntermediates.flatMap((der) => readCertificate(der) ?? []);
     const search = { client, trusted, intermediates, nowMs: wallMs(), pause: timeSlices() };
-    for await (const chain of trustedChains(search)) if (chain.every(hasStrongKey)) return true;
+    for await (const chain of trustedChains(search)) if (meetsTlsClientRules(chain)) return true;
     return false;
   };
-}
-
-function hasStrongKey({ native }: Certificate): boolean {
-  return (native.publicKey.asymmetricKeyDetails?.modulusLength ?? MIN_RSA_BITS) >= MIN_RSA_BITS;
 }
