@@ -241,7 +241,7 @@ export class Agent {
       this.#session[Symbol.dispose]();
       this.#retired[Symbol.dispose]();
       await this.#listeners.close();
-      await written;
+      await Promise.all([written, this.#session.sinksWritten]);
       return code ?? childCode ?? 0;
     };
     this.#exited.resolve(this.#enqueue(shutDown));

@@ -231,6 +231,10 @@ export class Session implements Disposable {
     this.#closeIfUnused();
   }
 
+  get sinksWritten(): Promise<unknown> {
+    return this.#sinks.written;
+  }
+
   get isClosed(): boolean {
     return this.#stop.signal.aborted;
   }

@@ -21,6 +21,8 @@ export class TokenSinks {
   readonly #client: VaultClient;
   readonly #logger: Logger;
   readonly #encryptions: Map<string, TokenEncryption>;
+  /** Shared with the sinks before a reload, which can still start a write until they are stopped. */
+  readonly #writes: Set<Promise<unknown>>;
   #stop = new AbortController();
 
   /**
@@ -31,6 +33,7 @@ export class TokenSinks {
     this.#client = client;
     this.#logger = logger;
     this.#encryptions = before === undefined ? new Map() : before.#encryptions;
+    this.#writes = before === undefined ? new Set() : before.#writes;
   }
 
   /**
@@ -52,6 +55,11 @@ export class TokenSinks {
     };
     await Promise.all(sinks.map(writeOne));
     return !signal.aborted;
+  }
+
+  /** Resolves when no file is being written. Exiting earlier could leave a temporary file with the token. */
+  get written(): Promise<unknown> {
+    return Promise.allSettled(this.#writes);
   }
 
   stop(): void {
@@ -80,7 +88,10 @@ export class TokenSinks {
         const { encryption } = sink;
         const text = encryption ? this.#encryptionFor(encryption).encrypted(plain) : plain;
         const { user, group, mode: permissions } = sink;
-        if (!signal.aborted) await replaceFile(sink.path, utf8(text), { ...FILE, user, group, permissions });
+        if (signal.aborted) return;
+        const writing = replaceFile(sink.path, utf8(text), { ...FILE, user, group, permissions });
+        this.#writes.add(writing);
+        await writing.finally(() => this.#writes.delete(writing));
         return;
       } catch (error) {
         if (signal.aborted) return;
