@@ -7,6 +7,9 @@ const LIST_PAGE = 1000;
 /** Shorter names do not count, so that a mount with millions of serial numbers or IDs stays listable. */
 const LONG_NAME = 128;
 const MAX_LONG_NAMES_MIB = 32;
+/** V8 hashes a longer string by its length alone, so details for many such names take quadratic time. */
+const HUGE_NAME = 16_383;
+const MAX_HUGE_NAMES = 128;
 
 interface NameRange {
   readonly after?: string | undefined;
@@ -43,6 +46,7 @@ async function pagedNames(
 ): Promise<string[]> {
   const names: string[] = [];
   let longLength = 0;
+  let hugeNames = 0;
   while (names.length < most) {
     const limit = Math.min(LIST_PAGE, most - names.length);
     const page = await read(names.at(-1) ?? after, limit);
@@ -51,8 +55,11 @@ async function pagedNames(
       throwInvalid(
         `the list's names of more than ${LONG_NAME} characters exceed ${MAX_LONG_NAMES_MIB} MiB in total`,
       );
+    for (const name of page) if (name.length > HUGE_NAME) hugeNames++;
     names.push(...page);
     if (page.length < limit) break;
   }
+  if (hugeNames > MAX_HUGE_NAMES)
+    throwInvalid(`a list can have at most ${MAX_HUGE_NAMES} names of more than ${HUGE_NAME} characters`);
   return names;
 }

@@ -32,6 +32,7 @@ export function lineOfDuplicateKey(text: string): number | undefined {
     else if (letter === ",") checkLimit(++values, LIMITS.values);
     else if (letter === ":") {
       const key = unescapedKey(text.slice(start, end + 1));
+      checkLimit(key.length - 2, LIMITS.path);
       if (open.at(-1)?.has(key)) duplicateAt ??= start;
       open.at(-1)?.add(key);
       start = end;

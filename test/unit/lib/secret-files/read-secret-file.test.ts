@@ -295,3 +295,6 @@ for (const [name, text] of [
 ] as const)
   test(`${name} is rejected if SOPS has encrypted it`, () =>
     rejects("encrypted with SOPS", read(name, text)));
+
+test("a JSON key above the limit is rejected", () =>
+  rejects("exceeds a limit", read("a.json", `{"${"a".repeat(4097)}":1}`)));
