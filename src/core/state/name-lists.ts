@@ -59,7 +59,8 @@ async function pagedNames(
     names.push(...page);
     if (page.length < limit) break;
   }
-  if (hugeNames > MAX_HUGE_NAMES)
+  // A single page must never fail, because searches and periodic tasks scan the names of all users.
+  if (most > LIST_PAGE && hugeNames > MAX_HUGE_NAMES)
     throwInvalid(`a list can have at most ${MAX_HUGE_NAMES} names of more than ${HUGE_NAME} characters`);
   return names;
 }
