@@ -1,9 +1,10 @@
 // The CAs that a mount trusts: the one that `config` creates, and named ones. An imported CA has no key here,
 // and its certificates identify the client's scope and role.
-import { concatBytes, sameBytes } from "#lib/base/bytes.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { canonicalSubject } from "#lib/crypto/x509/name-constraints.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { Identity } from "./issue.ts";
@@ -54,8 +55,7 @@ export function deleteAuthority(cachedStorage: StorageView, name: string): void 
 }
 
 const mappingRecord = jsonRecord<ClientMapping>("kmip-last-mapping", 1);
-const mappingKeyOf = ({ subject, publicKey }: Certificate): string =>
-  `last-mapping/${sha256(concatBytes(subject, publicKey)).toHex()}`;
+const mappingKeyOf = (ca: Certificate): string => `last-mapping/${sha256(holderOf(ca)).toHex()}`;
 
 /** It outlives the import, so that the clients of a deleted or replaced CA do not get its parent's role. */
 export function lastMappingOf(cachedStorage: ReadStorageView, ca: Certificate): ClientMapping | undefined {
@@ -76,5 +76,10 @@ export function listAuthorities(cachedStorage: ReadStorageView, page: ListOption
 
 /** A renewed CA certificate has the same clients. */
 export function isSameHolder(a: Certificate, b: Certificate): boolean {
-  return sameBytes(a.subject, b.subject) && sameBytes(a.publicKey, b.publicKey);
+  return sameBytes(a.publicKey, b.publicKey) && canonicalSubject(a) === canonicalSubject(b);
+}
+
+/** For storage keys. Equal if `isSameHolder`: a renewal may encode its subject with other string types. */
+export function holderOf(certificate: Certificate): string {
+  return canonicalSubject(certificate) + certificate.publicKey.toHex();
 }

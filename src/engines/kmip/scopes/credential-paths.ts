@@ -9,15 +9,16 @@ import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { requireChainSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import { OWN, requireAuthority } from "../certificates/authorities.ts";
+import { listAuthorities, OWN, requireAuthority } from "../certificates/authorities.ts";
 import { shapeFor } from "../certificates/certificate-key.ts";
 import { commonName, issue, keyPem, newKey } from "../certificates/issue.ts";
-import { importedClientOf } from "../clients.ts";
+import { type ImportedClient, importedClientOf } from "../clients.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { requireConfig } from "../listeners/config-path.ts";
 import {
@@ -202,8 +203,21 @@ async function revoke(mount: KmipMount, call: WriteCall<typeof revokeFields>): P
     throwInvalid(
       "nothing was revoked: the role has no such certificate; for a client of an imported CA, send certificate with its intermediate CAs",
     );
-  if (isSharedCa) requireCaControl(mount, call, imported.caName);
+  if (shown?.isCa) await authorizeCaRevocation(mount, call, imported);
   await revokeImported(cachedStorage, imported.chain, { scope, role });
+}
+
+async function authorizeCaRevocation(
+  mount: KmipMount,
+  call: WriteCall<typeof revokeFields>,
+  { isCaShared, caName, chain }: ImportedClient,
+): Promise<void> {
+  if (isCaShared) requireCaControl(mount, call, caName);
+  // The caller may have cross-signed the issuer, so this CA can belong to any import.
+  if (chain.length > 2)
+    await mapInSlices(await listAuthorities(call.cachedStorage), (name) =>
+      requireCaControl(mount, call, name),
+    );
 }
 
 function requireCaControl(
@@ -216,7 +230,7 @@ function requireCaControl(
   if (call.subRequests().may("delete", `${context.path}ca/${name}`)) return;
   throw new VaultError(
     "permission_denied",
-    `${PERMISSION_DENIED}: this CA certificate may have clients in other roles, so revoking it requires delete on the imported CA`,
+    `${PERMISSION_DENIED}: this CA certificate may have clients in other roles, so revoking it requires delete on each CA that it may belong to`,
   );
 }
 

@@ -7,7 +7,7 @@ import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.
 import { findInSlices } from "#sdk/framework/time-slices.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
-import { isSameHolder, listAuthorities, readAuthority } from "../certificates/authorities.ts";
+import { holderOf, isSameHolder, listAuthorities, readAuthority } from "../certificates/authorities.ts";
 import { type Credential, decimalSerial, readCredential, writeCredential } from "./credentials.ts";
 import type { RoleName } from "./role.ts";
 
@@ -17,8 +17,9 @@ const revokedRecord = bytesRecord("kmip-revoked", 1);
  * Not a hash of the whole certificate: its holder can alter an ECDSA signature and keep it valid. A CA's
  * serial number is omitted, because its clients can send any of its renewed certificates.
  */
-function folderOf({ subject, publicKey, serialNumber, isCa }: Certificate): string {
-  return `revoked/${sha256([subject.toHex(), publicKey.toHex(), isCa ? "" : serialNumber].join()).toHex()}/`;
+function folderOf(certificate: Certificate): string {
+  const serial = certificate.isCa ? "" : certificate.serialNumber;
+  return `revoked/${sha256(`${holderOf(certificate)},${serial}`).toHex()}/`;
 }
 
 /**

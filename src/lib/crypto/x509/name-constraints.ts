@@ -212,6 +212,11 @@ function isNameWithin(name: Uint8Array, base: Uint8Array): boolean {
   });
 }
 
+/** Equal for all encodings of a subject. */
+export function canonicalSubject({ subject }: Certificate): string {
+  return JSON.stringify([...derValues(subject)].map(({ content }) => comparable(content)));
+}
+
 /** Strings are compared ignoring case and repeated spaces (§7.1). */
 function comparable(part: Uint8Array): string {
   return [...derValues(part)]

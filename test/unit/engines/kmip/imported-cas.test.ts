@@ -220,3 +220,21 @@ test("delete on a parent's import does not allow revoking another team's importe
   );
   assert.equal(status, 403);
 });
+
+test("a revocation covers a renewal whose subject is encoded differently", async () => {
+  const core = await aKmipCore();
+  await done(importCa(core, "a", root.own.pem));
+  await done(core.post(REVOKE, { certificate: (await root.issue({ ...RENEWAL, subject: "CN=ARRAY" })).pem }));
+  await assert.rejects(aKey(await issuingClient(core)));
+});
+
+test("cross-signing its issuer does not allow revoking another team's CA", async () => {
+  const core = await aKmipCore();
+  const own = await TestAuthority.root("CN=own");
+  await done(importCa(core, "a", own.own.pem));
+  await done(importCa(core, "b", root.own.pem, "team"));
+  core.policies.set("revoker", { [REVOKE]: ["update"], "kmip/ca/a": ["delete"] });
+  const { auth } = await core.post("auth/token/create", { policies: ["revoker"] });
+  const certificate = `${(await issuing.intermediate("CN=third")).own.pem}\n${(await own.issue(RENEWAL)).pem}`;
+  assert.equal((await core.post(REVOKE, { certificate }, auth?.client_token)).status, 403);
+});
