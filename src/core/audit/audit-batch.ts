@@ -62,7 +62,6 @@ export class AuditBatch {
     const tookMs = monotonicMs() - this.#startedAtMs;
     for (const kind of ["request", "response"] as const) {
       if (this.#counts[kind] > 0) meter.entries(kind, this.#counts[kind], tookMs, isKept);
-      this.#counts[kind] = 0;
     }
     this.#verdict.resolve(isKept);
   }

@@ -86,14 +86,7 @@ export class ResponseCache implements Disposable {
     while (performance.now() < untilMs) {
       const first = this.#underWay.get(request.key);
       // After a temporary failure, one waiting request takes over. After an uncached response, all are sent.
-      if (
-        !first ||
-        (await first.then(
-          ({ status }) => !isTemporary(status),
-          () => false,
-        ))
-      )
-        break;
+      if (first === undefined || !(await failsTemporarily(first))) break;
     }
     const found = this.#find(request);
     if (found !== undefined) return found;
@@ -295,6 +288,13 @@ export class ResponseCache implements Disposable {
     const renewed = await client.write(path, { lease_id: grant.id, increment });
     return (renewed?.leaseDurationSeconds ?? 0) * 1000;
   }
+}
+
+function failsTemporarily(response: Promise<HttpResponse>): Promise<boolean> {
+  return response.then(
+    ({ status }) => isTemporary(status),
+    () => true,
+  );
 }
 
 function withHeaders(response: HttpResponse, headers: Readonly<Record<string, string>>): HttpResponse {

@@ -15,7 +15,7 @@ const ABOUT_TOKEN = /(?:^|\/)auth\/token\/(?:lookup|renew)(-self)?\/?$/;
 export function usesToken(request: RelayedRequest, own: string): boolean {
   const path = pathOf(request.target);
   // Vault adds the sender's token to the help of some paths.
-  const isAbout = ABOUT_TOKEN.test(path) || (asksForHelp(request) && path.includes("auth/token/"));
+  const isAbout = ABOUT_TOKEN.test(path) || (path.includes("auth/token/") && asksForHelp(request));
   return isAbout && (namedToken(request) ?? tokenOf(request)) === own;
 }
 
