@@ -9,13 +9,14 @@ export function keyType(type: string): KeyType {
   return type === "ec" || type === "rsa" ? type : throwInvalid("the key type must be ec or rsa");
 }
 
+/** @param bits 0: the default */
+export function keySizeProblem(type: KeyType, bits: number): string | undefined {
+  if (bits === 0 || SIZES[type].some((size) => size === bits)) return undefined;
+  return `the size of ${type} keys must be one of ${SIZES[type].toSorted((a, b) => a - b).join(", ")} bits`;
+}
+
 /** @param bits 0: the default. @throws VaultError invalid_request for an unsupported size */
 export function shapeFor(type: KeyType, bits: number): KeyShape {
-  if (bits === 0) return { type, bits: SIZES[type][0] };
-  const known = SIZES[type].find((size) => size === bits);
-  return known
-    ? { type, bits: known }
-    : throwInvalid(
-        `the size of ${type} keys must be one of ${SIZES[type].toSorted((a, b) => a - b).join(", ")} bits`,
-      );
+  const problem = keySizeProblem(type, bits);
+  return problem ? throwInvalid(problem) : { type, bits: bits || SIZES[type][0] };
 }

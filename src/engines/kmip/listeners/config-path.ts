@@ -11,7 +11,7 @@ import { OWN, readAuthority, writeAuthority } from "../certificates/authorities.
 import { keyType, shapeFor } from "../certificates/certificate-key.ts";
 import { type Identity, newAuthority, newServerIdentity } from "../certificates/issue.ts";
 import type { KmipMount } from "../kmip-mount.ts";
-import { requireHostPort, serverNameFields } from "./listener-fields.ts";
+import { requireHostPort, serverNameFields, warnOfHostNames } from "./listener-fields.ts";
 import { readListeners } from "./listener-records.ts";
 import { requireFreePorts } from "./shared-ports.ts";
 
@@ -100,6 +100,7 @@ async function saveConfig(
 ): Promise<undefined> {
   const before = readConfig(cachedStorage);
   const config = configSettings.after(before ?? configSettings.first, sent);
+  warnOfHostNames(config.names, warn);
   const added = config.addresses.filter((address) => !before?.addresses.includes(address));
   await requireFreePorts(
     mount,

@@ -58,6 +58,14 @@ function hostNamesOf(given: readonly string[]): readonly string[] {
   return given;
 }
 
+/** Not an error, because released versions accept any name. */
+export function warnOfHostNames(names: readonly string[], warn: (text: string) => void): void {
+  if (names.some((name) => addressBytes(name)))
+    warn("server_hostnames has an IP address, which most clients match only if it is in server_ips");
+  if (names.some((name) => !addressBytes(name) && !/^(?:\*\.)?[\w.-]+$/.test(name)))
+    warn("server_hostnames has a name that no client matches: use ASCII names without a scheme or port");
+}
+
 function ipsOf(given: readonly string[]): readonly string[] {
   if (given.length > MAX_NAMES || given.some((ip) => !addressBytes(ip)))
     throwInvalid(`server_ips must be a list of at most ${MAX_NAMES} IP addresses`);

@@ -8,6 +8,7 @@ import { newServerIdentity } from "../certificates/issue.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { requireCaNamesFit } from "./client-ca-names.ts";
 import { readConfig } from "./config-path.ts";
+import { warnOfHostNames } from "./listener-fields.ts";
 import {
   FOLDER,
   fields,
@@ -75,6 +76,7 @@ async function saveListener(
   const authority = requireAuthority(cachedStorage, listener.ca);
   if (authority.key === "") throwInvalid("ca must be a generated CA: an imported CA has no private key");
   await requireCaNamesFit(cachedStorage, listener, warn);
+  warnOfHostNames(listener.names, warn);
   const identity = await newServerIdentity(mount, authority, {
     names: listener.names,
     addresses: listener.ips,

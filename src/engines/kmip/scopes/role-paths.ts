@@ -2,7 +2,9 @@
 import { listFields } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, writes } from "#sdk/logical/path.ts";
+import { keySizeProblem } from "../certificates/certificate-key.ts";
 import type { KmipMount } from "../kmip-mount.ts";
+import { readConfig } from "../listeners/config-path.ts";
 import { deleteCredentialsOf } from "./credentials.ts";
 import { deleteRole, describeRole, listRoles, readRole, roleAfter, roleFields, writeRole } from "./role.ts";
 import { requireScope, touchScope } from "./scope-paths.ts";
@@ -43,7 +45,12 @@ export const rolePaths: readonly AnyPath<KmipMount>[] = [
           requireScope(cachedStorage, scope);
           const before = readRole(cachedStorage, scope, role);
           if (!before) touchScope(cachedStorage, scope);
-          writeRole(cachedStorage, { scope, role }, roleAfter(before, call));
+          const after = roleAfter(before, call);
+          // Not an error: the role can still sign CSRs, and the mount's key type can change.
+          const type = after.keyType || readConfig(cachedStorage)?.clientKeyType;
+          const problem = type && keySizeProblem(type, after.keyBits);
+          if (problem) call.warn(`tls_client_key_bits: credential/generate will fail, because ${problem}`);
+          writeRole(cachedStorage, { scope, role }, after);
         },
         { summary: "Create or update a role. The change applies to its clients immediately." },
       ),
