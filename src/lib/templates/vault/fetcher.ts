@@ -59,6 +59,7 @@ interface Mount {
 const UNKNOWN: Mount = { path: "", isStatic: false, isKv2: false };
 /** Far more mounts than templates use in practice. */
 const MAX_MOUNTS = 1000;
+const MISROUTED = "the response is not from the server; check the address and any load balancer";
 
 export class VaultFetcher {
   readonly #send: SendToVault;
@@ -155,7 +156,11 @@ export class VaultFetcher {
   ): Promise<(VaultSecret & { isDeleted?: true }) | undefined> {
     const { status, body } = await this.#send(request);
     const parsed = body.length === 0 ? undefined : parseBody(body);
-    const isSuccess = status >= 200 && status < 300;
+    if (status >= 200 && status < 300) {
+      if (parsed === undefined) requireNoContent(dependency, request, { status, body });
+      this.#requireEnvelope(dependency, status, parsed);
+      return parsed && secretOfBody(parsed);
+    }
     const data = parsed && dictAt(parsed, "data");
     // After an upgrade to version 2, a policy may allow only the new paths.
     if (status === 403) this.#markStale(dependency.path);
@@ -167,13 +172,20 @@ export class VaultFetcher {
     const isWrongPath = warningsIn(parsed).length > 0 && !isMountKnown;
     // A 404 is a valid response to a read, but for a write it means that nothing was written.
     const isEmptyRead = request.method === "GET" && !isWrongPath;
-    if (!isSuccess && !(isAbsent && (data !== undefined || isEmptyRead)))
+    if (!(isAbsent && (data !== undefined || isEmptyRead)))
       throw this.#failure(dependency, request, { status, body });
-    if (isSuccess && parsed === undefined) requireNoContent(dependency, request, { status, body });
     // The status decides, because the server's clock may be ahead of this one.
-    if (parsed && !isSuccess && dependency.kind === "read" && isDeleted(data))
+    if (parsed && dependency.kind === "read" && isDeleted(data))
       return { ...secretOfBody(parsed), isDeleted: true };
-    return parsed && (isSuccess || data) ? secretOfBody(parsed) : undefined;
+    return parsed && data && secretOfBody(parsed);
+  }
+
+  /** A gateway's own response must not empty a file. Other reads, such as of a JWKS, can be any JSON. */
+  #requireEnvelope(dependency: VaultDependency, status: number, body: Dict | undefined): void {
+    const isKvRead = dependency.kind === "read" && this.#knownMountOf(dependency.path)?.isStatic;
+    if (dependency.kind !== "list" && !isKvRead) return;
+    if (body && (dictAt(body, "data") || member(body, "lease_id") === "")) return;
+    throw new VaultFetchError(`${nameOfDependency(dependency)}: ${MISROUTED} (status ${status})`, status);
   }
 
   #failure(dependency: VaultDependency, request: VaultRequest, { status, body }: Received): VaultFetchError {
@@ -181,7 +193,7 @@ export class VaultFetcher {
     const errors = reasonsIn(parsed);
     const isMisrouted = status === 404 && kindOf404(body) === "misrouted";
     const reason = isMisrouted
-      ? "the response is not from the server; check the address and any load balancer"
+      ? MISROUTED
       : [...errors, ...warningsIn(parsed)].join("; ") || "no reason given";
     const isDenied = status === 403 && !errors.some((error) => error.includes(INVALID_TOKEN));
     const remedy = isDenied ? this.#missingCapability(dependency, request) : "";

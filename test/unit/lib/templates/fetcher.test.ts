@@ -273,3 +273,15 @@ test("a folder's entry is not absent because its mount was upgraded", async () =
   const entry = { kind: "read", path: "kv/data/app/a", query: "", mayBeAbsent: true, wasKv2: false } as const;
   await assert.rejects(fetcher.fetch(entry), { status: 404 });
 });
+
+for (const [status, body] of [
+  [204, ""],
+  [200, '{"status":"maintenance"}'],
+] as const)
+  for (const dependency of [LIST, read("kv/a")])
+    test(`a gateway's ${status} fails a KV ${dependency.kind}`, async () => {
+      const fetcher = new VaultFetcher(async ({ path }) =>
+        path.startsWith("sys/") ? KV2 : { status, body: Buffer.from(body) },
+      );
+      await assert.rejects(fetcher.fetch(dependency), /not from the server/);
+    });
