@@ -181,7 +181,7 @@ const ADVICE: Readonly<Record<GapReason, string>> = {
   no_file: "the node has no file audit device: search your log collector, or enable a file device",
   unreadable: "the file cannot be read: check that it exists and that the server may read it",
   unknown_format:
-    "only files compressed with gzip can be searched: decompress it, or search it with other tools",
+    "only plain and gzip files with a rotation suffix such as .1 are searched: decompress or rename it, or use other tools",
   too_large: "the archive is too large to search completely: use zgrep",
   entry_too_large: "an entry exceeds 16 MiB and was skipped: read it in the log file",
   damaged: "the archive is damaged: restore it from a backup",

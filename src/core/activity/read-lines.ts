@@ -1,7 +1,7 @@
 // Reads an audit log in chunks of whole lines: a plain file backward from any time, a compressed one forward.
 // A query for the last hour thus costs the same for a log of any size.
-import { createReadStream, fstatSync, readSync } from "node:fs";
-import { createGunzip } from "node:zlib";
+import { closeSync, constants, createReadStream, fstatSync, openSync, readSync } from "node:fs";
+import { createGunzip, gunzipSync, constants as zlib } from "node:zlib";
 
 const PIECE_BYTES = 256 * 1024;
 /** Longer entries are not parsed, and are reported as a `LongLine`. */
@@ -137,6 +137,20 @@ export function timeOfFirst(piece: Buffer): number | undefined {
     if (!Number.isNaN(timeMs)) return timeMs;
   }
   return undefined;
+}
+
+/** The time of a file's first entry. Undefined also for an unreadable file, which the search then reports. */
+export function startTimeOf(path: string, isGzip: boolean): number | undefined {
+  let descriptor: number | undefined;
+  try {
+    descriptor = openSync(path, constants.O_RDONLY);
+    const head = readAt(descriptor, 0, Math.min(HEAD_BYTES, fstatSync(descriptor).size));
+    return timeOfFirst(isGzip ? gunzipSync(head, { finishFlush: zlib.Z_SYNC_FLUSH }) : head);
+  } catch {
+    return undefined;
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
+  }
 }
 
 function readAt(descriptor: number, from: number, to: number): Buffer {

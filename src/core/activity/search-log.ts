@@ -1,11 +1,11 @@
 // Searches this node's audit log, newest first, until it reaches the result or time limit. It runs outside
 // the request threads.
-import { closeSync, constants, openSync, readdirSync, statSync } from "node:fs";
+import { closeSync, constants, openSync, statSync } from "node:fs";
 import { hostname } from "node:os";
-import { basename, dirname, join, parse } from "node:path";
 import { type FoundEvent, readEvent } from "./activity-event.ts";
 import { type ActivityQuery, isAsked, needlesOf } from "./activity-query.ts";
 import { FoundEvents, type LogFindings, type LogGap } from "./found-events.ts";
+import { type LogFile, logFiles } from "./log-files.ts";
 import {
   endAtTime,
   type LongLine,
@@ -15,44 +15,6 @@ import {
   piecesOfArchive,
   timeOfFirst,
 } from "./read-lines.ts";
-
-interface LogFile {
-  readonly path: string;
-  readonly size: number;
-  /** No entry is newer; compression and renaming preserve the modification time. */
-  readonly modifiedMs: number;
-  readonly format: "plain" | "gzip" | "unknown";
-}
-
-/** Suffixes of rotated files: `audit.log.1`, `audit.log.2.gz`, `audit.log-20261201.gz`. */
-const ROTATED = /^[._-](?:old|\d[\dTZ:._-]*)(?:\.(gz|[a-z]\w{1,3}))?$/;
-
-/** A number after a dot, or a date. `audit-2.log` is more likely the log of another node. */
-const INFIX = /^(?:\.\d+|[._-]\d{4}-?\d\d-?\d\d[\dTZ:._-]*)$/;
-
-/** `.1.gz` for both `audit.log.1.gz` and, as with logrotate's `extension`, `audit.1.log.gz`. */
-function suffixOf(entry: string, name: string): string {
-  if (entry.startsWith(name)) return entry.slice(name.length);
-  const { name: stem, ext } = parse(name);
-  const at = entry.indexOf(ext, stem.length);
-  const infix = entry.slice(stem.length, at);
-  return entry.startsWith(stem) && at >= 0 && INFIX.test(infix) ? infix + entry.slice(at + ext.length) : "";
-}
-
-/** The log and its rotated files, newest first. @throws Error when the directory cannot be read */
-function logFiles(path: string): LogFile[] {
-  const [folder, name] = [dirname(path), basename(path)];
-  const found = readdirSync(folder).flatMap((entry): LogFile[] => {
-    const rotated = ROTATED.exec(suffixOf(entry, name));
-    if (entry !== name && !rotated) return [];
-    const stats = statSync(join(folder, entry), { throwIfNoEntry: false });
-    if (!stats?.isFile()) return [];
-    const ending = rotated?.[1];
-    const format = ending === undefined ? "plain" : ending === "gz" ? "gzip" : "unknown";
-    return [{ path: join(folder, entry), size: stats.size, modifiedMs: stats.mtimeMs, format }];
-  });
-  return found.sort((a, b) => b.modifiedMs - a.modifiedMs);
-}
 
 export interface LogQuery {
   readonly query: ActivityQuery;
@@ -97,13 +59,14 @@ class LogSearch {
   }
 
   async run(): Promise<LogFindings> {
+    let hasSkipped = false;
     for (const file of this.#files()) {
-      if (this.#isDoneBefore(file.modifiedMs)) return this.#conclude();
-      if (file.format === "plain") this.#readBack(file);
+      if (this.#isDoneBefore(file.modifiedMs)) hasSkipped = true;
+      else if (file.format === "plain") this.#readBack(file);
       else if (file.format === "gzip") await this.#readArchive(file);
       else this.#gaps.push({ reason: "unknown_format", file: file.path });
     }
-    const isWhole = Number.isFinite(this.#oldestMs) && !this.#isDoneBefore(this.#oldestMs);
+    const isWhole = !hasSkipped && Number.isFinite(this.#oldestMs) && !this.#isDoneBefore(this.#oldestMs);
     return this.#conclude(isWhole ? this.#oldestMs : undefined);
   }
 
@@ -143,8 +106,9 @@ class LogSearch {
           continue;
         }
         this.#take(piece);
-        this.#oldestMs = Math.min(this.#oldestMs, timeOfFirst(piece) ?? this.#oldestMs);
-        if (this.#isDoneBefore(this.#oldestMs)) return;
+        const timeMs = timeOfFirst(piece) ?? Number.POSITIVE_INFINITY;
+        this.#oldestMs = Math.min(this.#oldestMs, timeMs);
+        if (this.#isDoneBefore(timeMs)) return;
         this.#stopWhenEnough();
       }
     } finally {

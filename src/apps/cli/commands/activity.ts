@@ -70,6 +70,8 @@ export const activity = defineCommand({
     }
     for (const gap of gaps) call.warn(`Not searched: ${gap}`);
     if (last.next) call.warn(`Stopped after ${events.length} entries: raise -limit to search further back.`);
+    if (events.length === 0 && /\*|^\/?v1\//.test(asked.path ?? ""))
+      call.warn("PATH is literal: pass a path or folder without wildcards or /v1/.");
     if (call.format !== "table") return await printValue(call, events);
     if (events.length === 0) call.say("No activity found.");
     else

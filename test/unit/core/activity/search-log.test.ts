@@ -302,3 +302,28 @@ for (const [infix, isSearched] of [
     writeFileSync(log.replace(/\.log$/, `${infix}.log`), entryLine({ at: NOON, path: "kv/data/old" }));
     assert.equal((await search(log)).events.length, Number(isSearched));
   });
+
+test("an old archive that was just restored hides no event of a newer file", async () => {
+  const others = Array.from({ length: 2000 }, (_, at) => ({ at: NOON + at, path: "kv/data/other" }));
+  const log = aLog([{ at: NOON - 1, path: "kv/data/payroll", operation: "delete" }, ...others]);
+  utimesSync(log, new Date(NOON + MINUTE), new Date(NOON + MINUTE));
+  writeFileSync(`${log}.1.gz`, gzipSync(entryLine({ at: NOON - 90 * MINUTE, path: "kv/data/old" })));
+  const found = await search(log, { kinds: ["delete"], sinceMs: NOON - MINUTE });
+  assert.deepEqual(linesOf(found), ["userpass-anna delete kv/data/payroll 1"]);
+});
+
+const ENTRY = entryLine({ at: NOON, path: "kv/data/old" });
+for (const [suffix, content, events, gaps] of [
+  [".gz", gzipSync(ENTRY), 1, 0],
+  [".2026-12-31T10:00:00+01:00", ENTRY, 1, 0],
+  ["-2026123010.backup", ENTRY, 1, 0],
+  [".bak", ENTRY, 0, 1],
+  [".xz", "compressed", 0, 1],
+  [".pos", "1024", 0, 0],
+] as const)
+  test(`a file with the suffix ${suffix} yields ${events} events and ${gaps} gaps`, async () => {
+    const log = aLog([]);
+    writeFileSync(log + suffix, content);
+    const found = await search(log);
+    assert.deepEqual([found.events.length, found.gaps.length], [events, gaps]);
+  });
