@@ -220,6 +220,8 @@ function unescaped(inner: string, escapes: boolean): string | undefined {
   let hasContinuation = false;
   let hasControl = false;
   let hasLiteral = /^[A-Za-z]:\\[^\\"$`]/.test(inner);
+  // In `\\server\share`, the first two backslashes may not be an escape either.
+  const isNetworkPath = /^\\\\[\w.-]+\\[^\\"$`nr]/.test(inner);
   const text = inner.replace(/\\([\s\S])/g, (whole, letter: string) => {
     if ('\\"$`'.includes(letter) || (escapes && "!'".includes(letter))) return letter;
     if (letter === "\n") hasContinuation = true;
@@ -227,7 +229,7 @@ function unescaped(inner: string, escapes: boolean): string | undefined {
     else hasLiteral = true;
     return ESCAPES[letter] ?? whole;
   });
-  return hasContinuation || (hasControl && hasLiteral) ? undefined : text;
+  return hasContinuation || isNetworkPath || (hasControl && hasLiteral) ? undefined : text;
 }
 
 const PLAIN = /^[\w@%+:,./-]*$/;
@@ -241,13 +243,13 @@ export function formatEnv(data: Readonly<Record<string, unknown>>): string {
   return lines.join("");
 }
 
-/** Unlike with `dotenvValue`, `scanEnv` reads every result without an option. */
+/** Unlike with `dotenvValue`, `scanEnv` needs no option for any result. */
 function formatValue(text: string): string {
   if (PLAIN.test(text)) return text;
   if (fitsSingleQuotes(text)) return `'${text}'`;
   const escaped = text
     .replace(/[\\"$`]/g, "\\$&")
-    // An escape directly after "C:" would look like a Windows path.
-    .replace(/(?<!^[A-Za-z]:)[\n\r]/g, (control) => (control === "\n" ? "\\n" : "\\r"));
+    // An escape directly after "C:" looks like a Windows path, but readers convert a raw carriage return.
+    .replace(/(?<!^[A-Za-z]:)\n|\r/g, (control) => (control === "\n" ? "\\n" : "\\r"));
   return `"${escaped}"`;
 }

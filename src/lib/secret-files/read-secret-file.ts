@@ -154,7 +154,11 @@ function isFlowYaml(name: string, text: string): boolean {
 function differsFromEnv(name: string, text: string): boolean {
   // Java has other rules for keys, separators, backslashes, quotes, comments and spaces.
   if (PROPERTIES_NAME.test(name))
-    return /\\|=[ \t]*["']|\S[ \t]+#|[^\S \t\n]/.test(text) || text.split("\n").some(isJavaOnly);
+    return (
+      /\\|=[ \t]*["']|\S[ \t]+#|[^\S \t\n]/.test(text) ||
+      text.split("\n").some(isJavaOnly) ||
+      scanEnv(text).unclear.length > 0
+    );
   return linesUnlikeEnv(name, text).length > 0 && !SECTION.test(text);
 }
 

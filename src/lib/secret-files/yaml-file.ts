@@ -51,11 +51,15 @@ export async function parseYaml(
   const data = converter.document(first?.contents ?? null);
   for (const node of converter.multiline)
     reporting(onDisputed, () => rejectLostWhitespace(node, text, lineCounter));
-  const comment = /[ \t]+#/y;
-  for (const { range } of converter.commented) {
+  const comment = /[ \t]*#(\S)?/y;
+  for (const { range, source } of converter.commented) {
     // The library also attaches comments from the following lines.
     comment.lastIndex = range[1];
-    if (comment.test(text)) onDropped?.(lineCounter.linePos(range[1]).line, "comment");
+    const [found, word] = comment.exec(text) ?? [];
+    const { line } = lineCounter.linePos(range[1]);
+    if (found && source !== "") onDropped?.(line, "comment");
+    // `password: #abc` is an empty value with a comment.
+    else if (word) throw new UnreadableFile("needs quotes", `line ${line}`);
   }
   for (const { range } of converter.unusedAnchors) onDropped?.(lineCounter.linePos(range[0]).line, "anchor");
   return data;
@@ -204,10 +208,7 @@ class Converter {
   }
 
   #scalar(node: Scalar.Parsed): string {
-    // `password: #abc` is an empty value with a comment.
-    if (node.type === "PLAIN" && node.source === "" && /^\S/.test(node.comment ?? ""))
-      this.#reject("needs quotes", node);
-    if (node.type === "PLAIN" && node.source !== "" && node.comment) this.commented.add(node);
+    if (node.type === "PLAIN" && node.comment) this.commented.add(node);
     if (node.type !== "PLAIN" && node.type !== "QUOTE_SINGLE") this.multiline.add(node);
     this.#characters += node.source.length;
     checkLimit(this.#characters, LIMITS.text);

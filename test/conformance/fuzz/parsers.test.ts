@@ -155,7 +155,10 @@ fuzzAgainst("CSV: same cells as csv-parse", ['a,b,c\r\n"d,""e",,"f\ng"\nh, i ,"\
 
 fuzzAgainst(".env: a written value is read back unchanged", ['C:\\new "a" $b #c\r\n\td'], (input) => {
   const values = { A: input.toString(), B: "b" };
-  assert.deepEqual(scanEnv(formatEnv(values)).values, values);
+  const read = scanEnv(formatEnv(values));
+  // Its only spelling is also that of a Windows path.
+  if (/^[A-Za-z]:\r/.test(values.A)) assert.deepEqual(read.unclear, [1]);
+  else assert.deepEqual(read.values, values);
   return true;
 });
 
@@ -163,6 +166,7 @@ const ONE_PASSWORD =
   '{"accounts":[{"vaults":[{"items":[{"details":{"sections":[{"fields":[{"value":{"date":1}}]}]}}]}]}]}';
 const IMPORTS: Readonly<Record<string, readonly (string | Uint8Array)[]>> = {
   "a.env": ['# c\nexport A="x\\n\\""\nB=\'y\' # c\nC=-----BEGIN K-----\nAA==\n-----END K-----\n'],
+  "a.properties": ["# c\ndb.user=app\ndb.password = x=y\n"],
   "a.csv": ['name,url,password\r\na,http://b,"c,""d"\r\n', "sep=;\nkey;value\nA;b\n"],
   "a.yaml": ["d: &d\n  p: 'x'\n  l: [a, {b: c}]\ne:\n  <<: *d\n  t: |\n    text\n"],
   "a.json": [

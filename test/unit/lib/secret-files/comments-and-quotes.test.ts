@@ -1,0 +1,30 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { formatEnv, scanEnv } from "#lib/secret-files/env-file.ts";
+import { AmbiguousFile, readSecretFile } from "#lib/secret-files/read-secret-file.ts";
+import { parseYaml } from "#lib/secret-files/yaml-file.ts";
+
+for (const below of ["  #socket: /tmp/a", "\n## Section", "    #a: b", "#a"])
+  test(`an empty YAML value can precede the comment line ${JSON.stringify(below)}`, async () => {
+    const data = await parseYaml(`db:\n  password:\n${below}\n  host: h\n`);
+    assert.deepEqual(data, { db: { password: "", host: "h" } });
+  });
+
+for (const text of ["a: #abc\n", "a:   #abc\nb: c\n", "a:\t##abc", "a:\n- #abc\n", "a: #abc\n  # more\n"])
+  test(`a YAML value that starts with # needs quotes: ${JSON.stringify(text)}`, async () => {
+    await assert.rejects(parseYaml(text), { fault: "needs quotes" });
+  });
+
+for (const text of ["db.password=`Xy7aa\n", "a=x,\n  b=2\n"])
+  test(`properties that are unclear as .env need a format instead of quotes: ${JSON.stringify(text)}`, async () => {
+    const bytes = new TextEncoder().encode(text);
+    await assert.rejects(readSecretFile({ name: "a.properties", bytes }), AmbiguousFile);
+  });
+
+test("a network path in double quotes is unclear", () => {
+  assert.deepEqual(scanEnv(String.raw`A="\\server\share"`).unclear, [1]);
+});
+
+test("a carriage return after a drive letter is written as an escape", () => {
+  assert.equal(formatEnv({ A: "C:\r\nx" }), 'A="C:\\r\\nx"\n');
+});
