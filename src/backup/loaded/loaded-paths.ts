@@ -24,7 +24,7 @@ const COMPARISON = {
 };
 
 export interface ScheduledSnapshots {
-  /** The newest snapshots in the storage of a schedule, newest first. */
+  /** The snapshots in the storage of a schedule, newest first. */
   list(call: SystemReadCall, name: string): Promise<readonly { url: string; takenMs: number }[]>;
   open(call: SystemReadCall, name: string, url: string): Promise<AsyncIterable<Uint8Array>>;
 }
@@ -97,12 +97,18 @@ export function loadedPaths({ loaded, clusterId, scheduled }: LoadedPathOptions)
   ];
 }
 
+/** More than a user would choose from. Older ones can still be loaded by their URL. */
+const MAX_LISTED = 100;
+
 async function listScheduled(
   scheduled: ScheduledSnapshots,
   call: SystemReadCall,
   name: string,
 ): Promise<Response> {
-  const found = await scheduled.list(call, name);
+  const all = await scheduled.list(call, name);
+  const found = all.slice(0, MAX_LISTED);
+  if (all.length > MAX_LISTED)
+    call.warn(`only the newest ${MAX_LISTED} of ${all.length} snapshots are listed`);
   return {
     data: { snapshots: found.map(({ url, takenMs }) => ({ url, taken_at: formatRfc3339(takenMs) })) },
   };

@@ -55,8 +55,6 @@ export async function openStorage(
   return new SnapshotBucket({ calls, address, workFolder, schedule });
 }
 
-/** More than a user would choose from. Older ones can still be loaded by their URL. */
-const MAX_LISTED = 100;
 /** The same as the longest run of a schedule. */
 const LOAD_HOURS = 6;
 
@@ -78,7 +76,7 @@ export function scheduledSnapshots(workFolder: string, cloud: ServerCloudAccess)
         const takenMs = timeInName(prefix, file);
         return takenMs === undefined ? [] : [{ url: storage.urlOf(file), takenMs }];
       });
-      return found.sort((a, b) => b.takenMs - a.takenMs).slice(0, MAX_LISTED);
+      return found.sort((a, b) => b.takenMs - a.takenMs);
     },
     async open(call, name, url) {
       const { schedule, prefix, storage } = await openSchedule(call, name);
