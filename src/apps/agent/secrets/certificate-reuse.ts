@@ -2,7 +2,11 @@
 // share one response, so the decision considers all of them.
 import { existsSync, readFileSync, statSync } from "node:fs";
 import type { VaultDependency } from "#lib/templates/vault/dependency.ts";
-import { certificateIn, type ExistingCertificate } from "#lib/templates/vault/existing-certificate.ts";
+import {
+  certificateIn,
+  type ExistingCertificate,
+  signingRequestOf,
+} from "#lib/templates/vault/existing-certificate.ts";
 import { hasLeaseMarker } from "../files/lease-marker.ts";
 
 export type CertificateCalls = ReadonlyMap<string, VaultDependency & { kind: "certificate" }>;
@@ -62,6 +66,22 @@ function findCertificate(name: string, templates: readonly CertificateUse[]): Re
     );
   };
   return users.every(isUsable) ? { ...kept, destinations } : undefined;
+}
+
+/**
+ * A command may prepare a key and CSR for the next renewal. Signing that CSR would run the command again.
+ * @returns the name of each earlier call whose CSR got a new key, with the call that replaces it
+ */
+export function rekeyedCalls(before: CertificateCalls, after: CertificateCalls): CertificateCalls {
+  const replaced = [...before].filter(([name]) => !after.has(name));
+  const unmatched = Map.groupBy(replaced, ([, call]) => signingRequestOf(call));
+  unmatched.delete(undefined);
+  return new Map(
+    [...after].flatMap(([name, call]) => {
+      const earlier = before.has(name) ? undefined : unmatched.get(signingRequestOf(call))?.shift();
+      return earlier ? [[earlier[0], call] as const] : [];
+    }),
+  );
 }
 
 function outputOf({ destination, otherOutputs }: CertificateUse): string {

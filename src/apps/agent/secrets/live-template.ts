@@ -1,5 +1,5 @@
 // A template that is rendered again when one of its secrets has changed.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { decodeText } from "#lib/base/text-file.ts";
 import { LocalFiles } from "#lib/templates/local-files.ts";
 import type { TemplatePorts } from "#lib/templates/ports.ts";
@@ -9,7 +9,12 @@ import { Backoff } from "../process/backoff.ts";
 import { FileWatcher } from "../process/file-watcher.ts";
 import type { HeapLimiter } from "../process/heap-limiter.ts";
 import type { TemplateText, WaitSettings } from "../settings/template-blocks.ts";
-import { type CertificateCalls, type CertificateUse, reusableCertificate } from "./certificate-reuse.ts";
+import {
+  type CertificateCalls,
+  type CertificateUse,
+  rekeyedCalls,
+  reusableCertificate,
+} from "./certificate-reuse.ts";
 import type { VaultResponses } from "./vault-responses.ts";
 
 export interface LiveTemplateOptions {
@@ -63,6 +68,7 @@ export class LiveTemplate implements Disposable {
   #dependencies: ReadonlySet<string> = new Set();
   /** The dependencies of the last complete rendering, which may still wait to be written. */
   #completeDependencies: ReadonlySet<string> = new Set();
+  #completeCalls: CertificateCalls = new Map();
   /** Undefined before the first rendering, and while another is due. */
   #reached: Pick<CertificateUse, "calls" | "laterCalls"> | undefined;
   #missing = new Set<string>();
@@ -119,18 +125,23 @@ export class LiveTemplate implements Disposable {
   render(): void {
     if (this.#isClosed) return;
     const { responses, onFailed, heap } = this.#options;
-    const { output, missing } = this.#renderOnce();
+    let evaluation = this.#renderOnce();
+    // A kept certificate can lead to a nested call. The limit is for a CSR that changes with each rendering.
+    for (let left = this.#completeCalls.size; left > 0 && this.#carryOver(evaluation); left--)
+      evaluation = this.#renderOnce();
+    const { output, missing, certificateCalls } = evaluation;
     this.#adopt(missing);
     this.#missing = new Set(missing.map(nameOfDependency));
     responses.want(missing);
     if (missing.length === 0 && !this.#awaitsFile) {
       if (output instanceof Error) onFailed(output);
-      else this.#complete(output);
+      else this.#complete(output, certificateCalls);
     }
     heap.collectIfGrown();
   }
 
-  #complete(output: Uint8Array): void {
+  #complete(output: Uint8Array, calls: CertificateCalls): void {
+    this.#completeCalls = calls;
     this.#completeDependencies = this.#dependencies;
     const turn = ++this.#renderings;
     // Skips outdated output, or a slow command would make the file fall further and further behind.
@@ -192,6 +203,15 @@ export class LiveTemplate implements Disposable {
     }
     const inputFiles = [...read.difference(written)];
     return { output, dependencies, missing, certificateCalls, inputFiles, awaitsFile };
+  }
+
+  /** Keeps the certificates of CSRs that only have a new key. @returns whether there were any */
+  #carryOver({ certificateCalls }: Evaluation): boolean {
+    const { responses, destination } = this.#options;
+    const rekeyed = [...rekeyedCalls(this.#completeCalls, certificateCalls)];
+    // Deleting the file is the way to force a new certificate.
+    if (rekeyed.length === 0 || destination === undefined || !existsSync(destination)) return false;
+    return rekeyed.filter(([name, call]) => responses.carryOver(name, call)).length > 0;
   }
 
   /** Offers the certificates in the files for the missing dependencies. */

@@ -9,7 +9,7 @@ import {
   type VaultDependency,
   type VaultResponse,
 } from "#lib/templates/vault/dependency.ts";
-import { type SendToVault, VaultFetchError, VaultFetcher } from "#lib/templates/vault/fetcher.ts";
+import { VaultFetchError, VaultFetcher } from "#lib/templates/vault/fetcher.ts";
 import type { LeasedResponse } from "../persist/agent-state.ts";
 import { Backoff, COUNTED_REQUEST_MS, Limiter } from "../process/backoff.ts";
 import type { TemplateConfig } from "../settings/template-config.ts";
@@ -20,6 +20,7 @@ import { failureKind, Outage } from "./outage.ts";
 import { refreshPlan, untilDueMs } from "./refresh-plan.ts";
 import { RefreshSchedule } from "./refresh-schedule.ts";
 import { type Entry, NEVER, newEntry, remainingLeaseMs, urgencyOf } from "./secret-entry.ts";
+import { logNewWarnings, sendWith } from "./template-requests.ts";
 import { isTokenLookup } from "./token-lookup.ts";
 
 export interface VaultResponsesOptions {
@@ -123,6 +124,19 @@ export class VaultResponses implements Disposable {
       `${entry.name}: reusing the certificate in the file unless it is revoked`,
       next,
     );
+  }
+
+  /** Gives a new dependency the response, lease and schedule of the one that it replaces. */
+  carryOver(earlierName: string, dependency: VaultDependency): boolean {
+    const [earlier, name] = [this.#entries.get(earlierName), nameOfDependency(dependency)];
+    if (earlier?.response === undefined || this.#entries.has(name)) return false;
+    const entry = { ...earlier, name, dependency, isBusy: false };
+    this.#entries.set(name, entry);
+    // A refresh that has begun updates only the earlier entry.
+    if (entry.dueAtMs === NEVER) this.#makeDue(entry);
+    else this.#schedule.wakeFor(entry);
+    if (leasedSecretOf(entry.response) !== undefined) this.#options.onLeased();
+    return true;
   }
 
   /** Discards a reused certificate that has no issuers, or whose issuers may be incomplete for this file. */
@@ -311,6 +325,7 @@ export class VaultResponses implements Disposable {
     entry.reused = entry.hasOldLease ? undefined : checked;
     if (entry.reused !== undefined) return entry.reused.response;
     const response = await fetcher.fetch(entry.dependency);
+    logNewWarnings(this.#options.logger, entry, response);
     // Not earlier: if the read fails too, the server may recover in time to renew the lease.
     entry.action = "read again";
     return response;
@@ -374,18 +389,4 @@ export class VaultResponses implements Disposable {
     entry.dueAtMs = performance.now() + ms;
     this.#schedule.wakeFor(entry);
   }
-}
-
-function sendWith(client: VaultClient): SendToVault {
-  return async ({ method, path, body }) => {
-    const [escaped = "", query = ""] = path.split("?");
-    const { status, bytes } = await client.call({
-      method,
-      path: decodeURIComponent(escaped),
-      query: [...new URLSearchParams(query)],
-      body,
-      expected: () => true,
-    });
-    return { status, body: bytes };
-  };
 }

@@ -94,12 +94,30 @@ function isForRequest(facts: Certificate, csr: string, data: Readonly<Record<str
   const request = readCertificateRequest(csr);
   if (!request) return false;
   const commonNames = [...valuesOf(request.subjectAttributes, "common_name"), data.common_name?.trim() ?? ""];
-  const csrSans = sansOf(request.names);
-  const hasCsrSans = csrSans.length > 0 && hasSans(facts, csrSans);
+  const sources = [sansOf(request.names), requestedSans(data)];
+  const given = sources.filter((sans) => sans.length > 0);
   return (
     (facts.commonName === "" || commonNames.includes(facts.commonName)) &&
-    (hasCsrSans || hasSans(facts, requestedSans(data)))
+    (given.length === 0 ? hasSans(facts, []) : given.some((sans) => hasSans(facts, sans))) &&
+    !given.some((sans) => addsSans(facts, sans))
   );
+}
+
+/** Names that were added to only one of the two sources need a new certificate. */
+function addsSans({ commonName, extensions }: Certificate, wanted: readonly string[]): boolean {
+  const own = encodedName(commonName);
+  const [names, all] = [new Set([own, ...sansOf(subjectNamesOf(extensions))]), new Set([own, ...wanted])];
+  return all.size > names.size && all.isSupersetOf(names);
+}
+
+/** Equal for calls whose CSRs differ in their key, but not in their names. Undefined without a valid CSR. */
+export function signingRequestOf({
+  path,
+  data,
+}: VaultDependency & { kind: "certificate" }): string | undefined {
+  const { csr = "", ...parameters } = data;
+  const request = readCertificateRequest(csr);
+  return request && JSON.stringify([path, parameters, request.subject.toHex(), sansOf(request.names).sort()]);
 }
 
 /** SANs contain internationalized domain names as Punycode. */
