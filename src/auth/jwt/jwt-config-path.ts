@@ -116,7 +116,7 @@ async function saveConfig(
   requireOneSource(config);
   requireAuthorities("jwks_ca_pem", config.jwksCaPem);
   requireAuthorities("oidc_discovery_ca_pem", config.discoveryCaPem);
-  requirePublicKeys("jwt_validation_pubkeys", config.publicKeys);
+  requirePublicKeys("jwt_validation_pubkeys", config.publicKeys, warn);
   if (!config.algorithms.every((name) => SIGNATURE_ALGORITHMS.includes(name)))
     throwInvalid(`jwt_supported_algs may contain only ${SIGNATURE_ALGORITHMS.join(", ")}`);
   const fault = await faultOfProvider(jwt, config);

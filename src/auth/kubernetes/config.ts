@@ -111,7 +111,7 @@ function saveConfig(
   // Vault accepts any PEM block, and test suites such as hvac's send fake ones.
   if (caCert !== "" && !holdsCertificates(caCert))
     warn("kubernetes_ca_cert contains no readable certificate: no login will succeed");
-  requirePublicKeys("pem_keys", pemKeys);
+  requirePublicKeys("pem_keys", pemKeys, warn);
   if (/[^\x21-\x7e]/.test(reviewerJwt)) throwInvalid("token_reviewer_jwt contains invalid characters");
   storage.write(configRecord, CONFIG_KEY, config);
 }

@@ -8,6 +8,7 @@ import {
   errors,
   type JSONWebKeySet,
   type JWK,
+  type JWSHeaderParameters,
 } from "jose";
 import { decodeBase64Url, utf8Text } from "#lib/base/bytes.ts";
 import { DEFAULT_JSON_LIMITS } from "#lib/base/json/json-limits.ts";
@@ -24,6 +25,8 @@ const MAX_AGE_MS = 300_000;
 const RETRY_MS = 30_000;
 /** Keys tried for one token. Anyone can attempt a login, and each key takes milliseconds. */
 const MAX_KEYS = 100;
+/** RFC 7518 requires it, and jose enforces it. */
+const MIN_RSA_BITS = 2048;
 
 export interface KeySetPlace {
   readonly url: string;
@@ -69,8 +72,8 @@ export class KeySet {
     const known = this.#kept?.place === place ? this.#kept : undefined;
     const kept = await this.#current(known, at);
     const claims = await claimsBy(kept.keys, token, algorithms);
+    if (typeof claims !== "object") this.#explain(kept, token);
     if (claims !== "no key fits") return claims;
-    this.#explain(kept, token);
     if (kept !== known || !isRenewed) return undefined;
     const renewed = await claimsBy((await this.fetch(at)).keys, token, algorithms);
     return renewed === "no key fits" ? undefined : renewed;
@@ -78,9 +81,10 @@ export class KeySet {
 
   /** Logs why the key that the token names was not tried. */
   #explain({ unreported }: Kept, token: string): void {
-    const { kid, alg } = decodeProtectedHeader(token);
+    const { kid, alg } = headerOf(token);
+    if (alg === undefined) return;
     for (const key of unreported) {
-      const reason = kid === undefined || key.kid === kid ? whyUnusable(key, alg) : undefined;
+      const reason = !kid || key.kid === kid ? whyUnusable(key, alg) : undefined;
       if (reason === undefined) continue;
       unreported.delete(key);
       this.#logger.warn("a key of the provider cannot verify the token", { kid: String(key.kid), reason });
@@ -138,12 +142,32 @@ function withoutEmptyMembers(name: string, value: unknown): unknown {
 }
 
 /** SPIFFE bundles use `jwt-svid`, and some providers list the operations of the whole key pair. */
-function asSigningKey(key: JWK): JWK {
+function asSigningKey({ ext, ...key }: JWK): JWK {
   const signs = Array.isArray(key.key_ops) && key.key_ops.some((one) => one === "sign" || one === "verify");
-  return { ...key, ...(key.use === "jwt-svid" && { use: "sig" }), ...(signs && { key_ops: ["verify"] }) };
+  return {
+    ...key,
+    ...(key.use === "jwt-svid" && { use: "sig" }),
+    ...(key.alg === "Ed25519" && { alg: "EdDSA" }),
+    ...(signs && { key_ops: ["verify"] }),
+  };
 }
 
-function whyUnusable(key: JWK, algorithm: string | undefined): string | undefined {
+function headerOf(token: string): JWSHeaderParameters {
+  try {
+    return decodeProtectedHeader(token);
+  } catch {
+    return {};
+  }
+}
+
+function modulusBitsOf({ n }: JWK): number {
+  const bytes = Buffer.from(String(n), "base64url");
+  const first = bytes.findIndex((byte) => byte !== 0);
+  return (bytes.length - first) * 8 - (Math.clz32(bytes[first] ?? 0) - 24);
+}
+
+function whyUnusable(key: JWK, algorithm: string): string | undefined {
+  if (key.kty === "RSA" && modulusBitsOf(key) < MIN_RSA_BITS) return `it has fewer than ${MIN_RSA_BITS} bits`;
   if (key.use !== undefined && key.use !== "sig") return `its use is ${JSON.stringify(key.use)}`;
   if (key.key_ops !== undefined && key.key_ops[0] !== "verify") return "its key_ops do not include verify";
   if (key.alg !== undefined && key.alg !== algorithm) return `it is only for ${JSON.stringify(key.alg)}`;
@@ -158,8 +182,10 @@ async function claimsBy(
   const options = { algorithms: [...algorithms] };
   const claimsOf = async (verified: Promise<{ payload: Uint8Array }>) =>
     JSON.parse(utf8Text((await verified).payload)) as JsonObject;
+  // Some issuers send an empty "kid" instead of none.
+  const keyFor = ({ kid, ...header }: JWSHeaderParameters) => keys({ ...header, ...(kid && { kid }) });
   try {
-    return await claimsOf(compactVerify(token, keys, options));
+    return await claimsOf(compactVerify(token, keyFor, options));
   } catch (error) {
     const isOtherKey =
       error instanceof errors.JWKSNoMatchingKey || error instanceof errors.JWSSignatureVerificationFailed;
@@ -187,10 +213,17 @@ export const SIGNATURE_ALGORITHMS: readonly string[] = [
 const MAX_TOKEN_LENGTH = 256 * 1024;
 
 /** Validates a new configuration; a stored one may have more or larger keys. @throws VaultError */
-export function requirePublicKeys(field: string, pems: readonly string[]): void {
+export function requirePublicKeys(
+  field: string,
+  pems: readonly string[],
+  warn: (text: string) => void,
+): void {
   const blocks = pems.reduce((total, pem) => total + pem.split("-----BEGIN ").length - 1, 0);
   if (blocks > MAX_KEYS) throwInvalid(`${field}: exceeds the limit of ${MAX_KEYS} keys and certificates`);
-  if (!parsePublicKeys(field, pems).every(hasUsableSize)) throwInvalid(`${field}: ${RSA_SIZE_LIMIT}`);
+  const keys = parsePublicKeys(field, pems);
+  if (!keys.every(hasUsableSize)) throwInvalid(`${field}: ${RSA_SIZE_LIMIT}`);
+  if (keys.some((key) => (key.asymmetricKeyDetails?.modulusLength ?? MIN_RSA_BITS) < MIN_RSA_BITS))
+    warn(`${field}: an RSA key with fewer than ${MIN_RSA_BITS} bits verifies no token`);
 }
 
 /** @throws VaultError invalid_request that names the field */

@@ -1,5 +1,6 @@
 // The keys that a provider of tokens publishes.
 import assert from "node:assert/strict";
+import { generateKeyPairSync, sign } from "node:crypto";
 import { test } from "node:test";
 import { exportJWK, exportSPKI, generateKeyPair, SignJWT } from "jose";
 import { KeySet, requirePublicKeys } from "#sdk/framework/jwt/key-set.ts";
@@ -80,8 +81,11 @@ for (const [members, isUsed] of [
 
 test("at most 100 keys can be configured, also within one PEM text", async () => {
   const pem = `${await exportSPKI((await generateKeyPair("ES256")).publicKey)}\n`;
-  requirePublicKeys("pem_keys", [pem.repeat(99), pem]);
-  assert.throws(() => requirePublicKeys("pem_keys", [pem.repeat(100), pem]), /pem_keys: .* 100 keys/);
+  requirePublicKeys("pem_keys", [pem.repeat(99), pem], assert.fail);
+  assert.throws(
+    () => requirePublicKeys("pem_keys", [pem.repeat(100), pem], assert.fail),
+    /pem_keys: .* 100 keys/,
+  );
 });
 
 test("at most 100 published keys are tried for a token without a key ID", async () => {
@@ -91,4 +95,31 @@ test("at most 100 published keys are tried for a token without a key ID", async 
   const egress = { request: async () => ({ status: 200, text }) } as unknown as Egress;
   const keys = new KeySet(egress, new RecordingLogger());
   await assert.rejects(keys.verify(token, ["ES256"], { url: URL, caPem: "" }), /more than 100 keys/);
+});
+
+for (const [modulusLength, kid, isUsed] of [
+  [2048, "", true],
+  [2048, null, true],
+  [2047, "a", false],
+] as const)
+  test(`${modulusLength} bits with the kid ${JSON.stringify(kid)} ${isUsed ? "verify" : "log a warning"}`, async (t) => {
+    const { publicKey, privateKey } = generateKeyPairSync("rsa", { modulusLength });
+    const parts = [{ alg: "RS256", kid }, { sub: "ann" }];
+    const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
+    const token = `${signed}.${sign("sha256", Buffer.from(signed), privateKey).toString("base64url")}`;
+    const text = JSON.stringify({ keys: [{ ...publicKey.export({ format: "jwk" }), kid }] });
+    const logger = new RecordingLogger();
+    const warn = t.mock.method(logger, "warn");
+    const keys = new KeySet({ request: async () => ({ status: 200, text }) } as unknown as Egress, logger);
+    const claims = await keys.verify(token, ["RS256"], { url: URL, caPem: "" });
+    assert.deepEqual([claims?.sub, warn.mock.callCount()], isUsed ? ["ann", 0] : [undefined, 1]);
+  });
+
+test("configuring a short RSA key warns", () => {
+  const { publicKey } = generateKeyPairSync("rsa", { modulusLength: 1024 });
+  const warnings: string[] = [];
+  requirePublicKeys("pem_keys", [String(publicKey.export({ format: "pem", type: "spki" }))], (text) =>
+    warnings.push(text),
+  );
+  assert.match(warnings.join(), /fewer than 2048 bits/);
 });
