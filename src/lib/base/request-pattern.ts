@@ -275,6 +275,8 @@ export function namesRequest(patterns: readonly string[], { method, path }: Name
 const PATH_PARAMETER = /\$?\{{1,2}[^/{}]*\}{1,2}|<[^/<>]*>|(?<=\/):\w[\w-]*/g;
 /** `:name` inside a segment or with a modifier, as in `/:name.:ext`, `/v:n`, `/:id?` or `(.:format)`. */
 export const UNSUPPORTED_PARAMETER = /(?:[-.@]|\/v):\w|\/:[\w-]+(?:[+(]|\?(?:\/|$))/;
+/** Several paths in one rule, such as `/cancel,/refund`. */
+export const PATH_LIST = /[,;|] *\/|[,|]$/;
 /** Stands for a path parameter, since a request path cannot contain it. */
 const PARAMETER = "\0";
 

@@ -1,6 +1,7 @@
 // The forms in which a response may contain a credential, each with the text that overwrites it.
+import { innerSecretsOf } from "#lib/base/stored-credential.ts";
 import { type Filling, withCredentials } from "./fill-in.ts";
-import { basicOf, inUrlOf, isEncodedPair, pairIn, type RequestHead } from "./place-credential.ts";
+import { basicOf, inUrlOf, type RequestHead } from "./place-credential.ts";
 
 export interface CredentialForm {
   /** Its special characters also match their escapes. */
@@ -57,21 +58,8 @@ function secretsOf(sent: RequestHead, { service, credential }: Filling): readonl
       placeholder: "",
     }));
   const { placeholder } = service;
-  const parts = partsOf(service, credential).map((text) => ({ text, placeholder }));
-  return [{ text: credential, placeholder, inRequest: encodedIn(sent, credential) }, ...parts];
-}
-
-/** The passwords of APIs that take their key as the username. */
-const FILLER = /^(?:x?|x-oauth-basic|api_token)$/i;
-
-/** What an API takes out of a credential that is stored with its scheme, or as an encoded Basic pair. */
-function partsOf(service: Filling["service"], credential: string): readonly string[] {
-  const [, scheme = "", bare] = /^(basic|bearer) +(\S+)$/i.exec(credential.trim()) ?? [];
-  const isPair = scheme.toLowerCase() === "basic" || isEncodedPair(service, credential);
-  const pair = isPair ? pairIn(bare ?? credential) : undefined;
-  const [user = "", ...rest] = pair?.split(":") ?? [];
-  const password = rest.join(":");
-  return [bare, pair, pair && (FILLER.test(password) ? user : password)].filter((one) => one !== undefined);
+  const texts = [credential, ...innerSecretsOf(service, credential)];
+  return texts.map((text) => ({ text, placeholder, inRequest: encodedIn(sent, text) }));
 }
 
 /** How the request encodes the credential: escaped in its URL, or as base64 in a Basic header. */

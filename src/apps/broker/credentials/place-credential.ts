@@ -1,6 +1,6 @@
 // Replaces placeholders with credentials, only in the location that the service names: a client could read
 // back what it writes elsewhere.
-import { isUtf8 } from "node:buffer";
+import { basicPairOf, bearerTokenOf } from "#lib/base/stored-credential.ts";
 import type { Service } from "../cluster/broker-cluster.ts";
 
 /** The outgoing request. Header names are lowercase. */
@@ -140,19 +140,6 @@ function isInFormat(sent: string, { place, placeFormat, placeholder }: Service):
   );
 }
 
-/** Whether the credential is the base64 of `user:password`, for the format `Basic {credential}`. */
-export function isEncodedPair({ place, placeFormat }: Service, credential: string): boolean {
-  return (
-    place === "header" && /^basic +\{credential\}$/i.test(placeFormat) && pairIn(credential) !== undefined
-  );
-}
-
-export function pairIn(encoded: string): string | undefined {
-  const bytes = Buffer.from(encoded, "base64");
-  if (bytes.toString("base64") !== encoded.trim() || !bytes.includes(":")) return undefined;
-  return bytes.toString(isUtf8(bytes) ? "utf8" : "latin1");
-}
-
 export function basicOf(header: string): { readonly scheme: string; readonly pair: string } | undefined {
   const [, scheme, encoded = ""] = /^(basic\s+)(.+)$/i.exec(header) ?? [];
   return scheme === undefined ? undefined : { scheme, pair: Buffer.from(encoded, "base64").toString() };
@@ -168,12 +155,10 @@ function inHeader(sent: string, service: Service, credential: string): string {
   const basic = basicOf(sent);
   if (basic && !isInFormat(sent, service)) {
     const { scheme, pair } = basic;
-    const filled = inPair(pair, service, credential);
+    const token = place === "header" ? bearerTokenOf(credential) : undefined;
+    const filled = inPair(pair, service, token ?? credential);
     if (filled === pair) return sent;
-    return (
-      scheme +
-      (isEncodedPair(service, credential) ? credential.trim() : Buffer.from(filled).toString("base64"))
-    );
+    return scheme + (basicPairOf(service, credential)?.encoded ?? Buffer.from(filled).toString("base64"));
   }
   if (place === "basic") return sent;
   if (sent === placeholder && placeFormat !== "") return placeFormat.replace(CREDENTIAL, () => credential);

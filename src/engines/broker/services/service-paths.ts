@@ -1,6 +1,7 @@
 // broker/services/:name and the service templates.
 import { isHeaderValue } from "#lib/base/header-value.ts";
 import { variableProblem } from "#lib/base/placeholder-variable.ts";
+import { basicPairOf } from "#lib/base/stored-credential.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
@@ -111,8 +112,11 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   services.write(cachedStorage, nameOf(call), { ...service, placeholder, author: others.delegator() });
 }
 
-function* warningsOf(credential: string, { place }: Settings): Generator<string> {
-  if (credential.length < SHORT_CREDENTIAL)
+function* warningsOf(credential: string, { place, placeFormat }: Settings): Generator<string> {
+  const pair = basicPairOf({ place, placeFormat }, credential);
+  if (pair)
+    yield `The credential is an encoded Basic pair, and the proxy redacts its ${pair.secretHalf}. If the other half is the secret, store only that half and use place=basic`;
+  if ((pair?.secret ?? credential).length < SHORT_CREDENTIAL)
     yield `The credential is shorter than ${SHORT_CREDENTIAL} characters: the proxy also redacts unrelated text that matches it`;
   // Not an error: the source can change, and a Basic header encodes any character.
   if (place === "header" && !isHeaderValue(credential))

@@ -1,7 +1,7 @@
 // A brokered service: its allowed hosts, how the credential is injected, and its source.
 import { encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { pathProblem, UNSUPPORTED_PARAMETER } from "#lib/base/request-pattern.ts";
+import { PATH_LIST, pathProblem, UNSUPPORTED_PARAMETER } from "#lib/base/request-pattern.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
@@ -185,6 +185,8 @@ function requireApprovalRule(rule: string): string {
     throwInvalid("approve: use * instead of a path parameter such as {id} or :id");
   if (/[[\\]|\/\.[*+]|\|[^/|]*\)|\$$/.test(path))
     throwInvalid("approve: use * instead of a regular expression, and percent-encode literal characters");
+  if (PATH_LIST.test(path))
+    throwInvalid("approve: send each rule as its own entry, and percent-encode a literal , ; or |");
   if (/\/\.\.(?:\/|$)/.test(path)) throwInvalid('approve: a path must not contain a ".." segment');
   const segments = path.replace(/\*$/, "").split("/");
   if (segments.some((segment) => segment !== "*" && segment.includes("*")) || path.endsWith("**"))

@@ -18,13 +18,16 @@ for (const [pair, text, isRedacted] of [
   ["ann.smith@example.com:secret", "secret", true],
   ["a-key-of-twenty-chars:X", "a-key-of-twenty-chars", true],
   ["a-key-of-twenty-chars:X", "X", false],
+  ["a-key-of-twenty-chars:X\n", "a-key-of-twenty-chars", true],
+  ["a-key-of-twenty-chars:\n", "a-key-of-twenty-chars", true],
+  ["a-key-of-twenty-chars:api", "api", false],
   ["short-key:api_token", "short-key", true],
   ["short-key:api_token", "api_token", false],
   ["svc-artifactory-ci:hunter2", "hunter2", true],
   ["svc-artifactory-ci:hunter2", "svc-artifactory-ci", false],
   ["ann:p\u00e4ssword", "p\u00e4ssword", true],
 ] as const)
-  test(`${text} of ${pair} is ${isRedacted ? "" : "not "}redacted`, () => {
+  test(`${text} of ${JSON.stringify(pair)} is ${isRedacted ? "" : "not "}redacted`, () => {
     const forms = formsOfAll(headWith(PLACEHOLDER), [{ service, credential: btoa(pair) }]);
     assert.equal(
       forms.some(({ secret }) => secret === text),
@@ -34,6 +37,8 @@ for (const [pair, text, isRedacted] of [
 
 for (const [what, credential, sent] of [
   ["an encoded pair replaces the client's pair", btoa("ann:real-password"), "ann:real-password"],
+  ["so does a pair with its scheme", `Basic ${btoa("ann:real-password")}`, "ann:real-password"],
+  ["a bearer token loses its scheme", "Bearer real-token", "git:real-token"],
   ["a plain credential replaces only the password", "plain-password", "git:plain-password"],
 ] as const)
   test(what, () => {
@@ -41,8 +46,15 @@ for (const [what, credential, sent] of [
     assert.equal(headers.authorization, `Basic ${btoa(sent)}`);
   });
 
-for (const credential of [`Basic ${btoa("ann:real-secret")}`, "Bearer real-secret"])
-  test(`the secret in a stored ${credential.split(" ")[0]} header is redacted`, () => {
+for (const credential of [
+  `Basic ${btoa("ann:real-secret")}`,
+  `Basic ${btoa("anna:real-secret").replaceAll("=", "")}`,
+  "Bearer real-secret",
+  "SSWS real-secret",
+  "sid=real-secret",
+  'Token token="real-secret"',
+])
+  test(`the secret in the stored header ${credential} is redacted`, () => {
     const whole = aService({ placeFormat: "{credential}" });
     const forms = formsOfAll(headWith(PLACEHOLDER), [{ service: whole, credential }]);
     assert.ok(forms.some(({ secret }) => secret === "real-secret"));

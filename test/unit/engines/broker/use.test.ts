@@ -220,6 +220,10 @@ test("an approval rule in another router's syntax is rejected", async () => {
   assert.match(String((await write("POST /a/../b")).errors), /".." segment/);
   for (const rule of ["/orders/.*", "/orders/[0-9]+", "/orders/\\d+", "/(refund|cancel)", "/refund$"])
     assert.match(String((await write(rule)).errors), /instead of a regular expression/, rule);
+  for (const rule of ["/cancel,/refund", "POST /cancel|/refund", "/cancel;/refund", "/refund,"]) {
+    const { errors } = await core.post("broker/services/github", { approve: [rule, "DELETE /*"] });
+    assert.match(String(errors), /each rule as its own entry/, rule);
+  }
   for (const rule of ["POST /jobs/nightly:run", "/export.*", "/Orders(1)/$ref", "/users/idp|7", "/a%5B0%5D"])
     await done(write(rule));
 });
