@@ -78,6 +78,8 @@ export interface AttemptDependencies {
   logger: Logger;
   logTimeMs(): number;
   appliedIndex(): number;
+  /** Whether the store may already show entries after the applied index. */
+  isApplying(): boolean;
   /** Whether a DR failover may lose the newest entries, which then record the requests that wrote them. */
   hasDrSecondary(): boolean;
   findRoute(namespace: string, path: string): Route | undefined;
@@ -219,7 +221,10 @@ export class Attempt {
 
   /** Whether the reads may span states: there were several, and a log entry was applied meanwhile. */
   get mayBeInconsistent(): boolean {
-    return this.transaction.reads > 1 && this.#hasStateChanged;
+    if (this.transaction.reads <= 1) return false;
+    // In this order, because the index advances before the flag is cleared.
+    if (this.#dependencies.isApplying() && !this.transaction.confirmsReads()) return true;
+    return this.#hasStateChanged;
   }
 
   /** Authorizes the request and runs the handler. @throws VaultError */

@@ -51,6 +51,8 @@ export interface TransactionOptions {
 const PAGE = 500;
 /** A few milliseconds of work for the consensus thread. */
 export const STEP_BYTES = 256 * 1024;
+/** They are repeated without yielding. */
+const MAX_CONFIRMED_READS = 16;
 /** A version that no record ever has. */
 const NO_VERSION = Number.MAX_SAFE_INTEGER;
 
@@ -75,6 +77,7 @@ export class Transaction {
   #events: EventRecord[] | undefined;
   #hasEventGap = false;
   #reads = 0;
+  #listings = 0;
   #writtenBytes = 0;
   /** The record that was read last, because an existence check and its handler read the same one. */
   #lastKey: string | undefined;
@@ -92,7 +95,13 @@ export class Transaction {
 
   /** The number of reads. A listing counts as two, since it alone can span a change of state. */
   get reads(): number {
-    return this.#reads;
+    return this.#reads + 2 * this.#listings;
+  }
+
+  /** Whether a quick second read proves that nothing that was read has changed. */
+  confirmsReads(): boolean {
+    if (this.#listings > 0 || this.#versions.size > MAX_CONFIRMED_READS) return false;
+    return this.#versions.entries().every(([key, version]) => this.peekVersion(key) === version);
   }
 
   get checks(): Check[] {
@@ -239,7 +248,7 @@ export class Transaction {
   }
 
   keys(prefix: string, limit: number, after?: string): Promise<string[]> {
-    this.#reads += 2;
+    this.#listings++;
     return this.#store.keys({ prefix, limit, after });
   }
 
@@ -249,13 +258,13 @@ export class Transaction {
 
   /** Keys with their decoded records, without checks. Cheaper than `keys` and a `peek` for each. */
   async records<T>(kind: RecordKind<T>, range: KeyRange): Promise<[string, T][]> {
-    this.#reads += 2;
+    this.#listings++;
     return this.#decoded(kind, await this.#store.entries(range));
   }
 
   /** Unlike `records`, also for records that can be large. */
   async *allRecords<T>(kind: RecordKind<T>, prefix: string): AsyncIterable<readonly [string, T][]> {
-    this.#reads += 2;
+    this.#listings++;
     for await (const { entries } of entryPages(this.#store, { prefix, limit: PAGE }))
       yield this.#decoded(kind, entries);
   }
@@ -266,7 +275,7 @@ export class Transaction {
 
   /** Names below a prefix in applied state, without this transaction's own writes. */
   children(prefix: string, options: { after?: string | undefined; limit: number }): Promise<string[]> {
-    this.#reads += 2;
+    this.#listings++;
     return this.#store.children({ prefix, ...options });
   }
 

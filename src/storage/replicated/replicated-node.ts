@@ -54,11 +54,16 @@ class StatusPublisher {
     this.#status.set("commitIndex", index);
   }
 
+  applying(): void {
+    this.#status.set("applying", 1);
+  }
+
   applied(machine: StateMachine): void {
     this.#status.set("versionOffset", machine.versionAt(0));
     this.#status.set("restoredAt", machine.restoredAt);
     this.#status.set("expiring", machine.applied.expiring);
     this.#status.set("appliedIndex", machine.position);
+    this.#status.set("applying", 0);
   }
 
   membership(membership: Membership): void {
@@ -247,6 +252,7 @@ export class ReplicatedNode<L extends OrderedLog> {
       isVerified: start.isVerified,
       isAwaited: () => this.log.role.role === "leader" || this.pendingReads.awaitsState,
       payloadOf: (index, term) => this.proposals.payloadOf(index, term),
+      onWriting: () => this.#publisher.applying(),
       onVisible: (entries, changed, events) => this.#visible(entries, changed, events),
       onReplacing: () => this.#publisher.replaced(),
       onReplaced: (machine) => this.#replaced(machine),

@@ -12,6 +12,8 @@ const ROLES: readonly Role[] = ["follower", "candidate", "leader"];
 /** Eight-byte cells, in order. */
 const CELLS = [
   "appliedIndex",
+  /** 1: a batch is being written, so readers may already see entries after `appliedIndex`. */
+  "applying",
   "commitIndex",
   "term",
   /** Raft id of the leader; 0: none known. */

@@ -325,6 +325,7 @@ export class TestThread {
       findNodeRoute: () => undefined,
       isSealed: () => this.barrier.isSealed,
       appliedIndex: () => status.get("appliedIndex"),
+      isApplying: () => status.get("applying") === 1,
       hasDrSecondary: () => false,
       snapshots: {
         open: async (id) => this.snapshots.get(id) ?? throwInvalid(`there is no loaded snapshot ${id}`),

@@ -351,6 +351,7 @@ function createPipeline(
     locate: (request) => inItsNamespace(thread.cache, request),
     requireUnlocked: (namespacePath) => requireUnlocked(thread.cache, namespacePath),
     appliedIndex: () => thread.status.get("appliedIndex"),
+    isApplying: () => thread.status.get("applying") === 1,
     hasDrSecondary: () => thread.status.get("otherSites") === 1,
     findNodeRoute: (path) => nodeRoutes.find(path),
     findRoute: (namespace, path) => nodeRoutes.find(path) ?? router.find(namespace, path),

@@ -68,6 +68,8 @@ export interface ApplierOptions {
   readonly isAwaited: () => boolean;
   /** The decoded data of an entry, where it was decoded already. */
   readonly payloadOf: (index: number, term: number) => EntryPayload | undefined;
+  /** Readers may see the next batch at any time from now until `onVisible`. */
+  readonly onWriting: () => void;
   /** Readers see the effects of `entries`. */
   readonly onVisible: (
     entries: readonly Entry[],
@@ -199,6 +201,7 @@ export class Applier {
 
   #write(entries: readonly ReadEntry[], done: () => void): void {
     const { writes, changed } = this.#machine.stage(entries.map(({ committed }) => committed));
+    this.#options.onWriting();
     this.#options.port.write(writes, () => {
       this.#machine.written();
       this.#options.onVisible(

@@ -17,6 +17,7 @@ async function killed() {
   const told: string[] = [];
   const reject = (): never => assert.fail("nothing is applied");
   const applier = new Applier({
+    onWriting: () => undefined,
     port: {
       getRaw: (key) => store.getRaw(key),
       write: reject,
