@@ -99,7 +99,7 @@ async function saveConfig(
   { cachedStorage, fields: sent, warn }: WriteCall<ConfigFields>,
 ): Promise<undefined> {
   const before = readConfig(cachedStorage);
-  const config = configSettings.after(before ?? configSettings.first, sent);
+  const config = configSettings.after(before ?? defaultsFor(sent), sent);
   warnOfHostNames(config.names, warn);
   const added = config.addresses.filter((address) => !before?.addresses.includes(address));
   await requireFreePorts(
@@ -122,4 +122,14 @@ async function saveConfig(
     ? before.identity
     : await newServerIdentity(mount, authority, { names: config.names, addresses: config.ips });
   cachedStorage.write(configRecord, KEY, { ...config, identity });
+}
+
+/** The default key sizes depend on the key types. */
+function defaultsFor(sent: WriteCall<ConfigFields>["fields"]): SettingsOf<ConfigFields> {
+  const bitsOf = (type = "ec"): number => shapeFor(keyType(type), 0).bits;
+  return {
+    ...configSettings.first,
+    caKeyBits: bitsOf(sent.tls_ca_key_type),
+    clientKeyBits: bitsOf(sent.default_tls_client_key_type),
+  };
 }

@@ -117,6 +117,16 @@ export function storedAttributesIn(structure: Item | undefined): Attributes {
   });
 }
 
+/** Storage omits index 0, so that instance must come first. A repeated single value is kept once. */
+export function withUniqueIndexes(attributes: Attributes): Attributes {
+  return [...Map.groupBy(attributes, ({ name }) => name)].flatMap(([name, all]) => {
+    if (!isRepeated(name) && name !== "Digest") return all.slice(0, 1);
+    const sorted = all.toSorted((a, b) => a.index - b.index);
+    const isUnique = sorted.every(({ index }, at) => index > (sorted[at - 1]?.index ?? -1));
+    return isUnique ? sorted : sorted.map((one, index) => ({ ...one, index }));
+  });
+}
+
 export function attributeItem({ name, index, value }: Attribute): Item {
   return item.structure(
     "attribute",

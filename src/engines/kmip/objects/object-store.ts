@@ -217,7 +217,8 @@ export class ObjectStore {
   }
 
   async #candidates(criteria: Attributes): Promise<DatedId[]> {
-    const indexed = criteria.find((one) => isIndexed(one) && isExact(one));
+    const usable = criteria.filter((one) => isIndexed(one) && isExact(one));
+    const indexed = usable.find((one) => one.name === "Name" && !isDefaultName(one)) ?? usable[0];
     await this.yieldIfBusy();
     const spellings = indexed ? spellingsOf(indexed) : [];
     const folders = indexed ? spellings.map(indexFolder) : [OBJECTS];

@@ -31,6 +31,7 @@ import {
   withAdded,
   withDate,
   without,
+  withUniqueIndexes,
   withValue,
 } from "../objects/attributes.ts";
 import {
@@ -256,6 +257,7 @@ export async function rekey(payload: Item, batch: Batch): Promise<Content> {
 const LEFT_BEHIND: ReadonlySet<string> = new Set([
   ...["Unique Identifier", "Object Type", "State", "Initial Date", "Last Change Date", "Destroy Date"],
   ...["Compromise Date", "Compromise Occurrence Date", "Revocation Reason", "Link", "Digest"],
+  ...["Fresh", "Original Creation Date", "Random Number Generator"],
 ]);
 
 /** Shifts all lifecycle dates to begin at `startSeconds`. */
@@ -321,7 +323,7 @@ function add(batch: Batch, { id = newId(batch), type, body, attributes: given }:
   requireStorable(given);
   requireTrueDigest(given, body);
   const { nowSeconds } = batch.objects;
-  const named = withValue(given, "Unique Identifier", item.text("attributeValue", id));
+  const named = withValue(withUniqueIndexes(given), "Unique Identifier", item.text("attributeValue", id));
   const typed = withValue(named, "Object Type", item.enumeration("attributeValue", type));
   // Only Import passes these two on.
   const state = stateOf({ attributes: given });

@@ -17,6 +17,9 @@ export async function locate(payload: Item, batch: Batch): Promise<Content> {
   if (limit < 0 || offset < 0)
     rejectKmip("invalidField", "Maximum Items and Offset Items must not be negative");
   const criteria = [payload, ...findAll(payload, "templateAttribute")].flatMap(attributesIn);
+  // Get does not clear the attribute, so a pool would hand out one key repeatedly.
+  if (criteria.some(({ name }) => name === "Fresh"))
+    rejectKmip("featureNotSupported", 'this server does not maintain the attribute "Fresh"');
   // No object is ever archived.
   const isOnline = ((numberOf(payload, "storageStatusMask") || ONLINE) & ONLINE) !== 0;
   const found = isOnline ? await batch.objects.locate({ criteria, offset, limit }) : [];

@@ -30,3 +30,45 @@ test("a private key is also in the common group of its pair", async () => {
   ]);
   assert.deepEqual(await groupsOf(client, textOf(made, "privateKeyUniqueIdentifier")), ["own", "all"]);
 });
+
+async function aKeyWith(client: Client, ...attributes: ReturnType<typeof group>[]) {
+  const template = item.structure("templateAttribute", ...AES, ...attributes);
+  return (
+    textOf(await ask(client, "create", [item.enumeration("objectType", 2), template]), "uniqueIdentifier") ??
+    ""
+  );
+}
+
+test("index 0 keeps its value if it is sent after index 1", async () => {
+  const client = await aClient();
+  const name = item.text("attributeName", "Object Group");
+  const at = (index: number) =>
+    item.structure(
+      "attribute",
+      name,
+      item.integer("attributeIndex", index),
+      item.text("attributeValue", `${index}`),
+    );
+  const key = await aKeyWith(client, at(1), at(0));
+  await ask(client, "deleteAttribute", [id(key), name]);
+  assert.deepEqual(await groupsOf(client, key), ["1"]);
+});
+
+test("a single value that was sent twice is gone after one deletion", async () => {
+  const client = await aClient();
+  const key = await aKeyWith(client, custom("Contact Information", "a"), custom("Contact Information", "a"));
+  const named = [id(key), item.text("attributeName", "Contact Information")];
+  await ask(client, "deleteAttribute", named);
+  assert.deepEqual(findAll(await ask(client, "getAttributes", named), "attribute"), []);
+});
+
+test("a search by Fresh is rejected even if a client has set it", async () => {
+  const client = await aClient();
+  const fresh = item.structure(
+    "attribute",
+    item.text("attributeName", "Fresh"),
+    item.boolean("attributeValue", true),
+  );
+  await aKeyWith(client, fresh);
+  await assert.rejects(ask(client, "locate", [fresh]), /the attribute "Fresh"/);
+});

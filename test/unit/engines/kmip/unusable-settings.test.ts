@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { aKmipCore, ROLE } from "#test/kmip/kmip-stage.ts";
+import { kmipEngine } from "#engines/kmip/kmip-engine.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { aKmipCore, done, ROLE } from "#test/kmip/kmip-stage.ts";
 
 const NONE = /^$/;
 
@@ -16,3 +18,9 @@ for (const [what, path, body, expected] of [
     assert.deepEqual(errors, []);
     assert.match(warnings.join(), expected);
   });
+
+test("the default key size of a new config fits its key type", async () => {
+  const core = await aCore({ engines: [kmipEngine], mounts: [{ path: "kmip/", type: "kmip" }] });
+  await done(core.post("kmip/config", { default_tls_client_key_type: "rsa" }));
+  assert.equal((await done(core.get("kmip/config"))).default_tls_client_key_bits, 2048);
+});
