@@ -1,5 +1,7 @@
 // The record of a managed key: where it is, and what may be done with it.
+
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { caseless, narrowing } from "#sdk/logical/fields/field.ts";
@@ -134,8 +136,12 @@ export function deletedKeyKey(namespace: string, name: string): string {
 /** All HSM labels that this managed key has used. Like the ID, they outlive the key's record. */
 export const usedLabelsRecord = jsonRecord<{ readonly labels: readonly string[] }>("managed-key-labels", 1);
 
-export function usedLabelsKey(namespace: string, id: string): string {
-  return storageKey("managed-key", namespace, `labels/${id}`);
+/** One record follows the managed key to other tokens. The other is shared by all names of one HSM key. */
+export function usedLabelsKeys(namespace: string, record: ManagedKeyRecord): readonly string[] {
+  const { id, library, slot, tokenLabel, keyLabel } = record;
+  const token = tokenLabel || (slot && `slot ${BigInt(slot)}`);
+  const address = sha256(JSON.stringify([library, token, keyLabel])).toHex();
+  return [id, address].map((name) => storageKey("managed-key", namespace, `labels/${name}`));
 }
 
 export function schemeOf({ mechanism }: Pick<ManagedKeyRecord, "mechanism">): Scheme {

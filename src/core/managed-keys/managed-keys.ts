@@ -26,7 +26,7 @@ import {
   managedKeyKey,
   managedKeyRecord,
   schemeOf,
-  usedLabelsKey,
+  usedLabelsKeys,
   usedLabelsRecord,
 } from "./managed-key-record.ts";
 
@@ -94,7 +94,7 @@ const RSA_BITS = 2048;
 class TokenKey implements ManagedKey {
   readonly #record: ManagedKeyRecord;
   readonly #options: ManagedKeysOptions;
-  readonly #labelsKey: string;
+  readonly #labelsKeys: readonly string[];
   readonly #tenant: string;
 
   constructor(
@@ -105,7 +105,7 @@ class TokenKey implements ManagedKey {
     this.#tenant = tenant;
     this.#record = record;
     this.#options = options;
-    this.#labelsKey = usedLabelsKey(namespace, record.id);
+    this.#labelsKeys = usedLabelsKeys(namespace, record);
   }
 
   get id(): string {
@@ -129,9 +129,14 @@ class TokenKey implements ManagedKey {
     const { keyLabel: label, keyId, mayBeMade } = this.#record;
     const found = await this.#ask("find", this.#address);
     // A retried handler finds the key that it generated.
-    if (found.length === 0 && mayBeMade && keyId === "") {
+    if (found.length === 0 && mayBeMade) {
+      if (keyId !== "")
+        throw new VaultError(
+          "upstream_failed",
+          `the token has no key for the managed key ${this.name}, and allow_generate_key applies only without key_id`,
+        );
       // A replacement would hide the loss, and collide with the key when it is restored.
-      if (this.#hasExisted())
+      if (this.#labelsKeys.some((key) => this.#isRecordedIn(key)))
         throw new VaultError(
           "upstream_failed",
           `the key ${JSON.stringify(label)} has been used but is missing from the token: restore it, or configure a new key_label`,
@@ -175,19 +180,21 @@ class TokenKey implements ManagedKey {
       );
   }
 
-  #hasExisted(): boolean {
-    const used = this.#options.cache.read(usedLabelsRecord, this.#labelsKey).value;
+  #isRecordedIn(key: string): boolean {
+    const used = this.#options.cache.read(usedLabelsRecord, key).value;
     return used?.labels.includes(this.#record.keyLabel) ?? false;
   }
 
   /** Also without `allow_generate_key`, which may be turned on after the key is lost. */
   async #recordExistence(): Promise<void> {
     const { keyLabel } = this.#record;
-    if (this.#hasExisted()) return;
+    if (this.#labelsKeys.every((key) => this.#isRecordedIn(key))) return;
     await this.#options.transactor.run((transaction) => {
-      const labels = transaction.read(usedLabelsRecord, this.#labelsKey)?.labels ?? [];
-      if (!labels.includes(keyLabel))
-        transaction.write(usedLabelsRecord, this.#labelsKey, { labels: [...labels, keyLabel] });
+      for (const key of this.#labelsKeys) {
+        const labels = transaction.read(usedLabelsRecord, key)?.labels ?? [];
+        if (!labels.includes(keyLabel))
+          transaction.write(usedLabelsRecord, key, { labels: [...labels, keyLabel] });
+      }
     });
   }
 

@@ -29,11 +29,11 @@ export class PkiMount {
   readonly egress: Egress;
   readonly requireUpgraded: (() => void) | undefined;
   readonly #work: KeyWork;
-  readonly #findManagedKey: FindManagedKey;
+  readonly findManagedKey: FindManagedKey;
 
   constructor(context: MountContext, work: KeyWork) {
     const { limits, random, wallMs, egress, managedKey = withoutManagedKeys } = context;
-    this.#findManagedKey = managedKey;
+    this.findManagedKey = managedKey;
     this.limits = limits;
     this.random = random;
     this.wallMs = wallMs;
@@ -54,7 +54,7 @@ export class PkiMount {
 
   /** A key pair whose private key is in an HSM. @throws VaultError */
   async managedPair(reference: ManagedKeyReference): Promise<AsymmetricKey> {
-    const managed = this.#findManagedKey(reference);
+    const managed = this.findManagedKey(reference);
     return AsymmetricKey.ofManaged(
       AsymmetricKey.ofPublicJwk(await managed.publicJwk()).publicDer(),
       managed.id,
@@ -70,7 +70,7 @@ export class PkiMount {
   }
 
   #managedSignerOf(key: AsymmetricKey, id: string, choice: SignatureChoice): Signer {
-    const managed = this.#findManagedKey({ id });
+    const managed = this.findManagedKey({ id });
     const isPss = managed.scheme === "pss";
     if (choice.isPss && !isPss)
       throwInvalid(`the managed key ${managed.name} does not support PSS signatures: see its mechanism`);

@@ -121,6 +121,17 @@ test("keys in hardware", { skip: withoutSoftHsm }, async (t) => {
     assert.match(other.expect(400).text, /the managed key has key_type rsa/);
   });
 
+  await t.test("a CRL algorithm must have the padding of the key's mechanism", async () => {
+    const root = await leading();
+    const write = (name: string) =>
+      root.put("/v1/below/issuer/default", { revocation_signature_algorithm: name });
+    const responses = [await write("SHA384WithRSA"), await write("SHA384WithRSAPSS")];
+    assert.deepEqual(
+      responses.map(({ status }) => status),
+      [200, 400],
+    );
+  });
+
   await t.test("transit signs with such a key, and exports nothing of it", async () => {
     const root = await leading();
     await writeUntilTaken(root, "/v1/sys/mounts/transit", { type: "transit" });
@@ -139,6 +150,7 @@ test("keys in hardware", { skip: withoutSoftHsm }, async (t) => {
             .valid;
         assert.equal(await verified({}), true);
         assert.equal(await verified({ input: "AAAA" }), false);
+        if (name === "pss") assert.equal(await verified({ signature_algorithm: "pkcs1v15" }), false);
       }
       assert.match(
         (await root.get(`/v1/transit/export/signing-key/${name}`)).expect(400).text,

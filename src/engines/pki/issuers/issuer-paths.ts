@@ -16,7 +16,7 @@ import { rotateAfterChange } from "../revocation/crl-config.ts";
 import { storedRoles } from "../roles/role.ts";
 import { changedUrls, hasUrls, NO_URLS, urlFields } from "./authority-urls.ts";
 import { catalogueOf, pageOfEntries, writeCatalogue } from "./catalog.ts";
-import { revocationAlgorithms } from "./issuer-signer.ts";
+import { requireManagedPadding, revocationAlgorithms } from "./issuer-signer.ts";
 import {
   certificateOf,
   chainOf,
@@ -78,10 +78,10 @@ const issuerPath = definePath<PkiMount>()(issuerFields, {
       const issuer = findIssuer(cachedStorage, fields.issuer_ref ?? "") ?? unknownIssuer();
       return { data: describeIssuer(cachedStorage, issuer) };
     }),
-    update: writes((_mount, call) => changeIssuer(call, false), {
+    update: writes((mount, call) => changeIssuer(mount, call, false), {
       summary: "Set the issuer's name and settings.",
     }),
-    patch: writes((_mount, call) => changeIssuer(call, true), {
+    patch: writes((mount, call) => changeIssuer(mount, call, true), {
       summary: "Change some settings.",
     }),
     delete: writes(removeIssuer, { summary: "Delete the issuer, but not its key." }),
@@ -147,7 +147,7 @@ export function describeIssuer(cachedStorage: ReadStorageView, issuer: Issuer): 
 }
 
 /** @param isPatch omitted fields are kept instead of reset */
-async function changeIssuer(call: IssuerWrite, isPatch: boolean): Promise<Response> {
+async function changeIssuer(mount: PkiMount, call: IssuerWrite, isPatch: boolean): Promise<Response> {
   const { cachedStorage, storage, fields } = call;
   const before = findIssuer(cachedStorage, fields.issuer_ref ?? "");
   if (!before) throw new VaultError("not_found", "issuer_ref names no issuer of this mount");
@@ -165,6 +165,7 @@ async function changeIssuer(call: IssuerWrite, isPatch: boolean): Promise<Respon
     revocationAlgorithm: requireAlgorithm(before, algorithm),
     urls: hasUrls(urls) ? urls : null,
   };
+  if (algorithm !== before.revocationAlgorithm) requireManagedPadding(mount, cachedStorage, issuer);
   writeIssuer(cachedStorage, issuer);
   rotateAfterChange(storage, before.urls, issuer.urls);
   // Updates the modification time for clients that cache the chain.

@@ -56,6 +56,17 @@ export function revocationAlgorithms({ native }: Certificate): readonly string[]
   return shape ? REVOCATION_ALGORITHMS[shape.type] : [];
 }
 
+/** A managed key signs only with its mechanism's padding. @throws VaultError invalid_request */
+export function requireManagedPadding(mount: PkiMount, cachedStorage: ReadStorageView, issuer: Issuer): void {
+  const id = keyById(cachedStorage, issuer.keyId)?.managed?.id;
+  if (id === undefined || !issuer.revocationAlgorithm.includes("RSA")) return;
+  const { name, scheme } = mount.findManagedKey({ id });
+  if (revocationChoice(issuer.revocationAlgorithm).isPss !== (scheme === "pss"))
+    throwInvalid(
+      `revocation_signature_algorithm: the mechanism of the managed key ${name} requires ${scheme}`,
+    );
+}
+
 /** @param name one of the above, or "" */
 function revocationChoice(name: string): SignatureChoice {
   const bits = Number(/SHA(\d{3})/.exec(name)?.[1] ?? 0);

@@ -91,7 +91,8 @@ function requireRsaDigest({ version }: KeyUse, input: Uint8Array, hash: Signatur
 function verify(use: KeyUse, input: Uint8Array, signature: Uint8Array, scheme: SignatureScheme) {
   const key = keyOf(use.version);
   if (key.kind.type === "ec") return verifyEcdsa(key, input, signature, ecdsaSchemeOf(scheme));
-  const padding = managedKeyOf(use).scheme === "pss" ? "pss" : "pkcs1v15";
+  const ofMechanism = managedKeyOf(use).scheme === "pss" ? "pss" : "pkcs1v15";
+  const padding = scheme.isPaddingNamed ? scheme.padding : ofMechanism;
   return verifyRsa(key, input, signature, { ...scheme, padding });
 }
 

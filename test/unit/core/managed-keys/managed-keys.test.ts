@@ -29,7 +29,10 @@ function keyOf(
   id = "1",
   { role = "leader", held }: { role?: Role; held?: string } = {},
 ) {
-  const record = managedKeySettings.after({ ...managedKeySettings.first, id, name: "k" }, settings);
+  const record = managedKeySettings.after(
+    { ...managedKeySettings.first, id, name: "k", tokenLabel: id },
+    settings,
+  );
   const callHsm = (async (_library, { argument, operation }) =>
     respond(argument as KeyUse, operation)) as CallHsm;
   return new ManagedKeys({
@@ -213,4 +216,12 @@ test("the list has every managed key", async () => {
     } as never),
   );
   assert.deepEqual(result, { data: { keys: names } });
+});
+
+test("a lost key is not generated again under another managed key's name", async () => {
+  const settings = { token_label: "shared", key_label: "ca", mechanism: "1", allow_generate_key: true };
+  const respond = (_use: KeyUse, operation: OperationName) => (operation === "find" ? [] : { kty: "RSA" });
+  await keyOf(settings, respond, "first").publicJwk();
+  await core.get("sys/mounts");
+  await assert.rejects(keyOf(settings, respond, "second").publicJwk(), /has been used but is missing/);
 });

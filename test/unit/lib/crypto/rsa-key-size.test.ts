@@ -40,7 +40,7 @@ test("rejects a long exponent in PEM", () =>
   assert.throws(() => AsymmetricKey.ofPublicPem(pem()), /16384 bits/));
 
 test("rejects a long exponent in a JWT validation key", () =>
-  assert.throws(() => requirePublicKeys("pem_keys", [pem()]), /pem_keys: .* 16384 bits/));
+  assert.throws(() => requirePublicKeys("pem_keys", [pem()], assert.fail), /pem_keys: .* 16384 bits/));
 
 test("verifies a JWT with the other keys of a stored configuration", async () => {
   const { publicKey, privateKey } = generateKeyPairSync("ed25519");
