@@ -182,7 +182,8 @@ const ADVICE: Readonly<Record<GapReason, string>> = {
   unreadable: "the file cannot be read: check that it exists and that the server may read it",
   unknown_format:
     "only plain and gzip files with a rotation suffix such as .1 are searched: decompress or rename it, or use other tools",
-  too_large: "the archive is too large to search completely: use zgrep",
+  too_large:
+    "the archive was not searched completely in time: use zgrep, or restore its modification time if you copied it",
   entry_too_large: "an entry exceeds 16 MiB and was skipped: read it in the log file",
   damaged: "the archive is damaged: restore it from a backup",
   unreachable: "the node did not respond: retry when it is reachable",

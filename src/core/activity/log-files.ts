@@ -38,6 +38,27 @@ export function logFiles(path: string): LogFile[] {
   return found.sort((a, b) => b.startMs - a.startMs);
 }
 
+export interface LogPart extends LogFile {
+  /** Later entries are read from another device's log. */
+  readonly untilMs: number;
+  /** When the next file begins. Unless the two overlap, no entry is newer. */
+  readonly nextStartMs: number;
+}
+
+/** Each further device supplies only the time before the others' logs, so that no entry counts twice. */
+export function partsToSearch(devices: readonly (readonly LogFile[])[]): LogPart[] {
+  const parts: LogPart[] = [];
+  let earliestMs = Number.POSITIVE_INFINITY;
+  for (const files of devices) {
+    const untilMs = earliestMs;
+    for (const file of files.filter(({ startMs }) => startMs < untilMs)) {
+      parts.push({ ...file, untilMs, nextStartMs: earliestMs });
+      if (file.format !== "unknown") earliestMs = file.startMs;
+    }
+  }
+  return parts;
+}
+
 function logFileAt(path: string, suffix: string): LogFile | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats?.isFile()) return undefined;

@@ -5,7 +5,7 @@ import { hostname } from "node:os";
 import { type FoundEvent, readEvent } from "./activity-event.ts";
 import { type ActivityQuery, isAsked, needlesOf } from "./activity-query.ts";
 import { FoundEvents, type LogFindings, type LogGap } from "./found-events.ts";
-import { type LogFile, logFiles } from "./log-files.ts";
+import { type LogPart, logFiles, partsToSearch } from "./log-files.ts";
 import {
   endAtTime,
   type LongLine,
@@ -18,9 +18,11 @@ import {
 
 export interface LogQuery {
   readonly query: ActivityQuery;
-  /** The query's `people`, hashed as the device hashes accessors. */
+  /** The query's `people`, hashed as the devices hash accessors. */
   readonly accessors: readonly string[];
   readonly file: string;
+  /** The logs of other devices, which may begin earlier. */
+  readonly otherFiles?: readonly string[];
 }
 
 /** Threads write entries at the end of a turn, so times in a file can be slightly out of order. */
@@ -61,7 +63,7 @@ class LogSearch {
   async run(): Promise<LogFindings> {
     let hasSkipped = false;
     for (const file of this.#files()) {
-      if (this.#isDoneBefore(file.modifiedMs)) hasSkipped = true;
+      if (this.#isDoneBefore(Math.min(file.modifiedMs, file.untilMs))) hasSkipped = true;
       else if (file.format === "plain") this.#readBack(file);
       else if (file.format === "gzip") await this.#readArchive(file);
       else this.#gaps.push({ reason: "unknown_format", file: file.path });
@@ -75,8 +77,9 @@ class LogSearch {
     return { ...this.#found.page(), beginsMs, gaps: this.#gaps };
   }
 
-  #files(): readonly LogFile[] {
-    return this.#orGap(this.#asked.file, () => logFiles(this.#asked.file)) ?? [];
+  #files(): readonly LogPart[] {
+    const { file, otherFiles = [] } = this.#asked;
+    return partsToSearch([file, ...otherFiles].map((path) => this.#orGap(path, () => logFiles(path)) ?? []));
   }
 
   /** Other processes may move or own the files. */
@@ -95,17 +98,17 @@ class LogSearch {
     return timeMs < neededMs - DISORDER_MS;
   }
 
-  #readBack({ path }: LogFile): void {
+  #readBack({ path, untilMs }: LogPart): void {
     const descriptor = this.#orGap(path, () => openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW));
     if (descriptor === undefined) return;
     try {
-      const end = endAtTime(descriptor, this.#asked.query.beforeMs + DISORDER_MS);
+      const end = endAtTime(descriptor, Math.min(this.#asked.query.beforeMs, untilMs) + DISORDER_MS);
       for (const piece of piecesBack(descriptor, end)) {
         if (!Buffer.isBuffer(piece)) {
           this.#skip(piece, path);
           continue;
         }
-        this.#take(piece);
+        this.#take(piece, untilMs);
         const timeMs = timeOfFirst(piece) ?? Number.POSITIVE_INFINITY;
         this.#oldestMs = Math.min(this.#oldestMs, timeMs);
         if (this.#isDoneBefore(timeMs)) return;
@@ -116,9 +119,12 @@ class LogSearch {
     }
   }
 
-  async #readArchive({ path }: LogFile): Promise<void> {
-    const untilMs = this.#monotonicMs() + MAX_ARCHIVE_MS;
-    const { beforeMs } = this.#asked.query;
+  async #readArchive({ path, untilMs, nextStartMs }: LogPart): Promise<void> {
+    // Copied archives look recent. Those that are probably too old share one time limit.
+    const deadlineMs = this.#isDoneBefore(nextStartMs)
+      ? this.#startedAtMs + MAX_WORK_MS
+      : this.#monotonicMs() + MAX_ARCHIVE_MS;
+    const beforeMs = Math.min(this.#asked.query.beforeMs, untilMs);
     let firstMs: number | undefined;
     try {
       for await (const piece of piecesOfArchive(path)) {
@@ -129,8 +135,8 @@ class LogSearch {
         const timeMs = timeOfFirst(piece);
         firstMs ??= timeMs;
         if (timeMs !== undefined && timeMs > beforeMs + DISORDER_MS) break;
-        this.#take(piece);
-        if (this.#monotonicMs() > untilMs) {
+        this.#take(piece, untilMs);
+        if (this.#monotonicMs() > deadlineMs) {
           this.#gaps.push({ reason: "too_large", file: path });
           break;
         }
@@ -149,10 +155,10 @@ class LogSearch {
       this.#gaps.push({ reason: "entry_too_large", file, timeMs });
   }
 
-  #take(piece: Buffer): void {
+  #take(piece: Buffer, untilMs: number): void {
     for (const line of linesOf(piece, this.#needles)) {
       const found = readEvent(line);
-      if (!found) continue;
+      if (!found || found.timeMs >= untilMs) continue;
       const { sealing } = found;
       if (!sealing) this.#addIfAsked(found);
       else if (sealing.isResponse || !this.#sealing.has(sealing.requestId))

@@ -69,15 +69,27 @@ export const activity = defineCommand({
       if (!last.next) break;
     }
     for (const gap of gaps) call.warn(`Not searched: ${gap}`);
-    if (last.next) call.warn(`Stopped after ${events.length} entries: raise -limit to search further back.`);
-    if (events.length === 0 && /\*|^\/?v1\//.test(asked.path ?? ""))
-      call.warn("PATH is literal: pass a path or folder without wildcards or /v1/.");
+    for (const warning of warningsOf(asked, last, events.length)) call.warn(warning);
     if (call.format !== "table") return await printValue(call, events);
     if (events.length === 0) call.say("No activity found.");
     else
       printTable(call, [["Time", "Who", "Kind", "Path", "Count", "Address", "Error"], ...events.map(rowOf)]);
   },
 });
+
+/** Why the result may be incomplete. @param last the last response */
+function* warningsOf(
+  { path = "", since }: Readonly<Record<string, string | undefined>>,
+  last: JsonObject,
+  count: number,
+): Generator<string> {
+  if (last.next) yield `Stopped after ${count} entries: raise -limit to search further back.`;
+  else if (since)
+    for (const { name, log_begins } of objectsIn(last.nodes))
+      if (log_begins) yield `The log of ${plainText(name)} begins at ${plainText(log_begins)}.`;
+  if (count === 0 && /\*|^\/?v1\//.test(path))
+    yield "PATH is literal: pass a path or folder without wildcards or /v1/.";
+}
 
 function rowOf({ namespace_path, ...event }: JsonObject): string[] {
   const text = (name: string): string => plainText(event[name] ?? "") || "-";

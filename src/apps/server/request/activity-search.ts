@@ -62,12 +62,12 @@ export class ActivitySearch {
   async #search(query: ActivityQuery): Promise<LogFindings> {
     const { audit, keyThreads } = this.#options;
     try {
-      const [log, ...others] = audit.logs;
-      if (log === undefined) return nothing("no_device");
-      const readable = [log, ...others].find(({ file }) => file !== undefined);
-      if (readable?.file === undefined) return nothing("no_file");
-      const accessors = query.people.flatMap((person) => [person, readable.hash(person)]);
-      return await keyThreads.searchLog({ query, accessors, file: readable.file });
+      const { logs } = audit;
+      const readable = logs.filter(({ file }) => file !== undefined);
+      const [file, ...otherFiles] = readable.flatMap((log) => log.file ?? []);
+      if (file === undefined) return nothing(logs.length === 0 ? "no_device" : "no_file");
+      const accessors = query.people.flatMap((user) => [user, ...readable.map((log) => log.hash(user))]);
+      return await keyThreads.searchLog({ query, accessors, file, otherFiles });
     } catch (error) {
       return nothing(error instanceof VaultError && error.code === "sealed" ? "sealed" : "unreadable");
     }

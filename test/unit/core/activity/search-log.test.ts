@@ -327,3 +327,23 @@ for (const [suffix, content, events, gaps] of [
     const found = await search(log);
     assert.deepEqual([found.events.length, found.gaps.length], [events, gaps]);
   });
+
+test("another device supplies the entries from before the first one's log, and no others", async () => {
+  const recent = { at: NOON, path: "kv/data/new" };
+  const otherFiles = [aLog([{ at: NOON - MINUTE, path: "kv/data/old" }, recent])];
+  const found = await searchLog(
+    { file: aLog([recent]), otherFiles, query: EVERYTHING, accessors: [] },
+    () => 0,
+  );
+  assert.deepEqual(linesOf(found), ["userpass-anna read kv/data/new 1", "userpass-anna read kv/data/old 1"]);
+});
+
+test("copied archives that are probably too old share one time limit", async () => {
+  const file = aLog([{ at: NOON - 9 * MINUTE, path: "kv/data/new" }]);
+  for (const age of [1, 2, 3, 4, 5])
+    writeFileSync(`${file}.${age}.gz`, gzipSync(entryLine({ at: NOON - age * 60 * MINUTE, path: "kv/a" })));
+  let seconds = 0;
+  const query = { ...EVERYTHING, sinceMs: NOON };
+  const { gaps } = await searchLog({ file, query, accessors: [] }, () => 1000 * seconds++);
+  assert.deepEqual(gaps.at(-1), { reason: "too_large", file: `${file}.5.gz` });
+});
