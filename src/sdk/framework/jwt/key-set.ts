@@ -72,8 +72,8 @@ export class KeySet {
     const known = this.#kept?.place === place ? this.#kept : undefined;
     const kept = await this.#current(known, at);
     const claims = await claimsBy(kept.keys, token, algorithms);
-    if (typeof claims !== "object") this.#explain(kept, token);
     if (claims !== "no key fits") return claims;
+    this.#explain(kept, token);
     if (kept !== known || !isRenewed) return undefined;
     const renewed = await claimsBy((await this.fetch(at)).keys, token, algorithms);
     return renewed === "no key fits" ? undefined : renewed;
@@ -81,8 +81,7 @@ export class KeySet {
 
   /** Logs why the key that the token names was not tried. */
   #explain({ unreported }: Kept, token: string): void {
-    const { kid, alg } = headerOf(token);
-    if (alg === undefined) return;
+    const { kid, alg } = decodeProtectedHeader(token);
     for (const key of unreported) {
       const reason = !kid || key.kid === kid ? whyUnusable(key, alg) : undefined;
       if (reason === undefined) continue;
@@ -152,21 +151,14 @@ function asSigningKey({ ext, ...key }: JWK): JWK {
   };
 }
 
-function headerOf(token: string): JWSHeaderParameters {
-  try {
-    return decodeProtectedHeader(token);
-  } catch {
-    return {};
-  }
-}
-
 function modulusBitsOf({ n }: JWK): number {
   const bytes = Buffer.from(String(n), "base64url");
   const first = bytes.findIndex((byte) => byte !== 0);
   return (bytes.length - first) * 8 - (Math.clz32(bytes[first] ?? 0) - 24);
 }
 
-function whyUnusable(key: JWK, algorithm: string): string | undefined {
+function whyUnusable(key: JWK, algorithm: string | undefined): string | undefined {
+  if (key.d !== undefined) return "it includes the private key";
   if (key.kty === "RSA" && modulusBitsOf(key) < MIN_RSA_BITS) return `it has fewer than ${MIN_RSA_BITS} bits`;
   if (key.use !== undefined && key.use !== "sig") return `its use is ${JSON.stringify(key.use)}`;
   if (key.key_ops !== undefined && key.key_ops[0] !== "verify") return "its key_ops do not include verify";
@@ -187,10 +179,9 @@ async function claimsBy(
   try {
     return await claimsOf(compactVerify(token, keyFor, options));
   } catch (error) {
-    const isOtherKey =
-      error instanceof errors.JWKSNoMatchingKey || error instanceof errors.JWSSignatureVerificationFailed;
-    if (isOtherKey) return "no key fits";
-    if (!(error instanceof errors.JWKSMultipleMatchingKeys)) return undefined;
+    // Newer keys cannot repair a malformed token, but may replace an unusable key.
+    if (error instanceof errors.JWSInvalid || error instanceof errors.JOSEAlgNotAllowed) return undefined;
+    if (!(error instanceof errors.JWKSMultipleMatchingKeys)) return "no key fits";
     // The token does not say which key has signed it.
     let tried = 0;
     for await (const key of error) {

@@ -23,14 +23,17 @@ export class KeySets {
     let failure: unknown;
     // Refetch only if no provider's cached keys match.
     for (const isRenewed of [false, true]) {
-      for (const [place, set] of sets) {
+      const { promise: firstMatch, resolve } = Promise.withResolvers<JsonObject>();
+      const attempts = sets.map(async ([place, set]) => {
         try {
           const claims = await set.verify(token, algorithms, place, isRenewed);
-          if (claims) return claims;
+          if (claims) resolve(claims);
         } catch (error) {
           failure = error;
         }
-      }
+      });
+      const claims = await Promise.race([firstMatch, Promise.all(attempts).then(() => undefined)]);
+      if (claims) return claims;
     }
     if (failure !== undefined) throw failure;
     return undefined;

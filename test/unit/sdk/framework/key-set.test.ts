@@ -4,6 +4,7 @@ import { generateKeyPairSync, sign } from "node:crypto";
 import { test } from "node:test";
 import { exportJWK, exportSPKI, generateKeyPair, SignJWT } from "jose";
 import { KeySet, requirePublicKeys } from "#sdk/framework/jwt/key-set.ts";
+import { KeySets } from "#sdk/framework/jwt/key-sets.ts";
 import { PublishedIssuer } from "#sdk/framework/jwt/published-issuer.ts";
 import { type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { RecordingLogger } from "#test/core-harness/recording-logger.ts";
@@ -122,4 +123,31 @@ test("configuring a short RSA key warns", () => {
     warnings.push(text),
   );
   assert.match(warnings.join(), /fewer than 2048 bits/);
+});
+
+async function aProvider() {
+  const { publicKey, privateKey } = await generateKeyPair("RS256");
+  const token = await new SignJWT({ sub: "ann" }).setProtectedHeader({ alg: "RS256" }).sign(privateKey);
+  return { token, response: { status: 200, text: JSON.stringify({ keys: [await exportJWK(publicKey)] }) } };
+}
+
+test("an unusable cached key does not prevent a refetch", async () => {
+  const { token, response } = await aProvider();
+  const short = generateKeyPairSync("rsa", { modulusLength: 1024 }).publicKey.export({ format: "jwk" });
+  const responses = [{ status: 200, text: JSON.stringify({ keys: [short] }) }, response];
+  const keys = new KeySet(
+    { request: async () => responses.shift() } as unknown as Egress,
+    new RecordingLogger(),
+  );
+  await keys.fetch({ url: URL, caPem: "" });
+  assert.equal((await keys.verify(token, ["RS256"], { url: URL, caPem: "" }))?.sub, "ann");
+});
+
+test("a provider that never responds does not delay the logins of another", async () => {
+  const { token, response } = await aProvider();
+  const request = async ({ url }: { url: string }) =>
+    url === URL ? response : Promise.withResolvers().promise;
+  const sets = new KeySets(() => new KeySet({ request } as unknown as Egress, new RecordingLogger()));
+  const places = [`${URL}/silent`, URL].map((url) => ({ url, caPem: "" }));
+  assert.equal((await sets.verify(token, ["RS256"], places))?.sub, "ann");
 });
