@@ -26,7 +26,6 @@ import {
 
 const MONTH_SECONDS = 30 * 86_400;
 const USUAL_PAGE = 1000;
-const SHOWN_NAMES = 5;
 
 const expiryFields = {
   within: seconds("Return certificates that expire within this time; default 30 days."),
@@ -97,7 +96,7 @@ function describe(der: Uint8Array): JsonObject | undefined {
     key_bits: shape?.bits ?? 0,
     not_before: formatRfc3339(certificate.notBeforeMs),
     not_after: formatRfc3339(certificate.notAfterMs),
-    dns_names: certificate.dnsNames.slice(0, SHOWN_NAMES),
+    dns_names: certificate.dnsNames,
   };
 }
 

@@ -260,6 +260,14 @@ test("issued certificates can be read by everybody, and listed with who got them
   assert.deepEqual((await core.list("pki/certs/ending")).data, expiring, "the released alias");
 });
 
+test("the detailed list has all DNS names of a certificate", async () => {
+  const core = await withRole();
+  const names = [..."abcdefg"].map((name) => `${name}.example.org`);
+  const issued = await done(core.post("pki/issue/web", { common_name: names[0], alt_names: names.join() }));
+  const { key_info } = (await core.list("pki/certs/detailed")).data;
+  assert.deepEqual(key_info[issued.serial_number].dns_names, names);
+});
+
 test("others that came with a request for a certificate are answered first", async () => {
   const core = await withRole({ no_store: true });
   const responses: string[] = [];
