@@ -112,9 +112,8 @@ export class LiveTemplate implements Disposable {
   /** Called when a dependency has a new value. */
   responded(name: string): void {
     if (!this.#dependencies.has(name)) return;
-    this.#missing.delete(name);
     // Even if others are missing: the new value may make them unnecessary.
-    this.#schedule();
+    this.#schedule({ wasMissing: this.#missing.delete(name) });
   }
 
   /** Called when a pending file has been written. */
@@ -271,10 +270,11 @@ export class LiveTemplate implements Disposable {
     }
   }
 
-  #schedule(): void {
+  #schedule({ wasMissing = false } = {}): void {
     this.#reached = undefined;
-    // As in Vault Agent, `wait` delays only changes, not the first rendering.
-    const wait = this.#renderings > 0 ? this.#options.wait : undefined;
+    // As in Vault Agent, `wait` delays only changes, not the first rendering. The change that led to a
+    // missing secret has waited already.
+    const wait = this.#renderings > 0 && !wasMissing ? this.#options.wait : undefined;
     const { minMs, maxMs } = wait ?? (this.#missing.size > 0 ? INCOMPLETE_WAIT : NO_WAIT);
     const nowMs = performance.now();
     if (this.#timer === undefined) this.#latestMs = nowMs + maxMs;

@@ -1,8 +1,8 @@
-// Sends the requests of templates, and logs the server's warnings about them.
+// Sends the requests of templates, and compares each response with the previous one.
 import type { Logger } from "#lib/base/logger.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import type { VaultResponse } from "#lib/templates/vault/dependency.ts";
-import type { SendToVault } from "#lib/templates/vault/fetcher.ts";
+import type { VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
+import { type SendToVault, VaultFetchError, type VaultFetcher } from "#lib/templates/vault/fetcher.ts";
 import type { Entry } from "./secret-entry.ts";
 
 export function sendWith(client: VaultClient): SendToVault {
@@ -19,13 +19,27 @@ export function sendWith(client: VaultClient): SendToVault {
   };
 }
 
-/** A warning may say that a parameter, such as `alt_names`, was ignored. */
-export function logNewWarnings(logger: Logger, entry: Entry, response: VaultResponse): void {
-  const known = new Set(warningsOf(entry.response));
-  for (const warning of warningsOf(response))
-    if (!known.has(warning)) logger.warn(`${entry.name}: the server sent a warning`, { warning });
+/** @throws VaultFetchError */
+export async function fetchEntry(
+  fetcher: VaultFetcher,
+  entry: Entry,
+  logger: Logger,
+): Promise<VaultResponse> {
+  const { name, dependency } = entry;
+  const response = await fetcher.fetch(dependency);
+  const [before, after] = [secretOf(entry.response), secretOf(response)];
+  // A gateway's own response has no request ID. The fetcher has already checked those of KV mounts.
+  const isKv =
+    dependency.kind === "read" &&
+    (dependency.mayBeAbsent || (response.kind === "secret" && response.isStatic));
+  if (!isKv && before?.requestId && (before.data ?? before.auth) && !after?.requestId)
+    throw new VaultFetchError(`${name}: the response is empty or not from the server`, 200);
+  // A warning may say that a parameter, such as `alt_names`, was ignored.
+  for (const warning of new Set(after?.warnings).difference(new Set(before?.warnings)))
+    logger.warn(`${name}: the server sent a warning`, { warning });
+  return response;
 }
 
-function warningsOf(response: VaultResponse | undefined): readonly string[] {
-  return response?.kind === "names" ? [] : (response?.secret?.warnings ?? []);
+function secretOf(response: VaultResponse | undefined): VaultSecret | undefined {
+  return response?.kind === "names" ? undefined : response?.secret;
 }

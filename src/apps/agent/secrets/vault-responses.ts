@@ -20,7 +20,7 @@ import { failureKind, Outage } from "./outage.ts";
 import { refreshPlan, untilDueMs } from "./refresh-plan.ts";
 import { RefreshSchedule } from "./refresh-schedule.ts";
 import { type Entry, NEVER, newEntry, remainingLeaseMs, urgencyOf } from "./secret-entry.ts";
-import { logNewWarnings, sendWith } from "./template-requests.ts";
+import { fetchEntry, sendWith } from "./template-requests.ts";
 import { isTokenLookup } from "./token-lookup.ts";
 
 export interface VaultResponsesOptions {
@@ -324,8 +324,7 @@ export class VaultResponses implements Disposable {
     // The server revokes a leased certificate with its token.
     entry.reused = entry.hasOldLease ? undefined : checked;
     if (entry.reused !== undefined) return entry.reused.response;
-    const response = await fetcher.fetch(entry.dependency);
-    logNewWarnings(this.#options.logger, entry, response);
+    const response = await fetchEntry(fetcher, entry, this.#options.logger);
     // Not earlier: if the read fails too, the server may recover in time to renew the lease.
     entry.action = "read again";
     return response;

@@ -157,7 +157,7 @@ export class VaultFetcher {
     const { status, body } = await this.#send(request);
     const parsed = body.length === 0 ? undefined : parseBody(body);
     if (status >= 200 && status < 300) {
-      if (parsed === undefined) requireNoContent(dependency, request, { status, body });
+      if (parsed === undefined) requireNoContent(dependency, { status, body });
       this.#requireEnvelope(dependency, status, parsed);
       return parsed && secretOfBody(parsed);
     }
@@ -279,12 +279,8 @@ function reasonsIn(body: Dict | undefined): string[] {
 }
 
 /** Some reverse proxies respond with an empty 200 if no route matches. */
-function requireNoContent(
-  dependency: VaultDependency,
-  { method }: VaultRequest,
-  { status, body }: Received,
-): void {
-  if (body.length === 0 && !(status === 200 && method === "GET")) return;
+function requireNoContent(dependency: VaultDependency, { status, body }: Received): void {
+  if (body.length === 0 && status !== 200) return;
   throw new VaultFetchError(
     `${nameOfDependency(dependency)}: the response is not JSON (status ${status})`,
     status,

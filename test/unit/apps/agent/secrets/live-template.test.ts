@@ -185,3 +185,28 @@ test("a certificate that fits two calls is reused for neither", async (t) => {
   template.render();
   assert.equal(wanted.length, 2);
 });
+
+test("wait applies once if a change leads to another dependency", (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const lists = new Map<string, string[]>([["a", []]]);
+  const get = ({ path }: VaultDependency) => lists.get(path) && { kind: "names", names: lists.get(path) };
+  const want = t.mock.fn();
+  using template = new LiveTemplate({
+    text: { contents: '{{ range secrets "a" }}{{ secrets . }}{{ end }}' },
+    wait: { minMs: 60_000, maxMs: 90_000 },
+    responses: { get, want },
+    heap: { collectIfGrown: () => {} },
+    onRendered: async () => {},
+  } as never);
+  template.render();
+  lists.set("a", ["b"]);
+  template.responded("vault.list(a)");
+  t.mock.timers.tick(60_000);
+  lists.set("b", []);
+  template.responded("vault.list(b)");
+  t.mock.timers.tick(1);
+  assert.deepEqual(
+    want.mock.calls.map(({ arguments: [missing] }) => missing.length),
+    [0, 1, 0],
+  );
+});
