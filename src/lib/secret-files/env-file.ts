@@ -221,7 +221,8 @@ function unescaped(inner: string, escapes: boolean): string | undefined {
   let hasControl = false;
   let hasLiteral = /^[A-Za-z]:\\[^\\"$`]/.test(inner);
   // In `\\server\share`, the first two backslashes may not be an escape either.
-  const isNetworkPath = /^\\\\[\w.-]+\\[^\\"$`nr]/.test(inner);
+  const isNetworkPath =
+    !escapes && /(?:^|[\s=;,])\\\\[\p{L}\d_.?$@-]+\\(?:[^\\"$`nr]|[nr][\p{L}\d$_&-])/u.test(inner);
   const text = inner.replace(/\\([\s\S])/g, (whole, letter: string) => {
     if ('\\"$`'.includes(letter) || (escapes && "!'".includes(letter))) return letter;
     if (letter === "\n") hasContinuation = true;
@@ -234,16 +235,19 @@ function unescaped(inner: string, escapes: boolean): string | undefined {
 
 const PLAIN = /^[\w@%+:,./-]*$/;
 
-/** Replaces characters that are not allowed in names of variables by underscores. */
+/** Replaces invalid characters in names by underscores, and numbers names that then collide. */
 export function formatEnv(data: Readonly<Record<string, unknown>>): string {
-  const lines = Object.entries(data).map(([name, value]) => {
-    const text = typeof value === "string" ? value : JSON.stringify(value);
-    return `${name.replace(/\W/g, "_")}=${formatValue(text)}\n`;
+  const taken = new Set(Object.keys(data));
+  const lines = Object.entries(data).map(([key, value], at) => {
+    let name = key.replace(/\W/g, "_");
+    while (name !== key && taken.has(name)) name += `_${at + 1}`;
+    taken.add(name);
+    return `${name}=${formatValue(typeof value === "string" ? value : JSON.stringify(value))}\n`;
   });
   return lines.join("");
 }
 
-/** Unlike with `dotenvValue`, `scanEnv` needs no option for any result. */
+/** Unlike with `dotenvValue`, `scanEnv` needs no option, unless the result resembles a Windows path. */
 function formatValue(text: string): string {
   if (PLAIN.test(text)) return text;
   if (fitsSingleQuotes(text)) return `'${text}'`;

@@ -155,7 +155,8 @@ fuzzAgainst("CSV: same cells as csv-parse", ['a,b,c\r\n"d,""e",,"f\ng"\nh, i ,"\
 
 fuzzAgainst(".env: a written value is read back unchanged", ['C:\\new "a" $b #c\r\n\td'], (input) => {
   const values = { A: input.toString(), B: "b" };
-  const read = scanEnv(formatEnv(values));
+  const written = formatEnv(values);
+  const read = scanEnv(written, scanEnv(written).escaped.length > 0);
   // Its only spelling is also that of a Windows path.
   if (/^[A-Za-z]:\r/.test(values.A)) assert.deepEqual(read.unclear, [1]);
   else assert.deepEqual(read.values, values);

@@ -21,8 +21,13 @@ for (const text of ["db.password=`Xy7aa\n", "a=x,\n  b=2\n"])
     await assert.rejects(readSecretFile({ name: "a.properties", bytes }), AmbiguousFile);
   });
 
-test("a network path in double quotes is unclear", () => {
-  assert.deepEqual(scanEnv(String.raw`A="\\server\share"`).unclear, [1]);
+for (const path of String.raw`\\nas\share \\nas\reports \\dc1\netlogon Source=\\nas\a \\?\C:\data`.split(" "))
+  test(`the network path ${path} in double quotes is unclear`, () => {
+    assert.deepEqual(scanEnv(`A="${path}"`).unclear, [1]);
+  });
+
+test("keys that would get the same variable name are numbered", () => {
+  assert.equal(formatEnv({ "a.b": "1", "a-b": "2", a_b: "3" }), "a_b_1=1\na_b_2=2\na_b=3\n");
 });
 
 test("a carriage return after a drive letter is written as an escape", () => {

@@ -95,6 +95,8 @@ export const importFile = defineCommand({
     const { yes, plan, replace } = call.flags;
     if (call.shared["output-curl-string"] && !plan)
       throw new CliError("-output-curl-string would print secret values: use -plan to preview the import");
+    if (call.shared["output-policy"] && !plan)
+      call.warn("The policy covers only the first secret: replace its name with * to cover all.");
     requireSomebody(call, { yes, plan });
     const file = await readGiven(call, call.argument(0), optionsOf(call.flags));
     const { secrets, leftOut, splitPaths, archivedPaths } = file;
