@@ -3,6 +3,7 @@ import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { fetchList, orEmpty } from "../../api/read.ts";
 import { uploadFile } from "../../api/transfer-file.ts";
+import { addWarnings } from "../../api/warnings.ts";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { FileButton } from "../../parts/file-button.tsx";
@@ -60,7 +61,13 @@ const COLUMNS: readonly Column<Scheduled>[] = [
 /** Newest first. A schedule whose storage fails does not hide the others. */
 async function scheduledSnapshots(): Promise<{ all: readonly Scheduled[]; failure: unknown }> {
   const read = (method: "GET" | "LIST", path: string) =>
-    orEmpty(sendIfAllowed({ method, path, isQuiet: true }));
+    orEmpty(
+      sendIfAllowed({ method, path, isQuiet: true }).then((response) => {
+        // A long list is truncated.
+        addWarnings(response.warnings);
+        return response;
+      }),
+    );
   const all: Scheduled[] = [];
   let failure: unknown;
   const add = async (schedule: string): Promise<void> => {
