@@ -173,7 +173,7 @@ export class BrokerProxy {
       throw new BrokerRejection(403, "this proxy belongs to another user's application");
     const token = tokenIn(headers["proxy-authorization"]) ?? own;
     if (token === undefined)
-      throw new BrokerRejection(407, "the proxy URL must contain a token: http://TOKEN@host:port");
+      throw new BrokerRejection(407, "the proxy URL must contain a token: http://x:TOKEN@host:port");
     return { token, address: plainAddress(socket.remoteAddress ?? "") };
   }
 

@@ -24,43 +24,7 @@ import { discardRest } from "./early-response.ts";
 import { networksOf, type OtherHosts } from "./listener/other-hosts.ts";
 import type { Origins, Owner } from "./origin/origins.ts";
 import { cleanHeaders, passBack, rejectedUpgrade } from "./pass-back.ts";
-
-const MAX_BODY_MIB = 8;
-const MAX_TOTAL_MIB = 128;
-const MIB = 2 ** 20;
-
-/**
- * Buffers the bodies of HTTP/1.1 requests that wait for approval. An unread body pauses the socket, which
- * hides a disconnect, so an approval would send requests that their clients have abandoned.
- */
-class WaitingBodies {
-  readonly #reserved = new Map<IncomingMessage, number>();
-  #totalBytes = 0;
-
-  /** Call repeatedly during the wait. @param reason why the request waits. @throws BrokerRejection */
-  hold(incoming: IncomingMessage, reason: BrokerRejection): void {
-    // HTTP/2 reports a canceled stream even if its body is unread.
-    if (incoming.httpVersionMajor !== 1 || !hasBody(incoming) || incoming.complete) return;
-    const reject = (limit: string): never => {
-      throw new BrokerRejection(reason.status, `${reason.message}; ${limit}, so retry after approval`);
-    };
-    if (incoming.readableLength >= MAX_BODY_MIB * MIB)
-      reject(`the body exceeds the limit of ${MAX_BODY_MIB} MiB for a waiting request`);
-    if (this.#reserved.has(incoming)) return;
-    const bytes = Math.min(Number(incoming.headers["content-length"] ?? Infinity), MAX_BODY_MIB * MIB);
-    if (this.#totalBytes + bytes > MAX_TOTAL_MIB * MIB)
-      reject(`the bodies of waiting requests exceed the limit of ${MAX_TOTAL_MIB} MiB`);
-    this.#reserved.set(incoming, bytes);
-    this.#totalBytes += bytes;
-    // Asking for more than has arrived consumes nothing, and makes the stream buffer that much.
-    incoming.read(MAX_BODY_MIB * MIB);
-  }
-
-  release(incoming: IncomingMessage): void {
-    this.#totalBytes -= this.#reserved.get(incoming) ?? 0;
-    this.#reserved.delete(incoming);
-  }
-}
+import { WaitingBodies } from "./waiting-bodies.ts";
 
 /** What the proxy knows of a connection before its first request. */
 export interface Connection {
@@ -175,9 +139,8 @@ export class Forwarder {
     const head = readHead(incoming, destination);
     const { cluster } = this.#options;
     const isPlain = destination.scheme === "http";
-    const { accessor, services } = await (isPlain
-      ? cluster.lastKnownSession(program)
-      : cluster.session(program));
+    const session = isPlain ? cluster.lastKnownSession(program) : cluster.session(program);
+    const { accessor, services } = await this.#waiting.during(incoming, session);
     if (isPlain) {
       const { host } = destination;
       if (servicesOf(services, { host, port: 443 }).length > 0)
@@ -236,13 +199,9 @@ export class Forwarder {
     return { ...(await sendWithWiderRange(head, options, send)), cleaner };
   }
 
-  async #fillings(uses: readonly Use[], { source, signal }: Sending): Promise<readonly Filling[]> {
-    const onWait = (reason: BrokerRejection): void => this.#waiting.hold(source, reason);
-    try {
-      return await fetchCredentials(this.#options.cluster, uses, { signal, onWait });
-    } finally {
-      this.#waiting.release(source);
-    }
+  #fillings(uses: readonly Use[], { source, signal }: Sending): Promise<readonly Filling[]> {
+    const onWait = (reason: BrokerRejection): void => this.#waiting.requireBuffered(source, reason);
+    return this.#waiting.during(source, fetchCredentials(this.#options.cluster, uses, { signal, onWait }));
   }
 
   #rejection({ method, headers }: IncomingMessage, { host }: Destination, error: unknown): HttpResponse {

@@ -3,6 +3,7 @@ import { decodeBase64Url, utf8Text } from "./bytes.ts";
 
 interface Placement {
   readonly place: string;
+  readonly placeName: string;
   readonly placeFormat: string;
 }
 
@@ -49,11 +50,15 @@ export function bearerTokenOf(credential: string): string | undefined {
 /** `SSWS KEY`, `sid=KEY` or `Token token="KEY"`. */
 const PREFIXED = /^(?:[A-Za-z][\w-]* +)?(?:[\w.-]+=)?"?([^\s";,=][^\s";,]*)"?;?$/;
 const MIN_KEY_LENGTH = 8;
+/** Shorter values are usually settings, such as a language, that occur all over a response. */
+const LONG_COOKIE = /^[^=]+="?([^"=][^"]{15}[^"]*)"?$/;
 
 /** The parts that an API takes out of the credential, and may repeat in a response. */
 export function innerSecretsOf(placement: Placement, credential: string): readonly string[] {
   const pair = basicPairOf(placement, credential);
   if (pair) return [pair.encoded, pair.decoded, pair.secret];
+  if (placement.placeName.toLowerCase() === "cookie" && /;\s*\S/.test(credential))
+    return credential.split(";").flatMap((cookie) => LONG_COOKIE.exec(cookie.trim())?.[1] ?? []);
   const token = bearerTokenOf(credential);
   const isWholeHeader = placement.place === "header" && placement.placeFormat === "{credential}";
   const [, key = ""] = (isWholeHeader && PREFIXED.exec(credential.trim())) || [];

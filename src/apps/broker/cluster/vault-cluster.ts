@@ -32,10 +32,16 @@ export interface VaultClusterOptions {
   readonly approvalPollMs?: number;
 }
 
+interface Wait {
+  readonly deadlineMs: number;
+  readonly signal: AbortSignal;
+  readonly onWait: OnWait | undefined;
+}
+
 const APPROVAL_MS = 120_000;
 const APPROVAL_POLL_MS = 1000;
 const OUTCOME_UNKNOWN = 409;
-const WAITS_FOR_APPROVAL = /\bwaits for approval\b/;
+const WAITS_FOR_APPROVAL = /\bwaits for approval\b(?: ([\da-f]{32}))?/;
 const SERVICE_CHANGED = /\bthe service has changed\b/;
 /** Errors about the client say so; these concern the proxy's own token. */
 const ABOUT_OWN_TOKEN = /^(permission denied( \* invalid token)?|invalid token|missing client token)$/;
@@ -70,7 +76,6 @@ export class VaultCluster implements BrokerCluster {
 
   /** Polls while the request waits for approval. */
   async credential(use: Use, signal: AbortSignal, onWait?: OnWait): Promise<Credential> {
-    const { approvalPollMs = APPROVAL_POLL_MS } = this.#options;
     const deadlineMs = performance.now() + APPROVAL_MS;
     for (;;) {
       try {
@@ -80,15 +85,43 @@ export class VaultCluster implements BrokerCluster {
           this.#sessions.delete(keyOf(use.program));
           throw new ServiceChanged(error.status, error.message);
         }
-        const isWaiting = error instanceof BrokerRejection && WAITS_FOR_APPROVAL.test(error.message);
-        if (!isWaiting || performance.now() > deadlineMs) throw error;
-        onWait?.(error);
-        await delay(approvalPollMs, undefined, { signal }).catch(() => undefined);
-        // An abandoned request must not use up an approval.
-        if (signal.aborted) throw error;
-        onWait?.(error);
+        if (!(error instanceof BrokerRejection && WAITS_FOR_APPROVAL.test(error.message))) throw error;
+        await this.#awaitDecision(use, error, { deadlineMs, signal, onWait });
       }
     }
+  }
+
+  /** Repeating the fetch instead would consume token uses and the service's quota. @throws `reason` */
+  async #awaitDecision(
+    use: Use,
+    reason: BrokerRejection,
+    { deadlineMs, signal, onWait }: Wait,
+  ): Promise<void> {
+    const { approvalPollMs = APPROVAL_POLL_MS } = this.#options;
+    const [, id] = WAITS_FOR_APPROVAL.exec(reason.message) ?? [];
+    do {
+      if (performance.now() > deadlineMs) throw reason;
+      onWait?.(reason);
+      await delay(approvalPollMs, undefined, { signal }).catch(() => undefined);
+    } while (!signal.aborted && id !== undefined && (await this.#isPending(use, id)));
+    // An abandoned request must not use up an approval.
+    if (signal.aborted) throw reason;
+    onWait?.(reason);
+  }
+
+  /** After any failure, such as on version 0.1.0, which lacks the path, the next fetch decides. */
+  async #isPending({ program, service: { digest = "" } }: Use, id: string): Promise<boolean> {
+    const { client, mount } = this.#options;
+    const request = {
+      method: "POST",
+      path: `${mount}/proxy/approval/${id}`,
+      json: { ...program, digest },
+      repeatable: true,
+    };
+    const response = await client()
+      .envelope(request)
+      .catch(() => undefined);
+    return response?.data?.is_pending === true;
   }
 
   async secureContext(host: string): Promise<SecureContext> {

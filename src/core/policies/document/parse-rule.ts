@@ -197,17 +197,23 @@ const UNSUPPORTED_PATHS: readonly RegExp[] = [
   /\{[+?/]|(?:\+|\.\.\.)\}|<path:|:path\}/,
   UNSUPPORTED_PARAMETER,
   PATH_LIST,
+  // A comma or space inside the path.
+  /^[^/]*\/.*[,\s]/,
   // Several methods.
   /^(?:any|all|[\w-]+,[\w, -]*|[\w-]+(?:[ /][\w-]+)+) [/*]/i,
 ];
 
 function warningsOf({ allowed, denied }: Constraints, subject: string): string[] {
   const hasLoneStar = [...allowed.values(), ...denied.values()].some((values) => values.includes("*"));
+  const hasMethodList = denied
+    .get("method")
+    ?.some((value) => typeof value === "string" && /[^\w*-]/.test(value));
   const literal = (denied.get("path") ?? [])
     .filter((value) => typeof value === "string")
     .filter((value) => UNSUPPORTED_PATHS.some((syntax) => syntax.test(value)));
   return [
     ...(hasLoneStar ? [`${subject}: the parameter value "*" matches only itself; [] matches any value`] : []),
+    ...(hasMethodList ? [`${subject}: each denied method must be its own value`] : []),
     ...literal.map(
       (value) =>
         `${subject}: the denied path ${quoted(value)} has unsupported syntax and may deny less than intended`,

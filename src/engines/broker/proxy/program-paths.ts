@@ -1,5 +1,5 @@
-// broker/proxy/session and fetch: the proxy presents the token of the application that it serves. Both tokens
-// must allow the use; neither alone gets a credential.
+// broker/proxy/session, fetch and approval: the proxy presents the token of the application that it serves.
+// Both tokens must allow the use; neither alone gets a credential.
 import { MAX_COMBINED_SERVICES, TOO_MANY_SERVICES } from "#lib/base/broker-policies.ts";
 import { INVALID_TOKEN, isPlainDenial, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -9,6 +9,7 @@ import { boolean, secret, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { EntitlingUpdate, SubRequests } from "#sdk/logical/sub-requests.ts";
+import { findApproval } from "../approvals/approval.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { describeService, digestOf, type Service, services } from "../services/service.ts";
 import { type Credential, credentialIn, isStored, requireFields } from "../use/credential.ts";
@@ -29,6 +30,11 @@ const fetchFields = {
     `The other services whose credentials the request gets, at most ${MAX_COMBINED_SERVICES - 1}.`,
   ),
   digest: text("Digest of the service as the proxy has cached it. An outdated one is rejected."),
+};
+const approvalFields = {
+  ...sessionFields,
+  id: text("ID of the approval."),
+  digest: text("Digest of the service as the proxy has cached it."),
 };
 type Call = ReadCall<typeof fetchFields>;
 
@@ -52,7 +58,24 @@ export const programPaths = [
     summary: "The credential for one request of an application.",
     operations: { update: writes(fetchCredential) },
   }),
+  definePath<BrokerMount>()(approvalFields, {
+    pattern: "proxy/approval/:id",
+    summary: "Whether a request of an application still waits for approval.",
+    operations: { update: reads(describeApproval) },
+  }),
 ];
+
+/** Grants nothing: the proxy must fetch the credential again once this is false. */
+async function describeApproval(
+  _mount: BrokerMount,
+  call: ReadCall<typeof approvalFields>,
+): Promise<Response> {
+  const { caller } = await programIn(call);
+  const approval = findApproval(call.storage, call.fields.id ?? "", call.nowMs);
+  const isUndecided = approval?.program.accessor === caller.accessor && !approval.decision;
+  const service = isUndecided ? services.find(call.cachedStorage, approval.use.service) : undefined;
+  return { data: { is_pending: service !== undefined && digestOf(service) === call.fields.digest } };
+}
 
 async function describeSession(mount: BrokerMount, call: ReadCall<typeof sessionFields>): Promise<Response> {
   const program = await programIn(call);

@@ -98,11 +98,7 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   if (service.place === "path" && !service.placeFormat.startsWith("/")) call.warn(ANYWHERE_IN_PATH);
   if (sent.place_format && service.place !== "header" && service.place !== "path")
     call.warn(`place_format has no effect with place=${service.place}`);
-  const unusual = sent.approve?.find((rule) => !COMMON_METHOD.test(rule));
-  if (unusual !== undefined)
-    call.warn(
-      `approve: ${unusual.split(" ", 1)[0]} is not a common HTTP method, so the rule may never match`,
-    );
+  for (const text of ruleWarnings(sent.approve)) call.warn(text);
   const start = TEMPLATES[service.template]?.form;
   const length = typeof credential === "object" ? credential.text.length : start?.length;
   const placeholder = service.placeholder || placeholderOf(start?.start, length);
@@ -112,15 +108,26 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   services.write(cachedStorage, nameOf(call), { ...service, placeholder, author: others.delegator() });
 }
 
-function* warningsOf(credential: string, { place, placeFormat }: Settings): Generator<string> {
-  const pair = basicPairOf({ place, placeFormat }, credential);
+function* warningsOf(credential: string, service: Settings): Generator<string> {
+  const { place } = service;
+  const pair = basicPairOf(service, credential);
   if (pair)
     yield `The credential is an encoded Basic pair, and the proxy redacts its ${pair.secretHalf}. If the other half is the secret, store only that half and use place=basic`;
+  else if (place === "header" && /[ ;,]|=[^=]/.test(credential.trim()))
+    yield "The credential has several parts, and the proxy may not redact one that the API repeats alone. Store only the secret, and put the rest in place_format";
   if ((pair?.secret ?? credential).length < SHORT_CREDENTIAL)
     yield `The credential is shorter than ${SHORT_CREDENTIAL} characters: the proxy also redacts unrelated text that matches it`;
   // Not an error: the source can change, and a Basic header encodes any character.
   if (place === "header" && !isHeaderValue(credential))
     yield "The credential has a line break or another character that a header cannot carry: the proxy rejects requests that need it there";
+}
+
+function* ruleWarnings(approve: readonly string[] = []): Generator<string> {
+  const unusual = approve.find((rule) => !COMMON_METHOD.test(rule));
+  if (unusual !== undefined)
+    yield `approve: ${unusual.split(" ", 1)[0]} is not a common HTTP method, so the rule may never match`;
+  if (approve.some((rule) => /[^\p{L}\d _.~/*%:@-]/u.test(rule)))
+    yield "approve: only * is a wildcard. Characters such as | , ; ( ) + ? do not form lists or patterns, so write one rule for each path";
 }
 
 function requireValidPort(host: string): void {

@@ -59,3 +59,11 @@ for (const credential of [
     const forms = formsOfAll(headWith(PLACEHOLDER), [{ service: whole, credential }]);
     assert.ok(forms.some(({ secret }) => secret === "real-secret"));
   });
+
+test("only the long values of a stored list of cookies are redacted", () => {
+  const cookies = aService({ placeName: "Cookie", placeFormat: "{credential}" });
+  const credential = "theme=dark; sid=0123456789abcdef";
+  const forms = formsOfAll(headWith(PLACEHOLDER), [{ service: cookies, credential }]);
+  const redacted = ["dark", "0123456789abcdef"].filter((text) => forms.some(({ secret }) => secret === text));
+  assert.deepEqual(redacted, ["0123456789abcdef"]);
+});

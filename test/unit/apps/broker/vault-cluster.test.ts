@@ -91,3 +91,20 @@ test("a denial of the proxy's revoked token is reported", async (t) => {
   await assert.rejects(lab.cluster.session(program), /denied the proxy: invalid token/);
   assert.equal(onDenied.mock.callCount(), 1);
 });
+
+const pending = (is_pending: boolean) => ({ json: { data: { is_pending } } });
+for (const [what, polls] of [
+  ["a decision", [pending(true), pending(true), pending(false)]],
+  ["a poll that the server does not support", [{ status: 404, json: { errors: ["unsupported path"] } }]],
+] as const)
+  test(`the credential is fetched again after ${what}`, async () => {
+    const id = "ab".repeat(16);
+    const waits = { status: 403, json: { errors: [`the request waits for approval ${id}`] } };
+    const responses = [waits, ...polls];
+    await using lab = await aCluster(() => responses.shift() ?? { json: { data: { credential: SECRET } } });
+    await lab.cluster.credential(aUse("/keys", ["GET /keys"]), signal);
+    assert.deepEqual(
+      lab.asked().map(([path]) => path),
+      ["fetch/github", ...polls.map(() => `approval/${id}`), "fetch/github"],
+    );
+  });

@@ -68,3 +68,16 @@ test("waiting bodies share a limit", async () => {
   for (const socket of sockets) socket.destroy();
   assert.match(String(rejected), /limit of 128 MiB/);
 });
+
+test("a client's disconnect is noticed while a large body waits for a slow cluster", async () => {
+  await using lab = await BrokerLab.start({ api: () => assert.fail("it was sent") });
+  const canceled = Promise.withResolvers<unknown>();
+  Object.assign(lab.cluster, {
+    credential: (_use: unknown, signal: AbortSignal) =>
+      once(signal, "abort")
+        .then(canceled.resolve)
+        .then(() => SECRET),
+  });
+  (await startUpload(lab, 2 * MIB)).end(Buffer.alloc(2 * MIB));
+  await canceled.promise;
+});

@@ -61,7 +61,7 @@ const add = defineCommand({
       const credential = await askCredential(call, name, isForAws(service));
       await enable(call, CREDENTIALS, { type: "kv", options: { version: "2" } });
       await writeWithCredential(call, service, credential);
-    } else await writeService(call, withoutTypedField(service));
+    } else printWarnings(call, await writeService(call, withoutTypedField(service)));
     for (const [created, policy] of policies) {
       await call.post(`Error writing the policy ${created}`, `sys/policies/acl/${created}`, { policy });
       if (created.includes("@")) call.say(`Created the policy ${created} for ${mount}/`);
@@ -169,9 +169,13 @@ function withoutTypedField(service: NewService): NewService {
   return isStale ? { ...service, settings: { source_field: "", ...settings } } : service;
 }
 
-async function writeService(call: Call<FlagSet>, { mount, name, settings }: NewService): Promise<void> {
+/** @returns the server's warnings */
+async function writeService(
+  call: Call<FlagSet>,
+  { mount, name, settings }: NewService,
+): Promise<readonly string[]> {
   const written = await call.post(`Error writing the service ${name}`, `${mount}/services/${name}`, settings);
-  printWarnings(call, written?.warnings);
+  return written?.warnings ?? [];
 }
 
 /**
@@ -195,15 +199,18 @@ async function writeWithCredential(
     const options = { cas: objectOf(stored?.data?.metadata).version ?? 0 };
     await pointTo(current);
     await call.post(`Error writing ${current}`, current, { data: credential, options });
+    // The warnings of the first write describe the previous credential.
+    printWarnings(call, await pointTo(current));
     return;
   }
   const source = await createSecret(call, usual, credential);
-  await pointTo(source).catch(async (error: unknown) => {
+  const warnings = await pointTo(source).catch(async (error: unknown) => {
     // After a timeout the service may be using it. After a rejection it would only occupy the usual path.
     if (!(isRejection(error) && (await deleteSecret(call, source))))
       call.warn(`The credential remains in ${source}.`);
     throw error;
   });
+  printWarnings(call, warnings);
   if (source !== usual) call.say(`Stored the credential in ${source}, because ${usual} already exists`);
 }
 

@@ -24,6 +24,7 @@ import { variableProblem } from "#lib/base/placeholder-variable.ts";
 import { setting } from "#lib/client/environment.ts";
 import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
+import { ApiError } from "#lib/client/response.ts";
 import { systemAuthorities } from "#lib/client/tls-settings.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
@@ -205,7 +206,11 @@ function usableService(service: JsonObject): UsableService {
 
 async function brokerAuthority(call: RunCall, mount: string): Promise<string> {
   const { data } = await call.requestResponse("Error reading the broker's CA certificate", (client) =>
-    client.read(`${mount}/ca`),
+    client.read(`${mount}/ca`).catch((error: unknown) => {
+      // The first read creates the CA, so a failover can leave its outcome unknown.
+      if (error instanceof ApiError && error.status === 409) return client.read(`${mount}/ca`);
+      throw error;
+    }),
   );
   return String(data?.certificate);
 }
