@@ -144,6 +144,16 @@ export class Attempt {
     return this.#another({ store, commitOutcome, warnings, login: this.#login, existed });
   }
 
+  /** The snapshot is closed before any commit, because of a LevelDB defect (docs/decisions/leveldb.md). */
+  async retryOnSnapshot(): Promise<{ attempt: Attempt; result: CoreResponse }> {
+    const { store } = this.#dependencies;
+    await using snapshot = store.snapshot();
+    const attempt = this.retry(snapshot);
+    const result = await attempt.respond();
+    attempt.transaction.continueOn(store);
+    return { attempt, result };
+  }
+
   /** The same request, to commit the outcome of its external call. @throws VaultError as `retry` */
   retryCommitOutcome(commitOutcome: CommitOutcome): Attempt {
     const warnings = [...(this.#previous?.warnings ?? NO_WARNINGS), ...this.#warnings];
@@ -225,6 +235,12 @@ export class Attempt {
     // In this order, because the index advances before the flag is cleared.
     if (this.#dependencies.isApplying() && !this.transaction.confirmsReads()) return true;
     return this.#hasStateChanged;
+  }
+
+  /** Whether the handler's result must be discarded. A commit checks all reads, except listings. */
+  get needsSnapshot(): boolean {
+    const { hasWrites, hasConsistentListing } = this.transaction;
+    return (!hasWrites || hasConsistentListing) && this.mayBeInconsistent;
   }
 
   /** Authorizes the request and runs the handler. @throws VaultError */

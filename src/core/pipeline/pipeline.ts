@@ -10,6 +10,7 @@
 // A retry consumes no further token use and writes no further audit entry. Handlers can run several times, so
 // they must have no side effects outside their transaction. An unaudited read with a synchronous handler
 // skips `#handleLater` and completes without a promise (`#handleSync`).
+
 import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { NOT_EXECUTED, VaultError } from "#lib/base/vault-error.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
@@ -334,15 +335,13 @@ export class Pipeline {
     } catch (error) {
       if (!attempt.mayBeInconsistent) throw error;
     }
-    if (result && attempt.transaction.hasWrites) return this.#commit(attempt, result);
-    return result && !attempt.mayBeInconsistent ? result : this.#runOnSnapshot(attempt);
+    if (!result || attempt.needsSnapshot) return this.#runOnSnapshot(attempt);
+    return attempt.transaction.hasWrites ? this.#commit(attempt, result) : result;
   }
 
   /** All reads must see one applied state. If it changed in between, the request runs on a snapshot. */
   async #runOnSnapshot(inconsistent: Attempt): Promise<CoreResponse> {
-    await using snapshot = this.#dependencies.store.snapshot();
-    const attempt = inconsistent.retry(snapshot);
-    const result = await attempt.respond();
+    const { attempt, result } = await inconsistent.retryOnSnapshot();
     return attempt.transaction.hasWrites ? this.#commit(attempt, result) : result;
   }
 
@@ -463,7 +462,10 @@ async function commitAttempt(
   let attempt = first;
   const again = async (): Promise<Try<CoreResponse>> => {
     attempt = attempt.retry();
-    const result = await attempt.respond();
+    let result = await attempt.respond().catch((error: unknown) => {
+      if (!attempt.mayBeInconsistent) throw error;
+    });
+    if (!result || attempt.needsSnapshot) ({ attempt, result } = await attempt.retryOnSnapshot());
     requireAwaited(request);
     return { transaction: attempt.transaction, result };
   };

@@ -66,7 +66,9 @@ export class Transaction {
   /** Tells the caller how to split the request if it turns out too large for one log entry. */
   sizeAdvice: string | undefined;
   extraBytes: Proposal["extraBytes"];
-  readonly #store: KvReader;
+  /** A listing asked for `isConsistent`. */
+  hasConsistentListing = false;
+  #store: KvReader;
   readonly #barrier: Barrier;
   readonly #versions = new Map<string, number>();
   // Allocated by the first write, because most requests only read.
@@ -91,6 +93,11 @@ export class Transaction {
     this.isRetry = options.isRetry ?? false;
     this.requestId = options.requestId;
     this.note = options.writtenBy && new WriteNote(options.writtenBy);
+  }
+
+  /** Replaces a snapshot that is about to be closed. */
+  continueOn(store: KvReader): void {
+    this.#store = store;
   }
 
   /** The number of reads. A listing counts as two, since it alone can span a change of state. */

@@ -29,10 +29,14 @@ const fields = {
         : given.map(requireHostPort),
   }),
   ...serverNameFields,
-  tls_ca_key_type: setting("caKeyType", text('Key type of the CA: "ec" (default) or "rsa".'), {
-    first: "ec",
-    take: keyType,
-  }),
+  tls_ca_key_type: setting(
+    "caKeyType",
+    text('Key type of the CA that the first write generates: "ec" (default) or "rsa".'),
+    {
+      first: "ec",
+      take: keyType,
+    },
+  ),
   tls_ca_key_bits: setting("caKeyBits", integer("Key size of the CA. Default: 521 for ec."), {
     first: 521,
   }),

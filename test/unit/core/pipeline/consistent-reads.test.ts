@@ -1,9 +1,10 @@
-// Readers see a batch in the store before its applied index is published.
+// A request's reads see one state, also while other writes are applied.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
+import type { TestCore } from "#test/core-harness/test-core.ts";
 
 for (const firstRead of ["get", "list"])
   test(`a ${firstRead} and a later read see one state while a batch is being applied`, async () => {
@@ -34,4 +35,41 @@ for (const firstRead of ["get", "list"])
     status.set("applying", 1);
     wasWritten.resolve();
     assert.deepEqual((await reading).data, { a: true, b: true });
+  });
+
+for (const [what, isRetry] of [
+  ["a request that writes", false],
+  ["a retry that writes nothing", true],
+] as const)
+  test(`${what} lists and reads one state`, async () => {
+    let runs = 0;
+    const put = definePath<null>()({
+      pattern: "put",
+      summary: "Adds a record.",
+      operations: { update: writes((_mount, { storage }) => void storage.put(`${runs}`, Uint8Array.of(1))) },
+    });
+    const racingRun = isRetry ? 2 : 1;
+    const search = definePath<null>()({
+      pattern: "search",
+      summary: "Lists and then reads, with another write in between.",
+      operations: {
+        update: writes(async (_mount, { storage }) => {
+          const run = ++runs;
+          // Causes a conflict.
+          if (run < racingRun) storage.has("1");
+          const isListed = (await storage.list("", { isConsistent: !isRetry })).includes(`${racingRun}`);
+          if (run <= racingRun) await core.post("p/put");
+          if (run === 1) storage.put("own", Uint8Array.of(1));
+          return { data: { isListed, exists: storage.has(`${racingRun}`) } };
+        }),
+      },
+    });
+    const engine = defineEngine<null>({
+      type: "race",
+      kind: "secret",
+      open: () => null,
+      paths: [put, search],
+    });
+    const core: TestCore = await aCore({ engines: [engine], mounts: [{ path: "p/", type: "race" }] });
+    assert.deepEqual((await core.post("p/search")).data, { isListed: true, exists: true });
   });

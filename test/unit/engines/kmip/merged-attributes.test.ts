@@ -72,3 +72,10 @@ test("a search by Fresh is rejected even if a client has set it", async () => {
   await aKeyWith(client, fresh);
   await assert.rejects(ask(client, "locate", [fresh]), /the attribute "Fresh"/);
 });
+
+test("a key can be given the name that it already shares with its pair", async () => {
+  const client = await aClient();
+  const made = await ask(client, "createKeyPair", [item.structure("commonTemplateAttribute", named("pair"))]);
+  const key = id(textOf(made, "publicKeyUniqueIdentifier") ?? "");
+  await assert.doesNotReject(ask(client, "modifyAttribute", [key, named("pair")]));
+});
