@@ -64,7 +64,7 @@ test("waiting bodies share a limit", async () => {
   await using lab = await BrokerLab.start({ api: () => assert.fail("it was sent") });
   waitWith(lab, (signal) => once(signal, "abort"));
   const sockets = await Promise.all(Array.from({ length: 17 }, () => startUpload(lab, 8 * MIB)));
-  const rejected = await Promise.race(sockets.map((socket) => buffer(socket).catch(() => "")));
+  const rejected = await Promise.race(sockets.map((socket) => once(socket, "data").catch(() => "")));
   for (const socket of sockets) socket.destroy();
   assert.match(String(rejected), /limit of 128 MiB/);
 });

@@ -217,6 +217,9 @@ test("warns about denied paths whose syntax is not supported", () => {
     "*/{id}/b",
     "GET,PUT /a",
     "GET PUT /a",
+    "/a,/b",
+    "/a /b",
+    "POST /a, POST /b",
     "/a/{proxy+}",
     "/a/<path:rest>",
     "/a/{rest:path}",
@@ -241,4 +244,9 @@ test("a long path in a refusal is cut", () => {
   const { message } = rejection(`path "${"a".repeat(5000)}" { foo = 1 }`);
   assert.ok(message.length < 400, `${message.length}`);
   assert.match(rejection(`path "${"a".repeat(40_000)}" {}`).message, /path is longer than 32768/);
+});
+
+test("warns about several denied methods in one value", () => {
+  const { warnings } = parsePolicy('path "x" { denied_parameters = { method = ["POST,DELETE"] } }');
+  assert.match(warnings.join(), /each denied method/);
 });
