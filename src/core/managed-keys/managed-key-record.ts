@@ -136,12 +136,12 @@ export function deletedKeyKey(namespace: string, name: string): string {
 /** All HSM labels that this managed key has used. Like the ID, they outlive the key's record. */
 export const usedLabelsRecord = jsonRecord<{ readonly labels: readonly string[] }>("managed-key-labels", 1);
 
-/** One record follows the managed key to other tokens. The other is shared by all names of one HSM key. */
+/** One record follows the managed key to other tokens. The others are shared by all names of one HSM key. */
 export function usedLabelsKeys(namespace: string, record: ManagedKeyRecord): readonly string[] {
   const { id, library, slot, tokenLabel, keyLabel } = record;
-  const token = tokenLabel || (slot && `slot ${BigInt(slot)}`);
-  const address = sha256(JSON.stringify([library, token, keyLabel])).toHex();
-  return [id, address].map((name) => storageKey("managed-key", namespace, `labels/${name}`));
+  const tokens = [tokenLabel, slot && `slot ${BigInt(slot)}`].filter((token) => token !== "");
+  const addresses = tokens.map((token) => sha256(JSON.stringify([library, token, keyLabel])).toHex());
+  return [id, ...addresses].map((name) => storageKey("managed-key", namespace, `labels/${name}`));
 }
 
 export function schemeOf({ mechanism }: Pick<ManagedKeyRecord, "mechanism">): Scheme {

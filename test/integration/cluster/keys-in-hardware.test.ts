@@ -158,6 +158,7 @@ test("keys in hardware", { skip: withoutSoftHsm }, async (t) => {
       );
       assert.match((await root.put(`/v1/transit/keys/${name}/rotate`)).expect(400).text, /managed_key_name/);
     }
+    (await root.put("/v1/transit/sign/pss", { input: "AAAA", signature_algorithm: "rsa" })).expect(400);
     const mismatched = { input: "AAAA", signature_algorithm: "pkcs1v15" };
     assert.match((await root.put("/v1/transit/sign/pss", mismatched)).expect(400).text, /requires pss/);
   });

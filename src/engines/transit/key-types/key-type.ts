@@ -88,8 +88,8 @@ export interface Cipher {
 export interface SignatureScheme {
   readonly hash: HashName | "none";
   readonly padding: "pss" | "pkcs1v15";
-  /** The request names the padding; otherwise it is the default. */
-  readonly isPaddingNamed?: boolean;
+  /** The request's `signature_algorithm`, which is not validated for managed keys. */
+  readonly namedPadding?: string | undefined;
   readonly saltLength: number | "auto" | "hash";
   readonly marshaling: "asn1" | "jws";
   /** The input is already a digest. */

@@ -54,7 +54,7 @@ const signer: Signer = {
     const { hash, isDigest, marshaling, saltLength } = scheme;
     const managed = managedKeyOf(use);
     const isRsa = managed.scheme === "pss" || managed.scheme === "pkcs1v15";
-    if (isRsa && scheme.isPaddingNamed && scheme.padding !== managed.scheme)
+    if (isRsa && (scheme.namedPadding ?? managed.scheme) !== managed.scheme)
       throwInvalid(
         `signature_algorithm: the mechanism of the managed key ${managed.name} requires ${managed.scheme}`,
       );
@@ -92,7 +92,9 @@ function verify(use: KeyUse, input: Uint8Array, signature: Uint8Array, scheme: S
   const key = keyOf(use.version);
   if (key.kind.type === "ec") return verifyEcdsa(key, input, signature, ecdsaSchemeOf(scheme));
   const ofMechanism = managedKeyOf(use).scheme === "pss" ? "pss" : "pkcs1v15";
-  const padding = scheme.isPaddingNamed ? scheme.padding : ofMechanism;
+  const padding = scheme.namedPadding ?? ofMechanism;
+  if (padding !== "pss" && padding !== "pkcs1v15")
+    throwInvalid("invalid signature algorithm: expected pss or pkcs1v15");
   return verifyRsa(key, input, signature, { ...scheme, padding });
 }
 

@@ -39,7 +39,7 @@ export function schemeOf(values: Values, { type }: Pick<TransitKey, "type">): Si
   const scheme: SignatureScheme = {
     hash: hashOf(values),
     padding: paddingOf(values, type.name.startsWith("rsa-")),
-    isPaddingNamed: values.signature_algorithm === "pss" || values.signature_algorithm === "pkcs1v15",
+    namedPadding: values.signature_algorithm || undefined,
     saltLength: saltLengthOf(values.salt_length ?? "auto"),
     marshaling: oneOf(values.marshaling_algorithm, ["asn1", "jws"], "marshaling type"),
     isDigest: values.prehashed ?? false,
