@@ -30,6 +30,8 @@ export interface ActivityEvent {
 export interface FoundEvent {
   readonly event: ActivityEvent;
   readonly timeMs: number;
+  /** Only compared. */
+  readonly requestId?: string;
   /** The token accessor as the device wrote it. Only compared, never shown. */
   readonly accessor: string;
   /** Only compared. */
@@ -115,6 +117,7 @@ export function readEvent(line: string): FoundEvent | undefined {
   return {
     event,
     timeMs,
+    requestId: textOf(request.id),
     namespaceId,
     accessor: textOf(auth.accessor),
     ...(roleName !== "" && { roleName }),

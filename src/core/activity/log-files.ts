@@ -39,24 +39,23 @@ export function logFiles(path: string): LogFile[] {
 }
 
 export interface LogPart extends LogFile {
-  /** Later entries are read from another device's log. */
-  readonly untilMs: number;
-  /** When the next file begins. Unless the two overlap, no entry is newer. */
+  /** When the device's next file begins. Unless the two overlap, no entry is newer. */
   readonly nextStartMs: number;
 }
 
-/** Each further device supplies only the time before the others' logs, so that no entry counts twice. */
+/** Newest first. Every device counts, because any of them may have been down while another was not. */
 export function partsToSearch(devices: readonly (readonly LogFile[])[]): LogPart[] {
-  const parts: LogPart[] = [];
-  let earliestMs = Number.POSITIVE_INFINITY;
+  const parts = new Map<string, LogPart>();
   for (const files of devices) {
-    const untilMs = earliestMs;
-    for (const file of files.filter(({ startMs }) => startMs < untilMs)) {
-      parts.push({ ...file, untilMs, nextStartMs: earliestMs });
-      if (file.format !== "unknown") earliestMs = file.startMs;
+    let nextStartMs = Number.POSITIVE_INFINITY;
+    for (const file of files) {
+      const isKnown = file.format !== "unknown";
+      // One device's log can have an unknown suffix for another.
+      if (isKnown || !parts.has(file.path)) parts.set(file.path, { ...file, nextStartMs });
+      if (isKnown) nextStartMs = file.startMs;
     }
   }
-  return parts;
+  return [...parts.values()].sort((a, b) => b.startMs - a.startMs);
 }
 
 function logFileAt(path: string, suffix: string): LogFile | undefined {

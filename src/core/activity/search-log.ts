@@ -15,13 +15,14 @@ import {
   piecesOfArchive,
   timeOfFirst,
 } from "./read-lines.ts";
+import { SeenEntries } from "./seen-entries.ts";
 
 export interface LogQuery {
   readonly query: ActivityQuery;
   /** The query's `people`, hashed as the devices hash accessors. */
   readonly accessors: readonly string[];
   readonly file: string;
-  /** The logs of other devices, which may begin earlier. */
+  /** The logs of other devices. */
   readonly otherFiles?: readonly string[];
 }
 
@@ -44,6 +45,7 @@ class LogSearch {
   readonly #asked: LogQuery;
   readonly #needles: RegExp;
   readonly #found: FoundEvents;
+  readonly #seen = new SeenEntries();
   readonly #gaps: LogGap[] = [];
   /** The last entry of each request that may have sealed the node, by request ID. */
   readonly #sealing = new Map<string, FoundEvent>();
@@ -63,7 +65,7 @@ class LogSearch {
   async run(): Promise<LogFindings> {
     let hasSkipped = false;
     for (const file of this.#files()) {
-      if (this.#isDoneBefore(Math.min(file.modifiedMs, file.untilMs))) hasSkipped = true;
+      if (this.#isDoneBefore(file.modifiedMs)) hasSkipped = true;
       else if (file.format === "plain") this.#readBack(file);
       else if (file.format === "gzip") await this.#readArchive(file);
       else this.#gaps.push({ reason: "unknown_format", file: file.path });
@@ -98,17 +100,17 @@ class LogSearch {
     return timeMs < neededMs - DISORDER_MS;
   }
 
-  #readBack({ path, untilMs }: LogPart): void {
+  #readBack({ path }: LogPart): void {
     const descriptor = this.#orGap(path, () => openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW));
     if (descriptor === undefined) return;
     try {
-      const end = endAtTime(descriptor, Math.min(this.#asked.query.beforeMs, untilMs) + DISORDER_MS);
+      const end = endAtTime(descriptor, this.#asked.query.beforeMs + DISORDER_MS);
       for (const piece of piecesBack(descriptor, end)) {
         if (!Buffer.isBuffer(piece)) {
           this.#skip(piece, path);
           continue;
         }
-        this.#take(piece, untilMs);
+        this.#take(piece, path);
         const timeMs = timeOfFirst(piece) ?? Number.POSITIVE_INFINITY;
         this.#oldestMs = Math.min(this.#oldestMs, timeMs);
         if (this.#isDoneBefore(timeMs)) return;
@@ -119,12 +121,11 @@ class LogSearch {
     }
   }
 
-  async #readArchive({ path, untilMs, nextStartMs }: LogPart): Promise<void> {
-    // Copied archives look recent. Those that are probably too old share one time limit.
-    const deadlineMs = this.#isDoneBefore(nextStartMs)
-      ? this.#startedAtMs + MAX_WORK_MS
-      : this.#monotonicMs() + MAX_ARCHIVE_MS;
-    const beforeMs = Math.min(this.#asked.query.beforeMs, untilMs);
+  async #readArchive({ path, nextStartMs }: LogPart): Promise<void> {
+    // Copied archives look recent. Those that are probably too old get no extra time.
+    const deadlineMs =
+      this.#startedAtMs + MAX_WORK_MS + (this.#isDoneBefore(nextStartMs) ? 0 : MAX_ARCHIVE_MS);
+    const { beforeMs } = this.#asked.query;
     let firstMs: number | undefined;
     try {
       for await (const piece of piecesOfArchive(path)) {
@@ -135,7 +136,7 @@ class LogSearch {
         const timeMs = timeOfFirst(piece);
         firstMs ??= timeMs;
         if (timeMs !== undefined && timeMs > beforeMs + DISORDER_MS) break;
-        this.#take(piece, untilMs);
+        this.#take(piece, path);
         if (this.#monotonicMs() > deadlineMs) {
           this.#gaps.push({ reason: "too_large", file: path });
           break;
@@ -155,19 +156,20 @@ class LogSearch {
       this.#gaps.push({ reason: "entry_too_large", file, timeMs });
   }
 
-  #take(piece: Buffer, untilMs: number): void {
+  #take(piece: Buffer, file: string): void {
     for (const line of linesOf(piece, this.#needles)) {
       const found = readEvent(line);
-      if (!found || found.timeMs >= untilMs) continue;
+      if (!found) continue;
       const { sealing } = found;
-      if (!sealing) this.#addIfAsked(found);
+      if (!sealing) this.#addIfAsked(found, file);
       else if (sealing.isResponse || !this.#sealing.has(sealing.requestId))
         this.#sealing.set(sealing.requestId, found);
     }
   }
 
-  #addIfAsked(found: FoundEvent): void {
-    if (isAsked(found, this.#asked.query, this.#asked.accessors))
+  #addIfAsked(found: FoundEvent, file = ""): void {
+    if (!isAsked(found, this.#asked.query, this.#asked.accessors)) return;
+    if (!this.#seen.isDuplicate(found, file, this.#found.completeFromMs ?? 0))
       this.#found.add({ event: found.event, times: [found.timeMs] });
   }
 

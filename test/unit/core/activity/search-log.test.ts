@@ -328,11 +328,11 @@ for (const [suffix, content, events, gaps] of [
     assert.deepEqual([found.events.length, found.gaps.length], [events, gaps]);
   });
 
-test("another device supplies the entries from before the first one's log, and no others", async () => {
-  const recent = { at: NOON, path: "kv/data/new" };
-  const otherFiles = [aLog([{ at: NOON - MINUTE, path: "kv/data/old" }, recent])];
+test("another device supplies the entries that the first one lacks, and no others", async () => {
+  const shared = { at: NOON - MINUTE, path: "kv/data/old" };
+  const otherFiles = [aLog([shared, { at: NOON, path: "kv/data/new" }])];
   const found = await searchLog(
-    { file: aLog([recent]), otherFiles, query: EVERYTHING, accessors: [] },
+    { file: aLog([shared]), otherFiles, query: EVERYTHING, accessors: [] },
     () => 0,
   );
   assert.deepEqual(linesOf(found), ["userpass-anna read kv/data/new 1", "userpass-anna read kv/data/old 1"]);
