@@ -117,7 +117,9 @@ export class Forwarder {
     { program, destination }: Connection,
   ): Promise<HttpResponse | TakeChannel> {
     const leaving = new AbortController();
-    incoming.socket.once("close", () => leaving.abort());
+    const abort = (): void => leaving.abort();
+    // The socket is half-open, so a client that leaves during the handshake does not close it.
+    incoming.socket.once("close", abort).once("end", abort);
     try {
       const sending = { source: incoming, destination, signal: leaving.signal, onAdmitted: () => undefined };
       const { response, cleaner } = await withCurrentServices(async () => {
@@ -132,6 +134,8 @@ export class Forwarder {
       return tunnel(response.channel, { headers: cleanHeaders(response.headers, cleaner) }, ...between);
     } catch (error) {
       return this.#rejection(incoming, destination, error);
+    } finally {
+      incoming.socket.off("end", abort);
     }
   }
 

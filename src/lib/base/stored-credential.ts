@@ -50,18 +50,48 @@ export function bearerTokenOf(credential: string): string | undefined {
 /** `SSWS KEY`, `sid=KEY` or `Token token="KEY"`. */
 const PREFIXED = /^(?:[A-Za-z][\w-]* +)?(?:[\w.-]+=)?"?([^\s";,=][^\s";,]*)"?;?$/;
 const MIN_KEY_LENGTH = 8;
-/** Shorter values are usually settings, such as a language, that occur all over a response. */
-const LONG_COOKIE = /^[^=]+="?([^"=][^"]{15}[^"]*)"?$/;
+/** Other cookies are usually settings or IDs, which ordinary responses contain too. */
+const SESSION_COOKIE = /sess|sid|token|auth|key|jwt|secret/i;
+/** Each one slows the search of every response. */
+const MAX_COOKIES = 4;
+/** A shorter part of a list or pair could occur in a response by chance. */
+const MIN_PART_LENGTH = 16;
 
-/** The parts that an API takes out of the credential, and may repeat in a response. */
+/** What an API takes out of the credential or decodes it to, and may repeat in a response. */
 export function innerSecretsOf(placement: Placement, credential: string): readonly string[] {
+  const texts = [credential, ...partsOf(placement, credential)];
+  const all = new Set([...texts, ...texts.map(percentDecoded)]);
+  return [...all].filter((text) => text !== credential);
+}
+
+function partsOf(placement: Placement, credential: string): readonly string[] {
   const pair = basicPairOf(placement, credential);
   if (pair) return [pair.encoded, pair.decoded, pair.secret];
   if (placement.placeName.toLowerCase() === "cookie" && /;\s*\S/.test(credential))
-    return credential.split(";").flatMap((cookie) => LONG_COOKIE.exec(cookie.trim())?.[1] ?? []);
-  const token = bearerTokenOf(credential);
+    return sessionCookiesIn(credential);
   const isWholeHeader = placement.place === "header" && placement.placeFormat === "{credential}";
   const [, key = ""] = (isWholeHeader && PREFIXED.exec(credential.trim())) || [];
-  const isInner = key.length >= MIN_KEY_LENGTH && key !== credential;
-  return [...(token ? [token] : []), ...(isInner ? [key] : [])];
+  // `ID:SECRET` or `ID|SECRET`.
+  const [, afterId = ""] = /^[^:|]+[:|]([\w+/=-]+)$/.exec(credential) ?? [];
+  return [
+    bearerTokenOf(credential) ?? [],
+    key.length >= MIN_KEY_LENGTH ? key : [],
+    afterId.length >= MIN_PART_LENGTH ? afterId : [],
+  ].flat();
+}
+
+function sessionCookiesIn(header: string): string[] {
+  const values = header.split(";").flatMap((cookie) => {
+    const [, name = "", value = ""] = /^([^=]+)="?([^"]*)"?$/.exec(cookie.trim()) ?? [];
+    return SESSION_COOKIE.test(name) && value.length >= MIN_PART_LENGTH ? value : [];
+  });
+  return values.slice(0, MAX_COOKIES);
+}
+
+function percentDecoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
 }

@@ -113,8 +113,8 @@ function* warningsOf(credential: string, service: Settings): Generator<string> {
   const pair = basicPairOf(service, credential);
   if (pair)
     yield `The credential is an encoded Basic pair, and the proxy redacts its ${pair.secretHalf}. If the other half is the secret, store only that half and use place=basic`;
-  else if (place === "header" && /[ ;,]|=[^=]/.test(credential.trim()))
-    yield "The credential has several parts, and the proxy may not redact one that the API repeats alone. Store only the secret, and put the rest in place_format";
+  else if (place === "header" && /[ ;,:|]|=[^=]/.test(credential.trim()))
+    yield "The credential seems to have several parts. The proxy may not redact one that the API repeats alone, or may redact unrelated text. Store only the secret, and put the rest in place_format";
   if ((pair?.secret ?? credential).length < SHORT_CREDENTIAL)
     yield `The credential is shorter than ${SHORT_CREDENTIAL} characters: the proxy also redacts unrelated text that matches it`;
   // Not an error: the source can change, and a Basic header encodes any character.
@@ -126,8 +126,8 @@ function* ruleWarnings(approve: readonly string[] = []): Generator<string> {
   const unusual = approve.find((rule) => !COMMON_METHOD.test(rule));
   if (unusual !== undefined)
     yield `approve: ${unusual.split(" ", 1)[0]} is not a common HTTP method, so the rule may never match`;
-  if (approve.some((rule) => /[^\p{L}\d _.~/*%:@-]/u.test(rule)))
-    yield "approve: only * is a wildcard. Characters such as | , ; ( ) + ? do not form lists or patterns, so write one rule for each path";
+  if (approve.some((rule) => /[|,;()+{}]/.test(rule)))
+    yield "approve: only * is a wildcard. Characters such as | , ; ( ) + do not form lists or patterns, so write one rule for each path";
 }
 
 function requireValidPort(host: string): void {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formsOfAll } from "#apps/broker/credentials/credential-forms.ts";
 import { withCredential } from "#apps/broker/credentials/place-credential.ts";
+import { innerSecretsOf } from "#lib/base/stored-credential.ts";
 import { aService, PLACEHOLDER } from "#test/broker/fake-broker-cluster.ts";
 
 const service = aService({ placeFormat: "Basic {credential}" });
@@ -60,10 +61,27 @@ for (const credential of [
     assert.ok(forms.some(({ secret }) => secret === "real-secret"));
   });
 
-test("only the long values of a stored list of cookies are redacted", () => {
+test("only the session values of a stored list of cookies are redacted", () => {
   const cookies = aService({ placeName: "Cookie", placeFormat: "{credential}" });
-  const credential = "theme=dark; sid=0123456789abcdef";
+  const credential = "tz=America/Los_Angeles; sid=0123456789abcdef";
   const forms = formsOfAll(headWith(PLACEHOLDER), [{ service: cookies, credential }]);
-  const redacted = ["dark", "0123456789abcdef"].filter((text) => forms.some(({ secret }) => secret === text));
+  const redacted = ["America/Los_Angeles", "0123456789abcdef"].filter((text) =>
+    forms.some(({ secret }) => secret === text),
+  );
   assert.deepEqual(redacted, ["0123456789abcdef"]);
+});
+
+for (const [credential, expected] of [
+  ["s%3Akey.ab%2Fcd", ["s:key.ab/cd"]],
+  ["id7:0123456789abcdef", ["0123456789abcdef"]],
+  ["0123456789abcdef:fx", []],
+  ["100%", []],
+] as const)
+  test(`the inner secrets of ${credential} are [${expected}]`, () => {
+    assert.deepEqual(innerSecretsOf(aService(), credential), expected);
+  });
+
+test("the number of redacted cookies is limited", () => {
+  const header = Array.from({ length: 99 }, (_, at) => `sid${at}=0123456789abcdef${at}`).join("; ");
+  assert.equal(innerSecretsOf(aService({ placeName: "Cookie" }), header).length, 4);
 });

@@ -81,3 +81,18 @@ test("a client's disconnect is noticed while a large body waits for a slow clust
   (await startUpload(lab, 2 * MIB)).end(Buffer.alloc(2 * MIB));
   await canceled.promise;
 });
+
+test("a WebSocket handshake stops waiting for approval when its client disconnects", async () => {
+  await using lab = await BrokerLab.start({ api: () => assert.fail("it was sent") });
+  const [waiting, canceled] = [Promise.withResolvers<void>(), Promise.withResolvers<unknown>()];
+  waitWith(lab, (signal) => {
+    waiting.resolve();
+    return once(signal, "abort").then(canceled.resolve);
+  });
+  const socket = (await lab.tunnel()).on("error", () => undefined).resume();
+  const headers = `host: localhost:${lab.apiPort}\r\nauthorization: Bearer ${PLACEHOLDER}`;
+  socket.write(`GET / HTTP/1.1\r\n${headers}\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n`);
+  await waiting.promise;
+  socket.end();
+  await canceled.promise;
+});
