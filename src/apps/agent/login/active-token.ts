@@ -27,7 +27,11 @@ export function activeToken(response: Envelope | undefined, failure: string): Ac
 /** @param response of `auth/token/lookup-self` */
 export function lookedUpToken(token: string, response: Envelope | undefined): ActiveToken {
   const data = response?.data;
-  const ttlMs = (numberOf(data?.ttl) ?? 0) * 1000;
+  const ttl = numberOf(data?.ttl);
+  // A gateway's own response must not pass for a token that needs no renewal.
+  if (ttl === undefined)
+    throw new Error("the token lookup returned no TTL; check the address and any load balancer");
+  const ttlMs = ttl * 1000;
   // In its last second, a token has a TTL of 0, like one that never expires.
   const leastMs = data?.expire_time ? LEAST_WAIT_MS : 0;
   return { token, ttlMs: Math.max(ttlMs, leastMs), isRenewable: data?.renewable === true };

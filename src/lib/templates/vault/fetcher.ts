@@ -50,15 +50,20 @@ export class VaultFetchError extends Error {
 interface Mount {
   /** With a trailing slash; empty if unknown. */
   path: string;
+  type: string;
   isStatic: boolean;
   isKv2: boolean;
   /** It must be looked up again, but is better than a guess if that fails. */
   isStale?: boolean;
 }
 
-const UNKNOWN: Mount = { path: "", isStatic: false, isKv2: false };
+const UNKNOWN: Mount = { path: "", type: "", isStatic: false, isKv2: false };
 /** Far more mounts than templates use in practice. */
 const MAX_MOUNTS = 1000;
+/** Other mounts can respond with any JSON, such as `sys/health` or a JWKS. */
+const ENVELOPED_TYPES = new Set(
+  "kv generic pki database ssh transit totp aws azure gcp ldap kubernetes consul nomad rabbitmq".split(" "),
+);
 const MISROUTED = "the response is not from the server; check the address and any load balancer";
 
 export class VaultFetcher {
@@ -180,11 +185,14 @@ export class VaultFetcher {
     return parsed && data && secretOfBody(parsed);
   }
 
-  /** A gateway's own response must not empty a file. Other reads, such as of a JWKS, can be any JSON. */
+  /** A gateway's own response must not empty a file. */
   #requireEnvelope(dependency: VaultDependency, status: number, body: Dict | undefined): void {
-    const isKvRead = dependency.kind === "read" && this.#knownMountOf(dependency.path)?.isStatic;
-    if (dependency.kind !== "list" && !isKvRead) return;
-    if (body && (dictAt(body, "data") || member(body, "lease_id") === "")) return;
+    if (body && (dictAt(body, "data") || dictAt(body, "auth") || member(body, "lease_id") !== undefined))
+      return;
+    const { kind, path } = dependency;
+    const type = this.#knownMountOf(path)?.type ?? "";
+    const mayBeBare = !ENVELOPED_TYPES.has(type) || path.includes("/acme/");
+    if (kind === "read" ? mayBeBare : kind === "write" && (mayBeBare || body === undefined)) return;
     throw new VaultFetchError(`${nameOfDependency(dependency)}: ${MISROUTED} (status ${status})`, status);
   }
 
@@ -261,13 +269,18 @@ export class VaultFetcher {
     const response = status === 200 ? parseBody(body) : undefined;
     const data = response && dictAt(response, "data");
     const known = this.#knownMountOf(path);
+    if (data === undefined && status < 300)
+      throw new VaultFetchError(
+        `cannot look up the mount of ${path}: ${MISROUTED} (status ${status})`,
+        status,
+      );
     if (data === undefined) return known ?? UNKNOWN;
     if (known) this.#mounts.delete(known.path);
     const options = dictAt(data, "options");
     const isKv2 =
       member(data, "type") === "kv" && options !== undefined && textAt(options, "version") === "2";
     const isStatic = ["kv", "generic"].includes(textAt(data, "type"));
-    const mount = { path: textAt(data, "path"), isStatic, isKv2 };
+    const mount = { path: textAt(data, "path"), type: textAt(data, "type"), isStatic, isKv2 };
     if (this.#mounts.size >= MAX_MOUNTS) this.#mounts.clear();
     if (mount.path !== "") this.#mounts.set(mount.path, mount);
     return mount;

@@ -224,7 +224,9 @@ test("a deleted version is absent although its deletion time is ahead of the age
 });
 
 test("an empty 200 response is not an empty folder", async () => {
-  const fetcher = new VaultFetcher(async () => ({ status: 200, body: Buffer.alloc(0) }));
+  const fetcher = new VaultFetcher(async ({ path }) =>
+    path.startsWith("sys/") ? KV2 : { status: 200, body: Buffer.alloc(0) },
+  );
   await assert.rejects(fetcher.fetch(LIST), /not JSON/);
 });
 
@@ -284,4 +286,13 @@ for (const [status, body] of [
         path.startsWith("sys/") ? KV2 : { status, body: Buffer.from(body) },
       );
       await assert.rejects(fetcher.fetch(dependency), /not from the server/);
+    });
+
+const GATEWAY = { status: 200, body: Buffer.from('{"status":"ok","request_id":"1"}') };
+const PKI = { status: 200, body: Buffer.from('{"data":{"path":"pki/","type":"pki"}}') };
+for (const kind of ["certificate", "write"] as const)
+  for (const lookup of [PKI, GATEWAY])
+    test(`a gateway's JSON fails a first ${kind} request ${lookup === PKI ? "after" : "and"} its mount lookup`, async () => {
+      const fetcher = new VaultFetcher(async ({ path }) => (path.startsWith("sys/") ? lookup : GATEWAY));
+      await assert.rejects(fetcher.fetch({ kind, path: "pki/issue/web", data: {} }), /not from the server/);
     });
