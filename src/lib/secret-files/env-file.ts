@@ -196,7 +196,10 @@ function pemAt(text: string, start: number): Value | undefined {
     if (isUnterminated) return { text: undefined, end: last < 0 ? text.length : endOfLine(text, last) };
     end = endOfLine(text, last);
   } while (text.startsWith("\n-----BEGIN ", end));
-  return { text: text.slice(start, end).trimEnd(), end };
+  const pem = text.slice(start, end).trimEnd();
+  // Line continuations, comments and shell syntax are not part of the key.
+  const isPlain = pem.endsWith("-----") && !/\\|\s#/.test(pem);
+  return { text: isPlain ? pem : undefined, end };
 }
 
 function quotedAt(text: string, start: number, escapes: boolean): Value {
@@ -222,7 +225,7 @@ function unescaped(inner: string, escapes: boolean): string | undefined {
   let hasLiteral = /^[A-Za-z]:\\[^\\"$`]/.test(inner);
   // In `\\server\share`, the first two backslashes may not be an escape either.
   const isNetworkPath =
-    !escapes && /(?:^|[\s=;,])\\\\[\p{L}\d_.?$@-]+\\(?:[^\\"$`nr]|[nr][\p{L}\d$_&-])/u.test(inner);
+    !escapes && /(?:^|[\s=;,:/])\\\\[\p{L}\d_.?$@-]{1,255}\\(?:[^\\"$`nr]|[nr][\p{L}\d$_&-])/u.test(inner);
   const text = inner.replace(/\\([\s\S])/g, (whole, letter: string) => {
     if ('\\"$`'.includes(letter) || (escapes && "!'".includes(letter))) return letter;
     if (letter === "\n") hasContinuation = true;

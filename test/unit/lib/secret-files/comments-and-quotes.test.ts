@@ -33,3 +33,14 @@ test("keys that would get the same variable name are numbered", () => {
 test("a carriage return after a drive letter is written as an escape", () => {
   assert.equal(formatEnv({ A: "C:\r\nx" }), 'A="C:\\r\\nx"\n');
 });
+
+for (const [lineEnd, last] of [
+  ["\\", ""],
+  ["\\n\\", ""],
+  ["", " # production"],
+  ["", ";"],
+])
+  test(`an unquoted PEM value with ${lineEnd || last} is unclear`, () => {
+    const text = `KEY=-----BEGIN KEY-----${lineEnd}\nAAAA${lineEnd}\n-----END KEY-----${last}\n`;
+    assert.deepEqual(scanEnv(text).unclear, [1]);
+  });

@@ -96,7 +96,9 @@ export const importFile = defineCommand({
     if (call.shared["output-curl-string"] && !plan)
       throw new CliError("-output-curl-string would print secret values: use -plan to preview the import");
     if (call.shared["output-policy"] && !plan)
-      call.warn("The policy covers only the first secret: replace its name with * to cover all.");
+      call.warn(
+        "This is the policy for the first request only. The import needs create on all secrets under PATH, update for -replace, and otherwise read in KV version 1.",
+      );
     requireSomebody(call, { yes, plan });
     const file = await readGiven(call, call.argument(0), optionsOf(call.flags));
     const { secrets, leftOut, splitPaths, archivedPaths } = file;
@@ -160,7 +162,7 @@ function adviceOn(error: UnreadableFile): string | undefined {
   const choices = error.choices.map((one) => `-${flag}=${shellWord(one === "\t" ? "tab" : String(one))}`);
   const advice = `specify ${choices.join(" or ")}`;
   if (error.option === "escapes")
-    return `a backslash may be an escape (python-dotenv, godotenv) or part of the value (shells); ${advice}`;
+    return `a backslash may be an escape (python-dotenv, godotenv) or part of the value (shells); ${advice}. For Windows paths, use single quotes and false`;
   return error.option === "shortRows"
     ? `if this row continues a value, put the whole value in double quotes; otherwise ${advice}`
     : advice;
