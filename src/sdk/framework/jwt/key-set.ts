@@ -49,6 +49,7 @@ export class KeySet {
   readonly #egress: Egress;
   readonly #logger: Logger;
   #kept: Kept | undefined;
+  #retryAtMs = 0;
   /** Concurrent callers share one fetch. */
   #fetching: { readonly place: string; readonly kept: Promise<Kept> } | undefined;
 
@@ -70,6 +71,8 @@ export class KeySet {
   ): Promise<JsonObject | undefined> {
     const place = JSON.stringify(at);
     const known = this.#kept?.place === place ? this.#kept : undefined;
+    // Another provider's logins must not query a failing one each time.
+    if (!known && !isRenewed && performance.now() < this.#retryAtMs) return undefined;
     const kept = await this.#current(known, at);
     const claims = await claimsBy(kept.keys, token, algorithms);
     if (claims !== "no key fits") return claims;
@@ -96,6 +99,7 @@ export class KeySet {
     try {
       return await this.fetch(at);
     } catch (error) {
+      this.#retryAtMs = performance.now() + RETRY_MS;
       if (!known) throw error;
       this.#kept = { ...known, fetchedAtMs: performance.now() - MAX_AGE_MS + RETRY_MS };
       return this.#kept;
