@@ -25,8 +25,12 @@ const BLOCKS = {
   service_registration: used("Block: service registration."),
   user_lockout: used("Block: user lockout after failed logins."),
   audit: used("Block: audit devices."),
-  ha_storage: rejected("shared storage backends provide their own HA lock; remove this block"),
-  ha_backend: rejected("shared storage backends provide their own HA lock; remove this block"),
+  ha_storage: rejected(
+    "remove this block; for HA, use raft or a shared storage backend, which has its own lock",
+  ),
+  ha_backend: rejected(
+    "remove this block; for HA, use raft or a shared storage backend, which has its own lock",
+  ),
   kms: rejected("use seal"),
   hsm: rejected("use seal"),
   entropy: rejected(ENTERPRISE),
