@@ -6,6 +6,7 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { prefixesOf, withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { ListDetails } from "#sdk/framework/list-details.ts";
+import { warnIfPageIsFull } from "#sdk/framework/list-names.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { defaultTrue, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, Effect } from "#sdk/logical/path.ts";
@@ -37,7 +38,10 @@ const MAX_SCANNED = 5000;
 
 async function scanLeases(
   sources: readonly LeaseSource[],
-  call: Pick<SystemReadCall<typeof SCAN_FIELDS>, "transaction" | "request" | "fields" | "subRequests">,
+  call: Pick<
+    SystemReadCall<typeof SCAN_FIELDS>,
+    "transaction" | "request" | "fields" | "subRequests" | "warn"
+  >,
   prefix: string,
 ): Promise<Response> {
   const { transaction, request, fields } = call;
@@ -53,7 +57,9 @@ async function scanLeases(
   };
   const pause = timeSlices();
   for (const source of sources) {
-    for (const name of (await source.scan?.(transaction, namespace, range)) ?? []) {
+    const names = (await source.scan?.(transaction, namespace, range)) ?? [];
+    warnIfPageIsFull(call, names, { requested: limit, most: range.limit });
+    for (const name of names) {
       await pause();
       const lease = source.find(transaction, namespace, prefix + name);
       if (!lease) continue;

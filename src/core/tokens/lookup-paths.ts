@@ -5,6 +5,7 @@ import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { ListDetails } from "#sdk/framework/list-details.ts";
+import { warnIfPageIsFull } from "#sdk/framework/list-names.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -155,7 +156,7 @@ function accessorsPath(finder: TokenFinder): AnyPath<unknown> {
 
 async function list(
   finder: TokenFinder,
-  { transaction, request, fields, requests }: SystemReadCall<typeof FIELDS>,
+  { transaction, request, fields, requests, warn }: SystemReadCall<typeof FIELDS>,
 ): Promise<Response> {
   if (fields.detailed && !requests.check(LOOKUP_ACCESSOR))
     throw new VaultError(
@@ -188,6 +189,7 @@ async function list(
     size = page.length;
     after = page.at(-1)?.[0];
   }
+  warnIfPageIsFull({ warn }, keys, { requested: limit, most });
   return isDetailed ? details.response(keys) : { data: { keys } };
 }
 

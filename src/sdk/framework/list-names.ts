@@ -31,6 +31,19 @@ export function namesPath<Mount>({ pattern, summary, list }: NamesPath): AnyPath
   });
 }
 
+/**
+ * Warns if the server's limit, and not the caller's, has filled a page.
+ * @param requested the caller's `limit`; 0: none @param most the limit that was applied
+ */
+export function warnIfPageIsFull(
+  { warn }: Pick<ReadCall, "warn">,
+  names: readonly string[],
+  { requested, most }: { readonly requested: number; readonly most: number },
+): void {
+  if (most !== requested && names.length >= most)
+    warn(`the list stops at ${most} entries, and there may be more: continue with after=${names.at(-1)}`);
+}
+
 const MIN_BATCH = 100;
 
 /**
@@ -67,7 +80,7 @@ export async function scanNames(
   folder: string,
   { after = "", limit = 0 }: ListOptions = {},
 ): Promise<string[]> {
-  const most = limit > 0 ? Math.min(limit, MAX_NAMES) : MAX_NAMES + 1;
+  const most = limit > 0 ? Math.min(limit, MAX_NAMES + 1) : MAX_NAMES + 1;
   // Resuming after a folder skips everything in it.
   const last = after.endsWith("/") ? `${after}\u{10ffff}` : after;
   const found = await storage.scan(folder, { after: last, limit: most });

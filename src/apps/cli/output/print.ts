@@ -144,9 +144,10 @@ export async function printListing(
   const keys = keysOf(envelope.data?.keys);
   const keyInfo = envelope.data?.key_info;
   if (keys === undefined) throw new CliError(`No entries found at ${options.path}`, 2);
-  if (options.detailed && isJsonObject(keyInfo)) return await printDetailed(call, keys, keyInfo);
-  await printKeys(call, keys);
-  if (call.format === "table") printWarnings(call, envelope.warnings);
+  if (options.detailed && isJsonObject(keyInfo)) await printDetailed(call, keys, keyInfo);
+  else await printKeys(call, keys);
+  // In every format, because a warning may say that the list is incomplete.
+  printWarnings(call, envelope.warnings);
 }
 
 /** Reports an empty list as a sentence, or as `{}` in machine-readable formats. The exit code is 2. */

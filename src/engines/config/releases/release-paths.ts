@@ -59,12 +59,14 @@ export const releasePaths = [
   }),
 ];
 
-function newestFirst({ cachedStorage, storage, fields: given }: ReadCall<Fields>): readonly Release[] {
+function newestFirst({ cachedStorage, storage, fields: given, warn }: ReadCall<Fields>): readonly Release[] {
   const { limit = STANDARD_SHOWN, older_than: olderThan = 0 } = given;
   if (limit < 1 || limit > MAX_SHOWN) throwInvalid(`limit: expected a number from 1 to ${MAX_SHOWN}`);
   const place = findPlace(cachedStorage, given);
   const last = (place && findHead(cachedStorage, place)?.last) ?? 0;
   const newest = olderThan > 0 ? Math.min(last, olderThan - 1) : last;
+  if (given.limit === undefined && newest > limit)
+    warn(`the list stops at ${limit} releases: continue with older_than=${newest - limit + 1}`);
   const numbers = Array.from({ length: Math.min(limit, newest) }, (_, at) => newest - at);
   return place ? numbers.flatMap((number) => findRelease(storage, place, number) ?? []) : [];
 }

@@ -6,7 +6,7 @@ import { nameText, readName } from "#lib/crypto/x509/name.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
 import { ListDetails } from "#sdk/framework/list-details.ts";
-import { listFields, namesPath } from "#sdk/framework/list-names.ts";
+import { listFields, namesPath, warnIfPageIsFull } from "#sdk/framework/list-names.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ListedItem, type ReadCall, reads } from "#sdk/logical/path.ts";
@@ -106,10 +106,11 @@ async function showExpiring(mount: PkiMount, call: ReadCall<typeof expiryFields>
   const fromMs = mount.wallMs();
   const last = after === "" ? undefined : plainSerial(after);
   const lastEnd = last === undefined ? undefined : readCertificate(findCertificate(storage, last)?.der ?? "");
+  const most = limit > 0 ? limit : USUAL_PAGE;
   const ending = await listExpiring(storage, {
     fromMs: lastEnd?.notAfterMs ?? fromMs,
     untilMs: fromMs + within * 1000,
-    limit: limit > 0 ? limit : USUAL_PAGE,
+    limit: most,
     ...(last !== undefined && { afterSerial: last }),
   });
   const details = new ListDetails();
@@ -122,5 +123,6 @@ async function showExpiring(mount: PkiMount, call: ReadCall<typeof expiryFields>
     });
     return key;
   });
+  warnIfPageIsFull(call, keys, { requested: limit, most });
   return details.response(keys);
 }

@@ -2,7 +2,7 @@
 // rollback.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
-import { isSame, listOf, numberOf, objectOf, textOf } from "../../api/json.ts";
+import { isSame, type JsonObject, listOf, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { dataAt, unless } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
@@ -113,13 +113,22 @@ function ChangeForm({ mount, place, onChange }: Omit<SettingsPartProps, "changes
   );
 }
 
+/** Newest first. Releases are numbered from 1 without gaps. */
+async function releasesAt(path: string, pages: number): Promise<JsonObject[]> {
+  const all: JsonObject[] = [];
+  for (let page = 0; page < pages; page++) {
+    const last = all.at(-1);
+    const query = last ? { older_than: String(numberOf(last.release)) } : {};
+    all.push(...listOf((await unless([404], dataAt(path, { query })))?.releases).map(objectOf));
+  }
+  return all;
+}
+
 export function HistoryPart({ mount, place, changes, onChange }: SettingsPartProps) {
-  const { value, error } = useLoaded(
-    () => unless([404], dataAt(`${mount}releases/${place}`)),
-    [mount, place, changes],
-  );
+  const [pages, setPages] = useState(1);
+  const path = `${mount}releases/${place}`;
+  const { value: releases = [], error } = useLoaded(() => releasesAt(path, pages), [path, changes, pages]);
   const action = useAction();
-  const releases = listOf(value?.releases).map(objectOf);
   const goBack = (release: number, isCanary: boolean): Promise<void> =>
     action.run(async () => {
       const question = fill(t.settingsGoBackQuestion, { release, place });
@@ -159,6 +168,9 @@ export function HistoryPart({ mount, place, changes, onChange }: SettingsPartPro
           </div>
         ))}
       </dl>
+      {numberOf(releases.at(-1)?.release) > 1 && (
+        <Button text={t.showMore} onClick={() => setPages(pages + 1)} />
+      )}
     </Panel>
   );
 }
