@@ -53,8 +53,7 @@ export class TransactionView implements StorageView {
   }
 
   /** All names, page by page, unless the caller gives a limit. */
-  list(prefix: string, { after, limit = 0, isConsistent }: ListOptions = {}): Promise<string[]> {
-    if (isConsistent) this.transaction.hasConsistentListing = true;
+  list(prefix: string, { after, limit = 0 }: ListOptions = {}): Promise<string[]> {
     return childNames(this.transaction, this.prefix + prefix, {
       after,
       limit: limit > 0 ? limit : undefined,

@@ -1,7 +1,7 @@
 // Limits how many different PINs API users can try on a library. Every wrong PIN is a guess at the PIN of a
 // token that others share, and counts toward that token's lockout.
 import { sha256 } from "#lib/crypto/sha256.ts";
-import { type TokenAccess, TokenError } from "./token-work.ts";
+import { LibraryError, type TokenAccess, TokenError } from "./token-work.ts";
 
 const MAX_FAILURES = 3;
 const WINDOW_MINUTES = 60;
@@ -17,6 +17,7 @@ export class PinAttempts {
   #last: Promise<unknown> = Promise.resolve();
   #waiting = 0;
   #round = 0;
+  #lastFailure: LibraryError | undefined;
 
   constructor(monotonicMs: () => number) {
     this.#monotonicMs = monotonicMs;
@@ -35,7 +36,11 @@ export class PinAttempts {
     if (this.#waiting >= MAX_WAITING)
       throw new TokenError("away", `${MAX_WAITING} calls are already waiting for the PKCS#11 library`);
     this.#waiting++;
-    const result = this.#last.then(() => this.#attempt(digest, call)).finally(() => this.#waiting--);
+    const earlierFailure = this.#lastFailure;
+    // Otherwise the timeouts of all waiting calls would add up.
+    const attempt = (): Promise<T> =>
+      this.#lastFailure === earlierFailure ? this.#attempt(digest, call) : Promise.reject(this.#lastFailure);
+    const result = this.#last.then(attempt).finally(() => this.#waiting--);
     this.#last = result.catch(() => undefined);
     return await result;
   }
@@ -47,6 +52,7 @@ export class PinAttempts {
       this.#accepted.add(digest);
       return result;
     } catch (error) {
+      if (error instanceof LibraryError) this.#lastFailure = error;
       if (error instanceof TokenError && error.failure === "PIN refused") {
         this.#accepted.delete(digest);
         this.#rejected.set(digest, this.#rejected.get(digest) ?? this.#monotonicMs());

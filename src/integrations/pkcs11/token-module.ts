@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import {
   type HsmRequest,
+  LibraryError,
   type OperationName,
   type RequestMessage,
   type ResponseMessage,
@@ -154,8 +155,7 @@ export class TokenModule {
     clearTimeout(this.#timer);
     const all = [...this.#waiting.values()];
     this.#waiting.clear();
-    for (const { reject } of all)
-      reject(new TokenError("away", `the PKCS#11 library ${this.#library} ${how}`));
+    for (const { reject } of all) reject(new LibraryError(`the PKCS#11 library ${this.#library} ${how}`));
   }
 }
 

@@ -106,3 +106,10 @@ export class TokenError extends Error {
     this.failure = failure;
   }
 }
+
+/** The library's process hung or exited, which fails every call that waits for it. */
+export class LibraryError extends TokenError {
+  constructor(message: string) {
+    super("away", message);
+  }
+}

@@ -4,8 +4,6 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { RecordKind } from "./record.ts";
 
 export interface ListOptions {
-  /** Also in a request that writes, the names must be from the same state as its other reads. */
-  readonly isConsistent?: boolean;
   /** "": from the first one. */
   readonly after?: string | undefined;
   /** Maximum number of names, 0 for all. Use `after` to continue. */

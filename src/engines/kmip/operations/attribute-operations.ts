@@ -1,6 +1,6 @@
 // Get Attributes, Get Attribute List, Add Attribute, Modify Attribute and Delete Attribute.
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
-import { type Content, type Item, textIn } from "#integrations/kmip/message/ttlv.ts";
+import { type Content, type Item, sameValue, textIn } from "#integrations/kmip/message/ttlv.ts";
 import { findAll, item, need, numberOf, textOf } from "#integrations/kmip/message/vocabulary.ts";
 import {
   type Attribute,
@@ -65,9 +65,10 @@ export async function modifyAttribute(payload: Item, batch: Batch): Promise<Cont
   const object = target(payload, batch);
   const changed = attributeOf(payload);
   requireNotPassed(object, changed.name, batch);
-  const { all } = withChanged(object.attributes, changed, changed.value);
+  const { all, before } = withChanged(object.attributes, changed, changed.value);
   requireStorable(all, [changed]);
-  await batch.objects.requireFreeNames([changed], object.id);
+  // The other key of a pair may have the same name.
+  if (!sameValue(before.value, changed.value)) await batch.objects.requireFreeNames([changed], object.id);
   batch.objects.put({ ...object, attributes: all });
   return [item.text("uniqueIdentifier", object.id), attributeItem(changed)];
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PinAttempts } from "#integrations/pkcs11/pin-attempts.ts";
-import { TokenError } from "#integrations/pkcs11/token-work.ts";
+import { LibraryError, TokenError } from "#integrations/pkcs11/token-work.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 
 function aToken() {
@@ -12,6 +12,7 @@ function aToken() {
     attempts
       .run({ token: { label: "coffer" }, pin: utf8(pin) }, async () => {
         sent.push(pin);
+        if (pin === "hangs") throw new LibraryError("timed out");
         if (pin !== "right") throw new TokenError("PIN refused", "wrong PIN");
         return "ok";
       })
@@ -39,4 +40,10 @@ test("an operator's new round allows a new PIN after three old ones", async () =
   await guess();
   attempts.enterRound(1);
   assert.equal(await logIn("right"), "ok");
+});
+
+test("a timeout fails the calls that wait behind it, but no later one", async () => {
+  const { logIn } = aToken();
+  const waiting = await Promise.all(["hangs", "right"].map(logIn));
+  assert.deepEqual([...waiting, await logIn("right")], ["timed out", "timed out", "ok"]);
 });
