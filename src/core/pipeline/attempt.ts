@@ -20,6 +20,7 @@ import { AWAITS_APPROVAL } from "#lib/base/awaits-approval.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -237,10 +238,19 @@ export class Attempt {
     return this.#hasStateChanged;
   }
 
+  /** False if inconsistent reads may have caused the handler's error. */
+  isFinal(error: unknown): boolean {
+    if (!this.mayBeInconsistent) return true;
+    // An unrelated write must not repeat a slow external call.
+    return (
+      error instanceof VaultError && error.code === "upstream_failed" && this.transaction.confirmsReads()
+    );
+  }
+
   /** Whether the handler's result must be discarded. A commit checks all reads, except listings. */
   get needsSnapshot(): boolean {
-    const { hasWrites, hasConsistentListing } = this.transaction;
-    return (!hasWrites || hasConsistentListing) && this.mayBeInconsistent;
+    const { hasWrites, needsConsistentLists } = this.transaction;
+    return (!hasWrites || needsConsistentLists) && this.mayBeInconsistent;
   }
 
   /** Authorizes the request and runs the handler. @throws VaultError */

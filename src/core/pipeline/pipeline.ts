@@ -333,7 +333,7 @@ export class Pipeline {
     try {
       result = await attempt.run();
     } catch (error) {
-      if (!attempt.mayBeInconsistent) throw error;
+      if (attempt.isFinal(error)) throw error;
     }
     if (!result || attempt.needsSnapshot) return this.#runOnSnapshot(attempt);
     return attempt.transaction.hasWrites ? this.#commit(attempt, result) : result;
@@ -463,7 +463,7 @@ async function commitAttempt(
   const again = async (): Promise<Try<CoreResponse>> => {
     attempt = attempt.retry();
     let result = await attempt.respond().catch((error: unknown) => {
-      if (!attempt.mayBeInconsistent) throw error;
+      if (attempt.isFinal(error)) throw error;
     });
     if (!result || attempt.needsSnapshot) ({ attempt, result } = await attempt.retryOnSnapshot());
     requireAwaited(request);

@@ -60,6 +60,10 @@ export class TransactionView implements StorageView {
     });
   }
 
+  requireConsistentLists(): void {
+    this.transaction.needsConsistentLists = true;
+  }
+
   scan(prefix: string, range: { after: string; limit: number }): Promise<string[]> {
     return namesUnder(this.transaction, this.prefix + prefix, range);
   }

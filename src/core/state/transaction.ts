@@ -66,8 +66,8 @@ export class Transaction {
   /** Tells the caller how to split the request if it turns out too large for one log entry. */
   sizeAdvice: string | undefined;
   extraBytes: Proposal["extraBytes"];
-  /** A listing asked for `isConsistent`. */
-  hasConsistentListing = false;
+  /** Set by `requireConsistentLists` of a storage view. */
+  needsConsistentLists = false;
   #store: KvReader;
   readonly #barrier: Barrier;
   readonly #versions = new Map<string, number>();

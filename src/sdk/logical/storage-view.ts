@@ -11,6 +11,8 @@ export interface ListOptions {
 }
 
 export interface ReadStorageView {
+  /** Makes a request that writes run again on a snapshot if its lists and other reads may span a write. */
+  requireConsistentLists(): void;
   get(key: string): Uint8Array | undefined;
   /** Whether the record exists, without decrypting it. */
   has(key: string): boolean;

@@ -47,8 +47,6 @@ export interface Search {
   readonly criteria: Attributes;
   readonly offset: number;
   readonly limit: number;
-  /** A commit condition already covers the search. */
-  readonly isClaimed?: boolean;
 }
 
 export class ObjectStore {
@@ -172,7 +170,14 @@ export class ObjectStore {
   }
 
   /** Their IDs, the newest first. Destroyed objects are found only by their state. */
-  async locate({ criteria, offset, limit, isClaimed }: Search): Promise<string[]> {
+  async locate(search: Search): Promise<string[]> {
+    const found = await this.#search(search);
+    // A commit checks the objects that were found, but not that there were no others.
+    if (found.length < search.limit || search.offset > 0) this.#storage.requireConsistentLists();
+    return found;
+  }
+
+  async #search({ criteria, offset, limit }: Search): Promise<string[]> {
     if (this.#examined > MAX_EXAMINED)
       rejectKmip(
         "generalFailure",
@@ -188,7 +193,7 @@ export class ObjectStore {
     const asksForDerived = criteria.some(({ name }) => DERIVED.includes(name));
     const found: string[] = [];
     let toSkip = offset;
-    const candidates = await this.#candidates(criteria, !isClaimed);
+    const candidates = await this.#candidates(criteria);
     this.#examined += 1 + candidates.length;
     for (const { id, isCounted } of candidates) {
       await this.yieldIfBusy();
@@ -213,14 +218,14 @@ export class ObjectStore {
       // A list is not checked at commit. Reading the claim makes concurrent claims of one name conflict.
       for (const spelling of spellingsOf(name)) this.#storage.get(claimKey(spelling));
       this.#storage.get(CLAIM_OF_ALL_NAMES);
-      const found = await this.locate({ criteria: [name], offset: 0, limit: 2, isClaimed: true });
+      const found = await this.#search({ criteria: [name], offset: 0, limit: 2 });
       // The owner may share it with the other key of its pair.
       if (found.length > 0 && !found.some((id) => id === owner))
         rejectKmip("invalidField", "another object has this Name");
     }
   }
 
-  async #candidates(criteria: Attributes, isConsistent: boolean): Promise<DatedId[]> {
+  async #candidates(criteria: Attributes): Promise<DatedId[]> {
     const usable = criteria.filter((one) => isIndexed(one) && isExact(one));
     const indexed = usable.find((one) => one.name === "Name" && !isDefaultName(one)) ?? usable[0];
     await this.yieldIfBusy();
@@ -233,7 +238,7 @@ export class ObjectStore {
     );
     const dated = changed.map(({ id }) => this.#dated(id));
     for (const folder of folders)
-      for await (const names of this.#pagesOf(folder, isConsistent))
+      for await (const names of this.#pagesOf(folder))
         for (const name of names) {
           await this.yieldIfBusy();
           dated.push(this.#dated(decodeURIComponent(name)));
@@ -242,9 +247,9 @@ export class ObjectStore {
     return sorted.filter(({ id }, at) => id !== sorted[at - 1]?.id);
   }
 
-  async *#pagesOf(folder: string, isConsistent: boolean): AsyncIterable<readonly string[]> {
+  async *#pagesOf(folder: string): AsyncIterable<readonly string[]> {
     for (let names: string[] = []; ; ) {
-      names = await this.#storage.list(folder, { after: names.at(-1), limit: LIST_PAGE, isConsistent });
+      names = await this.#storage.list(folder, { after: names.at(-1), limit: LIST_PAGE });
       yield names;
       if (names.length < LIST_PAGE) return;
     }

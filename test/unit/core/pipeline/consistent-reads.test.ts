@@ -1,6 +1,7 @@
 // A request's reads see one state, also while other writes are applied.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
@@ -55,9 +56,10 @@ for (const [what, isRetry] of [
       operations: {
         update: writes(async (_mount, { storage }) => {
           const run = ++runs;
+          if (!isRetry) storage.requireConsistentLists();
           // Causes a conflict.
           if (run < racingRun) storage.has("1");
-          const isListed = (await storage.list("", { isConsistent: !isRetry })).includes(`${racingRun}`);
+          const isListed = (await storage.list("")).includes(`${racingRun}`);
           if (run <= racingRun) await core.post("p/put");
           if (run === 1) storage.put("own", Uint8Array.of(1));
           return { data: { isListed, exists: storage.has(`${racingRun}`) } };
@@ -73,3 +75,23 @@ for (const [what, isRetry] of [
     const core: TestCore = await aCore({ engines: [engine], mounts: [{ path: "p/", type: "race" }] });
     assert.deepEqual((await core.post("p/search")).data, { isListed: true, exists: true });
   });
+
+test("an unrelated write does not repeat a failed external call", async () => {
+  let calls = 0;
+  const path = definePath<null>()({
+    pattern: "call",
+    summary: "Fails after two reads and another request's write.",
+    operations: {
+      update: writes((_mount, { storage }) => void storage.put("other", Uint8Array.of(1))),
+      read: reads(async (_mount, { storage }) => {
+        for (const key of ["a", "b"]) storage.has(key);
+        calls++;
+        await core.post("p/call");
+        throw new VaultError("upstream_failed", "timed out");
+      }),
+    },
+  });
+  const engine = defineEngine<null>({ type: "call", kind: "secret", open: () => null, paths: [path] });
+  const core: TestCore = await aCore({ engines: [engine], mounts: [{ path: "p/", type: "call" }] });
+  assert.deepEqual([(await core.get("p/call")).status, calls], [502, 1]);
+});
