@@ -1,28 +1,36 @@
 // A scope's objects as one batch sees them. Its changes are buffered and written together or not at all.
 
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
-import { encodeItem, type Item, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
-import { item } from "#integrations/kmip/message/vocabulary.ts";
-import { concatBytes, utf8 } from "#lib/base/bytes.ts";
+import { type Item, sameValue } from "#integrations/kmip/message/ttlv.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { sha256Prefix } from "#lib/crypto/sha256.ts";
 import { sortInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
-import { type Attribute, type Attributes, isCustom, numberValue, sizeOf, withDate } from "./attributes.ts";
+import { type Attribute, type Attributes, numberValue, sizeOf, withDate } from "./attributes.ts";
 import { DERIVED, searchedAttributes } from "./derived-attributes.ts";
 import { type ManagedObject, objectRecord, STATE, settled, stateOf } from "./managed-object.ts";
 import { timeInId } from "./object-id.ts";
+import {
+  CLAIM_OF_ALL_NAMES,
+  claimKey,
+  foldersOf,
+  indexedIn,
+  indexKey,
+  indexKeys,
+  isDefaultName,
+  MAX_CLAIMS,
+  objectKey,
+  spellingsOf,
+} from "./object-index.ts";
 import { filterOf } from "./search-filter.ts";
 
-/** The attributes that clients search by. */
-const INDEXED: ReadonlySet<string> = new Set(["Name", "Object Group", "Alternative Name"]);
 const indexRecord = bytesRecord("kmip-index", 1);
 const NOTHING = new Uint8Array();
-const HASH_BYTES = 16;
 const MAX_FOUND = 10_000;
 const MAX_ID = 256;
 const LIST_PAGE = 1000;
+/** Repeating a longer search after every write would make the clients of a key pool conflict. */
+const MAX_REPEATED = 100;
 /** Limits for one message. A single search may examine the whole scope. */
 const MAX_EXAMINED = 10_000;
 const MAX_CHANGED_MIB = 8;
@@ -171,13 +179,31 @@ export class ObjectStore {
 
   /** Their IDs, the newest first. Destroyed objects are found only by their state. */
   async locate(search: Search): Promise<string[]> {
-    const found = await this.#search(search);
-    // A commit checks the objects that were found, but not that there were no others.
-    if (found.length < search.limit || search.offset > 0) this.#storage.requireConsistentLists();
+    const { found, candidates } = await this.#search(search);
+    // A commit checks the objects that were read, but the list may lack a skipped object's successor.
+    const hasSkipped = found.some((id, at) => id !== candidates[at]?.id);
+    const isAlwaysRepeated = candidates.length <= MAX_REPEATED || search.offset > 0;
+    if (
+      found.length < search.limit ||
+      (hasSkipped && (isAlwaysRepeated || (await this.#hasNewer(search, candidates))))
+    )
+      this.#storage.requireConsistentLists();
     return found;
   }
 
-  async #search({ criteria, offset, limit }: Search): Promise<string[]> {
+  /** Whether an object was created since the candidates were listed. Generated IDs sort by time. */
+  async #hasNewer({ criteria }: Search, candidates: readonly DatedId[]): Promise<boolean> {
+    const after = candidates.find(({ id, isCounted }) => !isCounted && !this.#changed.has(id))?.id;
+    if (after === undefined) return true;
+    const listed = new Set(candidates.map(({ id }) => id));
+    for (const folder of foldersOf(indexedIn(criteria))) {
+      const names = await this.#storage.list(folder, { after, limit: MAX_REPEATED });
+      if (names.some((name) => !listed.has(decodeURIComponent(name)))) return true;
+    }
+    return false;
+  }
+
+  async #search({ criteria, offset, limit }: Search): Promise<{ found: string[]; candidates: DatedId[] }> {
     if (this.#examined > MAX_EXAMINED)
       rejectKmip(
         "generalFailure",
@@ -209,7 +235,7 @@ export class ObjectStore {
         );
       found.push(id);
     }
-    return found;
+    return { found, candidates };
   }
 
   /** Names are unique (KMIP 1.4 §3.2). @param owner may already have it @throws KmipRejection */
@@ -218,7 +244,7 @@ export class ObjectStore {
       // A list is not checked at commit. Reading the claim makes concurrent claims of one name conflict.
       for (const spelling of spellingsOf(name)) this.#storage.get(claimKey(spelling));
       this.#storage.get(CLAIM_OF_ALL_NAMES);
-      const found = await this.#search({ criteria: [name], offset: 0, limit: 2 });
+      const { found } = await this.#search({ criteria: [name], offset: 0, limit: 2 });
       // The owner may share it with the other key of its pair.
       if (found.length > 0 && !found.some((id) => id === owner))
         rejectKmip("invalidField", "another object has this Name");
@@ -226,18 +252,16 @@ export class ObjectStore {
   }
 
   async #candidates(criteria: Attributes): Promise<DatedId[]> {
-    const usable = criteria.filter((one) => isIndexed(one) && isExact(one));
-    const indexed = usable.find((one) => one.name === "Name" && !isDefaultName(one)) ?? usable[0];
+    const indexed = indexedIn(criteria);
     await this.yieldIfBusy();
     const spellings = indexed ? spellingsOf(indexed) : [];
-    const folders = indexed ? spellings.map(indexFolder) : [OBJECTS];
     const isWanted = ({ name, value }: Attribute): boolean =>
       spellings.some((one) => one.name === name && sameValue(one.value, value));
     const changed = [...this.#changed.values()].filter(
       ({ attributes }) => !indexed || attributes.some(isWanted),
     );
     const dated = changed.map(({ id }) => this.#dated(id));
-    for (const folder of folders)
+    for (const folder of foldersOf(indexed))
       for await (const names of this.#pagesOf(folder))
         for (const name of names) {
           await this.yieldIfBusy();
@@ -303,60 +327,4 @@ function byteCount({ attributes, body }: Pick<ManagedObject, "attributes" | "bod
 function fieldCount({ attributes, body }: Pick<ManagedObject, "attributes" | "body">): number {
   const nested = ({ items }: Item): number => items.reduce((sum, one) => sum + 1 + nested(one), 0);
   return attributes.reduce((sum, { value }) => sum + nested(value), body ? nested(body) : 0);
-}
-
-const OBJECTS = "object/";
-
-/** An imported object may have any id. */
-function objectKey(id: string): string {
-  return OBJECTS + encodeURIComponent(id);
-}
-
-/** PyKMIP gives these names to every object that is registered without one. Others send "". */
-const DEFAULT_NAME =
-  /^(?:(?:Symmetric|Public|Private|Split) Key|Secret Data|Opaque Object|(?:X\.509 )?Certificate)?$/;
-
-function isDefaultName({ value }: Attribute): boolean {
-  const text = value.items.find(({ type }) => type === TYPE.text);
-  return DEFAULT_NAME.test(new TextDecoder().decode(text?.value));
-}
-
-/** The index has a name as its client encoded it, and the two fields may come in either order. */
-function spellingsOf(attribute: Attribute): Attributes {
-  const { name, value } = attribute;
-  if (isCustom(name) || value.items.length !== 2) return [attribute];
-  return [attribute, { ...attribute, value: item.structure("attributeValue", ...value.items.toReversed()) }];
-}
-
-function isIndexed({ name }: Attribute): boolean {
-  return INDEXED.has(name) || isCustom(name);
-}
-
-/** The index can find neither a range of dates nor a name without its type. */
-function isExact({ name, value }: Attribute): boolean {
-  return value.type !== TYPE.dateTime && (isCustom(name) || value.items.length !== 1);
-}
-
-function indexFolder({ name, value }: Attribute): string {
-  const described = encodeItem(value);
-  const hashed = concatBytes(utf8(`${name}\n`), described);
-  return `index/${sha256Prefix(hashed, HASH_BYTES).toHex()}/`;
-}
-
-function indexKey(attribute: Attribute, id: string): string {
-  return indexFolder(attribute) + encodeURIComponent(id);
-}
-
-/** Written whenever an object takes the name. Only the index says who has it now. */
-function claimKey(name: Attribute): string {
-  return `claim/${indexFolder(name)}last`;
-}
-
-/** Replaces more than `MAX_CLAIMS` claims, which could make a full batch too large for one log entry. */
-const CLAIM_OF_ALL_NAMES = "claim/all";
-const MAX_CLAIMS = 100;
-
-function indexKeys({ id, attributes }: ManagedObject): string[] {
-  const keys = attributes.filter(isIndexed).map((one) => indexKey(one, id));
-  return [...new Set(keys)];
 }

@@ -3,7 +3,6 @@ import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { fetchList, orEmpty } from "../../api/read.ts";
 import { uploadFile } from "../../api/transfer-file.ts";
-import { addWarnings } from "../../api/warnings.ts";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { FileButton } from "../../parts/file-button.tsx";
@@ -61,13 +60,7 @@ const COLUMNS: readonly Column<Scheduled>[] = [
 /** Newest first. A schedule whose storage fails does not hide the others. */
 async function scheduledSnapshots(): Promise<{ all: readonly Scheduled[]; failure: unknown }> {
   const read = (method: "GET" | "LIST", path: string) =>
-    orEmpty(
-      sendIfAllowed({ method, path, isQuiet: true }).then((response) => {
-        // A long list is truncated.
-        addWarnings(response.warnings);
-        return response;
-      }),
-    );
+    orEmpty(sendIfAllowed({ method, path, isQuiet: true }));
   const all: Scheduled[] = [];
   let failure: unknown;
   const add = async (schedule: string): Promise<void> => {
