@@ -52,6 +52,8 @@ const PREFIXED = /^(?:[A-Za-z][\w-]* +)?(?:[\w.-]+=)?"?([^\s";,=][^\s";,]*)"?;?$
 const MIN_KEY_LENGTH = 8;
 /** Other cookies are usually settings or IDs, which ordinary responses contain too. */
 const SESSION_COOKIE = /sess|sid|token|auth|key|jwt|secret/i;
+/** Longer than a UUID, and probably a secret whatever its name. */
+const LONG_COOKIE_LENGTH = 40;
 /** Each one slows the search of every response. */
 const MAX_COOKIES = 4;
 /** A shorter part of a list or pair could occur in a response by chance. */
@@ -81,11 +83,17 @@ function partsOf(placement: Placement, credential: string): readonly string[] {
 }
 
 function sessionCookiesIn(header: string): string[] {
-  const values = header.split(";").flatMap((cookie) => {
+  const cookies = header.split(";").map((cookie) => {
     const [, name = "", value = ""] = /^([^=]+)="?([^"]*)"?$/.exec(cookie.trim()) ?? [];
-    return SESSION_COOKIE.test(name) && value.length >= MIN_PART_LENGTH ? value : [];
+    return { name, value };
   });
-  return values.slice(0, MAX_COOKIES);
+  const named = cookies.filter(
+    ({ name, value }) => SESSION_COOKIE.test(name) && value.length >= MIN_PART_LENGTH,
+  );
+  const long = cookies
+    .filter(({ value }) => value.length >= LONG_COOKIE_LENGTH)
+    .sort((a, b) => b.value.length - a.value.length);
+  return [...new Set([...named, ...long])].slice(0, MAX_COOKIES).map(({ value }) => value);
 }
 
 function percentDecoded(text: string): string {

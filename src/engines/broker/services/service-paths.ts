@@ -126,8 +126,8 @@ function* ruleWarnings(approve: readonly string[] = []): Generator<string> {
   const unusual = approve.find((rule) => !COMMON_METHOD.test(rule));
   if (unusual !== undefined)
     yield `approve: ${unusual.split(" ", 1)[0]} is not a common HTTP method, so the rule may never match`;
-  if (approve.some((rule) => /[|,;()+{}]/.test(rule)))
-    yield "approve: only * is a wildcard. Characters such as | , ; ( ) + do not form lists or patterns, so write one rule for each path";
+  if (approve.some((rule) => /[^\p{L}\p{M}\d _.~/*%:@-]/u.test(rule.replace(/\?[\w.-]+=[\w.%&=-]*$/, ""))))
+    yield "approve: only * is a wildcard. Characters such as | , ; ( ) + ? $ do not form lists or patterns, so write one rule for each path";
 }
 
 function requireValidPort(host: string): void {

@@ -85,3 +85,8 @@ test("the number of redacted cookies is limited", () => {
   const header = Array.from({ length: 99 }, (_, at) => `sid${at}=0123456789abcdef${at}`).join("; ");
   assert.equal(innerSecretsOf(aService({ placeName: "Cookie" }), header).length, 4);
 });
+
+test("a long cookie is redacted whatever its name", () => {
+  const value = "0123456789".repeat(4);
+  assert.deepEqual(innerSecretsOf(aService({ placeName: "Cookie" }), `d=${value}; lang=en`), [value]);
+});

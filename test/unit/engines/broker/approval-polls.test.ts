@@ -35,8 +35,9 @@ test("another application's token does not see the approval", async () => {
   assert.equal(await isPending({ token: await token("program") }), false);
 });
 
-test("an approve rule with alternatives gets a warning", async () => {
-  const { core } = await aBroker();
-  const { warnings } = await core.post("broker/services/github", { approve: "POST /refund|cancel" });
-  assert.match(warnings.join(), /one rule for each path/);
-});
+for (const approve of ["POST /refund|cancel", "/refunds?", "/orders/$ID/refund"])
+  test(`the approve rule ${approve} gets a warning`, async () => {
+    const { core } = await aBroker();
+    const { warnings } = await core.post("broker/services/github", { approve });
+    assert.match(warnings.join(), /one rule for each path/);
+  });
