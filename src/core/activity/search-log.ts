@@ -177,6 +177,10 @@ class LogSearch {
   #stopWhenEnough(): void {
     if (this.#oldestMs >= this.#asked.query.beforeMs) return;
     const isLate = this.#monotonicMs() - this.#startedAtMs > MAX_WORK_MS;
-    if (isLate || this.#found.isEnough) this.#found.stopAt(this.#oldestMs);
+    if (!isLate && !this.#found.isEnough) return;
+    // The previous archive ends about then. A late search leaves it for the next page.
+    const clearMs = this.#oldestMs + 2 * DISORDER_MS;
+    const isClear = isLate && clearMs < this.#asked.query.beforeMs;
+    this.#found.stopAt(isClear ? clearMs : this.#oldestMs);
   }
 }
