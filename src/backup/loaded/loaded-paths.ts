@@ -1,6 +1,8 @@
 // sys/storage/raft/snapshot-load: loads a snapshot alongside the live data, to read and recover single items.
+
 import { bodyOf } from "#cluster/membership/paths/snapshot-paths.ts";
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
+import { limitWarning } from "#lib/base/list-pages.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
@@ -108,7 +110,7 @@ async function listScheduled(
   const all = await scheduled.list(call, name);
   const found = all.slice(0, MAX_LISTED);
   if (all.length > MAX_LISTED)
-    call.warn(`only the newest ${MAX_LISTED} of ${all.length} snapshots are listed`);
+    call.warn(limitWarning(MAX_LISTED, `load older snapshots of ${name} by their url`));
   return {
     data: { snapshots: found.map(({ url, takenMs }) => ({ url, taken_at: formatRfc3339(takenMs) })) },
   };

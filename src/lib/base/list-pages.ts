@@ -1,4 +1,4 @@
-// The warning on a list that a policy's `pagination_limit` has truncated, and how clients get the rest.
+// The warnings on a list that `pagination_limit` or a server limit has truncated, and how to get the rest.
 
 const TRUNCATED = /^pagination_limit shows only \d+ names: continue with after=(.+)$/s;
 const MAX_PAGES = 100_000;
@@ -10,6 +10,18 @@ interface Page {
 
 export function truncationWarning(names: readonly string[]): string {
   return `pagination_limit shows only ${names.length} names: continue with after=${names.at(-1)}`;
+}
+
+const AT_LIMIT = "the list stops at ";
+
+/** @param rest how to get the other entries */
+export function limitWarning(count: number, rest: string): string {
+  return `${AT_LIMIT}${count} entries, and there may be more: ${rest}`;
+}
+
+/** For clients that otherwise ignore the warnings of a read. */
+export function limitWarningsIn(warnings: Page["warnings"]): string[] {
+  return warnings?.filter((warning) => warning.startsWith(AT_LIMIT)) ?? [];
 }
 
 /** The `after` of the next page. `undefined`: the list is complete. */

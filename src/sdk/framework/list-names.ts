@@ -1,5 +1,7 @@
 // Helpers for "list", which returns one folder, and "scan", which returns names at any depth.
+
 import { utf8 } from "#lib/base/bytes.ts";
+import { limitWarning } from "#lib/base/list-pages.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
@@ -41,7 +43,7 @@ export function warnIfPageIsFull(
   { requested, most }: { readonly requested: number; readonly most: number },
 ): void {
   if (most !== requested && names.length >= most)
-    warn(`the list stops at ${most} entries, and there may be more: continue with after=${names.at(-1)}`);
+    warn(limitWarning(most, `continue with after=${names.at(-1)}`));
 }
 
 const MIN_BATCH = 100;

@@ -35,11 +35,15 @@ export async function fetchEntry(
   if (!isKv && before?.requestId && (before.data ?? before.auth) && !after?.requestId)
     throw new VaultFetchError(`${name}: the response is empty or not from the server`, 200);
   // A warning may say that a parameter, such as `alt_names`, was ignored.
-  for (const warning of new Set(after?.warnings).difference(new Set(before?.warnings)))
+  for (const warning of warningsOf(response).difference(warningsOf(entry.response)))
     logger.warn(`${name}: the server sent a warning`, { warning });
   return response;
 }
 
 function secretOf(response: VaultResponse | undefined): VaultSecret | undefined {
   return response?.kind === "names" ? undefined : response?.secret;
+}
+
+function warningsOf(response: VaultResponse | undefined): ReadonlySet<string> {
+  return new Set(response?.kind === "names" ? response.warnings : response?.secret?.warnings);
 }

@@ -1,5 +1,5 @@
 import { AWAITS_APPROVAL } from "#lib/base/awaits-approval.ts";
-import { nextPageAfter } from "#lib/base/list-pages.ts";
+import { limitWarningsIn, nextPageAfter } from "#lib/base/list-pages.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { namespace } from "../state/namespace.ts";
 import { isObject, type JsonObject, objectOf, parseJson, textOf, textsOf } from "./json.ts";
@@ -82,10 +82,10 @@ export const LONG_PAUSE_MS = 2000;
 export async function send(asked: Call): Promise<ApiResponse> {
   // A seal acts on the node that receives it, so it must not fail over to another one.
   const call = asked.path === "sys/seal" ? { address: "", ...asked } : asked;
-  if (call.isQuiet || call.isBackground) return responded(call);
-  addRecentRequest(call);
+  if (call.isBackground) return responded(call);
+  if (!call.isQuiet) addRecentRequest(call);
   const response = await responded(call);
-  if (!isReading(call)) addWarnings(response.warnings);
+  addWarnings(call.isQuiet || isReading(call) ? limitWarningsIn(response.warnings) : response.warnings);
   return response;
 }
 

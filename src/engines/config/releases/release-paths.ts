@@ -1,4 +1,5 @@
 // <mount>/releases/:application/:cluster/:namespace: publishes a draft and lists the release history.
+import { limitWarning } from "#lib/base/list-pages.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -33,6 +34,7 @@ const fields = {
   ),
   labels: textList("Labels of such instances, as their clients send them (apollo.label)."),
   limit: integer(`GET: maximum number of releases; default ${STANDARD_SHOWN}.`),
+  after: text("GET: the same as older_than."),
   older_than: integer("GET: return releases with lower numbers."),
 };
 type Fields = typeof fields;
@@ -60,13 +62,15 @@ export const releasePaths = [
 ];
 
 function newestFirst({ cachedStorage, storage, fields: given, warn }: ReadCall<Fields>): readonly Release[] {
-  const { limit = STANDARD_SHOWN, older_than: olderThan = 0 } = given;
+  const { limit = STANDARD_SHOWN, after = "", older_than: bound = 0 } = given;
+  if (!/^\d{0,15}$/.test(after)) throwInvalid("after: expected the number of a release");
+  const olderThan = Number(after) || bound;
   if (limit < 1 || limit > MAX_SHOWN) throwInvalid(`limit: expected a number from 1 to ${MAX_SHOWN}`);
   const place = findPlace(cachedStorage, given);
   const last = (place && findHead(cachedStorage, place)?.last) ?? 0;
   const newest = olderThan > 0 ? Math.min(last, olderThan - 1) : last;
   if (given.limit === undefined && newest > limit)
-    warn(`the list stops at ${limit} releases: continue with older_than=${newest - limit + 1}`);
+    warn(limitWarning(limit, `continue with after=${newest - limit + 1}`));
   const numbers = Array.from({ length: Math.min(limit, newest) }, (_, at) => newest - at);
   return place ? numbers.flatMap((number) => findRelease(storage, place, number) ?? []) : [];
 }

@@ -56,7 +56,7 @@ export type VaultResponse =
       isStatic?: boolean;
     }
   /** `folder` is the path from which the listed entries are read. */
-  | { kind: "names"; names: readonly string[]; folder: string; isKv2?: true }
+  | { kind: "names"; names: readonly string[]; folder: string; isKv2?: true; warnings?: readonly string[] }
   | {
       kind: "certificate";
       certificate: string;

@@ -1,6 +1,7 @@
 // Reads the dependencies of templates from Vault. Detects the version of the kv engine automatically.
+
 import { posix } from "node:path";
-import { allPages } from "#lib/base/list-pages.ts";
+import { allPages, limitWarningsIn } from "#lib/base/list-pages.ts";
 import { kindOf404 } from "#lib/base/not-found.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
@@ -129,12 +130,14 @@ export class VaultFetcher {
     if (names.length === 0 && (await this.#hasOtherVersion(dependency.path, isKv2)))
       return this.#list(dependency);
     const folder = isKv2 ? folderPath(path, mount) : `${path}/`;
+    const warnings = limitWarningsIn(pages.at(-1)?.warnings);
     // By bytes, as Go sorts.
     return {
       kind: "names",
       names: names.sort((a, b) => compareTexts(bytesOf(a), bytesOf(b))),
       folder,
       ...(isKv2 && { isKv2 }),
+      ...(warnings.length > 0 && { warnings }),
     };
   }
 

@@ -118,7 +118,7 @@ async function releasesAt(path: string, pages: number): Promise<JsonObject[]> {
   const all: JsonObject[] = [];
   for (let page = 0; page < pages; page++) {
     const last = all.at(-1);
-    const query = last ? { older_than: String(numberOf(last.release)) } : {};
+    const query = { limit: "50", ...(last && { older_than: String(numberOf(last.release)) }) };
     all.push(...listOf((await unless([404], dataAt(path, { query })))?.releases).map(objectOf));
   }
   return all;
@@ -127,7 +127,12 @@ async function releasesAt(path: string, pages: number): Promise<JsonObject[]> {
 export function HistoryPart({ mount, place, changes, onChange }: SettingsPartProps) {
   const [pages, setPages] = useState(1);
   const path = `${mount}releases/${place}`;
-  const { value: releases = [], error } = useLoaded(() => releasesAt(path, pages), [path, changes, pages]);
+  const { value: releases = [], error, reload } = useLoaded(() => releasesAt(path, pages), [path, changes]);
+  // A reload keeps the rows, and so the scroll position.
+  const showMore = (): void => {
+    setPages(pages + 1);
+    reload();
+  };
   const action = useAction();
   const goBack = (release: number, isCanary: boolean): Promise<void> =>
     action.run(async () => {
@@ -168,9 +173,7 @@ export function HistoryPart({ mount, place, changes, onChange }: SettingsPartPro
           </div>
         ))}
       </dl>
-      {numberOf(releases.at(-1)?.release) > 1 && (
-        <Button text={t.showMore} onClick={() => setPages(pages + 1)} />
-      )}
+      {numberOf(releases.at(-1)?.release) > 1 && <Button text={t.showMore} onClick={showMore} />}
     </Panel>
   );
 }
