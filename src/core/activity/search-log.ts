@@ -28,6 +28,7 @@ export interface LogQuery {
 
 /** Threads write entries at the end of a turn, so times in a file can be slightly out of order. */
 const DISORDER_MS = 1000;
+const PAGE_MARGIN_MS = 2 * DISORDER_MS;
 const MAX_WORK_MS = 3000;
 /** An archive can only be read from its start, so it is read completely or not at all. */
 const MAX_ARCHIVE_MS = 10_000;
@@ -124,7 +125,9 @@ class LogSearch {
   async #readArchive({ path, nextStartMs }: LogPart): Promise<void> {
     // Copied archives look recent. Those that are probably too old get no extra time.
     const deadlineMs =
-      this.#startedAtMs + MAX_WORK_MS + (this.#isDoneBefore(nextStartMs) ? 0 : MAX_ARCHIVE_MS);
+      this.#startedAtMs +
+      MAX_WORK_MS +
+      (this.#isDoneBefore(nextStartMs + PAGE_MARGIN_MS) ? 0 : MAX_ARCHIVE_MS);
     const { beforeMs } = this.#asked.query;
     let firstMs: number | undefined;
     try {
@@ -179,7 +182,7 @@ class LogSearch {
     const isLate = this.#monotonicMs() - this.#startedAtMs > MAX_WORK_MS;
     if (!isLate && !this.#found.isEnough) return;
     // The previous archive ends about then. A late search leaves it for the next page.
-    const clearMs = this.#oldestMs + 2 * DISORDER_MS;
+    const clearMs = this.#oldestMs + PAGE_MARGIN_MS;
     const isClear = isLate && clearMs < this.#asked.query.beforeMs;
     this.#found.stopAt(isClear ? clearMs : this.#oldestMs);
   }
