@@ -13,4 +13,4 @@ resources:
 images:
   - name: coffer
     newName: coffer
-    newTag: 0.2.0
+    newTag: 0.3.0

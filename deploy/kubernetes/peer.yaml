@@ -120,7 +120,7 @@ spec:
                   matchLabels: *labels
       containers:
         - name: vault
-          image: coffer:0.2.0
+          image: coffer:0.3.0
           imagePullPolicy: IfNotPresent
           args: [server]
           securityContext:
