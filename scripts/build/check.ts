@@ -12,9 +12,10 @@ const MAX_OUTPUT = 10_000_000;
 
 const steps: Step[] = [
   { name: "style (Biome)", args: ["node_modules/@biomejs/biome/bin/biome", "check", "."] },
+  { name: "comment width", args: ["scripts/build/check-comment-width.ts"] },
   { name: "types (tsc)", args: ["node_modules/typescript/bin/tsc", "-p", "."] },
   {
-    name: "types of the web page (tsc)",
+    name: "types of the web UI (tsc)",
     args: ["node_modules/typescript/bin/tsc", "-p", "src/apps/ui"],
   },
   {

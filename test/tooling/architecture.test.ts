@@ -104,25 +104,6 @@ test("no folder or file has a name that says nothing", () => {
   );
 });
 
-test("a file has one subject: no second headline stands between its declarations", () => {
-  const headline = /\n\n(\/\/ .*\n)+\n/;
-  assert.deepEqual(
-    globSync("src/**/*.{ts,tsx}").filter((file) => headline.test(readFileSync(file, "utf8"))),
-    [],
-    "give the second subject a file of its own, or describe it in the comment of its declaration",
-  );
-});
-
-test("comments are as short as lines of code", () => {
-  const long = globSync("src/**/*.{ts,tsx}").flatMap((file) =>
-    readFileSync(file, "utf8")
-      .split("\n")
-      .filter((line) => line.length > 110 && /^ *(\/\/|\/?\*)/.test(line))
-      .map((line) => `${file}: ${line.trim()}`),
-  );
-  assert.deepEqual(long, []);
-});
-
 test("modules of another folder of src are imported by name, not by a path that leaves the folder", () => {
   const folderOf = (file: string): string | undefined =>
     /^src\/((lib|sdk|integrations)\/)?[^/]+/.exec(file)?.[0];

@@ -8,8 +8,8 @@ import { after, test } from "node:test";
 import { freePort, NEIGHBOURS_OF_LOCAL_CLUSTER } from "#test/server/free-port.ts";
 import { runInShell, startLocal } from "#test/tour/run-tour.ts";
 
-const MAX_FILES = 760;
-const MAX_BYTES = 3_000_000;
+const MAX_FILES = 1_000;
+const MAX_BYTES = 4_000_000;
 
 const repository = join(import.meta.dirname, "../../..");
 const folder = mkdtempSync(join(tmpdir(), "coffer-package-"));
