@@ -5,6 +5,7 @@ const NODE_TEST = ["--disable-proto=delete", "--test", "--test-timeout=180000"];
 const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
   test: {
     "": ["scripts/test/test.ts"],
+    "--slowest": ["scripts/test/slowest-files.ts"],
     "--containers": ["scripts/test/test-containers.ts"],
     "--packages": ["scripts/test/test-packages.ts"],
     "--kubernetes": ["scripts/test/kubernetes-node.ts"],

@@ -1,7 +1,10 @@
-// Most test files are small: half of their time went into loading Coffer, each in a process of its own.
+// Runs many test files in one process, because loading Coffer costs more than most files' tests.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+
+/** Starts the names of generated tests, which the totals omit. */
+export const BOOKKEEPING = "[runner]";
 
 const FILES_A_PROCESS = 20;
 
@@ -39,14 +42,18 @@ export function shareProcesses(files: readonly string[], folder: string): readon
   return [...modules, ...own];
 }
 
-/** Some files wait while they load, for a fake server or a key. No other file's tests begin meanwhile: tests run one after another. */
+/** The first test holds back all others, because some files await a fake server or a key while they load. */
 function loading(files: readonly string[]): string {
-  const urls = files.map((file) => pathToFileURL(resolve(file)).href);
+  const entries = files.map((file) => [file, pathToFileURL(resolve(file)).href]);
   return `import { test } from "node:test";
+import { startTiming } from ${JSON.stringify(import.meta.resolve("./cpu-time.ts"))};
 const loaded = Promise.withResolvers();
-test("${files.length} files are loaded", () => loaded.promise);
+test("${BOOKKEEPING} load ${files.length} files", () => loaded.promise);
 try {
-  for (const url of ${JSON.stringify(urls)}) await import(url);
+  for (const [file, url] of ${JSON.stringify(entries)}) {
+    test("${BOOKKEEPING} " + file, () => startTiming(file));
+    await import(url);
+  }
   loaded.resolve();
 } catch (error) {
   loaded.reject(error);

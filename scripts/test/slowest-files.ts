@@ -1,45 +1,24 @@
-// Where the time of `npm test` went, from what processor-time.ts wrote down.
-import { basename, relative } from "node:path";
+// `npm test -- --slowest [filter ...]`: the most expensive files in the last run of each suite.
+import { globSync, readFileSync } from "node:fs";
+import { isAbsolute } from "node:path";
 
-const SHOWN = 15;
+const SHOWN = 25;
 
-interface Timed {
-  readonly file: string;
-  readonly seconds: number;
-}
+const filters = process.argv.slice(2);
+const runs = globSync(".cache/test-times/*.tsv").sort();
+if (runs.length === 0) console.log("No times are recorded. Run npm test first.");
 
-/** @param book a line for each process: seconds, tab, path. @returns the text to print; nothing for a few files */
-export function slowestFiles(book: string): string {
-  const files = book.split("\n").flatMap(timed);
-  if (files.length <= SHOWN) return "";
-  const total = files.reduce((sum, { seconds }) => sum + seconds, 0);
-  const slowest = files.toSorted((a, b) => b.seconds - a.seconds).slice(0, SHOWN);
-  return [
-    `\nProcessor time: ${Math.round(total)} s. By folder:\n`,
-    ...byFolder(files).map(line),
-    `\nThe ${SHOWN} that cost most:\n`,
-    ...slowest.map(line),
-  ].join("");
-}
-
-function timed(text: string): Timed[] {
-  const [seconds, path] = text.split("\t");
-  if (path === undefined) return [];
-  // Small files share a process, which is a module outside the checkout.
-  const near = relative(process.cwd(), path);
-  return [{ file: near.startsWith("..") ? `small files/${basename(path)}` : near, seconds: Number(seconds) }];
-}
-
-/** `test/unit/raft`, `test/integration/cluster` and so on, the longest first. */
-function byFolder(files: readonly Timed[]): Timed[] {
-  const sums = new Map<string, number>();
-  for (const { file, seconds } of files) {
-    const folder = file.startsWith("small files") ? "small files" : file.split("/").slice(0, 2).join("/");
-    sums.set(folder, (sums.get(folder) ?? 0) + seconds);
-  }
-  return Array.from(sums, ([file, seconds]) => ({ file, seconds })).sort((a, b) => b.seconds - a.seconds);
-}
-
-function line({ file, seconds }: Timed): string {
-  return `${seconds.toFixed(1).padStart(7)} s  ${file}\n`;
+for (const run of runs) {
+  const files = Array.from(
+    readFileSync(run, "utf8").matchAll(/^(.+)\t(.+)\t(.+)$/gm),
+    ([, cpu, elapsed, file = ""]) => ({
+      cpu: Number(cpu),
+      elapsed: Number(elapsed),
+      file: isAbsolute(file) ? "(loading a shared process)" : file,
+    }),
+  ).filter(({ file }) => filters.length === 0 || filters.some((word) => file.includes(word)));
+  const total = files.reduce((sum, { cpu }) => sum + cpu, 0);
+  console.log(`\n${run}: ${Math.round(total)} s of CPU time\n    CPU  Elapsed`);
+  for (const { cpu, elapsed, file } of files.toSorted((a, b) => b.cpu - a.cpu).slice(0, SHOWN))
+    console.log(`${cpu.toFixed(1).padStart(7)}${elapsed.toFixed(1).padStart(9)}  ${file}`);
 }

@@ -41,7 +41,8 @@ const NIGHTLY = [
 ];
 
 /** `npm test` runs the first, CI the first two. */
-export type Suite = "everyday" | "others" | "nightly";
+export const SUITES = ["everyday", "others", "nightly"] as const;
+type Suite = (typeof SUITES)[number];
 
 export type Part = "units" | "nodes" | "alone";
 

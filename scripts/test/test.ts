@@ -1,106 +1,107 @@
-// `npm test`: what everybody runs before a commit, in a few minutes on two cores (suites.ts).
-// `npm test -- filter ...`: every test file whose path contains a filter. `--others`, `--nightly`: those suites.
-// Slow suites are commands of their own; what runs here is their short form.
+// `npm test`: the everyday suite, or the suites that flags such as `--cluster` name (suites.ts).
+// `npm test -- filter ...`: every test file whose path contains a filter. Other flags go to Node's test runner.
 import { spawn, spawnSync } from "node:child_process";
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { copyFileSync, globSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { SHARED_BROWSER, startSharedBrowser, withoutBrowser } from "#test/browser/browser.ts";
-import { SHARED_SERVER, startPageServer } from "#test/browser/server-with-page.ts";
+import { appendResults, REPORTER, readResults, summarize } from "./results.ts";
 import { shareProcesses } from "./shared-processes.ts";
-import { slowestFiles } from "./slowest-files.ts";
-import { type Part, partOf, type Suite, suiteOf } from "./suites.ts";
+import { type Part, partOf, SUITES, suiteOf } from "./suites.ts";
 
-const FAILED = "failed.txt";
-
-const SUITES: readonly Suite[] = ["others", "nightly"];
-const words = process.argv.slice(2);
-const filters = words.filter((word) => !word.startsWith("--"));
-const suite = SUITES.find((name) => words.includes(`--${name}`)) ?? "everyday";
-const flags = words.filter((word) => word.startsWith("--") && word !== `--${suite}`);
-const all = globSync("test/**/*.test.ts").sort();
-const files = all.filter(isAskedFor);
-
-if (files.length === 0) {
-  console.error(`no test file matches ${filters.join(" ")}`);
-  process.exit(1);
-}
-if (filters.length === 0)
-  console.log(`${files.length} of ${all.length} test files; CONTRIBUTING.md lists the other suites\n`);
-
-/** Servers that tests start ask no cloud's machine who they are, unless a test names a fake one. */
+/** Test servers query no cloud metadata service, unless a test names a fake one. */
 const NO_CLOUD = {
   AWS_EC2_METADATA_SERVICE_ENDPOINT: "off",
   AZURE_POD_IDENTITY_AUTHORITY_HOST: "off",
   GCE_METADATA_HOST: "off",
 };
+/** More processes than cores, because tests wait for databases, elections and timers. */
+const CONCURRENCY: Readonly<Record<Part, number>> = {
+  units: availableParallelism() + 1,
+  nodes: availableParallelism() + 2,
+  alone: 1,
+};
+const OWN_FLAGS = [...SUITES, "verbose", "list"].map((name) => `--${name}`);
 
-/** For each run a folder with what failed and the modules of shared processes. */
-const runs = mkdtempSync(join(tmpdir(), "coffer-tests-"));
-const times = join(runs, "times");
-writeFileSync(times, "");
+const words = process.argv.slice(2);
+const filters = words.filter((word) => !word.startsWith("--"));
+const flags = words.filter((word) => word.startsWith("--") && !OWN_FLAGS.includes(word));
+const suites = SUITES.filter((name) => words.includes(`--${name}`));
+if (suites.length === 0) suites.push("everyday");
+const all = globSync("test/**/*.test.ts").sort();
+const files = all.filter((file) =>
+  filters.length > 0 ? filters.some((word) => file.includes(word)) : suites.includes(suiteOf(file)),
+);
 
-const needsPage = !withoutBrowser && files.some((file) => file.startsWith("test/integration/apps/ui/"));
-const browser = needsPage ? await startSharedBrowser() : undefined;
-const pageServer = needsPage ? await startPageServer() : undefined;
+if (files.length === 0) {
+  console.error(`no test file matches ${filters.join(" ")}`);
+  process.exitCode = 1;
+} else if (words.includes("--list")) console.log(files.join("\n"));
+else await runAll();
 
-const cores = availableParallelism();
-const parts = Object.groupBy(files, partOf);
-const codes = [
-  // Some wait for real databases and clocks.
-  await run("units", cores + 1),
-  // They wait for each other's processes, and some for minutes until servers look again: more of them keep all cores at work.
-  await run("nodes", cores + 2),
-  await run("alone", 1),
-];
-await browser?.close();
-await pageServer?.[Symbol.asyncDispose]();
-process.exitCode = codes.find((code) => code !== 0) ?? 0;
-process.stdout.write(slowestFiles(readFileSync(times, "utf8")));
-// Those of an earlier run have long left the screen.
-const failed = globSync(`*/${FAILED}`, { cwd: runs });
-if (failed.length > 1) for (const file of failed) process.stdout.write(readFileSync(join(runs, file)));
-rmSync(runs, { recursive: true });
+async function runAll(): Promise<void> {
+  if (filters.length === 0)
+    console.log(`${files.length} of ${all.length} test files; CONTRIBUTING.md lists the other suites`);
+  await using cleanup = new AsyncDisposableStack();
+  const folder = cleanup.use(mkdtempDisposableSync(join(tmpdir(), "coffer-tests-"))).path;
+  const env = {
+    NODE_COMPILE_CACHE: resolve(".cache/compile"),
+    ...process.env,
+    ...NO_CLOUD,
+    ...(await startWebUi(cleanup)),
+    COFFER_TEST_TIMES: join(folder, "times"),
+    COFFER_TEST_RESULTS: join(folder, "results"),
+  };
+  writeFileSync(env.COFFER_TEST_TIMES, "");
+  for (const part of ["units", "nodes", "alone"] as const)
+    if (!(await runPart(part, folder, env))) process.exitCode = 1;
 
-function isAskedFor(file: string): boolean {
-  if (filters.length > 0) return filters.some((word) => file.includes(word));
-  return suiteOf(file) === suite;
+  mkdirSync(".cache/test-times", { recursive: true });
+  const name = filters.length > 0 ? "filtered" : suites.join("-");
+  copyFileSync(env.COFFER_TEST_TIMES, `.cache/test-times/${name}.tsv`);
+  const results = readResults(env.COFFER_TEST_RESULTS);
+  if (process.exitCode && results.failed.length === 0) results.failed.push("the test runner stopped early");
+  if (process.env.COFFER_TEST_RESULTS) appendResults(process.env.COFFER_TEST_RESULTS, results);
+  console.log(`\n${summarize(results)}`);
 }
 
-/** Each process loads much of Coffer: found by name and compiled once, that takes a quarter less. */
-function run(part: Part, atOnce: number): Promise<number> {
-  const some = parts[part];
-  if (some === undefined) return Promise.resolve(0);
-  // After a change the first start puts the program together. All the first tests would do that at once, until their servers are late.
+/** @returns the variables by which web UI tests find their shared browser and server */
+async function startWebUi(cleanup: AsyncDisposableStack): Promise<NodeJS.ProcessEnv> {
+  if (!files.some((file) => file.startsWith("test/integration/apps/ui/"))) return {};
+  // Playwright takes longer to load than most test files take to run.
+  const { SHARED_BROWSER, startSharedBrowser, withoutBrowser } = await import("#test/browser/browser.ts");
+  if (withoutBrowser) return {};
+  const { SHARED_SERVER, startPageServer } = await import("#test/browser/server-with-page.ts");
+  const server = cleanup.use(await startPageServer());
+  const browser = cleanup.adopt(await startSharedBrowser(), (started) => started.close());
+  return { [SHARED_BROWSER]: browser.wsEndpoint(), [SHARED_SERVER]: server.address };
+}
+
+/** @returns whether all its files passed */
+async function runPart(part: Part, folder: string, env: NodeJS.ProcessEnv): Promise<boolean> {
+  const some = files.filter((file) => partOf(file) === part);
+  if (some.length === 0) return true;
+  console.log(`${part}: ${some.length} file(s)`);
+  // The first start after a change rebuilds the bundle, which the first tests would otherwise all do at once.
   if (part !== "units") spawnSync("bin/coffer", ["version"]);
-  const folder = join(runs, part);
-  mkdirSync(folder);
-  const toRun = part === "alone" ? some : shareProcesses(some, folder);
   const reporters = Object.entries({
-    spec: "stdout",
-    "./scripts/test/failed-tests.ts": join(folder, FAILED),
+    ...(words.includes("--verbose")
+      ? { spec: "stdout", [REPORTER]: join(folder, "unused") }
+      : { [REPORTER]: "stdout" }),
     // Some nightly files run for longer than the deadline.
     ...(some.every((file) => suiteOf(file) !== "nightly") && { "./scripts/test/file-deadline.ts": "stderr" }),
   }).flatMap(([reporter, to]) => [`--test-reporter=${reporter}`, `--test-reporter-destination=${to}`]);
   const runner = spawn(
     process.execPath,
     [
-      ...["--import=./test/support/resolve-modules.ts", "--import=./scripts/test/processor-time.ts"],
+      ...["--import=./test/support/resolve-modules.ts", "--import=./scripts/test/cpu-time.ts"],
       ...["--disable-proto=delete", "--no-warnings"],
-      ...["--test", "--test-timeout=180000", `--test-concurrency=${atOnce}`],
-      ...[...reporters, ...flags, ...toRun],
+      ...["--test", "--test-timeout=180000", `--test-concurrency=${CONCURRENCY[part]}`],
+      ...[...reporters, ...flags],
+      ...(part === "alone" ? some : shareProcesses(some, folder)),
     ],
-    {
-      stdio: "inherit",
-      env: {
-        NODE_COMPILE_CACHE: resolve(".cache/compile"),
-        ...process.env,
-        ...NO_CLOUD,
-        ...(browser && { [SHARED_BROWSER]: browser.wsEndpoint() }),
-        ...(pageServer && { [SHARED_SERVER]: pageServer.address }),
-        COFFER_TEST_TIMES: times,
-      },
-    },
+    { stdio: "inherit", env },
   );
-  return new Promise((ended) => runner.on("exit", (code) => ended(code ?? 1)));
+  const [code] = await once(runner, "exit");
+  return code === 0;
 }
