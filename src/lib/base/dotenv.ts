@@ -19,7 +19,7 @@ export function fitsSingleQuotes(text: string): boolean {
 
 /**
  * A value for a `.env` file. Shells, python-dotenv and Node agree on no escape, so it has escapes only if
- * neither kind of quotes keeps it unchanged. docs/integrate/templates.md lists who reads those values.
+ * neither kind of quotes keeps it unchanged.
  */
 export function dotenvValue(text: string): string {
   if (BARE.test(text)) return text;

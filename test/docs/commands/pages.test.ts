@@ -45,6 +45,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   "secrets/kubernetes.md": "a cluster of Kubernetes",
   "operate/lost-seal.md": "a sealed cluster",
   "get-started/migrate-from-vault.md": "test/integration/server/vault-import.test.ts",
+  "reference/vault-import.md": "test/integration/server/vault-import.test.ts",
   "secrets/nomad.md": "a server of Nomad",
   "reference/performance.md": "benches that take minutes",
   "auth/oidc.md": "test/docs/oidc.test.ts",

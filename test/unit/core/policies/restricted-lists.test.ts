@@ -155,7 +155,7 @@ for (const [limit, expected] of [
   ["-1", 403],
   ["many", 403],
 ] as const)
-  test(`under the lowest pagination_limit, limit=${limit} gives ${expected}`, async () => {
+  test(`CL-2.6.1: under the lowest pagination_limit, limit=${limit} gives ${expected}`, async () => {
     const { list } = await withPolicies({
       p: lists("pagination_limit = 4"),
       q: lists("pagination_limit = 2"),
