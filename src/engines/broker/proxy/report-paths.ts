@@ -23,7 +23,7 @@ const useFields = {
 export const reportPaths = [
   definePath<BrokerMount>()(listFields, {
     pattern: "proxy/uses",
-    summary: "Report uses of cached credentials. Only proxies of version 0.1.0 need this.",
+    summary: "Report uses of cached credentials. Deprecated: current proxies do not call it.",
     operations: { update: writes(reportAll) },
   }),
   definePath<BrokerMount>()(useFields, {
