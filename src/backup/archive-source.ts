@@ -7,8 +7,9 @@ import { ROOT_KEY_KEY } from "#core/state/seal-keys.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { isArchived } from "#storage/key-areas.ts";
 import type { KvReader } from "#storage/kv-store.ts";
+import { isCorruption } from "#storage/level/level-database.ts";
 import type { PageSize } from "#storage/level/level-ranges.ts";
-import { isCorruption, type RecordSnapshot } from "#storage/level/record-snapshot.ts";
+import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
 import type { ArchivedState, LogTail } from "#storage/snapshot/write-archive.ts";
 import {
   APPLIED_STATE_KEY,

@@ -1,4 +1,5 @@
 // The port to replicated state: the result of all applied entries.
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 
 export interface StoredValue {
   /** Version of the write that created it. */
@@ -37,8 +38,8 @@ export interface KvReader {
 export interface KvSnapshot extends KvReader, AsyncDisposable {}
 
 export interface KvStore extends KvReader {
-  /** A view that later writes do not change. */
-  snapshot(): KvSnapshot;
+  /** A view that later writes do not change. Its reads throw a VaultError after too many of them. */
+  snapshot(): MaybePromise<KvSnapshot>;
 }
 
 const PAGE_BYTES = 1024 * 1024;
@@ -64,9 +65,19 @@ export async function* entryPages(
   }
 }
 
+/** Below these, UTF-16 and UTF-8 have the same order. */
+const HIGH_UNITS = /[\ud800-\uffff]/;
+
 /** Orders keys as the store does: by their UTF-8 bytes. */
 export function compareKeys(one: string, other: string): number {
-  return Buffer.compare(Buffer.from(one), Buffer.from(other));
+  if (HIGH_UNITS.test(one) && HIGH_UNITS.test(other))
+    return Buffer.compare(Buffer.from(one), Buffer.from(other));
+  return one < other ? -1 : Number(one !== other);
+}
+
+/** The first possible key after `key`. */
+export function keyAfter(key: string): string {
+  return `${key}\u0000`;
 }
 
 const LAST_LETTER = 0x10ffff;

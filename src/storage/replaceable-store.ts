@@ -1,4 +1,5 @@
 // A store that can be replaced while it is being read, when another node's snapshot is installed.
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { ChildRange, EntryRange, KeyRange, KvSnapshot, KvStore, StoredValue } from "./kv-store.ts";
 
 export class ReplaceableStore<S extends KvStore> implements KvStore {
@@ -35,7 +36,7 @@ export class ReplaceableStore<S extends KvStore> implements KvStore {
     return this.#read((store) => store.children(range));
   }
 
-  snapshot(): KvSnapshot {
+  snapshot(): MaybePromise<KvSnapshot> {
     return this.#current.snapshot();
   }
 

@@ -148,7 +148,7 @@ export class Attempt {
   /** The snapshot is closed before any commit, because of a LevelDB defect (docs/decisions/leveldb.md). */
   async retryOnSnapshot(): Promise<{ attempt: Attempt; result: CoreResponse }> {
     const { store } = this.#dependencies;
-    await using snapshot = store.snapshot();
+    await using snapshot = await store.snapshot();
     const attempt = this.retry(snapshot);
     const result = await attempt.respond();
     attempt.transaction.continueOn(store);

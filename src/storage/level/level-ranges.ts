@@ -1,39 +1,22 @@
 // Ordered walks over LevelDB. Every walk has a limit; listing one level of a tree skips the keys below it.
-import type { Level } from "level";
+
 import {
   type ChildRange,
   type EntryRange,
   endOfPrefix,
   type KeyRange,
+  keyAfter,
   type StoredValue,
   valueBytesOf,
 } from "../kv-store.ts";
 import type { RawRecord } from "../state/applied-state.ts";
 import { decodeStored } from "../state/stored-value.ts";
+import type { IteratorSource, Walk } from "./level-database.ts";
 
-/** The type of Level in Node; the browser's has no compactRange, so the package's type omits it. */
-export type LevelDatabase = Level<string, Uint8Array> & {
-  compactRange(start: string, end: string): Promise<void>;
-};
+type Range = Omit<KeyRange, "limit">;
 
-export interface LevelReadOptions {
-  snapshot?: ReturnType<LevelDatabase["snapshot"]>;
-}
-
-interface Bounds {
-  gt?: string;
-  gte?: string;
-  lt?: string;
-}
-
-function bounds({ prefix, after, limit }: KeyRange): Bounds & { limit: number } {
-  return { ...(after === undefined ? { gte: prefix } : { gt: after }), ...upTo(prefix), limit };
-}
-
-/** Level accepts no `undefined` for a bound. */
-export function upTo(prefix: string): Bounds {
-  const lt = endOfPrefix(prefix);
-  return lt === undefined ? {} : { lt };
+function walkOf({ prefix, after }: Range, readBytes = READ_AHEAD_BYTES): Walk {
+  return { from: after === undefined ? prefix : keyAfter(after), before: endOfPrefix(prefix), readBytes };
 }
 
 /** A page is complete at either limit; a larger record gets its own page. */
@@ -42,34 +25,13 @@ export interface PageSize {
   readonly records: number;
 }
 
-export interface RecordIterator {
-  seek(key: string): void;
-  nextv(count: number): Promise<RawRecord[]>;
-  close(): Promise<void>;
-}
-
-/**
- * An iterator that may stay open for long. The binding's iterators hold a LevelDB snapshot, during which
- * compaction can reorder the versions of a key (docs/decisions/leveldb.md). LevelDB's iterator needs none: it
- * keeps its own tables. So it gets an explicit snapshot, which is released at once.
- * @param bytes a read returns once it has this many
- */
-export function pinnedIterator(database: LevelDatabase, range: Bounds, bytes: number): RecordIterator {
-  const snapshot = database.snapshot();
-  const iterator = database.iterator({ ...range, snapshot, fillCache: false, highWaterMarkBytes: bytes });
-  // The iterator calls these around each read, and `ref` throws once the snapshot is closed.
-  Object.assign(snapshot, { ref(): void {}, unref(): void {} });
-  void snapshot.close();
-  return iterator;
-}
-
 /** Raw records as of the request for the first page. */
 export async function* pagesOf(
-  database: LevelDatabase,
-  range: Bounds,
+  source: IteratorSource,
+  range: Range,
   { bytes, records }: PageSize,
 ): AsyncIterable<readonly RawRecord[]> {
-  const iterator = pinnedIterator(database, range, bytes);
+  const iterator = source.iterator(walkOf(range, bytes));
   try {
     for (;;) {
       const page = await iterator.nextv(records);
@@ -82,27 +44,30 @@ export async function* pagesOf(
 }
 
 /** Each page costs a round trip to another thread. */
-const READ_AHEAD = { fillCache: false, highWaterMarkBytes: 256 * 1024 };
+const READ_AHEAD_BYTES = 256 * 1024;
 /** Keys that are read at a time. */
 const MIN_AHEAD = 64;
 const MAX_AHEAD = 1024;
 
-export function keysOf(
-  database: LevelDatabase,
-  range: KeyRange,
-  options: LevelReadOptions,
-): Promise<string[]> {
-  return database.keys({ ...bounds(range), ...options, ...READ_AHEAD }).all();
+export async function keysOf(source: IteratorSource, range: KeyRange): Promise<string[]> {
+  const keys: string[] = [];
+  const iterator = source.iterator({ ...walkOf(range), limit: range.limit, isKeysOnly: true });
+  try {
+    while (keys.length < range.limit) {
+      const rows = await iterator.nextv(MAX_AHEAD);
+      if (rows.length === 0) break;
+      for (const [key] of rows) keys.push(key);
+    }
+  } finally {
+    await iterator.close();
+  }
+  return keys.slice(0, range.limit);
 }
 
-export async function entriesOf(
-  database: LevelDatabase,
-  range: EntryRange,
-  options: LevelReadOptions,
-): Promise<[string, StoredValue][]> {
+export async function entriesOf(source: IteratorSource, range: EntryRange): Promise<[string, StoredValue][]> {
   const { limit, maxBytes = Number.POSITIVE_INFINITY } = range;
   const entries: [string, StoredValue][] = [];
-  const iterator = database.iterator({ ...bounds(range), ...options, ...READ_AHEAD });
+  const iterator = source.iterator({ ...walkOf(range), limit });
   try {
     for (let total = 0; entries.length < limit && total < maxBytes; ) {
       const rows = await iterator.nextv(MAX_AHEAD);
@@ -114,23 +79,14 @@ export async function entriesOf(
   } finally {
     await iterator.close();
   }
-  return entries;
+  return entries.slice(0, limit);
 }
 
-/** Reads ahead in pages and seeks past a folder as soon as its name is known. */
-export async function childrenOf(
-  database: LevelDatabase,
-  range: ChildRange,
-  options: LevelReadOptions,
-): Promise<string[]> {
+/** Reads ahead in pages, and seeks past the folder in which a page ends. */
+export async function childrenOf(source: IteratorSource, range: ChildRange): Promise<string[]> {
   const { prefix, limit } = range;
   const names: string[] = [];
-  const iterator = database.keys({
-    gte: prefix,
-    ...upTo(prefix),
-    ...options,
-    ...READ_AHEAD,
-  });
+  const iterator = source.iterator({ ...walkOf({ prefix }), isKeysOnly: true });
   let ahead = MIN_AHEAD;
   try {
     if (range.after !== undefined) iterator.seek(behind(prefix, range.after));
@@ -148,22 +104,22 @@ export async function childrenOf(
   return names;
 }
 
-/** Adds names of a page. @returns the folder at which to stop reading and jump, if any */
+/** Adds names of a page. @returns the folder in which it ends, if any */
 function takeNames(
-  page: readonly string[],
+  page: readonly RawRecord[],
   prefix: string,
   into: { names: string[]; limit: number },
 ): string | undefined {
-  for (const key of page) {
+  for (const [key] of page) {
     if (into.names.length >= into.limit) return undefined;
     const rest = key.slice(prefix.length);
     const slash = rest.indexOf("/");
     const name = slash < 0 ? rest : rest.slice(0, slash + 1);
     if (name === "" || into.names.at(-1) === name) continue;
     into.names.push(name);
-    if (slash >= 0) return name;
   }
-  return undefined;
+  const last = into.names.at(-1);
+  return last?.endsWith("/") ? last : undefined;
 }
 
 /**
@@ -172,5 +128,5 @@ function takeNames(
  */
 function behind(prefix: string, name: string): string {
   const slash = name.indexOf("/");
-  return slash < 0 ? `${prefix}${name}\u0000` : `${prefix}${name.slice(0, slash)}0`;
+  return slash < 0 ? keyAfter(prefix + name) : `${prefix}${name.slice(0, slash)}0`;
 }

@@ -1,7 +1,9 @@
 // The tables of a LevelDB directory, as its manifest lists them: a crash may leave half-written files.
+import { join } from "node:path";
 import { concatBytes } from "#lib/base/bytes.ts";
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { hasChecksum, VarintReader } from "./table-bytes.ts";
+import { type KeyVersion, keyVersionOf } from "./table-format.ts";
 
 // The manifest is a log of edits (LevelDB's doc/log_format.md, db/version_edit.cc).
 const BLOCK_BYTES = 32_768;
@@ -15,8 +17,50 @@ const COMPACT_POINTER = 5;
 const DELETED_FILE = 6;
 const NEW_FILE = 7;
 
+export interface LiveTable {
+  readonly path: string;
+  /** Files are numbered in the order of their creation. */
+  readonly number: number;
+  readonly level: number;
+  readonly first: KeyVersion;
+  readonly last: KeyVersion;
+}
+
+interface Tables {
+  readonly tables: readonly LiveTable[];
+  /** A manifest that lost its last edits names a log or a table that LevelDB has deleted. */
+  readonly log?: string;
+  readonly isComplete: boolean;
+  /** The manifest or the file that names it, if it is missing or corrupt. */
+  readonly damagedFile: string | undefined;
+}
+
+/** `undefined`: the file that names the manifest is missing. */
+export function manifestName(disk: Disk, directory: string): string | undefined {
+  const current = join(directory, "CURRENT");
+  if (!disk.exists(current)) return undefined;
+  // A corrupt file may not be valid UTF-8.
+  return new TextDecoder().decode(contentOf(disk, current, fileReader())).trim();
+}
+
+export function tablesOf(disk: Disk, directory: string): Tables {
+  const name = manifestName(disk, directory);
+  if (name === undefined || !/^MANIFEST-\d+$/.test(name))
+    return { tables: [], isComplete: name === undefined, damagedFile: join(directory, "CURRENT") };
+  const manifest = join(directory, name);
+  if (!disk.exists(manifest)) return { tables: [], isComplete: false, damagedFile: manifest };
+  const { tables, log = 0, manifest: condition } = liveTables(contentOf(disk, manifest, fileReader()));
+  const stemOf = (number: number): string => join(directory, String(number).padStart(6, "0"));
+  return {
+    tables: [...tables.values()].map((table) => ({ ...table, path: `${stemOf(table.number)}.ldb` })),
+    log: `${stemOf(log)}.log`,
+    isComplete: condition === "complete",
+    damagedFile: condition === "corrupt" ? manifest : undefined,
+  };
+}
+
 interface LiveFiles {
-  readonly numbers: Set<number>;
+  readonly tables: Map<number, Omit<LiveTable, "path">>;
   /** Number of the oldest log whose writes are not in a table yet. */
   log?: number;
 }
@@ -29,8 +73,8 @@ interface LiveTables extends LiveFiles {
 type ManifestCondition = "complete" | "truncated" | "corrupt";
 
 /** For a damaged manifest, which LevelDB does not open, returns the tables before the damage. */
-export function liveTables(manifest: Uint8Array): LiveTables {
-  const live: LiveFiles = { numbers: new Set() };
+function liveTables(manifest: Uint8Array): LiveTables {
+  const live: LiveFiles = { tables: new Map() };
   const edits = editsOf(manifest);
   let next = edits.next();
   for (; !next.done; next = edits.next()) applyEdit(live, new VarintReader(next.value));
@@ -72,12 +116,12 @@ function applyEdit(live: LiveFiles, edit: VarintReader): void {
     const number = edit.integer();
     if (field === LOG_NUMBER) live.log = number;
     else if (field === COMPACT_POINTER) edit.skipString();
-    else if (field === DELETED_FILE) live.numbers.delete(edit.integer());
+    else if (field === DELETED_FILE) live.tables.delete(edit.integer());
     else if (field === NEW_FILE) {
-      live.numbers.add(edit.integer());
-      edit.integer();
-      edit.skipString();
-      edit.skipString();
+      const file = edit.integer();
+      edit.integer(); // its size
+      const [first, last] = [keyVersionOf(edit.text()), keyVersionOf(edit.text())];
+      live.tables.set(file, { number: file, level: number, first, last });
     }
   }
 }

@@ -1,11 +1,14 @@
 // Opens a node's own state. LevelDB reads a damaged table without an error, or crashes the process. Verifying
 // all checksums first would delay the vote of a node that was killed, so that is done only if the previous
 // process exited before it had verified its state.
+
 import { join } from "node:path";
 import type { Disk } from "../disk/disk.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
 import { StateDamageError } from "../storage-errors.ts";
+import { isCorruption } from "./level-database.ts";
 import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
+import { findSplitKeys, markUnsplit, mayHaveSplitKeys, rewriteKeys } from "./split-keys.ts";
 import { findTableDamage } from "./table-damage.ts";
 
 // Marker files in a state directory. UNCHECKED exists from opening until the state is verified or known to be
@@ -44,7 +47,16 @@ export async function openChecked(disk: Disk, options: LevelStoreOptions): Promi
   const damage = mark.isSet ? findTableDamage(disk, directory) : undefined;
   if (damage !== undefined) throw new StateDamageError(damage);
   if (disk.exists(directory)) mark.set();
-  return LevelStore.open({ ...options, isNodeState: true });
+  const splitKeys = mayHaveSplitKeys(disk, directory) ? findSplitKeys(disk, directory) : [];
+  const store = await LevelStore.open({ ...options, isNodeState: true });
+  try {
+    await rewriteKeys(store, splitKeys);
+    markUnsplit(disk, directory);
+    return store;
+  } catch (error) {
+    await store.close();
+    throw explainFailure(disk, directory, error);
+  }
 }
 
 /**
@@ -62,6 +74,5 @@ export function explainFailure(disk: Disk, directory: string, error: unknown): u
 
 function damageIn(error: unknown): string | undefined {
   if (error instanceof StateDamageError) return error.reason;
-  const isCorruption = error instanceof Error && "code" in error && error.code === "LEVEL_CORRUPTION";
-  return isCorruption ? error.message : undefined;
+  return isCorruption(error) ? error.message : undefined;
 }

@@ -1,22 +1,17 @@
 // A point-in-time view of all records, read in pages of bounded size: for backups, state transfers and
-// checks. It holds one iterator instead of a LevelDB snapshot (see `pinnedIterator`), and its readers take
+// checks. It holds one iterator instead of a LevelDB snapshot (level-database.ts), and its readers take
 // turns.
-import { compareKeys } from "../kv-store.ts";
+import { compareKeys, keyAfter } from "../kv-store.ts";
 import type { RawRecord } from "../state/applied-state.ts";
-import { type LevelDatabase, type PageSize, pinnedIterator, type RecordIterator } from "./level-ranges.ts";
+import { type IteratorSource, isCorruption, type RecordIterator } from "./level-database.ts";
+import type { PageSize } from "./level-ranges.ts";
 
 /** For the stream to a peer. */
 const SMALL_PAGES: PageSize = { bytes: 48 * 1024, records: 512 };
-/** Appended to a key, it gives the first possible key after it. */
-const LOWEST = "\u0000";
 
 interface Reader {
   /** The next read starts at this key. */
   from: string;
-}
-
-export function isCorruption(error: unknown): boolean {
-  return error instanceof Error && "code" in error && error.code === "LEVEL_CORRUPTION";
 }
 
 export class RecordSnapshot implements AsyncDisposable {
@@ -25,8 +20,8 @@ export class RecordSnapshot implements AsyncDisposable {
   #positioned: Reader | undefined;
   #lastRead: Promise<unknown> = Promise.resolve();
 
-  constructor(database: LevelDatabase) {
-    this.#iterator = pinnedIterator(database, {}, SMALL_PAGES.bytes);
+  constructor(source: IteratorSource) {
+    this.#iterator = source.iterator({ from: "", readBytes: SMALL_PAGES.bytes });
   }
 
   /** For keys that normally exist: a miss reads all later records. */
@@ -55,7 +50,7 @@ export class RecordSnapshot implements AsyncDisposable {
 
   /** @param prefix of the keys; all by default */
   async *pages(size: PageSize = SMALL_PAGES, prefix = ""): AsyncIterable<readonly RawRecord[]> {
-    const reader = { from: prefix + LOWEST };
+    const reader = { from: keyAfter(prefix) };
     for (;;) {
       const page = await this.#page(reader, size);
       const own = prefix === "" ? page : page.filter(([key]) => key.startsWith(prefix));
@@ -66,7 +61,7 @@ export class RecordSnapshot implements AsyncDisposable {
 
   /** All records that are left of a corrupt database. */
   async *salvagedPages(): AsyncIterable<readonly RawRecord[]> {
-    let reader = { from: LOWEST };
+    let reader = { from: keyAfter("") };
     // The error replaces the records of the last read, so these are read again one by one.
     for (const count of [SMALL_PAGES.records, 1]) {
       try {
@@ -105,7 +100,7 @@ export class RecordSnapshot implements AsyncDisposable {
       this.#positioned = reader;
       const part = await this.#iterator.nextv(count);
       const last = part.at(-1);
-      if (last) reader.from = last[0] + LOWEST;
+      if (last) reader.from = keyAfter(last[0]);
       return part;
     });
     this.#lastRead = read.catch(() => {});

@@ -40,6 +40,13 @@ export class VarintReader {
     this.#at += length;
   }
 
+  /** One character per byte. */
+  text(length = this.integer()): string {
+    const { buffer, byteOffset } = this.#bytes;
+    this.#at += length;
+    return Buffer.from(buffer, byteOffset + this.#at - length, length).toString("latin1");
+  }
+
   skipString(): void {
     this.skip(this.integer());
   }

@@ -1,102 +1,21 @@
 // Verifies the checksums of all tables in a LevelDB directory. LevelDB's binding does not offer this, and a
 // damaged block makes LevelDB return wrong records or crash the process.
-import { join, relative } from "node:path";
+import { relative } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Disk, DiskError, type DiskFile } from "../disk/disk.ts";
 import { NodeDisk } from "../disk/node-disk.ts";
 import { stateDirectory } from "../disk/state-directory.ts";
-import { contentOf, fileReader, liveTables } from "./live-tables.ts";
-import { hasChecksum, VarintReader } from "./table-bytes.ts";
-
-const FOOTER_BYTES = 48;
-const TRAILER_BYTES = 5;
-const MAGIC = 0xdb4775248b80fb57n;
-
-interface Block {
-  readonly offset: number;
-  readonly end: number;
-}
-
-/**
- * Returns the offset of the first damaged block. Each block is followed by a compression byte and a checksum,
- * and the footer locates the two index blocks (LevelDB's doc/table_format.md). Tables are never compressed.
- */
-function damagedBlock(table: Uint8Array): number | undefined {
-  if (!hasFooter(table)) return Math.max(0, table.length - FOOTER_BYTES);
-  for (const { offset, end } of blocksOf(table)) {
-    const isInside = end + TRAILER_BYTES <= table.length - FOOTER_BYTES;
-    if (!isInside || !hasChecksum(table, end + 1, [offset, end + 1])) return offset;
-  }
-  return undefined;
-}
-
-function hasFooter({ buffer, byteOffset, length }: Uint8Array): boolean {
-  return length >= FOOTER_BYTES && new DataView(buffer, byteOffset).getBigUint64(length - 8, true) === MAGIC;
-}
-
-/** An index comes before the blocks that it lists: after a damaged one the check must stop. */
-function* blocksOf(table: Uint8Array): Generator<Block> {
-  const footer = new VarintReader(table, table.length - FOOTER_BYTES);
-  for (const list of [blockAt(footer), blockAt(footer)]) {
-    yield list;
-    yield* listedIn(table.subarray(list.offset, list.end));
-  }
-}
-
-function* listedIn(list: Uint8Array): Generator<Block> {
-  const restarts = new DataView(list.buffer, list.byteOffset).getUint32(list.length - 4, true);
-  const entries = new VarintReader(list.subarray(0, list.length - 4 - 4 * restarts));
-  while (!entries.isAtEnd) {
-    entries.integer(); // bytes that the key shares with the one before
-    const keyBytes = entries.integer();
-    entries.integer(); // length of the value, which is a block's location
-    entries.skip(keyBytes);
-    yield blockAt(entries);
-  }
-}
-
-function blockAt(place: VarintReader): Block {
-  const offset = place.integer();
-  return { offset, end: offset + place.integer() };
-}
+import { contentOf, fileReader, tablesOf } from "./live-tables.ts";
+import { damagedBlock } from "./table-format.ts";
 
 /** @returns where damage begins. Blocks the thread for a second per gigabyte, plus disk time. */
 export function findTableDamage(disk: Disk, directory: string): string | undefined {
   const read = fileReader();
-  for (const path of tablesOf(disk, directory).paths) {
+  for (const { path } of tablesOf(disk, directory).tables) {
     const offset = disk.exists(path) ? damagedBlock(contentOf(disk, path, read)) : undefined;
     if (offset !== undefined) return `${path} at offset ${offset}: the block does not match its checksum`;
   }
   return undefined;
-}
-
-interface Tables {
-  readonly paths: readonly string[];
-  /** A manifest that lost its last edits names a log or a table that LevelDB has deleted. */
-  readonly log?: string;
-  readonly isComplete: boolean;
-  /** The manifest or the file that names it, if it is missing or corrupt. */
-  readonly damagedFile: string | undefined;
-}
-
-/** Skips missing files, which LevelDB reports by name. */
-function tablesOf(disk: Disk, directory: string): Tables {
-  const read = fileReader();
-  const current = join(directory, "CURRENT");
-  if (!disk.exists(current)) return { paths: [], isComplete: true, damagedFile: current };
-  // A corrupt file may not be valid UTF-8.
-  const name = new TextDecoder().decode(contentOf(disk, current, read)).trim();
-  if (!/^MANIFEST-\d+$/.test(name)) return { paths: [], isComplete: false, damagedFile: current };
-  const manifest = join(directory, name);
-  if (!disk.exists(manifest)) return { paths: [], isComplete: false, damagedFile: manifest };
-  const { numbers, log = 0, manifest: condition } = liveTables(contentOf(disk, manifest, read));
-  const stemOf = (number: number): string => join(directory, String(number).padStart(6, "0"));
-  return {
-    paths: [...numbers].map((number) => `${stemOf(number)}.ldb`),
-    log: `${stemOf(log)}.log`,
-    isComplete: condition === "complete",
-    damagedFile: condition === "corrupt" ? manifest : undefined,
-  };
 }
 
 /** About 4 GB of state. Each table stays open until it is checked. */
@@ -117,11 +36,11 @@ export class TableCheck {
 
   /** `undefined`: the tables alone cannot show that the state is whole. */
   static begin(disk: Disk, directory: string): TableCheck | undefined {
-    const { paths, isComplete } = tablesOf(disk, directory);
-    if (!isComplete || paths.length > MAX_TABLES) return undefined;
+    const { tables, isComplete } = tablesOf(disk, directory);
+    if (!isComplete || tables.length > MAX_TABLES) return undefined;
     const check = new TableCheck([]);
     try {
-      for (const path of paths) check.#files.push(disk.open(path, "read"));
+      for (const { path } of tables) check.#files.push(disk.open(path, "read"));
       return check;
     } catch (error) {
       // The table is missing, which LevelDB reports, or the process is out of file descriptors.
@@ -162,7 +81,7 @@ export async function hasCorruptTable(
 ): Promise<boolean> {
   const disk = new NodeDisk();
   const read = fileReader();
-  for (const path of tablesOf(disk, stateDirectory(dataDirectory)).paths) {
+  for (const { path } of tablesOf(disk, stateDirectory(dataDirectory)).tables) {
     try {
       if (damagedBlock(contentOf(disk, path, read)) !== undefined) return true;
     } catch (error) {
@@ -182,8 +101,14 @@ export async function hasCorruptTable(
 export function findRestartObstacle(dataDirectory: string, disk: Disk = new NodeDisk()): string | undefined {
   const directory = stateDirectory(dataDirectory);
   const find = (): string | undefined => {
-    const { paths, log = [], damagedFile } = tablesOf(disk, directory);
-    return damagedFile ?? paths.concat(log).find((path) => !disk.exists(path));
+    const { tables, log = [], damagedFile } = tablesOf(disk, directory);
+    return (
+      damagedFile ??
+      tables
+        .map(({ path }) => path)
+        .concat(log)
+        .find((path) => !disk.exists(path))
+    );
   };
   const path = find();
   // A compaction deletes a file only after the manifest drops it. A restore deletes the whole directory.

@@ -128,6 +128,7 @@ export class ConsensusServer {
     // LevelDB's lock keeps a second process out of the whole data directory: the log has no lock of its own.
     const state = await StateHolder.open({
       dataDirectory,
+      memory: data.memory.state,
       isCopy: data.sharedStore !== undefined,
       notifyThreads: (directory) => this.#threads.replaceState(directory),
     });
@@ -353,8 +354,7 @@ export class ConsensusServer {
   }
 
   #tick(everyMs: number): void {
-    const node = this.#node;
-    if (node === undefined) return;
+    const node = this.#running();
     // A leader with one of these problems transfers leadership to a healthier node, if there is one.
     const handicaps = ["auditBlocked", "diskRoom", "restoreWaits"] as const;
     const isHandicapped = handicaps.some((cell) => this.#status.get(cell) > 0);

@@ -1,13 +1,15 @@
 // Owns the state store in use and replaces it by a snapshot of another node. All threads read the new store
 // before the old one is closed.
+
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { DiskError } from "#storage/disk/disk.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { adoptStateDirectory, removeOtherStates, stateDirectory } from "#storage/disk/state-directory.ts";
-import { LevelStore } from "#storage/level/level-store.ts";
+import { LevelStore, type StoreMemory } from "#storage/level/level-store.ts";
 import { explainFailure, openChecked, StateMark } from "#storage/level/open-level.ts";
+import { markUnsplit } from "#storage/level/split-keys.ts";
 import { findTableDamage, TableCheck } from "#storage/level/table-damage.ts";
 import { SPARE_NAMES } from "#storage/log/format/layout.ts";
 import type { StagedState } from "#storage/ordered-log.ts";
@@ -24,6 +26,7 @@ export interface SnapshotDirectory extends StagedState {
 
 export interface StateHolderOptions {
   readonly dataDirectory: string;
+  readonly memory: StoreMemory;
   /** The state is a copy of what a shared store has. */
   readonly isCopy: boolean;
   /** Settles when all other threads read the new directory. */
@@ -48,7 +51,7 @@ export class StateHolder {
     const directory = stateDirectory(dataDirectory);
     const tables = damageMark(directory).isSet ? undefined : TableCheck.begin(DISK, directory);
     try {
-      const store = await openWithRoom(dataDirectory);
+      const store = await openWithRoom(options);
       removeOtherStates(dataDirectory);
       return new StateHolder(options, store, tables);
     } catch (error) {
@@ -107,9 +110,10 @@ export class StateHolder {
 
   /** Makes the complete and durable content of `directory` the state in use. */
   async adopt(directory: string): Promise<StateMachine> {
-    const { dataDirectory, notifyThreads } = this.#options;
+    const { dataDirectory, memory, notifyThreads } = this.#options;
     const before = { store: this.#store, directory: stateDirectory(dataDirectory) };
-    const store = await LevelStore.openNodeState(directory, CACHE_BYTES);
+    const store = await LevelStore.openNodeState(directory, CACHE_BYTES, memory);
+    markUnsplit(DISK, directory);
     const machine = await StateMachine.open(store);
     adoptStateDirectory(dataDirectory, directory);
     this.tables?.close();
@@ -143,10 +147,10 @@ function damageMark(directory: string): StateMark {
  * LevelDB writes some files when it opens. If the disk is full, the log's empty spare segments make room. No
  * other process uses those: LevelDB takes its lock first.
  */
-async function openWithRoom(dataDirectory: string): Promise<LevelStore> {
+async function openWithRoom({ dataDirectory, memory }: StateHolderOptions): Promise<LevelStore> {
   const directory = stateDirectory(dataDirectory);
   const open = (): Promise<LevelStore> =>
-    openChecked(DISK, { directory, cacheBytes: CACHE_BYTES, mustExist: false });
+    openChecked(DISK, { directory, cacheBytes: CACHE_BYTES, memory, mustExist: false });
   try {
     return await open();
   } catch (error) {

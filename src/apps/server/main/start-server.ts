@@ -74,7 +74,7 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
   const fail = (reason: string): void => options.fail(reason, () => threads.abandon());
   const threads = new NodeThreads({ ...options, identity, startTls, observability, fail });
   try {
-    store = await threads.openState(() => openStateStore(dataDirectory));
+    store = await threads.openState(() => openStateStore(dataDirectory, memory.state));
     const opened = { identity, status, seals, auditDevices, threads, store, observability, fail };
     const created = createParts(options, opened);
     const selfInit = createSelfInit(options, opened, { ...created, targets });
@@ -139,8 +139,7 @@ function createParts(
     quorum.forget();
     return threads.forgetKeys();
   };
-  const { migration } = seal;
-  const guarding = { store, keys, status, seal: seal.seal, site, migration, quiesce };
+  const guarding = { store, keys, status, seal: seal.seal, site, migration: seal.migration, quiesce };
   const sealManager = new MeteredSealManager(
     { ...guarding, logger: logger.named("core") },
     observability.meter,
@@ -149,6 +148,7 @@ function createParts(
     settings,
     identity,
     store,
+    storeMemory: memory.state,
     port: threads.clusterPort,
     status,
     seal: () => sealManager.seal(),

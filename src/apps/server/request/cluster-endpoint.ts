@@ -23,7 +23,7 @@ import { systemClock } from "../system-clock.ts";
 const MAX_MESSAGE_BYTES = 1024 * 1024;
 
 export interface ClusterEndpointOptions {
-  readonly data: Pick<RequestThreadData, "cacheBytes" | "dataDirectory" | "addresses">;
+  readonly data: Pick<RequestThreadData, "cacheBytes" | "dataDirectory" | "addresses" | "memory">;
   readonly port: MessagePort;
   readonly store: ReplaceableStore<LevelStore>;
   readonly credentials: NodeCredentials;
@@ -108,7 +108,7 @@ export class ClusterEndpoint {
 
   async #replaceState(directory: string): Promise<void> {
     const { data, store } = this.#options;
-    const next = await LevelStore.openNodeState(directory, data.cacheBytes);
+    const next = await LevelStore.openNodeState(directory, data.cacheBytes, data.memory.state);
     await store.replace(next).close();
   }
 

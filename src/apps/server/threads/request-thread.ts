@@ -34,7 +34,7 @@ const logger = openLog(data.log, memory);
 // The main thread says when the state can be opened. The code is loaded while this thread waits.
 await once(parentPort as MessagePort, "message");
 const store = new ReplaceableStore(
-  await LevelStore.openNodeState(stateDirectory(data.dataDirectory), data.cacheBytes),
+  await LevelStore.openNodeState(stateDirectory(data.dataDirectory), data.cacheBytes, memory.state),
 );
 const status = new NodeStatus(memory.status);
 const consensus = new RequestProposals({ port: ports.consensus, status, maxEntryBytes: data.maxEntryBytes });

@@ -1,4 +1,5 @@
 // The memory that all threads of a node share. The main thread allocates it and passes it to each worker.
+
 import { availableParallelism } from "node:os";
 import { DescriptorSink } from "#core/audit/devices/descriptor-sink.ts";
 import { KEY_MEMORY_BYTES } from "#core/barrier/key-memory.ts";
@@ -10,6 +11,7 @@ import { BodyBudget } from "#lib/http/body-budget.ts";
 import { LOG_FILE_BYTES } from "#lib/logging/log-file.ts";
 import { KeyWorkQueue } from "#sdk/framework/key-work-queue.ts";
 import { slotsForCores } from "#sdk/framework/work-queue.ts";
+import { LevelStore } from "#storage/level/level-store.ts";
 import { CHANGE_RING_BYTES } from "#storage/shared/change-ring.ts";
 import { EVENT_RING_BYTES } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES } from "#storage/shared/node-status.ts";
@@ -24,6 +26,8 @@ export function createSharedMemory() {
     status: new SharedArrayBuffer(NODE_STATUS_BYTES),
     keys: new SharedArrayBuffer(KEY_MEMORY_BYTES),
     changes: new SharedArrayBuffer(CHANGE_RING_BYTES),
+    /** Coordinates the state store's readers with its writer. */
+    state: LevelStore.memory(),
     /** The newest events for subscribers. */
     events: new SharedArrayBuffer(EVENT_RING_BYTES),
     /** Log levels by logger, and the levels that monitors listen to. */

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { Level } from "level";
-import { type LevelDatabase, pagesOf } from "#storage/level/level-ranges.ts";
-import { RecordSnapshot } from "#storage/level/record-snapshot.ts";
+import { NodeDisk } from "#storage/disk/node-disk.ts";
+import { LevelStore } from "#storage/level/level-store.ts";
+import { tablesOf } from "#storage/level/live-tables.ts";
+import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
 
 const PAGE = { bytes: 100_000, records: 7 };
 const KEYS = ["a", "b", "c"].flatMap((folder) =>
@@ -13,34 +14,34 @@ const KEYS = ["a", "b", "c"].flatMap((folder) =>
 );
 const VALUE_BYTES = 10_000;
 
-interface Sized {
-  approximateSize(start: string, end: string): Promise<number>;
-}
-
 async function aDatabase(t: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), "coffer-record-snapshot-"));
-  const database = new Level(folder, { valueEncoding: "view", compression: false }) as LevelDatabase;
-  await database.open();
+  const open = () => LevelStore.open({ directory: folder, cacheBytes: 1 << 20, mustExist: false });
+  let database = await open();
   t.after(() => database.close().then(() => rmSync(folder, { recursive: true })));
   const fill = (byte: number) =>
-    database.batch(KEYS.map((key) => ({ type: "put", key, value: new Uint8Array(VALUE_BYTES).fill(byte) })));
+    database.write(KEYS.map((key) => ({ key, value: new Uint8Array(VALUE_BYTES).fill(byte) })));
   await fill(1);
   /** @returns how many versions of each record the tables hold afterward */
   async function overwriteAndCompact() {
     for (const byte of [2, 3, 4]) {
       await fill(byte);
-      await database.compactRange("a", "d");
+      await database.compact();
     }
-    const bytes = await (database as unknown as Sized).approximateSize("a", "d");
+    const bytes = tablesOf(new NodeDisk(), folder).tables.reduce(
+      (sum, { path }) => sum + statSync(path).size,
+      0,
+    );
     return Math.round(bytes / (KEYS.length * VALUE_BYTES));
   }
   /** Overwrites the middle of the only table, which holds keys of `b/`. */
   async function corrupt() {
-    await database.compactRange("a", "d");
+    await database.compact();
     await database.close();
     const table = join(folder, readdirSync(folder).find((name) => name.endsWith(".ldb")) ?? "");
     writeFileSync(table, readFileSync(table).fill(0xff, 28 * VALUE_BYTES, 33 * VALUE_BYTES));
-    await database.open();
+    database = await open();
+    return database;
   }
   return { database, overwriteAndCompact, corrupt };
 }
@@ -51,13 +52,13 @@ const keysOf = (pages: readonly (readonly (readonly [string, Uint8Array])[])[]) 
 // google/leveldb#320 needs several versions of a key in the tables of one level.
 test("an open view does not make compaction keep old versions", async (t) => {
   const { database, overwriteAndCompact } = await aDatabase(t);
-  await using _view = new RecordSnapshot(database);
+  await using _view = database.freeze();
   assert.equal(await overwriteAndCompact(), 1);
 });
 
 test("a scan in progress does not make compaction keep old versions", async (t) => {
   const { database, overwriteAndCompact } = await aDatabase(t);
-  for await (const _page of pagesOf(database, {}, { ...PAGE, records: 1 })) {
+  for await (const _page of database.rawPages("")) {
     assert.equal(await overwriteAndCompact(), 1);
     break;
   }
@@ -65,10 +66,10 @@ test("a scan in progress does not make compaction keep old versions", async (t) 
 
 test("a view keeps its records through later writes, deletes and compactions", async (t) => {
   const { database, overwriteAndCompact } = await aDatabase(t);
-  await using view = new RecordSnapshot(database);
-  await database.put("b/new", Uint8Array.of(9));
+  await using view = database.freeze();
+  await database.write([{ key: "b/new", value: Uint8Array.of(9) }]);
   await overwriteAndCompact();
-  await database.del("a/10");
+  await database.write([{ key: "a/10", value: undefined }]);
   for (const _pass of [1, 2]) {
     const records = (await Array.fromAsync(view.pages())).flat();
     assert.deepEqual(
@@ -80,7 +81,7 @@ test("a view keeps its records through later writes, deletes and compactions", a
 
 test("concurrent readers of one view each get their own records", async (t) => {
   const { database } = await aDatabase(t);
-  await using view = new RecordSnapshot(database);
+  await using view = database.freeze();
   const [all, some, none, found, absent, beyond] = await Promise.all([
     Array.fromAsync(view.pages(PAGE)),
     Array.fromAsync(view.pages(PAGE, "b/")),
@@ -97,12 +98,10 @@ test("concurrent readers of one view each get their own records", async (t) => {
 
 test("a view finds the records that existed under unsorted keys", async (t) => {
   const { database } = await aDatabase(t);
-  await database.batch(
-    ["d/\uffff", "d/😀"].map((key) => ({ type: "put", key, value: new Uint8Array(60_000) })),
-  );
-  await using view = new RecordSnapshot(database);
-  await database.del("b/17");
-  await database.put("b/new", Uint8Array.of(9));
+  await database.write(["d/\uffff", "d/😀"].map((key) => ({ key, value: new Uint8Array(60_000) })));
+  await using view = database.freeze();
+  await database.write([{ key: "b/17", value: undefined }]);
+  await database.write([{ key: "b/new", value: Uint8Array.of(9) }]);
   const present = ["a/10", "a/11", "b/17", "c/29", "d/\uffff", "d/😀"];
   const found = await view.find(["z", "b/new", "0", ...present.toReversed(), "b/1"]);
   assert.deepEqual([...found.keys()], present);
@@ -110,7 +109,7 @@ test("a view finds the records that existed under unsorted keys", async (t) => {
 
 test("a closed view fails instead of ending early", async (t) => {
   const { database } = await aDatabase(t);
-  const view = new RecordSnapshot(database);
+  const view = database.freeze();
   await view.close();
   await assert.rejects(Array.fromAsync(view.pages()), { code: "LEVEL_ITERATOR_NOT_OPEN" });
 });
@@ -123,16 +122,16 @@ const READS: Record<string, (view: RecordSnapshot) => Promise<unknown>> = {
 
 for (const [name, read] of Object.entries(READS))
   test(`reading ${name} from a corrupt table fails instead of omitting records`, async (t) => {
-    const { database, corrupt } = await aDatabase(t);
-    await corrupt();
-    await using view = new RecordSnapshot(database);
+    const { corrupt } = await aDatabase(t);
+    const database = await corrupt();
+    await using view = database.freeze();
     await assert.rejects(read(view), { code: "LEVEL_CORRUPTION" });
   });
 
 test("salvaging a corrupt table returns the records before and after the damage", async (t) => {
-  const { database, corrupt } = await aDatabase(t);
-  await corrupt();
-  await using view = new RecordSnapshot(database);
+  const { corrupt } = await aDatabase(t);
+  const database = await corrupt();
+  await using view = database.freeze();
   const isIntact = (key: string) => !key.startsWith("b/");
   for (const _pass of ["size", "content"])
     assert.deepEqual(

@@ -5,7 +5,7 @@ import type { OwnIdentity } from "#cluster/membership/own-identity.ts";
 import { OwnMembership } from "#cluster/membership/own-membership.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
-import { LevelStore } from "#storage/level/level-store.ts";
+import { LevelStore, type StoreMemory } from "#storage/level/level-store.ts";
 import { ReplaceableStore } from "#storage/replaceable-store.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 import type { NodeMethods } from "../../links/cluster-messages.ts";
@@ -19,6 +19,7 @@ export interface NodeClusterOptions {
   readonly settings: NodeSettings;
   readonly identity: OwnIdentity;
   readonly store: ReplaceableStore<LevelStore>;
+  readonly storeMemory: StoreMemory;
   /** To the consensus thread. */
   readonly port: MessagePort;
   readonly status: NodeStatus;
@@ -33,9 +34,12 @@ export interface NodeClusterOptions {
 }
 
 /** To be called once the consensus thread has opened the state. */
-export async function openStateStore(dataDirectory: string): Promise<ReplaceableStore<LevelStore>> {
+export async function openStateStore(
+  dataDirectory: string,
+  memory: StoreMemory,
+): Promise<ReplaceableStore<LevelStore>> {
   const directory = stateDirectory(dataDirectory);
-  return new ReplaceableStore(await LevelStore.openNodeState(directory, CACHE_BYTES));
+  return new ReplaceableStore(await LevelStore.openNodeState(directory, CACHE_BYTES, memory));
 }
 
 export class NodeCluster {
@@ -84,7 +88,7 @@ export class NodeCluster {
   }
 
   async #replaceState(directory: string): Promise<void> {
-    const next = await LevelStore.openNodeState(directory, CACHE_BYTES);
+    const next = await LevelStore.openNodeState(directory, CACHE_BYTES, this.#options.storeMemory);
     const before = this.store.replace(next);
     this.membership.settled();
     this.#isForeign = await this.#options.sealIfForeign();

@@ -1,8 +1,10 @@
 // Metrics of what is stored: reads, a thread's cache, encryptions, and the sizes of files.
+
 import { statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Meter } from "#lib/metrics/meter.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import { sizeOfFiles } from "#storage/disk/free-bytes.ts";
@@ -49,7 +51,7 @@ export class MeteredStore implements KvStore {
     return this.#listed(this.#store.children(range));
   }
 
-  snapshot(): KvSnapshot {
+  snapshot(): MaybePromise<KvSnapshot> {
     return this.#store.snapshot();
   }
 

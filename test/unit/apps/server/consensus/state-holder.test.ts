@@ -4,13 +4,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { StateHolder } from "#apps/server/consensus/state-holder.ts";
+import { LevelStore } from "#storage/level/level-store.ts";
 import { StateDamageError } from "#storage/storage-errors.ts";
+
+const memory = LevelStore.memory();
 
 test("after damage was found, checksums alone vouch for no state until it was verified", async (t) => {
   const dataDirectory = mkdtempSync(join(tmpdir(), "coffer-state-holder-"));
   t.after(() => rmSync(dataDirectory, { recursive: true }));
   const opened = async (work: (holder: StateHolder) => void): Promise<boolean> => {
-    const holder = await StateHolder.open({ dataDirectory, isCopy: false, notifyThreads: async () => {} });
+    const holder = await StateHolder.open({
+      dataDirectory,
+      memory,
+      isCopy: false,
+      notifyThreads: async () => {},
+    });
     work(holder);
     await holder.close();
     return holder.tables !== undefined;
@@ -25,7 +33,12 @@ test("after damage was found, checksums alone vouch for no state until it was ve
 test("who has only a copy of the state is told to restart, not to copy a directory", async (t) => {
   const dataDirectory = mkdtempSync(join(tmpdir(), "coffer-state-holder-"));
   t.after(() => rmSync(dataDirectory, { recursive: true }));
-  const holder = await StateHolder.open({ dataDirectory, isCopy: true, notifyThreads: async () => {} });
+  const holder = await StateHolder.open({
+    dataDirectory,
+    memory,
+    isCopy: true,
+    notifyThreads: async () => {},
+  });
   const { message } = holder.explain(new StateDamageError("a record is missing")) as Error;
   await holder.close();
   assert.match(
@@ -37,7 +50,12 @@ test("who has only a copy of the state is told to restart, not to copy a directo
 test("a restore that fails on a damaged table names the table", async (t) => {
   const dataDirectory = mkdtempSync(join(tmpdir(), "coffer-state-holder-"));
   t.after(() => rmSync(dataDirectory, { recursive: true }));
-  const holder = await StateHolder.open({ dataDirectory, isCopy: false, notifyThreads: async () => {} });
+  const holder = await StateHolder.open({
+    dataDirectory,
+    memory,
+    isCopy: false,
+    notifyThreads: async () => {},
+  });
   await holder.store.write([{ key: "a", value: new Uint8Array(200) }]);
   await holder.store.flush();
   await holder.close();
