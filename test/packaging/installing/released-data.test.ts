@@ -1,30 +1,98 @@
-// Data that earlier releases stored still opens, and their routes and fields still exist.
+// Data that earlier releases stored still opens, and their routes and fields still exist (testdata/README.md).
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
-import { text } from "node:stream/consumers";
+import { execFileSync } from "node:child_process";
+import { chmodSync, globSync, mkdirSync, mkdtempDisposableSync, readFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import { test } from "node:test";
+import type { HttpClient } from "#test/http-client/http-client.ts";
+import { type Api, differences, removedFrom } from "#test/installing/release-promises.ts";
+import { ServerProcess } from "#test/server/server-process.ts";
+import { clientOf } from "#test/server/unsealed-server.ts";
+import { until } from "#test/until.ts";
 
-const ROOT = join(import.meta.dirname, "../../..");
-/** The recorded data of each release and the script that checks it are kept outside the repository. */
-const RELEASED = process.env.COFFER_RELEASED ?? join(ROOT, "../shared/released");
-const CHECK = join(RELEASED, "check.mjs");
+const RECORDINGS = process.env.COFFER_RELEASED ?? join(import.meta.dirname, "testdata");
+const NODE = {
+  tls: false,
+  storageKeys: 'node_id = "one"',
+  config: `seal "static" {
+    current_key_id = "k1"
+    current_key    = "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff"
+  }`,
+};
 
-if (!existsSync(CHECK)) {
-  test("released data opens", {
-    skip: `${CHECK} does not exist; set COFFER_RELEASED to its folder`,
-  }, () => {});
-} else {
-  for (const entry of readdirSync(RELEASED, { withFileTypes: true }).filter((one) => one.isDirectory())) {
-    test(`data and API of release ${entry.name} still work`, async ({ signal }) => {
-      const check = spawn(process.execPath, [CHECK, ROOT, entry.name], {
-        signal,
-        stdio: ["ignore", "ignore", "pipe"],
-      });
-      const [differences, [code]] = await Promise.all([text(check.stderr), once(check, "close")]);
-      assert.equal(code, 0, differences);
-    });
+interface Exchange {
+  readonly method: string;
+  readonly path: string;
+  readonly body?: unknown;
+  readonly status: number;
+  readonly answer: unknown;
+}
+
+const releases = globSync("*/answers.json", { cwd: RECORDINGS }).map(dirname);
+assert.ok(releases.length > 0, `${RECORDINGS} has no recordings`);
+
+for (const release of releases) {
+  const read = (name: string): Buffer => readFileSync(join(RECORDINGS, release, name));
+  const { token, answers } = JSON.parse(read("answers.json").toString());
+
+  test(`the data directory and API of release ${release} still work`, async () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-released-"));
+    const data = join(folder.path, "data");
+    mkdirSync(data);
+    execFileSync("tar", ["-xzf", join(RECORDINGS, release, "data.tar.gz"), "-C", data]);
+    chmodSync(data, 0o700);
+    await using server = await ServerProcess.start({ ...NODE, folder: folder.path });
+    using root = clientOf(server).with({ token });
+
+    assert.deepEqual(await replay(root, answers), []);
+    const document = (await root.get("/v1/sys/internal/specs/openapi")).expect(200).json;
+    assert.deepEqual(removedFrom(JSON.parse(read("api.json").toString()) as Api, document), []);
+  });
+
+  test(`a snapshot of release ${release} restores`, async () => {
+    await using server = await ServerProcess.start(NODE);
+    using anonymous = clientOf(server);
+    const keys = await anonymous.put("/v1/sys/init", { recovery_shares: 1, recovery_threshold: 1 });
+    using operator = anonymous.with({ token: keys.expect(200).json.root_token });
+    await untilServing(operator);
+    (await operator.put("/v1/sys/storage/raft/snapshot-force", read("snapshot.gz"))).expect(200, 204);
+
+    using root = anonymous.with({ token });
+    assert.deepEqual(await replay(root, answers), []);
+  });
+}
+
+test("a response may gain fields, but not lose or change any", () => {
+  assert.deepEqual(differences({ a: 1, b: [2], c: { d: null } }, { a: 1, b: [2, 3], c: {}, e: 4 }, "x"), [
+    "x.b: was [2], is [2,3]",
+    "x.c.d: was null, is undefined",
+  ]);
+});
+
+test("a removed operation or field is reported", () => {
+  const paths = { "/a/{name}": { get: { parameters: [{ name: "kept" }] } } };
+  assert.deepEqual(removedFrom({ "/a/{}": { get: ["kept", "lost"], post: [] } }, { paths }), [
+    "get /a/{}: lost",
+    "post /a/{}",
+  ]);
+});
+
+async function untilServing(client: HttpClient): Promise<void> {
+  for (const path of ["sys/health", "auth/token/lookup-self"])
+    await until(path, async () => (await client.get(`/v1/${path}`)).expect(200));
+}
+
+/** @returns how today's responses differ */
+async function replay(client: HttpClient, exchanges: readonly Exchange[]): Promise<string[]> {
+  await untilServing(client);
+  const found: string[] = [];
+  for (const { method, path, body, status, answer } of exchanges) {
+    const { pathname, search } = new URL(`http://localhost/v1/${path}`);
+    const response = await client.send({ method, path: pathname + search, body });
+    const isJson = response.headers["content-type"]?.includes("json") && response.bytes.length > 0;
+    const now = { status: response.status, answer: isJson ? response.json : response.bytes };
+    found.push(...differences({ status, answer }, now, `${method} ${path}`));
   }
+  return found;
 }
