@@ -114,12 +114,13 @@ export class PrintingProcess {
   }
 }
 
-/** The last process of a group may be gone before all that it has printed is here. */
-function killGroup(pid: number, signal: NodeJS.Signals): void {
+/** @returns whether the group still had a process */
+export function killGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
-    process.kill(-pid, signal);
+    return process.kill(-pid, signal);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
+    return false;
   }
 }
 
