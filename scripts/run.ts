@@ -6,6 +6,7 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
   test: {
     "": ["scripts/test/test.ts"],
     "--slowest": ["scripts/test/slowest-files.ts"],
+    "--mutants": ["scripts/test/mutants.ts"],
     "--containers": ["scripts/test/test-containers.ts"],
     "--packages": ["scripts/test/test-packages.ts"],
     "--kubernetes": ["scripts/test/kubernetes-node.ts"],
@@ -19,6 +20,7 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
     sites: ["scripts/test/chaos-sites.ts"],
     "kill-loop": ["scripts/test/kill-loop.ts"],
     "seal-storm": ["scripts/test/seal-storm.ts"],
+    soak: ["scripts/test/soak.ts"],
     "catch-up": ["scripts/test/catch-up.ts"],
   },
   sim: {

@@ -1,7 +1,7 @@
 // Preloaded by each test process to record what its files cost. Unlike elapsed time, CPU time is comparable
 // on a busy machine.
 import { appendFileSync, readFileSync } from "node:fs";
-import { isMainThread } from "node:worker_threads";
+import { isMainThread, setEnvironmentData } from "node:worker_threads";
 
 /** Linux's USER_HZ. */
 const TICKS_PER_SECOND = 100;
@@ -9,6 +9,8 @@ const TICKS_PER_SECOND = 100;
 const output = process.env.COFFER_TEST_TIMES;
 let current = { file: process.argv[1] ?? "", cpu: 0, elapsed: 0 };
 
+// Lets the mutation run attribute code to a file, also in threads.
+if (isMainThread) setEnvironmentData("test file", current.file);
 // The runner has the same options as its files, and threads are counted with their process.
 if (isMainThread && !process.execArgv.includes("--test")) process.on("exit", () => startTiming(""));
 
@@ -19,6 +21,7 @@ export function startTiming(file: string): void {
   const seconds = [next.cpu - current.cpu, next.elapsed - current.elapsed].map((time) => time.toFixed(2));
   appendFileSync(output, `${seconds.join("\t")}\t${current.file.replace(`${process.cwd()}/`, "")}\n`);
   current = next;
+  setEnvironmentData("test file", file);
 }
 
 function ownSeconds(): number {

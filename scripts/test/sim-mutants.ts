@@ -15,7 +15,11 @@ const options = readOptions({
   seeds: 1000,
   workers: 2,
 });
-const kept = new KeptResults(process.cwd(), ".cache/mutants.jsonl");
+const kept = new KeptResults(process.cwd(), ".cache/mutants.jsonl", [
+  "src/{raft,storage}/**/*.ts",
+  "test/support/{log-thread,mutants,simulated-disk,simulation}/**/*.ts",
+  "scripts/test/sim.ts",
+]);
 const width = options.workers;
 const isWhole = options.name === "";
 process.exitCode = (await plantAll()) ? 0 : 1;

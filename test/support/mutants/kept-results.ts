@@ -1,15 +1,7 @@
-// Results of `npm run sim -- mutants`, kept for the next one: a run that was ended goes on where it was, and
-// after a change of what judges or is judged it begins anew.
+// Saves the results of a mutation run, so that an interrupted run resumes until its sources or tests change.
 import { appendFileSync, existsSync, globSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { sha256 } from "#lib/crypto/sha256.ts";
-
-/** The judged sources, and the simulator that judges them. */
-const SOURCES = [
-  "src/{raft,storage}/**/*.ts",
-  "test/support/{log-thread,mutants,simulated-disk,simulation}/**/*.ts",
-  "scripts/test/sim.ts",
-];
 
 interface Line {
   readonly id: string;
@@ -21,11 +13,13 @@ export class KeptResults {
   readonly #sources: string;
   readonly #results = new Map<string, unknown>();
 
-  /** Reads `path`, which need not be there. */
-  constructor(repository: string, path: string) {
+  /** @param sources globs of the files that the results depend on */
+  constructor(repository: string, path: string, sources: readonly string[]) {
     this.#path = join(repository, path);
-    const files = globSync(SOURCES, { cwd: repository }).sort();
-    this.#sources = files.map((file) => file + readFileSync(join(repository, file), "utf8")).join("\0");
+    const files = globSync(sources, { cwd: repository }).sort();
+    this.#sources = sha256(
+      files.map((file) => file + readFileSync(join(repository, file), "utf8")).join("\0"),
+    ).toHex();
     if (!existsSync(this.#path)) return;
     for (const line of readFileSync(this.#path, "utf8").split("\n")) {
       if (!line.endsWith("}")) continue;
@@ -34,9 +28,7 @@ export class KeptResults {
     }
   }
 
-  /**
-   * Finds it out, unless it is known for these very sources. `name` says all that the result depends on beside them.
-   */
+  /** @param name everything besides the sources that the result depends on */
   async once<T extends object>(name: string, findOut: () => Promise<T>): Promise<T> {
     const id = sha256(`${name}\0${this.#sources}`).toHex();
     const known = this.#results.get(id) as T | undefined;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Patch } from "./planted-bug.ts";
 
 const PARTS = ["package.json", "tsconfig.json", "layers.json", "biome.json", ".dependency-cruiser.cjs"];
-const FOLDERS = ["src", "test", "scripts", "proto", "bin"];
+const FOLDERS = ["src", "test", "scripts", "proto", "bin", "bench", "deploy", "docs"];
 
 export class SourceCopy {
   readonly root: string;
