@@ -11,10 +11,10 @@ export interface FileSettings {
   readonly permissions: number | undefined;
   /** Default: 0644. */
   readonly newPermissions?: number;
-  /** Names or numbers; empty to keep them, except for a credential. */
+  /** Names or numbers; empty to keep them. */
   readonly user: string;
   readonly group: string;
-  /** Ignores an existing file's content and owner: another user may have created it to get the token. */
+  /** Ignores an existing file that another user may have created to get the token. */
   readonly isCredential?: boolean;
   /** Copies the old file to `.bak` before it is replaced. */
   readonly keepsBackup: boolean;
@@ -26,6 +26,7 @@ type Warn = (message: string) => void;
 const NEW_FILE_MODE = 0o644;
 const NEW_DIRECTORY_MODE = 0o755;
 const PERMISSION_BITS = 0o777;
+const WRITABLE_BY_OTHERS = 0o022;
 
 /** The last write to each path. Writes to one path share a temporary file, so they take turns. */
 const writes = new Map<string, Promise<unknown>>();
@@ -55,15 +56,14 @@ async function replaceNow(
   warn: Warn,
 ): Promise<boolean> {
   const owner = ownerIds(settings, (table) => fs.readFileSync(table, "utf8"));
-  const before = await (settings.isCredential ? trustedFile(path, owner.uid) : stat(path)).catch(
+  const previous = await (settings.isCredential ? trustedFile(path, owner.uid) : stat(path)).catch(
     () => undefined,
   );
   const { newPermissions = NEW_FILE_MODE } = settings;
   const mode =
-    settings.permissions ?? (before === undefined ? newPermissions : before.mode & PERMISSION_BITS);
-  const previous = settings.isCredential ? undefined : before;
+    settings.permissions ?? (previous === undefined ? newPermissions : previous.mode & PERMISSION_BITS);
   const access = { mode, owner, previous };
-  const isSame = previous !== undefined && sameBytes(await readFile(path), content);
+  const isSame = previous !== undefined && !settings.isCredential && sameBytes(await readFile(path), content);
   // Other permissions need a new file too: `chmod` would follow a link, and fail for another user's file.
   if (isSame && hasAccess(previous, access)) return false;
   if (settings.makesFolders) makeDirectories(fs, dirname(path), NEW_DIRECTORY_MODE);
@@ -73,10 +73,12 @@ async function replaceNow(
   return !isSame;
 }
 
-/** Another user's file or link must not decide who can read a credential. */
+/** A link, or a file that another user could have planted, must not decide who can read a credential. */
 async function trustedFile(path: string, owner: number | undefined): Promise<Stats | undefined> {
-  const found = await lstat(path);
-  return found.isFile() && [owner, process.geteuid?.()].includes(found.uid) ? found : undefined;
+  const [found, directory] = await Promise.all([lstat(path), stat(dirname(path))]);
+  const isTrusted = ({ uid }: Stats): boolean => [0, owner, process.geteuid?.()].includes(uid);
+  const isProtected = isTrusted(directory) && (directory.mode & WRITABLE_BY_OTHERS) === 0;
+  return found.isFile() && (isTrusted(found) || isProtected) ? found : undefined;
 }
 
 interface Access {

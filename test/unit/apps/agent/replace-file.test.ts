@@ -130,16 +130,20 @@ test("other users cannot write to new directories, whatever the umask", async (t
   assert.equal(fs.statSync(folder).mode & 0o777, 0o755);
 });
 
-test("a credential keeps only the mode of a file that the agent or its owner has", asRoot, async (t) => {
+test("a credential keeps the access of a file that no other user could have planted", asRoot, async (t) => {
   const path = destination(t);
   const settings = { ...DEFAULTS, isCredential: true, newPermissions: 0o640 };
-  for (const [uid, user, expected] of [
-    [OTHER, "", "0:0 640"],
-    [OTHER, String(OTHER), `${OTHER}:0 644`],
-    [0, "", "0:0 644"],
+  for (const [uid, user, directoryMode, expected] of [
+    [OTHER, "", 0o1777, "0:0 640"],
+    [OTHER, "", 0o775, "0:0 640"],
+    [OTHER, "", 0o755, `${OTHER}:${OTHER} 644`],
+    [OTHER, String(OTHER), 0o777, `${OTHER}:${OTHER} 644`],
+    [0, "", 0o777, `0:${OTHER} 644`],
   ] as const) {
+    fs.chownSync(join(path, ".."), 0, 0);
+    fs.chmodSync(join(path, ".."), directoryMode);
     fs.writeFileSync(path, "");
-    fs.chownSync(path, uid, uid);
+    fs.chownSync(path, uid, OTHER);
     fs.chmodSync(path, 0o644);
     await replaceFile(path, utf8("token"), { ...settings, user });
     assert.equal(describe(path), `${expected} token`);
