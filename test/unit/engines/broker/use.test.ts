@@ -182,6 +182,8 @@ test("a custom placeholder is rejected for a variable that does not hold a crede
   const { core } = await aBroker();
   const write = (fields: Record<string, string>) => core.post("broker/services/github", fields);
   await done(write({ placeholder: "$(command)" }));
+  await done(write({ variables: "GIT_CREDENTIALS,SHOP_AUTH" }));
+  assert.equal((await write({ variables: "GOOGLE_APPLICATION_CREDENTIALS" })).status, 400);
   assert.match(String((await write({ variables: "SHOP" })).errors), /SHOP needs a generated placeholder/);
   assert.match(String((await write({ variables: "BASH_ENV" })).errors), /BASH_ENV configures programs/);
   assert.match(String((await write({ placeholder: "a".repeat(8193) })).errors), /at most 8192 characters/);
