@@ -79,6 +79,7 @@ export class StagedCore {
       ...thread,
       memory: { ...thread.memory, changes },
       store,
+      progress: { appliedIndex: () => 0, isApplying: () => false },
       consensus: store,
       rootKeyLost: () => {},
     });

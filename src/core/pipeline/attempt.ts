@@ -2,9 +2,9 @@
 // decision and the handler's result. It never commits or audits: pipeline.ts does both.
 //
 // An attempt is used once, in this order. `exists` runs the path's existence check, which tells a create from
-// an update. `authorizeRequest` checks the ACL and parses the fields. `run` calls the handler, then adds the
-// login token, lease and response wrapping to the same transaction. `respond` does all three steps. `runSync`
-// is the fast path of `run`: if it returns nothing, `run` takes over without repeating the handler.
+// an update. `authorizeRequest` checks the ACL and parses the fields; `authorize` does both steps.
+// `runConsistently` calls the handler, then adds the login token, lease and response wrapping to the same
+// transaction. `runSync` is its fast path: if that returns nothing, it takes over the started handler.
 //
 // A request gets a new attempt after a write conflict, after inconsistent reads, and after waiting for a
 // password change (`retry`). It also gets one after an external call (`retryCommitOutcome`): that attempt and
@@ -15,12 +15,12 @@
 //   inherits only what `PreviousAttempt` lists, so a retry cannot skip a check.
 // - If the transaction has writes, it also requires the mount, token and policies to be unchanged. A
 //   revocation between authorization and commit is therefore an ordinary conflict.
+
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { AWAITS_APPROVAL } from "#lib/base/awaits-approval.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
 import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -48,6 +48,7 @@ import type {
   LoginOrigin,
   TokenService,
 } from "../model/services.ts";
+import { type ApplyProgress, mayBeInconsistent, runConsistently } from "../state/consistent-reads.ts";
 import { isCoreMount } from "../state/mount-entry.ts";
 import { UNLOCK_PATH } from "../state/namespace-record.ts";
 import type { StateCache } from "../state/state-cache.ts";
@@ -66,7 +67,7 @@ import {
   routedAgain,
 } from "./routed-request.ts";
 
-export interface AttemptDependencies {
+export interface AttemptDependencies extends ApplyProgress {
   cache: StateCache;
   store: KvStore;
   barrier: Barrier;
@@ -78,9 +79,6 @@ export interface AttemptDependencies {
   effects: EffectService;
   logger: Logger;
   logTimeMs(): number;
-  appliedIndex(): number;
-  /** Whether the store may already show entries after the applied index. */
-  isApplying(): boolean;
   /** Whether a DR failover may lose the newest entries, which then record the requests that wrote them. */
   hasDrSecondary(): boolean;
   findRoute(namespace: string, path: string): Route | undefined;
@@ -109,10 +107,10 @@ const NO_WARNINGS: readonly string[] = [];
 export class Attempt {
   readonly request: Request;
   readonly transaction: Transaction;
+  readonly startedAt: number;
   readonly #dependencies: AttemptDependencies;
   readonly #routed: RoutedRequest;
   readonly #previous: PreviousAttempt | undefined;
-  readonly #startedAt: number;
   readonly #warnings: string[] = [];
   #login: LoginLockout | undefined;
   #authorized: AuthorizedRequest | undefined;
@@ -128,7 +126,7 @@ export class Attempt {
     this.#dependencies = dependencies;
     this.#previous = previous;
     this.#login = previous?.login;
-    this.#startedAt = dependencies.appliedIndex();
+    this.startedAt = dependencies.appliedIndex();
     this.transaction = new Transaction({
       store: previous?.store ?? dependencies.store,
       barrier: dependencies.barrier,
@@ -145,14 +143,17 @@ export class Attempt {
     return this.#another({ store, commitOutcome, warnings, login: this.#login, existed });
   }
 
-  /** The snapshot is closed before any commit, because of a LevelDB defect (docs/decisions/leveldb.md). */
-  async retryOnSnapshot(): Promise<{ attempt: Attempt; result: CoreResponse }> {
-    const { store } = this.#dependencies;
-    await using snapshot = await store.snapshot();
-    const attempt = this.retry(snapshot);
-    const result = await attempt.respond();
-    attempt.transaction.continueOn(store);
-    return { attempt, result };
+  /**
+   * Authorizes the request unless that is done, and runs the handler. Its writes stay in the transaction.
+   * @returns this attempt, or the one that replaced it after inconsistent reads @throws VaultError
+   */
+  runConsistently(): Promise<{ readonly run: Attempt; readonly result: CoreResponse }> {
+    return runConsistently<Attempt, CoreResponse>(
+      this.#dependencies,
+      this,
+      (attempt) => (attempt.#authorized ? attempt.#run() : attempt.authorize().then(() => attempt.#run())),
+      (snapshot) => this.retry(snapshot),
+    );
   }
 
   /** The same request, to commit the outcome of its external call. @throws VaultError as `retry` */
@@ -227,36 +228,17 @@ export class Attempt {
   }
 
   get #hasStateChanged(): boolean {
-    return this.#dependencies.appliedIndex() !== this.#startedAt;
+    return this.#dependencies.appliedIndex() !== this.startedAt;
   }
 
-  /** Whether the reads may span states: there were several, and a log entry was applied meanwhile. */
-  get mayBeInconsistent(): boolean {
-    if (this.transaction.reads <= 1) return false;
-    // In this order, because the index advances before the flag is cleared.
-    if (this.#dependencies.isApplying() && !this.transaction.confirmsReads()) return true;
-    return this.#hasStateChanged;
+  get #mayBeInconsistent(): boolean {
+    return mayBeInconsistent(this.#dependencies, this);
   }
 
-  /** False if inconsistent reads may have caused the handler's error. */
-  isFinal(error: unknown): boolean {
-    if (!this.mayBeInconsistent) return true;
-    // An unrelated write must not repeat a slow external call.
-    return (
-      error instanceof VaultError && error.code === "upstream_failed" && this.transaction.confirmsReads()
-    );
-  }
-
-  /** Whether the handler's result must be discarded. A commit checks all reads, except listings. */
-  get needsSnapshot(): boolean {
-    const { hasWrites, needsConsistentLists } = this.transaction;
-    return (!hasWrites || needsConsistentLists) && this.mayBeInconsistent;
-  }
-
-  /** Authorizes the request and runs the handler. @throws VaultError */
-  async respond(): Promise<CoreResponse> {
+  /** @throws VaultError */
+  async authorize(): Promise<Attempt> {
     this.authorizeRequest(await this.exists());
-    return this.run();
+    return this;
   }
 
   /** Whether the target of an update exists. If not, policies treat the update as a create. */
@@ -296,18 +278,18 @@ export class Attempt {
     try {
       this.#responding = this.#handle();
     } catch (error) {
-      // The pipeline waits for that change when `run` reports it.
+      // The pipeline waits for that change when `runConsistently` reports it.
       if (error instanceof ChangeUnderWay) this.#responding = Promise.reject(error);
-      else if (!this.mayBeInconsistent) throw error;
+      else if (!this.#mayBeInconsistent) throw error;
       return undefined;
     }
     const result = this.#responding;
-    if (isPromise(result) || this.transaction.hasWrites || this.mayBeInconsistent) return undefined;
+    if (isPromise(result) || this.transaction.hasWrites || this.#mayBeInconsistent) return undefined;
     return result.begun || result.afterCommit ? undefined : result;
   }
 
-  /** Runs the handler, unless `runSync` did. Its writes stay in the transaction. @throws VaultError */
-  run(): MaybePromise<CoreResponse> {
+  /** Runs the handler, unless `runSync` did. @throws VaultError */
+  #run(): MaybePromise<CoreResponse> {
     if (this.#responding) return this.#responding;
     return this.#login ? this.#login.counting(() => this.#handle()) : this.#handle();
   }

@@ -1,4 +1,5 @@
 // The resources that all modules of a request thread share: storage, barrier, cache and proposer.
+
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -16,6 +17,7 @@ import type { FailureCounters } from "../lockout/failure-counters.ts";
 import type { DefaultLockouts } from "../lockout/lockout-rule.ts";
 import type { CallHsm } from "../managed-keys/managed-keys.ts";
 import { EncryptionCounter } from "../sealing/encryption-counter.ts";
+import { type ApplyProgress, applyProgressOf } from "../state/consistent-reads.ts";
 import { Proposer } from "../state/proposer.ts";
 import { StateCache } from "../state/state-cache.ts";
 import { Transactor } from "../state/transactor.ts";
@@ -33,6 +35,8 @@ type SharedBuffer =
 export interface ThreadDependencies {
   memory: Readonly<Record<SharedBuffer, SharedArrayBuffer>>;
   store: KvStore;
+  /** For a `store` that the log does not write to. Default: that of the node. */
+  progress?: ApplyProgress;
   consensus: Consensus;
   logger: Logger;
   clock: Clock;
@@ -80,6 +84,15 @@ export function createCoreResources(dependencies: ThreadDependencies) {
   const nextId = (): ProposalId => ({ origin, sequence: ++sequence, sentAtMs: logTimeMs() });
   const proposer = new Proposer({ consensus, logger, nextId, monotonicMs });
   const hasDrSecondary = (): boolean => status.get("otherSites") === 1;
-  const transactor = new Transactor({ store, barrier, cache, proposer, logTimeMs, hasDrSecondary });
+  const { progress = applyProgressOf(status) } = dependencies;
+  const transactor = new Transactor({
+    ...progress,
+    store,
+    barrier,
+    cache,
+    proposer,
+    logTimeMs,
+    hasDrSecondary,
+  });
   return { ...dependencies, status, barrier, cache, proposer, transactor, nextId, logTimeMs, monotonicMs };
 }

@@ -180,8 +180,7 @@ export class Pipeline {
       if (typeof found === "function" && !this.#suitsFollower(pending)) return undefined;
       if (principal && principal.entry.usesLeft !== 0) return undefined;
       pending.principal = principal;
-      const attempt = new Attempt(this.#dependencies, pending);
-      attempt.authorizeRequest(await attempt.exists());
+      const attempt = await new Attempt(this.#dependencies, pending).authorize();
       return attempt.onlyReads ? attempt : undefined;
     } catch (error) {
       if (error instanceof VaultError) return undefined;
@@ -291,9 +290,7 @@ export class Pipeline {
         snapshots,
         pending,
       );
-    const attempt = new Attempt(this.#dependencies, pending);
-    attempt.authorizeRequest(await attempt.exists());
-    return attempt;
+    return await new Attempt(this.#dependencies, pending).authorize();
   }
 
   /** Runs the handler and commits its writes, then performs its effect or its `afterCommit` work. */
@@ -322,30 +319,14 @@ export class Pipeline {
       } catch (error) {
         if (!(error instanceof ChangeUnderWay)) throw error;
         await error.finished();
-        attempt = attempt.retry();
-        attempt.authorizeRequest(await attempt.exists());
+        attempt = await attempt.retry().authorize();
       }
     }
   }
 
-  async #runAndCommit(attempt: Attempt): Promise<CoreResponse> {
-    let result: CoreResponse | undefined;
-    try {
-      result = await attempt.run();
-    } catch (error) {
-      if (attempt.isFinal(error)) throw error;
-    }
-    if (!result || attempt.needsSnapshot) return this.#runOnSnapshot(attempt);
-    return attempt.transaction.hasWrites ? this.#commit(attempt, result) : result;
-  }
-
-  /** All reads must see one applied state. If it changed in between, the request runs on a snapshot. */
-  async #runOnSnapshot(inconsistent: Attempt): Promise<CoreResponse> {
-    const { attempt, result } = await inconsistent.retryOnSnapshot();
-    return attempt.transaction.hasWrites ? this.#commit(attempt, result) : result;
-  }
-
-  #commit(attempt: Attempt, result: CoreResponse): Promise<CoreResponse> {
+  async #runAndCommit(first: Attempt): Promise<CoreResponse> {
+    const { run: attempt, result } = await first.runConsistently();
+    if (!attempt.transaction.hasWrites) return result;
     const { proposer, spaceForWrites } = this.#dependencies;
     if (spaceForWrites) requireSpace(spaceForWrites(), attempt.isServedWhenFull);
     return commitAttempt(proposer, attempt, result);
@@ -353,8 +334,7 @@ export class Pipeline {
 
   /** Authorizes the request again, and commits the outcome of its external call. */
   async #commitOutcome(begun: Attempt, commitOutcome: CommitOutcome): Promise<CoreResponse> {
-    const attempt = begun.retryCommitOutcome(commitOutcome);
-    const result = await attempt.respond();
+    const { run: attempt, result } = await begun.retryCommitOutcome(commitOutcome).runConsistently();
     return attempt.transaction.hasWrites
       ? commitAttempt(this.#dependencies.proposer, attempt, result)
       : result;
@@ -406,8 +386,7 @@ export class Pipeline {
     const route = this.#dependencies.findNodeRoute(request.path);
     if (route?.match?.path.whenSealed !== "serve") throw new VaultError("sealed", "Vault is sealed");
     const attempt = new Attempt(this.#dependencies, { request, route, principal: undefined });
-    attempt.authorizeRequest(await attempt.exists());
-    return this.#perform(attempt);
+    return this.#perform(await attempt.authorize());
   }
 
   /**
@@ -421,17 +400,15 @@ export class Pipeline {
     if (!live?.mount.engine.warmsUp) return;
     const route = { ...live, mount: { ...live.mount, instance: live.mount.offlineInstance } };
     const principal = tokens.identify(request, logTimeMs());
-    const attempt = new Attempt(this.#dependencies, { request, route, principal });
-    await attempt.respond();
-    if (attempt.transaction.hasWrites) proposer.warmUp(attempt.transaction);
+    const { run } = await new Attempt(this.#dependencies, { request, route, principal }).runConsistently();
+    if (run.transaction.hasWrites) proposer.warmUp(run.transaction);
   }
 }
 
 /** @throws VaultError if the caller may no longer make the request */
 async function onCurrentState(outdated: Attempt): Promise<Attempt> {
   const attempt = await withPoliciesLoaded(() => outdated.retry());
-  attempt.authorizeRequest(await attempt.exists());
-  return attempt;
+  return await attempt.authorize();
 }
 
 async function withHeaders(
@@ -461,11 +438,8 @@ async function commitAttempt(
   requireAwaited(request);
   let attempt = first;
   const again = async (): Promise<Try<CoreResponse>> => {
-    attempt = attempt.retry();
-    let result = await attempt.respond().catch((error: unknown) => {
-      if (attempt.isFinal(error)) throw error;
-    });
-    if (!result || attempt.needsSnapshot) ({ attempt, result } = await attempt.retryOnSnapshot());
+    const { run, result } = await attempt.retry().runConsistently();
+    attempt = run;
     requireAwaited(request);
     return { transaction: attempt.transaction, result };
   };

@@ -14,7 +14,7 @@
 // - Listings see only applied state and add no check. Code that depends on a set of keys must require a
 //   generation key, which every change to the set writes, or read a parent that additions `touch`.
 // - Reads do not come from a snapshot unless `store` is one. The checks catch inconsistent reads if the
-//   transaction writes. If it does not, nothing is checked, so the pipeline uses `reads` to detect them.
+//   transaction writes. If it does not, nothing is checked, so consistent-reads.ts detects them.
 // - `nowMs` and the seal epoch are fixed when the transaction is created.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { assert } from "#lib/base/assert.ts";

@@ -1,15 +1,17 @@
 // Commits the server's own work, such as a token use, a job step or the removal of expired records. The work
 // runs in a transaction, and runs again if anything that it read has changed.
+
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import type { KvReader } from "#storage/kv-store.ts";
+import type { KvReader, KvStore } from "#storage/kv-store.ts";
+import { type ApplyProgress, type Reading, runConsistently } from "./consistent-reads.ts";
 import type { Committed, Proposer, Try } from "./proposer.ts";
 import type { StateCache } from "./state-cache.ts";
 import { Transaction } from "./transaction.ts";
 import type { WriteOrigin } from "./write-note.ts";
 
-export interface TransactorOptions {
-  store: KvReader;
+export interface TransactorOptions extends ApplyProgress {
+  store: KvStore;
   barrier: Barrier;
   cache: StateCache;
   proposer: Proposer;
@@ -33,13 +35,26 @@ export class Transactor {
     work: (transaction: Transaction) => MaybePromise<T>,
     origin: WriteOrigin = {},
   ): Promise<Committed<T>> {
-    const attempt = async (isRetry: boolean): Promise<Try<T>> => {
-      this.#options.cache.refresh();
-      const { store, barrier, logTimeMs, hasDrSecondary } = this.#options;
+    const options = this.#options;
+    const begin = (store: KvReader, isRetry: boolean): Reading => {
+      const { cache, barrier, appliedIndex, logTimeMs, hasDrSecondary } = options;
+      const startedAt = appliedIndex();
+      cache.refresh();
       const writtenBy = hasDrSecondary?.() ? origin : undefined;
-      const transaction = new Transaction({ store, barrier, nowMs: logTimeMs(), isRetry, writtenBy });
-      return { transaction, result: await work(transaction) };
+      return {
+        startedAt,
+        transaction: new Transaction({ store, barrier, nowMs: logTimeMs(), isRetry, writtenBy }),
+      };
     };
-    return this.#options.proposer.commitTries(await attempt(false), () => attempt(true));
+    const attempt = async (isRetry: boolean): Promise<Try<T>> => {
+      const { run, result } = await runConsistently(
+        options,
+        begin(options.store, isRetry),
+        ({ transaction }) => work(transaction),
+        (snapshot) => begin(snapshot, isRetry),
+      );
+      return { transaction: run.transaction, result };
+    };
+    return options.proposer.commitTries(await attempt(false), () => attempt(true));
   }
 }

@@ -36,6 +36,7 @@ import { quotasOfMounts } from "#core/quotas/mount-quotas.ts";
 import { RateLimits } from "#core/quotas/rate-limits.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
 import { Router } from "#core/router/router.ts";
+import { applyProgressOf } from "#core/state/consistent-reads.ts";
 import type { JobKind } from "#core/state/job-record.ts";
 import { LeaderTask } from "#core/state/leader-task.ts";
 import { type MountEntry, storedAt } from "#core/state/mount-entry.ts";
@@ -130,7 +131,14 @@ export class TestThread {
     const logTimeMs = () => clock.logTimeMs();
     const proposer = new Proposer({ consensus, logger, nextId: () => node.nextId(), monotonicMs });
     this.#proposer = proposer;
-    this.transactor = new Transactor({ store, barrier, cache, proposer, logTimeMs });
+    this.transactor = new Transactor({
+      ...applyProgressOf(status),
+      store,
+      barrier,
+      cache,
+      proposer,
+      logTimeMs,
+    });
     const catalog = new EngineCatalog();
     this.mounts = new Mounts({
       cache,
@@ -324,8 +332,7 @@ export class TestThread {
       proposer: this.#proposer,
       findNodeRoute: () => undefined,
       isSealed: () => this.barrier.isSealed,
-      appliedIndex: () => status.get("appliedIndex"),
-      isApplying: () => status.get("applying") === 1,
+      ...applyProgressOf(status),
       hasDrSecondary: () => false,
       snapshots: {
         open: async (id) => this.snapshots.get(id) ?? throwInvalid(`there is no loaded snapshot ${id}`),

@@ -41,6 +41,7 @@ import { RateLimits } from "#core/quotas/rate-limits.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
 import { NodeRoutes, systemEngine } from "#core/router/node-routes.ts";
 import { Router } from "#core/router/router.ts";
+import { applyProgressOf } from "#core/state/consistent-reads.ts";
 import { type MountEntry, storedAt } from "#core/state/mount-entry.ts";
 import { partWriter } from "#core/state/part-writer.ts";
 import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";
@@ -350,8 +351,7 @@ function createPipeline(
     isSealed: () => thread.barrier.isSealed,
     locate: (request) => inItsNamespace(thread.cache, request),
     requireUnlocked: (namespacePath) => requireUnlocked(thread.cache, namespacePath),
-    appliedIndex: () => thread.status.get("appliedIndex"),
-    isApplying: () => thread.status.get("applying") === 1,
+    ...applyProgressOf(thread.status),
     hasDrSecondary: () => thread.status.get("otherSites") === 1,
     findNodeRoute: (path) => nodeRoutes.find(path),
     findRoute: (namespace, path) => nodeRoutes.find(path) ?? router.find(namespace, path),

@@ -95,3 +95,19 @@ test("an unrelated write does not repeat a failed external call", async () => {
   const core: TestCore = await aCore({ engines: [engine], mounts: [{ path: "p/", type: "call" }] });
   assert.deepEqual([(await core.get("p/call")).status, calls], [502, 1]);
 });
+
+for (const ending of ["returns", "throws"])
+  test(`background work that ${ending} after reads that span a write runs again`, async () => {
+    const { transactor } = (await aCore()).thread;
+    const keys = ["guard/a", "guard/b"] as const;
+    const { result } = await transactor.run(async (transaction) => {
+      const a = transaction.has(keys[0]);
+      await transactor.run((other) => {
+        for (const key of keys) other.put(key, a ? undefined : Uint8Array.of(1));
+      });
+      const b = transaction.has(keys[1]);
+      if (ending === "throws") assert.equal(a, b);
+      return { a, b };
+    });
+    assert.deepEqual(result, { a: true, b: true });
+  });
