@@ -149,7 +149,8 @@ spec:
           startupProbe:
             httpGet: { scheme: HTTPS, port: https, path: &alive "/v1/sys/health?standbyok=true&haunhealthycode=204&sealedcode=204&uninitcode=204&removedcode=204&drsecondarycode=204" }
             periodSeconds: 2
-            failureThreshold: 60
+            # A node with a damaged state fetches another before it listens.
+            failureThreshold: 900
           livenessProbe:
             httpGet: { scheme: HTTPS, port: https, path: *alive }
             periodSeconds: 10

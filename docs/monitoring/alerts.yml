@@ -58,6 +58,10 @@ groups:
         for: 15m
         annotations:
           summary: "Snapshot schedule {{ $labels.snapshot_config_name }} is overdue: run vault read sys/storage/raft/snapshot-auto/status/{{ $labels.snapshot_config_name }}"
+      - alert: CofferStateDamaged
+        expr: coffer_state_damaged == 1 or increase(coffer_state_repairs_total[1h]) > 0 or (coffer_state_repairs_total > 0 unless coffer_state_repairs_total offset 1h)
+        annotations:
+          summary: "{{ $labels.instance }} found damage in its state: check its log and its disk"
       - alert: CofferNotWell
         expr: coffer_verification_findings{severity="fail"} > 0
         for: 15m

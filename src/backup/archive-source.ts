@@ -17,15 +17,14 @@ import {
   decodeAppliedState,
   type RawRecord,
 } from "#storage/state/applied-state.ts";
-import { SetHash } from "#storage/state/set-hash.ts";
 import {
   decodeStored,
   ELEMENT_BYTES,
   encodeStored,
   STORED_HEADER_BYTES,
   storedVersion,
-  verifiedElement,
 } from "#storage/state/stored-value.ts";
+import { StateDamageError } from "#storage/storage-errors.ts";
 
 export interface ArchiveSourceOptions {
   readonly freeze: () => RecordSnapshot;
@@ -153,33 +152,17 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
 
   /** The first pass verifies the records: the archive's own checksums would also match damaged ones. */
   async *#intactPages(): AsyncIterable<readonly RawRecord[]> {
-    const hash = this.#isVerified ? undefined : new SetHash();
     try {
-      for await (const page of this.#records.pages(PAGES)) {
-        if (hash) addVerified(hash, page);
-        yield page;
-      }
+      yield* this.#isVerified ? this.#records.pages(PAGES) : this.#records.intactPages(PAGES);
     } catch (error) {
+      if (error instanceof StateDamageError) throw new DamagedStateError(error.reason);
       throw isCorruption(error) ? new DamagedStateError("a table is corrupt") : error;
     }
-    if (hash && !hash.equals(SetHash.decode(this.#applied.setHash)))
-      throw new DamagedStateError("records are missing or outdated");
     this.#isVerified = true;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.#records.close();
-  }
-}
-
-function addVerified(hash: SetHash, page: readonly RawRecord[]): void {
-  for (const [key, bytes] of page) {
-    // The state machine's own records are not hashed.
-    if (key.startsWith("!")) continue;
-    const element = verifiedElement(key, bytes);
-    // The rest of a key may be a secret, and more users can read a schedule's status than sys/verification.
-    if (!element) throw new DamagedStateError("a record does not match its hash");
-    hash.add(element);
   }
 }
 

@@ -12,7 +12,7 @@ import { keptSeal, NO_KEPT_SEAL } from "#core/sealing/kept-seal.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
-import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
+import type { LevelStore } from "#storage/level/level-store.ts";
 import { SECOND_STATE_LEAVES_BYTES } from "#storage/level/second-state.ts";
 import { hasCorruptTable } from "#storage/level/table-damage.ts";
 import { isSealOfSums, sealSums } from "#storage/snapshot/archive-sums.ts";
@@ -29,7 +29,7 @@ export interface SnapshotServiceOptions {
     readonly record: { readonly nodeId: string };
   };
   readonly thread: CoreResources;
-  readonly peers: { freeze(): RecordSnapshot };
+  readonly peers: { readonly state: LevelStore };
   readonly verifier: Pick<MemberVerifier, "forgeries" | "genuine">;
   readonly membership: Pick<MembershipOperations, "withoutImports" | "withoutHolds">;
   readonly effectsOwner: () => EffectsOwner;
@@ -63,8 +63,8 @@ export class SnapshotService implements SnapshotPort {
     }
     this.#saves++;
     try {
-      const { data, thread, peers, verifier } = this.#options;
-      if (!allowsDamage && (await hasCorruptTable(data.dataDirectory))) {
+      const { thread, peers, verifier } = this.#options;
+      if (!allowsDamage && (await hasCorruptTable(peers.state))) {
         const { message } = new DamagedStateError("a table is corrupt");
         thread.logger.error("cannot save a snapshot", { error: message });
         throw new VaultError("internal", message);
@@ -76,7 +76,7 @@ export class SnapshotService implements SnapshotPort {
         ticket,
         sites: verifier.genuine.map(({ site }) => site),
         allowsDamage,
-        freeze: () => peers.freeze(),
+        freeze: () => peers.state.freeze(),
       });
       const archive = writeArchive({ state, createdMs: thread.clock.wallMs(), seal });
       archive.once("close", () => this.#saves--);
@@ -128,7 +128,7 @@ export class SnapshotService implements SnapshotPort {
       throw new VaultError("internal", "the record of a member is not authentic: see the log");
     }
     // The switch reads the old state, and would crash the node again at each start.
-    if (await hasCorruptTable(data.dataDirectory))
+    if (await hasCorruptTable(this.#options.peers.state))
       throw new VaultError(
         "invalid_request",
         "not restored: this node's data is damaged: replace the node, or restore to a new cluster",

@@ -9,10 +9,14 @@ export class OutdatedDataError extends Error {
   }
 }
 
-// The node cannot tell whether others hold its data, so the advice must also suit a sole voter.
+/** Advice for a cluster in which no node has an intact state. */
+export const WITHOUT_SOURCE =
+  "restore a snapshot to a new cluster, or stop all nodes and run `coffer operator raft recover -allow-damaged`";
+
+// For a node that cannot repair itself. Others may still hold its data.
 const ADVICE =
   "first copy this node's data directory. If other voters of the cluster are running, remove the directory and let this node " +
-  "join again. If this was the only voter, restore a snapshot into a new node";
+  `join again. If this was the only voter, ${WITHOUT_SOURCE}`;
 
 /** Advice for a node whose state is a copy of a shared store. */
 export const READ_AGAIN = "restart this node, and it reads the state from the shared storage again";
@@ -28,6 +32,9 @@ export class StateDamageError extends Error {
     this.reason = reason;
   }
 }
+
+/** The log may have lost entries or a vote that others rely on, which no other state can repair. */
+export class LogBehindStateError extends StateDamageError {}
 
 /** The upload is not a valid archive. The message is for the client and never quotes the content. */
 export class ArchiveError extends Error {

@@ -22,6 +22,8 @@ export type ConsensusMethods = {
   membershipAt(argument: { index: number }): Membership | undefined;
   /** Hashes of this node's state, latest first. */
   stateMarks(): readonly StateMark[];
+  /** Another thread has found damage in the state in use. */
+  stateDamaged(argument: { reason: string }): void;
   /** The last entry on this node's disk. */
   logEnd(): LogEnd;
   /** Stops replicating; the halt is already recorded. Resolves when the log is durable. */

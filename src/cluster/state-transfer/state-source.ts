@@ -52,7 +52,7 @@ async function snapshotOf(records: RecordSnapshot, membershipAt: StateSourceOpti
 function frozen(records: RecordSnapshot, snapshot: FrozenState["snapshot"]): FrozenState {
   return {
     snapshot,
-    pages: () => records.pages(),
+    pages: () => records.intactPages(),
     [Symbol.asyncDispose]: () => records.close(),
   };
 }

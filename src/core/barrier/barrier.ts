@@ -17,6 +17,8 @@ export interface BarrierOptions {
   store: Pick<KvReader, "get">;
   /** Called for every encryption, because the count triggers key rotation. */
   onEncrypted?: () => void;
+  /** Called with the path of a record that does not decrypt. */
+  onDamaged?: ((path: string) => void) | undefined;
 }
 
 export class Barrier {
@@ -24,11 +26,13 @@ export class Barrier {
   readonly #status: NodeStatus;
   readonly #store: Pick<KvReader, "get">;
   readonly #onEncrypted: () => void;
+  readonly #onDamaged: BarrierOptions["onDamaged"];
 
   constructor(options: BarrierOptions) {
     this.#keys = options.keys;
     this.#status = options.status;
     this.#store = options.store;
+    this.#onDamaged = options.onDamaged;
     this.#onEncrypted = options.onEncrypted ?? (() => {});
   }
 
@@ -94,7 +98,7 @@ export class Barrier {
     const plaintext = openRecord(key, path, record) ?? this.#openUnderNextRootKey(path, record);
     if (plaintext) return plaintext;
     if (this.epoch !== epoch) throw sealed();
-    throw new DamagedRecordError(path, "message authentication failed");
+    throw this.#damaged(path, "message authentication failed");
   }
 
   /**
@@ -164,14 +168,19 @@ export class Barrier {
 
   #keyFor(path: string, record: Uint8Array): Uint8Array {
     const term = recordTerm(record);
-    if (term === undefined) throw new DamagedRecordError(path, "is not a barrier record");
+    if (term === undefined) throw this.#damaged(path, "is not a barrier record");
     if (term === ROOT_KEY_TERM) return this.#keys.rootKey;
     const known = this.#keys.keyOf(term);
     if (known) return known;
     this.reloadKeyring();
     const key = this.#keys.keyOf(term);
-    if (!key) throw new DamagedRecordError(path, `was encrypted with unknown key term ${term}`);
+    if (!key) throw this.#damaged(path, `was encrypted with unknown key term ${term}`);
     return key;
+  }
+
+  #damaged(path: string, why: string): DamagedRecordError {
+    this.#onDamaged?.(path);
+    return new DamagedRecordError(path, why);
   }
 
   #epochUnsealed(): number {

@@ -51,6 +51,8 @@ export interface ThreadDependencies {
   origin: number;
   /** Called when the keyring is encrypted with a root key that this node cannot find. */
   rootKeyLost(): void;
+  /** Called with the key of a record that does not decrypt. */
+  recordDamaged?: (key: string) => void;
 }
 
 export type CoreResources = ReturnType<typeof createCoreResources>;
@@ -64,6 +66,7 @@ export function createCoreResources(dependencies: ThreadDependencies) {
     status,
     store,
     onEncrypted: () => encryptions.add(),
+    onDamaged: dependencies.recordDamaged,
   });
   const cache = new StateCache({ store, barrier, ring: new ChangeRingReader(memory.changes), status });
   cache.onChange("core", (key) => {

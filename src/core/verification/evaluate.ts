@@ -86,6 +86,11 @@ function ofNode(node: string, report: NodeReport, nowMs: number, repair: string)
     checks.push(found("fail", node, message, `Save a snapshot before the node stops. ${repair}`));
   } else if (records === 0) checks.push(found("fail", node, "a table of its data is corrupt", repair));
   else if (!isWhole) checks.push(found("fail", node, "records are missing, or outdated", repair));
+  if (report.repairedAtMs !== undefined) {
+    const message = `its state was damaged, and was repaired at ${new Date(report.repairedAtMs).toISOString()}`;
+    const advice = "Check its log and disk, then delete state.damaged in its data directory.";
+    checks.push(found("warn", node, message, advice));
+  }
   const neededBytes = Math.max(MIN_FREE_BYTES, SPACE_FACTOR * bytes);
   if (freeBytes < neededBytes) {
     const message = `the disk has ${mib(freeBytes)} MiB left, but a restore may need ${mib(neededBytes)} MiB`;

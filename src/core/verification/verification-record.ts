@@ -8,6 +8,8 @@ export interface NodeReport {
   readonly records: number;
   /** A missing or corrupt file that prevents a restart, relative to the data directory. */
   readonly restartObstacle?: string;
+  /** When the node last replaced a damaged state, in Unix milliseconds, while it keeps the copy. */
+  readonly repairedAtMs?: number | undefined;
   /** The stored size of all records. */
   readonly bytes: number;
   /** The first few keys of records that do not decrypt. */

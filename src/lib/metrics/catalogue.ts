@@ -43,6 +43,7 @@ const COUNTERS = {
   "coffer.monitor_dropped_lines": "Log lines that sys/monitor skipped for slow clients",
   "coffer.raft_role_changes": "Changes of role, term or leader on this node",
   "coffer.raft_alarms": "Invalid Raft messages, by type",
+  "coffer.state_repairs": "Times that this node replaced a damaged state with that of another member",
   "coffer.raft_log_bytes": "Bytes of log entries written to disk",
   "coffer.raft_log_entries": "Log entries written to disk",
   "coffer.expired": "Expired tokens and leases that were removed",
@@ -141,6 +142,7 @@ const NODE_GAUGES = {
   "coffer.dr_unverified_failover": "Whether a node reports a DR failover that this node cannot verify",
   "coffer.storage_bytes": "Size of a store's files in bytes",
   "coffer.storage_free_bytes": "Free disk space of the data directory in bytes",
+  "coffer.state_damaged": "Whether this node has found damage in its state that is not repaired yet",
   "coffer.storage_full":
     "Data disk state: 0 enough space, 1 nearly full (writes are rejected), 2 full or no room for a restored snapshot",
   "coffer.snapshot_interval_seconds": "Configured interval of a snapshot schedule",

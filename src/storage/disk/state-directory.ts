@@ -1,6 +1,7 @@
 // Locates the state inside the data directory. Each installed snapshot gets a separate directory, and
 // `state.json` names the one in use: replacing that file replaces the state atomically.
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { rename, rm, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { utf8 } from "#lib/base/bytes.ts";
 import { UnknownFormatError } from "#storage/entry-payload.ts";
@@ -35,6 +36,19 @@ export function adoptStateDirectory(dataDirectory: string, directory: string): v
   file.close();
   disk.rename(temporary, path);
   disk.syncDirectory(dataDirectory);
+}
+
+/** The state that was last replaced because of damage. Its modification time is that of the repair. */
+export function damagedStateDirectory(dataDirectory: string): string {
+  return join(dataDirectory, `${FIRST}.damaged`);
+}
+
+/** Keeps a closed, replaced state for investigation, in place of an earlier one. */
+export async function keepDamagedState(dataDirectory: string, directory: string): Promise<void> {
+  const copy = damagedStateDirectory(dataDirectory);
+  await rm(copy, { recursive: true, force: true });
+  await rename(directory, copy);
+  await utimes(copy, new Date(), new Date());
 }
 
 /** Data of an unfinished import (import-service.ts). */

@@ -5,8 +5,8 @@ import { DiskError } from "../disk/disk.ts";
 import { freeBytesAt } from "../disk/free-bytes.ts";
 import type { ChildRange, EntryRange, KeyRange, KvSnapshot, KvStore, StoredValue } from "../kv-store.ts";
 import type { RawRecord, StateStore, StateWrite } from "../state/applied-state.ts";
-import { decodeStored } from "../state/stored-value.ts";
-import { type DatabaseOptions, LevelDatabase, SNAPSHOT_COUNT_BYTES } from "./level-database.ts";
+import { decodeStored, isIntact } from "../state/stored-value.ts";
+import { type DatabaseOptions, isCorruption, LevelDatabase, SNAPSHOT_COUNT_BYTES } from "./level-database.ts";
 import { childrenOf, entriesOf, keysOf, type PageSize, pagesOf } from "./level-ranges.ts";
 import { RecordSnapshot } from "./record-snapshot.ts";
 import { openShared } from "./shared-handles.ts";
@@ -35,8 +35,10 @@ export interface LevelStoreOptions extends DatabaseOptions {
 const SCAN_PAGE: PageSize = { bytes: 256 * 1024, records: 1000 };
 
 export class LevelStore implements KvStore, StateStore, AsyncDisposable {
+  readonly directory: string;
+  /** Called when a read or a check finds damage, until the store is closed. */
+  onDamage: ((reason: string) => void) | undefined;
   readonly #database: LevelDatabase;
-  readonly #directory: string;
   readonly #leavesBytes: number;
   readonly #journal: UndoJournal;
   readonly #undos: UndoIndex;
@@ -50,7 +52,7 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
   ) {
     this.#close = close;
     this.#database = database;
-    this.#directory = directory;
+    this.directory = directory;
     this.#leavesBytes = leavesBytes;
     this.#journal = new UndoJournal(undo);
     this.#undos = new UndoIndex(this.#journal);
@@ -75,24 +77,39 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
   }
 
   get(key: string): StoredValue | undefined {
-    const bytes = this.#database.get(key);
+    const bytes = this.getRaw(key);
     return bytes === undefined ? undefined : decodeStored(bytes);
   }
 
   getRaw(key: string): Uint8Array | undefined {
-    return this.#database.get(key);
+    try {
+      return this.#database.get(key);
+    } catch (error) {
+      return this.#failed(error);
+    }
   }
 
+  /** For a record that does not decrypt. If it matches its hash, every node has the same one. */
+  checkRecord(key: string): void {
+    const bytes = this.getRaw(key);
+    if (bytes && !isIntact(key, bytes)) this.onDamage?.("a record does not match its hash");
+  }
+
+  readonly #failed = (error: unknown): never => {
+    if (isCorruption(error)) this.onDamage?.(error.message);
+    throw error;
+  };
+
   keys(range: KeyRange): Promise<string[]> {
-    return keysOf(this.#database, range);
+    return keysOf(this.#database, range).catch(this.#failed);
   }
 
   entries(range: EntryRange): Promise<[string, StoredValue][]> {
-    return entriesOf(this.#database, range);
+    return entriesOf(this.#database, range).catch(this.#failed);
   }
 
   children(range: ChildRange): Promise<string[]> {
-    return childrenOf(this.#database, range);
+    return childrenOf(this.#database, range).catch(this.#failed);
   }
 
   async snapshot(): Promise<KvSnapshot> {
@@ -100,8 +117,8 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
   }
 
   async write(batch: readonly StateWrite[]): Promise<void> {
-    if (this.#leavesBytes > 0 && (await freeBytesAt(this.#directory)) < this.#leavesBytes)
-      throw new DiskError("write", this.#directory, "ENOSPC");
+    if (this.#leavesBytes > 0 && (await freeBytesAt(this.directory)) < this.#leavesBytes)
+      throw new DiskError("write", this.directory, "ENOSPC");
     // Views never read the state machine's own records, which every batch writes.
     const previous = (): StateWrite[] =>
       batch.filter(({ key }) => !key.startsWith("!")).map(({ key }) => ({ key, value: this.getRaw(key) }));
@@ -125,10 +142,11 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
 
   /** A snapshot of all raw records, for a full copy. The caller closes it. */
   freeze(): RecordSnapshot {
-    return new RecordSnapshot(this.#database);
+    return new RecordSnapshot(this.#database, (reason) => this.onDamage?.(reason));
   }
 
   close(): Promise<void> {
+    this.onDamage = undefined;
     return this.#close();
   }
 

@@ -5,7 +5,7 @@
 import { join } from "node:path";
 import type { Disk } from "../disk/disk.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
-import { StateDamageError } from "../storage-errors.ts";
+import { LogBehindStateError, StateDamageError } from "../storage-errors.ts";
 import { isCorruption } from "./level-database.ts";
 import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
 import { findSplitKeys, markUnsplit, mayHaveSplitKeys, rewriteKeys } from "./split-keys.ts";
@@ -64,12 +64,14 @@ export async function openChecked(disk: Disk, options: LevelStoreOptions): Promi
  * damage are returned unchanged.
  */
 export function explainFailure(disk: Disk, directory: string, error: unknown): unknown {
+  if (error instanceof StateDamageError && error.reason.startsWith(directory)) return error;
   const reason = damageIn(error);
   // A changed byte may look like a newer format.
   if (reason === undefined && !(error instanceof UnknownFormatError)) return error;
   const damage = findTableDamage(disk, directory);
   if (damage !== undefined) return new StateDamageError(damage);
-  return reason === undefined ? error : new StateDamageError(`${directory}: ${reason}`);
+  const Damage = error instanceof LogBehindStateError ? LogBehindStateError : StateDamageError;
+  return reason === undefined ? error : new Damage(`${directory}: ${reason}`);
 }
 
 function damageIn(error: unknown): string | undefined {

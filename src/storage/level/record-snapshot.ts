@@ -1,8 +1,17 @@
 // A point-in-time view of all records, read in pages of bounded size: for backups, state transfers and
 // checks. It holds one iterator instead of a LevelDB snapshot (level-database.ts), and its readers take
 // turns.
+
 import { compareKeys, keyAfter } from "../kv-store.ts";
-import type { RawRecord } from "../state/applied-state.ts";
+import {
+  APPLIED_STATE_KEY,
+  decodeAppliedState,
+  INITIAL_STATE,
+  type RawRecord,
+} from "../state/applied-state.ts";
+import { SetHash } from "../state/set-hash.ts";
+import { isIntact, storedElement } from "../state/stored-value.ts";
+import { StateDamageError } from "../storage-errors.ts";
 import { type IteratorSource, isCorruption, type RecordIterator } from "./level-database.ts";
 import type { PageSize } from "./level-ranges.ts";
 
@@ -16,11 +25,13 @@ interface Reader {
 
 export class RecordSnapshot implements AsyncDisposable {
   readonly #iterator: RecordIterator;
+  readonly #onDamage: (reason: string) => void;
   /** The reader at whose position the iterator is. */
   #positioned: Reader | undefined;
   #lastRead: Promise<unknown> = Promise.resolve();
 
-  constructor(source: IteratorSource) {
+  constructor(source: IteratorSource, onDamage: (reason: string) => void) {
+    this.#onDamage = onDamage;
     this.#iterator = source.iterator({ from: "", readBytes: SMALL_PAGES.bytes });
   }
 
@@ -57,6 +68,32 @@ export class RecordSnapshot implements AsyncDisposable {
       if (own.length > 0) yield own;
       if (own.length === 0 || own.length < page.length) return await this.#throwIfCorrupt(reader);
     }
+  }
+
+  /** All records, verified against their hashes. @throws StateDamageError, at the latest after the last */
+  async *intactPages(size?: PageSize): AsyncIterable<readonly RawRecord[]> {
+    const hash = new SetHash();
+    try {
+      for await (const page of this.pages(size)) {
+        // The state machine's own records are not hashed.
+        for (const [key, bytes] of page.filter(([one]) => !one.startsWith("!"))) {
+          // The key may be a secret, and the reason reaches the status of a snapshot schedule.
+          if (!isIntact(key, bytes)) throw this.#damage("a record does not match its hash");
+          hash.add(storedElement(bytes));
+        }
+        yield page;
+      }
+    } catch (error) {
+      throw isCorruption(error) ? this.#damage("a table is corrupt") : error;
+    }
+    const applied = await this.getRaw(APPLIED_STATE_KEY);
+    const { setHash } = applied ? decodeAppliedState(applied) : INITIAL_STATE;
+    if (!hash.equals(SetHash.decode(setHash))) throw this.#damage("records are missing or outdated");
+  }
+
+  #damage(reason: string): StateDamageError {
+    this.#onDamage(reason);
+    return new StateDamageError(reason, "see the log of that node");
   }
 
   /** All records that are left of a corrupt database. */

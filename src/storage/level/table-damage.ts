@@ -1,10 +1,12 @@
 // Verifies the checksums of all tables in a LevelDB directory. LevelDB's binding does not offer this, and a
 // damaged block makes LevelDB return wrong records or crash the process.
+
 import { relative } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Disk, DiskError, type DiskFile } from "../disk/disk.ts";
 import { NodeDisk } from "../disk/node-disk.ts";
 import { stateDirectory } from "../disk/state-directory.ts";
+import type { LevelStore } from "./level-store.ts";
 import { contentOf, fileReader, tablesOf } from "./live-tables.ts";
 import { damagedBlock } from "./table-format.ts";
 
@@ -13,9 +15,13 @@ export function findTableDamage(disk: Disk, directory: string): string | undefin
   const read = fileReader();
   for (const { path } of tablesOf(disk, directory).tables) {
     const offset = disk.exists(path) ? damagedBlock(contentOf(disk, path, read)) : undefined;
-    if (offset !== undefined) return `${path} at offset ${offset}: the block does not match its checksum`;
+    if (offset !== undefined) return blockDamage(path, offset);
   }
   return undefined;
+}
+
+function blockDamage(path: string, offset: number): string {
+  return `${path} at offset ${offset}: the block does not match its checksum`;
 }
 
 /** About 4 GB of state. Each table stays open until it is checked. */
@@ -76,17 +82,21 @@ export class TableCheck {
  * @param pause awaited between two tables
  */
 export async function hasCorruptTable(
-  dataDirectory: string,
+  store: Pick<LevelStore, "directory" | "onDamage">,
   pause: () => Promise<unknown> = nextTurn,
 ): Promise<boolean> {
   const disk = new NodeDisk();
   const read = fileReader();
-  for (const { path } of tablesOf(disk, stateDirectory(dataDirectory)).tables) {
+  for (const { path } of tablesOf(disk, store.directory).tables) {
     try {
-      if (damagedBlock(contentOf(disk, path, read)) !== undefined) return true;
+      const offset = damagedBlock(contentOf(disk, path, read));
+      if (offset !== undefined) {
+        store.onDamage?.(blockDamage(path, offset));
+        return true;
+      }
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      // Other errors are not corruption: a compaction may have deleted the table, for example.
+      // A compaction may have deleted the table. EIO starts no repair: all nodes may have it at once.
       if (error.errno === "EIO") return true;
     }
     await pause();

@@ -81,8 +81,8 @@ export class RaftLog extends RaftNode implements OrderedLog {
 
   /** Records in the log, before the state changes, that a stop without `close` is no longer clean. */
   #noteUnclean(): void {
-    const { log, start } = this.#options;
-    if (!start.isVerified || log.mark === undefined) return;
+    const { log } = this.#options;
+    if (log.mark === undefined || !decodeNodeMark(log.mark.data).isClean) return;
     const data = encodeNodeMark({ ...decodeNodeMark(log.mark.data), isClean: false });
     log.write({ snapshot: { ...log.mark, data } }, () => {});
   }

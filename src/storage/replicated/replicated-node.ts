@@ -90,8 +90,7 @@ export class ReplicatedNode<L extends OrderedLog> {
   readonly #options: ReplicatedNodeOptions<L>;
   readonly #applier: Applier;
   readonly #publisher: StatusPublisher;
-  #isClosing = false;
-  #isClosed = false;
+  #phase: "serving" | "draining" | "closed" | "abandoned" = "serving";
   /** A batch's last entry that changed the members or their records, until the log reports it as applied. */
   #membersChangedAt: number | undefined;
 
@@ -162,6 +161,7 @@ export class ReplicatedNode<L extends OrderedLog> {
 
   /** Carries out what follows from the inputs of this turn. */
   work(): void {
+    if (this.#phase === "abandoned") return;
     this.proposals.submit();
     this.pendingReads.submit();
     this.log.work();
@@ -169,7 +169,7 @@ export class ReplicatedNode<L extends OrderedLog> {
 
   /** Accepts no more proposals or reads, but keeps applying committed entries until `close`. */
   stopServing(): void {
-    this.#isClosing = true;
+    if (this.#phase === "serving") this.#phase = "draining";
     // A sole voter's request threads serve reads without asking, and `close` may wait for disk space.
     this.#publisher.close();
     this.proposals.close();
@@ -178,7 +178,7 @@ export class ReplicatedNode<L extends OrderedLog> {
 
   /** Also works before `start`, without an election. @returns whether to call it again */
   applyCommitted(): boolean {
-    if (this.#isClosed) return false;
+    if (this.#phase === "closed" || this.#phase === "abandoned") return false;
     this.work();
     this.#applier.tick();
     return this.log.applied < this.log.committed;
@@ -191,11 +191,23 @@ export class ReplicatedNode<L extends OrderedLog> {
    */
   close(done: () => void): void {
     this.stopServing();
-    this.#isClosed = true;
+    this.#phase = "closed";
     const { isWhole, isVerified } = this.#applier;
     const finish = (): void => this.checkpoints.begin(this.#options.clock.monotonicMs(), done, isVerified);
     if (isWhole) this.#applier.stop(finish);
     else this.#applier.stop(done);
+  }
+
+  /** Stops at any point, without a checkpoint, because the state is damaged. */
+  abandon(): void {
+    this.stopServing();
+    this.#phase = "abandoned";
+    this.membershipChanges.doubt();
+    this.#applier.stop(() => {});
+  }
+
+  get #isClosing(): boolean {
+    return this.#phase !== "serving";
   }
 
   #logUser(): LogUser {

@@ -60,6 +60,10 @@ const CELLS = [
   "lostWritesPending",
   /** 1: it fetches the whole state from another member. */
   "pullsState",
+  /** 1: damage was found in the state in use. */
+  "stateDamaged",
+  /** 1: the node serves nothing until it has fetched the state of another member. */
+  "repairsState",
   /** Number of request threads on which no audit device accepts entries: they serve no requests. */
   "auditBlocked",
   /** Number of tokens and leases with an expiry time. */

@@ -62,6 +62,11 @@ export function verifiedElement(key: string, bytes: Uint8Array): Uint8Array | un
   return sameBytes(element, elementOf(key, version, value)) ? element : undefined;
 }
 
+/** For a state that this version could open: an unknown layout is then a changed byte. */
+export function isIntact(key: string, bytes: Uint8Array): boolean {
+  return bytes[0] === LAYOUT && verifiedElement(key, bytes) !== undefined;
+}
+
 /** As `verifiedElement`, for a record of this node's store. @throws StateDamageError, UnknownFormatError */
 export function wholeElement(key: string, bytes: Uint8Array): Uint8Array {
   const element = verifiedElement(key, bytes);

@@ -1,10 +1,15 @@
 // A snapshot of damaged data must fail: it would pass its own checksums and replace the last good one.
+
 import assert from "node:assert/strict";
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { ArchiveSource } from "#backup/archive-source.ts";
 import { TICKET_KEY } from "#cluster/membership/restore-ticket.ts";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import { utf8 } from "#lib/base/bytes.ts";
+import { LevelStore } from "#storage/level/level-store.ts";
 import { APPLIED_STATE_KEY, encodeAppliedState, INITIAL_STATE } from "#storage/state/applied-state.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
 import { elementOf, encodeStored } from "#storage/state/stored-value.ts";
@@ -23,10 +28,11 @@ async function archivedKeys(damage: (records: Records) => unknown, allowsDamage 
   }
   records.set(APPLIED_STATE_KEY, encodeAppliedState({ ...INITIAL_STATE, setHash: hash.encode() }));
   damage(records);
-  const pages = () => [[...records]];
-  const view = { getRaw: async (key: string) => records.get(key), pages, salvagedPages: pages };
-  const source = await ArchiveSource.open({
-    freeze: () => view as never,
+  using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-archive-source-"));
+  await using store = await LevelStore.open({ directory: folder.path, cacheBytes: 0, mustExist: false });
+  await store.write([...records].map(([key, value]) => ({ key, value })));
+  await using source = await ArchiveSource.open({
+    freeze: () => store.freeze(),
     barrier: { encrypt: () => utf8("ticket") } as never,
     store: { get: () => ({ version: 1, value: utf8("value") }) },
     ticket: 1,

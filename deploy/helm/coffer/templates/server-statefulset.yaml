@@ -94,7 +94,8 @@ spec:
           startupProbe:
             httpGet: { scheme: {{ upper $scheme }}, port: 8200, path: "{{ $alive }}" }
             periodSeconds: 2
-            failureThreshold: 60
+            # A node with a damaged state fetches another before it listens.
+            failureThreshold: 900
           livenessProbe:
             httpGet: { scheme: {{ upper $scheme }}, port: 8200, path: "{{ $alive }}" }
             periodSeconds: 10

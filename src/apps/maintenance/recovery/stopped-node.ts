@@ -1,14 +1,24 @@
 // Reads a stopped node's data, and can turn it into a single-node cluster after permanent quorum loss.
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { NodeFile, type NodeRecord } from "#cluster/membership/node-file.ts";
+import { writePeers } from "#cluster/state-transfer/peer-list.ts";
 import { assert } from "#lib/base/assert.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
-import { stateDirectory } from "#storage/disk/state-directory.ts";
+import {
+  adoptStateDirectory,
+  keepDamagedState,
+  newStateDirectory,
+  stateDirectory,
+} from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
+import { StateMark } from "#storage/level/open-level.ts";
+import { requireNoRepair } from "#storage/level/repair-lock.ts";
+import { writeSecondState } from "#storage/level/second-state.ts";
 import { DEFAULT_LOG_LIMITS } from "#storage/log/log-limits.ts";
 import { SegmentedLog } from "#storage/log/segmented-log.ts";
 import { ReaderLogPort } from "#storage/raft/reader-log-port.ts";
@@ -16,14 +26,15 @@ import { openState } from "#storage/raft/recovery/open-state.ts";
 import { membershipAtEnd, workToSoleVoter } from "#storage/raft/recovery/sole-voter.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 
-import { applyEntries } from "./apply-entries.ts";
+import { applyLog } from "./apply-entries.ts";
+import { type Salvage, salvageState } from "./salvage-state.ts";
 
 const CACHE_BYTES = 1 << 20;
-const PAGE_BYTES = 1 << 20;
 /** Files of Vault's `raft` and `file` storage backends. */
 const OF_VAULT = ["vault.db", "core/_keyring"];
 
 interface OpenedParts {
+  readonly directory: string;
   readonly file: NodeFile;
   readonly store: LevelStore;
   readonly log: SegmentedLog;
@@ -47,6 +58,7 @@ export class StoppedNode implements AsyncDisposable {
           : "it contains no data of a node",
       );
     const disk = new NodeDisk();
+    await requireNoRepair(directory);
     // LevelDB's lock fails if the node runs, and keeps the node from starting meanwhile.
     const store = await LevelStore.open({
       directory: stateDirectory(directory),
@@ -58,7 +70,7 @@ export class StoppedNode implements AsyncDisposable {
       log = SegmentedLog.open({ disk, directory: join(directory, "log"), whenAbsent: "refuse" });
       const membership = await readMembership(log, store);
       const file = NodeFile.open(disk, directory, { nodeId: undefined, random: secureRandom });
-      return new StoppedNode({ file, store, log, membership });
+      return new StoppedNode({ directory, file, store, log, membership });
     } catch (error) {
       log?.close();
       await store.close();
@@ -89,17 +101,32 @@ export class StoppedNode implements AsyncDisposable {
     const port = portOf(log);
     const from = port.mark?.index ?? machine.position;
     machine.replayFrom(Math.min(from, machine.position));
-    for (let index = machine.position + 1; index <= port.lastIndex; index = machine.position + 1) {
-      const entries = port.entries(index, port.lastIndex + 1, PAGE_BYTES);
-      if (entries === undefined) throw new Error(`entry ${index} is missing in its log`);
-      await applyEntries(machine, entries);
-    }
+    await applyLog(machine, port, port.lastIndex);
     return machine;
+  }
+
+  /** The node has found damage in its state. */
+  get isDamaged(): boolean {
+    return new StateMark(new NodeDisk(), this.#parts.store.directory, "DAMAGED").isSet;
+  }
+
+  /**
+   * Replaces the state with what can be read of it, and keeps the original. Only for a sole member, since
+   * the result may differ from the state of other nodes.
+   */
+  async salvage(): Promise<Salvage> {
+    const { directory, store, log } = this.#parts;
+    const next = newStateDirectory(directory);
+    const salvage = await writeSecondState(next, (target) => salvageState(store, portOf(log), target));
+    adoptStateDirectory(directory, next);
+    await store.close();
+    await keepDamagedState(directory, store.directory);
+    return salvage;
   }
 
   /** Makes this node the only member and commits all of its log. Former members can no longer connect. */
   becomeSoleMember(): void {
-    const { file, log, membership } = this.#parts;
+    const { directory, file, log, membership } = this.#parts;
     const { incarnation, cluster } = file.record;
     assert(cluster !== undefined, "a node without a cluster has no quorum to lose");
     // Written first: after a crash, the node has no quorum and no peers, and the command can run again.
@@ -112,6 +139,7 @@ export class StoppedNode implements AsyncDisposable {
       cluster: { clusterId: cluster.clusterId, lineageId: randomUuid(), recoveredFrom },
     });
     log.write([workToSoleVoter(portOf(log), membership, { survivor: incarnation })]);
+    writePeers(directory, []);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

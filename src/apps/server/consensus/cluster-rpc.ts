@@ -1,4 +1,5 @@
 // Calls about the cluster between the consensus thread (`clusterMethods`) and the others (`ClusterRpc`).
+
 import type { MessagePort } from "node:worker_threads";
 import type { ClusterStatus, ClusterView } from "#cluster/membership/cluster-view.ts";
 import type { ConsensusMethods } from "#cluster/membership/consensus-methods.ts";
@@ -14,6 +15,7 @@ import type { LineageRecord, NodeMethods, PeerMethods } from "../links/cluster-m
 import { Rpc } from "../links/rpc.ts";
 import type { ConsensusMeters } from "../observability/metrics/raft.ts";
 import type { LogSource, RunningNode } from "./log-source.ts";
+import type { StateRepair } from "./state-repair.ts";
 
 export interface ClusterPorts {
   readonly main: MessagePort;
@@ -68,6 +70,7 @@ export class ClusterRpc {
   async replaceState(directory: string): Promise<void> {
     await this.#main?.call("replaceState", { directory });
     await Promise.all(this.#requests.map((rpc) => rpc.call("replaceState", { directory })));
+    this.#watch.status.set("stateDamaged", 0);
     this.#notify(this.#main?.call("stateReplaced"));
   }
 
@@ -91,7 +94,7 @@ export class ClusterRpc {
   }
 
   cancelPull(): void {
-    this.#notify(this.#first.call("cancelPull"));
+    this.#notify(this.#requests[0]?.call("cancelPull"));
   }
 
   close(): void {
@@ -125,12 +128,14 @@ export interface ClusterMethodsOptions {
   readonly begin: ConsensusMethods["begin"];
   /** Absent with a shared store. */
   readonly lineages: LineageSteps | undefined;
+  /** Absent with a shared store. */
+  readonly repair: Pick<StateRepair, "isActive" | "reported"> | undefined;
   /** Schedules a turn of the loop. */
   readonly wake: () => void;
 }
 
 export function clusterMethods(options: ClusterMethodsOptions): ConsensusMethods {
-  const { node, source, members, begin, wake, lineages } = options;
+  const { node, source, members, begin, wake, lineages, repair } = options;
   return {
     clusterView: () => members.view,
     clusterStatus: () => clusterStatus(options),
@@ -145,11 +150,18 @@ export function clusterMethods(options: ClusterMethodsOptions): ConsensusMethods
     membershipAt: ({ index }) => {
       const { log, isWhole } = node();
       // A halted node's state may belong to another cluster epoch.
-      const isCurrent = isWhole && lineages?.isHalted !== true;
+      const isCurrent = isWhole && lineages?.isHalted !== true && repair?.isActive !== true;
       return isCurrent && log.applied >= index ? members.membershipAt(index) : undefined;
     },
     logEnd: () => requireLineages(lineages).end,
-    pledge: (halt) => requireLineages(lineages).pledge(halt),
+    pledge: (halt) => {
+      if (repair?.isActive) throw new VaultError("not_executed", "this node is repairing its damaged state");
+      return requireLineages(lineages).pledge(halt);
+    },
+    stateDamaged: ({ reason }) => {
+      wake();
+      repair?.reported(reason);
+    },
     withdraw: () => requireLineages(lineages).withdraw(),
     lead: ({ ids, changes }) => requireLineages(lineages).lead(ids, changes),
     stateMarks: () => node().machine.marks.all,

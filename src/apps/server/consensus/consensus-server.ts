@@ -16,25 +16,21 @@ import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import type { StatePort } from "#storage/replicated/state/state-port.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
-import { logTimeNow } from "#storage/shared/log-time.ts";
 import { NodeStatus, SITE_ROLES } from "#storage/shared/node-status.ts";
 import { type ProposalMessage, ProposalResponses } from "../links/proposal-channel.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
-import {
-  type ConsensusTelemetry,
-  nodeReports,
-  raftReports,
-} from "../observability/threads/consensus-telemetry.ts";
+import { type ConsensusTelemetry, nodeReports } from "../observability/threads/consensus-telemetry.ts";
 import { systemClock } from "../system-clock.ts";
 import { LivenessWatch } from "../threads/thread-liveness.ts";
 import { ClusterRpc, clusterMethods } from "./cluster-rpc.ts";
 import { diskView, LevelStatePort } from "./level-state-port.ts";
 import { finishReplacement, LineageChanges, type LineageChangesOptions } from "./lineage-changes.ts";
-import type { LogSource, RunningNode, SourceContext } from "./log-source.ts";
-import { openStore } from "./open-store.ts";
+import type { LogSource, RunningNode } from "./log-source.ts";
+import { openSource } from "./open-source.ts";
 import { RaftSource } from "./raft-source.ts";
 import { RoomForRestore } from "./room-for-restore.ts";
 import { StateHolder } from "./state-holder.ts";
+import { StateRepair } from "./state-repair.ts";
 import { Ticker } from "./ticker.ts";
 
 export interface ConsensusServerOptions {
@@ -68,6 +64,7 @@ export class ConsensusServer {
   readonly #changes: ChangeRingWriter;
   readonly #events: EventRingWriter;
   #lineages: LineageChanges | undefined;
+  #repair: StateRepair | undefined;
   #isHalted: boolean;
   #isClosing = false;
 
@@ -92,22 +89,30 @@ export class ConsensusServer {
     const opened = await this.#open();
     // The record names a cluster that this node created, but it may have stopped before the first entry.
     const { cluster, introduction, incarnation } = data.record;
-    const isVerified = await this.#run(cluster && !introduction ? [incarnation] : undefined);
+    const run = () => this.#run(cluster && !introduction ? [incarnation] : undefined);
+    const isVerified = await (this.#repair?.atStart(run) ?? run());
     this.#showNode(opened);
     this.#respondToThreads(opened);
     for (const link of this.#links)
       link.port.on("message", (message: ProposalMessage) => this.#received(link, message));
     this.#ticker.start(this.#running().log.nextTickMs);
-    if (!isVerified) logger.info("the last shutdown was not clean: checking the state");
+    if (!isVerified) logger.info("checking the state, which is not known to be intact");
     if (data.addresses.isClustered && !data.record.isRemoved) await opened.cluster.network.listen();
     this.#flush();
     this.#lineages?.begin();
     await opened.source.ready?.();
   }
 
+  /** An error has interrupted this thread. The process exits, unless it is damage that a peer can repair. */
+  failed(thrown: unknown): void {
+    const error = this.#opened?.state.explain(thrown) ?? thrown;
+    if (!this.#repair?.interrupted(error)) this.#options.fail(error);
+  }
+
   /** SIGTERM: completes pending work and makes it durable, so that the next start has nothing to replay. */
   async close(): Promise<void> {
     this.#isClosing = true;
+    this.#repair?.close();
     this.#ticker.close();
     this.#running().log.transferLeadership();
     await this.#halt();
@@ -144,10 +149,11 @@ export class ConsensusServer {
       lost: (peer) => this.#notify(() => source.peerLost(peer)),
       unreachable: (peer) => this.#notify(() => source.peerUnreachable(peer)),
       halt: () => this.#lineages?.haltKind,
-      greeted: (theirs) => this.#lineages?.greeted(theirs),
+      greeted: (theirs) => this.#repair?.isActive || this.#lineages?.greeted(theirs),
       changed: (view) => {
         this.#status.set("siteRole", SITE_ROLES.indexOf(siteRoleOf(view.members, record.incarnation)));
         this.#threads.clusterChanged(view);
+        this.#repair?.rememberPeers();
       },
       removed: () => this.#threads.removed(),
       duplicate: (reason) => this.#threads.duplicate(reason),
@@ -155,7 +161,10 @@ export class ConsensusServer {
       logger: this.#options.logger.named("peers"),
     });
     this.#opened = { source, state, cluster };
-    if (source instanceof RaftSource) this.#lineages = this.#makeLineages({ source, state, cluster });
+    if (source instanceof RaftSource) {
+      this.#lineages = this.#makeLineages({ source, state, cluster });
+      this.#repair = this.#makeRepair({ source, state, cluster });
+    }
     return this.#opened;
   }
 
@@ -167,12 +176,29 @@ export class ConsensusServer {
     const drained = () => (this.#isClosing ? new Promise<never>(() => {}) : this.#halt());
     const halt = () => parts.source.drain().then(drained);
     const steps = { halt, run: () => this.#runAgain(), fail };
-    const own = {
-      dataDirectory: data.dataDirectory,
-      threads: this.#threads,
-      logger: logger.named("cluster"),
-    };
+    const own = { ...data, threads: this.#threads, logger: logger.named("cluster") };
     return new LineageChanges({ ...parts, ...steps, ...own, barrier, status }, data.record.halt);
+  }
+
+  #makeRepair(parts: Pick<LineageChangesOptions, "source" | "state" | "cluster">): StateRepair {
+    const { data, fail, logger, telemetry } = this.#options;
+    return new StateRepair({
+      ...data,
+      ...parts,
+      status: this.#status,
+      node: () => this.#running(),
+      isHalted: () => this.#lineages?.isHalted === true,
+      abandon: async () => {
+        this.#running().abandon();
+        this.#threads.cancelPull();
+        this.#isHalted = true;
+        await Promise.all([this.#halt(), this.#statePort?.abandon()]);
+      },
+      run: () => this.#runAgain(),
+      repaired: () => telemetry.meters.stateRepaired(),
+      fail,
+      logger,
+    });
   }
 
   /** Makes pending work durable, and tells other threads that there is no leader. */
@@ -197,38 +223,14 @@ export class ConsensusServer {
     this.#flush();
   }
 
-  async #openSource(state: StateHolder, isWhole: boolean): Promise<LogSource> {
-    const { data, logger, telemetry, fail } = this.#options;
-    const context: SourceContext = {
-      dataDirectory: data.dataDirectory,
-      state,
+  #openSource(state: StateHolder, isWhole: boolean): Promise<LogSource> {
+    const { dataDirectory } = this.#options.data;
+    const own = { dataDirectory, state, isWhole, status: this.#status, threads: this.#threads };
+    return openSource({
+      ...this.#options,
+      ...own,
       cluster: () => this.#parts.cluster,
       work: () => this.#turn(),
-      fail,
-      logger,
-    };
-    if (data.sharedStore !== undefined) {
-      const { kind: type } = data.sharedStore;
-      const { SharedSource } = await import("./shared-source.ts");
-      return new SharedSource({
-        ...context,
-        store: await openStore(data.sharedStore, (reason) =>
-          logger.warn(`storage ${type} is not responding yet`, { reason }),
-        ),
-        type,
-        hasNoClusterPort: !data.addresses.isClustered,
-        onCluster: (ids) => this.#joined(ids),
-      });
-    }
-    return RaftSource.open({
-      ...context,
-      isWhole,
-      threads: this.#threads,
-      meters: telemetry.meters,
-      reports: raftReports(logger, telemetry.meters),
-      record: data.record,
-      random: randomBelow,
-      logTimeMs: () => Math.max(logTimeNow(this.#status, systemClock), systemClock.wallMs()),
     });
   }
 
@@ -242,6 +244,7 @@ export class ConsensusServer {
     const node = this.#makeNode(start);
     this.#node = node;
     this.#membersChanged(node.log.applied, start.membership);
+    this.#repair?.rememberPeers();
     this.#isHalted = isHalted;
     if (!isHalted) node.start();
     return start.isVerified;
@@ -283,15 +286,9 @@ export class ConsensusServer {
       wake: () => this.#wake(),
       begin: async (ids) => this.#begin(ids),
       lineages: this.#lineages,
+      repair: this.#repair,
     });
     this.#threads.respond(methods);
-    this.#threads.clusterChanged(cluster.view);
-  }
-
-  /** The cluster in the shared store has these ids. */
-  #joined(ids: ClusterIds): void {
-    const { cluster } = this.#parts;
-    cluster.belongTo(ids);
     this.#threads.clusterChanged(cluster.view);
   }
 
@@ -314,7 +311,7 @@ export class ConsensusServer {
       restore: (entry) => state.restore(this.#room.wait(() => this.#threads.restoreState(entry))),
       work: () => this.#turn(),
       written: (tookMs) => this.#options.telemetry.meters.stateWritten(tookMs),
-      fail: (error) => this.#options.fail(state.explain(error)),
+      fail: (error) => this.failed(error),
     });
     return this.#statePort;
   }
@@ -361,9 +358,10 @@ export class ConsensusServer {
     node.log.setRequestsStalled(this.#pulses.tick(everyMs) || isHandicapped);
     const { cluster } = this.#parts;
     cluster.tick();
-    this.#lineages?.tick();
+    if (!this.#repair?.isActive) this.#lineages?.tick();
     if (this.#isHalted) {
       node.proposals.tick();
+      node.membershipChanges.tick();
       this.#flush();
       return;
     }

@@ -92,10 +92,12 @@ const MAX_CALM_MS = 100;
 /** For callers that must not get a response any more. */
 const NEVER = new Promise<never>(() => {});
 
+export type TableSteps = Pick<TableCheck, "step" | "close">;
+
 export interface LevelStatePortOptions {
   readonly store: () => LevelStore;
   /** Checks the store's tables; `undefined`: they cannot prove that the state is intact. */
-  readonly tables?: TableCheck | undefined;
+  readonly tables?: TableSteps | undefined;
   readonly disk: DiskView;
   /** Replaces the store's content by a staged snapshot. */
   readonly install: (staged: StagedState) => Promise<StateMachine>;
@@ -105,7 +107,7 @@ export interface LevelStatePortOptions {
   readonly work: () => void;
   /** Records a write for the metrics. */
   readonly written: (tookMs: number) => void;
-  /** The store or a callback failed: the thread must stop. */
+  /** The store or a callback failed: the node must stop. */
   readonly fail: (error: unknown) => void;
 }
 
@@ -114,7 +116,9 @@ export class LevelStatePort implements StatePort {
   readonly #options: LevelStatePortOptions;
   readonly #reclaim: SpaceReclaim;
   #flushing: Promise<void> = Promise.resolve();
+  #replacing: Promise<unknown> = Promise.resolve();
   #writes = 0;
+  #isAbandoned = false;
 
   constructor(options: LevelStatePortOptions) {
     this.#options = options;
@@ -127,6 +131,12 @@ export class LevelStatePort implements StatePort {
     if (disk.room() === "short" && disk.isSafe()) this.#reclaim.tick(nowMs);
   }
 
+  /** No callback follows. Resolves when the store may be closed. */
+  async abandon(): Promise<void> {
+    this.#isAbandoned = true;
+    await Promise.allSettled([this.#flushing, this.#replacing]);
+  }
+
   getRaw(key: string): Uint8Array | undefined {
     return this.#options.store().getRaw(key);
   }
@@ -136,7 +146,7 @@ export class LevelStatePort implements StatePort {
     const startedMs = performance.now();
     this.#writes++;
     this.#then(
-      retryWhileFull(() => store().write(batch), disk),
+      retryWhileFull(() => (this.#isAbandoned ? NEVER : store().write(batch)), disk),
       () => {
         written(performance.now() - startedMs);
         done();
@@ -194,21 +204,26 @@ export class LevelStatePort implements StatePort {
 
   /** Waits for LevelDB's work to finish before the store is closed. */
   #replace(execute: () => Promise<StateMachine>, done: (machine: StateMachine) => void): void {
-    this.#then(this.#flushing.then(execute), done);
+    const replacing = this.#flushing.then(execute);
+    this.#replacing = replacing;
+    this.#then(replacing, done);
   }
 
   #then<T>(promise: Promise<T>, done: (value: T) => void): void {
     promise
       .then((value) => {
+        if (this.#isAbandoned) return;
         done(value);
         this.#options.work();
       })
-      .catch((error: unknown) => this.#options.fail(error));
+      .catch((error: unknown) => {
+        if (!this.#isAbandoned) this.#options.fail(error);
+      });
   }
 }
 
 /** One table per turn of the event loop. */
-async function compareAll(tables: TableCheck | undefined): Promise<boolean> {
+async function compareAll(tables: TableSteps | undefined): Promise<boolean> {
   if (tables === undefined) return false;
   try {
     for (;;) {

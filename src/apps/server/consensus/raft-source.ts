@@ -1,4 +1,5 @@
 // Raft as the source of this node's log. The log thread writes the entries to this node's disk.
+
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -8,6 +9,7 @@ import type { NodeRecord } from "#cluster/membership/node-file.ts";
 import type { PulledState, SnapshotRequest } from "#cluster/state-transfer/state-pulls.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Entry, LogPlace } from "#raft/core/entry.ts";
+import type { Snapshot } from "#raft/core/log-storage.ts";
 import type { ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
 import type { PeerBatch, SnapshotPort, StagedSnapshot } from "#raft/node/ports.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
@@ -32,6 +34,7 @@ import {
   type LogEnd,
   withoutUncommitted,
 } from "#storage/raft/recovery/other-lineage.ts";
+import { workToContinueFrom } from "#storage/raft/recovery/plan-recovery.ts";
 import { membershipAtEnd, workToSoleVoter } from "#storage/raft/recovery/sole-voter.ts";
 import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import type { LogThreadData } from "../main/thread-data.ts";
@@ -174,6 +177,17 @@ export class RaftSource implements LogSource {
   /** Entries of another epoch may replace the uncommitted ones. */
   async dropUncommitted(): Promise<void> {
     await this.#write(withoutUncommitted(this.#log, this.committed));
+  }
+
+  /** Resolves when the writes of a stopped node are durable. */
+  async settle(): Promise<void> {
+    do await this.#write({});
+    while (this.waitingBytes > 0);
+  }
+
+  /** Prepares the log for a peer's state that replaces a damaged one. */
+  async continueFrom(snapshot: Snapshot): Promise<void> {
+    await this.#write(workToContinueFrom(this.#log, snapshot));
   }
 
   /** Resets the log to follow the state of a new epoch. */

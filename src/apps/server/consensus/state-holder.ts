@@ -3,21 +3,33 @@
 
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { readPeers } from "#cluster/state-transfer/peer-list.ts";
+import { allMembers } from "#raft/core/confchange/membership.ts";
 import { DiskError } from "#storage/disk/disk.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
-import { adoptStateDirectory, removeOtherStates, stateDirectory } from "#storage/disk/state-directory.ts";
+import {
+  adoptStateDirectory,
+  keepDamagedState,
+  removeOtherStates,
+  stateDirectory,
+} from "#storage/disk/state-directory.ts";
 import { LevelStore, type StoreMemory } from "#storage/level/level-store.ts";
 import { explainFailure, openChecked, StateMark } from "#storage/level/open-level.ts";
-import { markUnsplit } from "#storage/level/split-keys.ts";
+import { requireNoRepair, takeRepairLock } from "#storage/level/repair-lock.ts";
+import { markUnsplit, mayHaveSplitKeys } from "#storage/level/split-keys.ts";
 import { findTableDamage, TableCheck } from "#storage/level/table-damage.ts";
 import { SPARE_NAMES } from "#storage/log/format/layout.ts";
 import type { StagedState } from "#storage/ordered-log.ts";
+import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import { READ_AGAIN, StateDamageError } from "#storage/storage-errors.ts";
+import type { TableSteps } from "./level-state-port.ts";
 
 const CACHE_BYTES = 64 * 1024 * 1024;
 const DISK = new NodeDisk();
+/** About 0.1 s. Further tables are checked while the node already votes. */
+const TABLES_BEFORE_OPENING = 64;
 
 /** A complete and durable snapshot in a dedicated directory. */
 export interface SnapshotDirectory extends StagedState {
@@ -33,35 +45,54 @@ export interface StateHolderOptions {
   readonly notifyThreads: (directory: string) => Promise<unknown>;
 }
 
+type Held =
+  /** `isSuspect`: a clean shutdown does not show that the state is intact. */
+  | { readonly kind: "open"; readonly store: LevelStore; readonly isSuspect: boolean }
+  | { readonly kind: "unopened"; readonly damage: StateDamageError; readonly lock: AsyncDisposable };
+
 export class StateHolder {
   readonly #options: StateHolderOptions;
-  #store: LevelStore;
+  #held: Held;
   /** Checks the tables as they were before opening; `undefined`: they cannot prove the state intact. */
-  readonly tables: TableCheck | undefined;
+  tables: TableSteps | undefined;
 
-  private constructor(options: StateHolderOptions, store: LevelStore, tables: TableCheck | undefined) {
+  private constructor(options: StateHolderOptions, held: Held, tables?: TableSteps) {
     this.#options = options;
-    this.#store = store;
+    this.#held = held;
     this.tables = tables;
   }
 
-  /** @throws StateDamageError; Error when another process uses the directory */
+  /**
+   * A node with peers accepts no damage, since it can repair it. It gets a holder whose `store` throws.
+   * @throws StateDamageError without peers; Error when another process uses the directory
+   */
   static async open(options: StateHolderOptions): Promise<StateHolder> {
     const { dataDirectory } = options;
     const directory = stateDirectory(dataDirectory);
-    const tables = damageMark(directory).isSet ? undefined : TableCheck.begin(DISK, directory);
+    await requireNoRepair(dataDirectory);
+    const hasPeers = readPeers(dataDirectory).length > 0;
+    const wasDamaged = damageMark(directory).isSet;
+    const check = wasDamaged ? undefined : TableCheck.begin(DISK, directory);
+    const tables = hasPeers && check ? strictly(check) : check;
     try {
-      const store = await openWithRoom(options);
+      const hasUnchecked = hasPeers && tables !== undefined && !checkSome(tables);
+      const isSuspect = hasUnchecked || mayHaveSplitKeys(DISK, directory);
+      const store = await (hasPeers && wasDamaged ? openVerified : openWithRoom)(options);
       removeOtherStates(dataDirectory);
-      return new StateHolder(options, store, tables);
-    } catch (error) {
+      return new StateHolder(options, { kind: "open", store, isSuspect }, tables);
+    } catch (damage) {
       tables?.close();
-      throw error;
+      if (!hasPeers || !(damage instanceof StateDamageError)) throw damage;
+      const lock = await takeRepairLock(dataDirectory);
+      removeOtherStates(dataDirectory);
+      return new StateHolder(options, { kind: "unopened", damage, lock });
     }
   }
 
+  /** @throws StateDamageError if it could not be opened */
   get store(): LevelStore {
-    return this.#store;
+    if (this.#held.kind === "unopened") throw this.#held.damage;
+    return this.#held.store;
   }
 
   get directory(): string {
@@ -73,15 +104,28 @@ export class StateHolder {
     const { directory } = this;
     const explained = explainFailure(DISK, directory, error);
     if (!(explained instanceof StateDamageError)) return explained;
-    noteDamage(directory);
+    this.noteDamage();
     return this.#options.isCopy ? new StateDamageError(explained.reason, READ_AGAIN) : explained;
   }
 
+  /** The next start verifies everything before it serves. */
+  noteDamage(): void {
+    try {
+      damageMark(this.directory).set();
+    } catch (error) {
+      // The disk may be full or broken. Reporting the damage is more important than recording it.
+      if (!(error instanceof DiskError)) throw error;
+    }
+  }
+
   /** Awaits the recovery, which reads the state first. */
-  async recovered<T extends { readonly isVerified: boolean }>(recovery: Promise<T>): Promise<T> {
+  async recovered(recovery: Promise<NodeStart>): Promise<NodeStart> {
     const start = await recovery.catch((error: unknown) => {
       throw this.explain(error);
     });
+    // A mismatch would stop a sole member that worked before its upgrade. `verify` reports it instead.
+    const isSuspect = this.#held.kind === "open" && this.#held.isSuspect;
+    if (isSuspect && allMembers(start.membership).length > 1) return { ...start, isVerified: false };
     if (start.isVerified) this.verified();
     return start;
   }
@@ -90,6 +134,7 @@ export class StateHolder {
   verified(): void {
     const { directory } = this;
     this.tables?.close();
+    this.#held = { kind: "open", store: this.store, isSuspect: false };
     damageMark(directory).clear();
     new StateMark(DISK, directory, "UNCHECKED").clear();
   }
@@ -109,34 +154,65 @@ export class StateHolder {
   }
 
   /** Makes the complete and durable content of `directory` the state in use. */
-  async adopt(directory: string): Promise<StateMachine> {
+  async adopt(directory: string, replaced: "delete" | "keep" = "delete"): Promise<StateMachine> {
     const { dataDirectory, memory, notifyThreads } = this.#options;
-    const before = { store: this.#store, directory: stateDirectory(dataDirectory) };
+    const before = { held: this.#held, directory: stateDirectory(dataDirectory) };
     const store = await LevelStore.openNodeState(directory, CACHE_BYTES, memory);
     markUnsplit(DISK, directory);
     const machine = await StateMachine.open(store);
     adoptStateDirectory(dataDirectory, directory);
     this.tables?.close();
-    this.#store = store;
+    this.tables = undefined;
+    this.#held = { kind: "open", store, isSuspect: false };
     await notifyThreads(directory);
-    await before.store.close();
-    await rm(before.directory, { recursive: true, force: true });
+    await release(before.held);
+    if (replaced === "keep") await keepDamagedState(dataDirectory, before.directory);
+    else await rm(before.directory, { recursive: true, force: true });
     return machine;
   }
 
   close(): Promise<void> {
     this.tables?.close();
-    return this.#store.close();
+    return release(this.#held);
   }
 }
 
-function noteDamage(directory: string): void {
-  try {
-    damageMark(directory).set();
-  } catch (error) {
-    // The disk may be full or broken. Reporting the damage is more important than recording it.
-    if (!(error instanceof DiskError)) throw error;
-  }
+async function release(held: Held): Promise<void> {
+  await (held.kind === "open" ? held.store : held.lock)[Symbol.asyncDispose]();
+}
+
+/** A corrupt table becomes an error, since reading its records could crash the process. */
+function strictly(check: TableCheck): TableSteps {
+  let isClosed = false;
+  return {
+    step() {
+      const isSound = check.step();
+      if (isSound === false && !isClosed) throw new StateDamageError("a table is corrupt");
+      return isSound;
+    },
+    close() {
+      isClosed = true;
+      check.close();
+    },
+  };
+}
+
+/** @returns whether that covered all tables */
+function checkSome(tables: TableSteps): boolean {
+  for (let count = 0; count < TABLES_BEFORE_OPENING; count++) if (tables.step()) return true;
+  return false;
+}
+
+/** For a state that was found damaged. If the fault has passed, the node needs no peer. */
+async function openVerified(options: StateHolderOptions): Promise<LevelStore> {
+  const damage = findTableDamage(DISK, stateDirectory(options.dataDirectory));
+  if (damage !== undefined) throw new StateDamageError(damage);
+  await using opened = new AsyncDisposableStack();
+  const store = opened.use(await openWithRoom(options));
+  await using records = store.freeze();
+  for await (const _page of records.intactPages());
+  opened.move();
+  return store;
 }
 
 function damageMark(directory: string): StateMark {

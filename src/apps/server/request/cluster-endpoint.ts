@@ -49,6 +49,7 @@ export class ClusterEndpoint {
     });
     this.members.onChange(() => this.#port?.rejudge());
     this.consensus = new Rpc<ConsensusMethods>(options.port, this.#methods());
+    this.state.onDamage = (reason) => void this.consensus.call("stateDamaged", { reason }).catch(() => {});
   }
 
   /** For calls to other members. */
@@ -59,6 +60,10 @@ export class ClusterEndpoint {
   setCredentials(credentials: NodeCredentials): void {
     this.#credentials = credentials;
     this.#port?.setCredentials(credentials);
+  }
+
+  get state(): LevelStore {
+    return this.#options.store.current;
   }
 
   /** All records of the current state. The caller closes it. */
@@ -109,6 +114,7 @@ export class ClusterEndpoint {
   async #replaceState(directory: string): Promise<void> {
     const { data, store } = this.#options;
     const next = await LevelStore.openNodeState(directory, data.cacheBytes, data.memory.state);
+    next.onDamage = this.state.onDamage;
     await store.replace(next).close();
   }
 

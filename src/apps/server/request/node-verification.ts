@@ -1,5 +1,6 @@
 // Runs this node's part of the cluster integrity check: every record of its state, and conditions that need
 // an operator. It runs in the background on the first request thread.
+import { statSync } from "node:fs";
 import { withDistinctIds } from "#cluster/membership/cluster-view.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -18,8 +19,11 @@ import { sha256Text } from "#lib/crypto/sha256.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import { SHAMIR } from "#seals/shamir-seal.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
+import { NodeDisk } from "#storage/disk/node-disk.ts";
+import { damagedStateDirectory } from "#storage/disk/state-directory.ts";
 import { isCorruption } from "#storage/level/level-database.ts";
 import type { PageSize } from "#storage/level/level-ranges.ts";
+import { hasNewSplitKey } from "#storage/level/split-keys.ts";
 import { findRestartObstacle, hasCorruptTable } from "#storage/level/table-damage.ts";
 import { APPLIED_STATE_KEY, decodeAppliedState } from "#storage/state/applied-state.ts";
 import type { StateMark } from "#storage/state/state-marks.ts";
@@ -34,7 +38,7 @@ import { clusterFacts } from "./system-paths.ts";
 export interface NodeVerificationOptions {
   readonly data: Pick<RequestThreadData, "record" | "dataDirectory" | "facts">;
   readonly thread: CoreResources;
-  readonly peers: Pick<ClusterEndpoint, "freeze" | "consensus" | "members">;
+  readonly peers: Pick<ClusterEndpoint, "state" | "consensus" | "members">;
   readonly node: Pick<RemoteNode, "sealCondition" | "sealConfig" | "progress">;
   readonly telemetry: Pick<
     RequestTelemetry,
@@ -59,6 +63,7 @@ const CORRUPT: CheckedState = { records: 0, bytes: 0, damaged: [], isWhole: fals
 const PAGES: PageSize = { bytes: 512 * 1024, records: 1024 };
 /** The thread serves requests between the pages: 5 % of its time at most go into the check. */
 const PAUSE_FACTOR = 20;
+const REPAIR_POLL_MS = 100;
 /** These differ from node to node. */
 const OWN_SETTINGS: ReadonlySet<string> = new Set([
   "api_addr",
@@ -140,10 +145,11 @@ export class NodeVerification {
 
   /** Never rejects. */
   async #run(id: string, wasLeader: boolean): Promise<void> {
-    const { writeAsNode } = this.#options;
+    const { writeAsNode, peers } = this.#options;
+    const { state } = peers;
     try {
       const report = await this.#check(wasLeader);
-      if (report === undefined || id !== this.#id) return;
+      if (report === undefined || id !== this.#id || (await this.#wasReplaced(state))) return;
       await writeAsNode(`sys/${VERIFICATION_REPORT}`, {
         id,
         node: this.#name,
@@ -155,8 +161,22 @@ export class NodeVerification {
         });
     } catch (error) {
       if (error instanceof VaultError && error.code === "sealed") return;
+      if (await this.#wasReplaced(state)) return;
       this.#logger.warn("could not check this node", { error: String(error) });
     }
+  }
+
+  /** Waits for a repair, which the check may have started. A new state gets a new check. */
+  async #wasReplaced(checked: ClusterEndpoint["state"]): Promise<boolean> {
+    const { thread, peers } = this.#options;
+    const { signal } = this.#closing;
+    while (thread.status.get("repairsState") === 1 && !signal.aborted)
+      await thread.pause(REPAIR_POLL_MS, signal);
+    if (peers.state === checked) return signal.aborted;
+    this.#id = "";
+    thread.cache.refresh();
+    this.#beginIfAsked();
+    return true;
   }
 
   /** @returns undefined when the node stops. @throws VaultError sealed */
@@ -179,6 +199,7 @@ export class NodeVerification {
     if (signal.aborted) return undefined;
     return {
       ...state,
+      repairedAtMs: statSync(damagedStateDirectory(data.dataDirectory), { throwIfNoEntry: false })?.mtimeMs,
       stateHashes: hashesOf(mark ? [...marks, mark] : marks),
       clockMs: thread.clock.wallMs() - thread.logTimeMs(),
       freeBytes: await freeBytesAt(data.dataDirectory),
@@ -209,10 +230,15 @@ export class NodeVerification {
     };
     const restartObstacle = findRestartObstacle(data.dataDirectory);
     if (restartObstacle !== undefined) return { ...CORRUPT, restartObstacle };
-    if (await hasCorruptTable(data.dataDirectory, pause)) return CORRUPT;
+    const store = peers.state;
+    if (await hasCorruptTable(store, pause)) return CORRUPT;
+    if (hasNewSplitKey(new NodeDisk(), store.directory)) {
+      store.onDamage?.("LevelDB has split a key between two tables");
+      return CORRUPT;
+    }
     if (signal.aborted) return undefined;
     const check = new StateCheck(thread.barrier, thread.store);
-    await using state = peers.freeze();
+    await using state = store.freeze();
     for await (const page of state.pages(PAGES)) {
       startedMs = thread.monotonicMs();
       check.take(page);
@@ -222,7 +248,9 @@ export class NodeVerification {
     const applied = await state.getRaw(APPLIED_STATE_KEY);
     if (!applied) return undefined;
     const { index, setHash } = decodeAppliedState(applied);
-    return { ...check.conclude(setHash), mark: { index, setHash } };
+    const found = check.conclude(setHash);
+    if (!found.isWhole) store.onDamage?.("records are changed, missing or outdated");
+    return { ...found, mark: { index, setHash } };
   }
 }
 

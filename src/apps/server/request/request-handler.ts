@@ -83,10 +83,13 @@ export class RequestHandler {
       readHasEffects: (request) => paths.readHasEffects(request) || this.#countsUses(request),
       isRepeatable: (request) => paths.isRepeatable(request),
       leaderWaitMs: () => (status.get("leaseEndMs") === 0 ? LEADER_WAIT_MS : LEASED_LEADER_WAIT_MS),
-      whyNobodyLeads: () =>
-        status.get("halted") === 1
+      whyNobodyLeads: () => {
+        if (status.get("repairsState") === 1)
+          return "this node is repairing its damaged state: use another node";
+        return status.get("halted") === 1
           ? FAILOVER_PENDING
-          : rejectionFor(data.storageType, status.get("storeFault")),
+          : rejectionFor(data.storageType, status.get("storeFault"));
+      },
       clock,
       pause,
     });

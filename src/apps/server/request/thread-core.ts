@@ -203,7 +203,7 @@ function withArchives(
 }
 
 function dependenciesOf(
-  { data, main, store, consensus, logger, clock }: ThreadCoreOptions,
+  { data, main, store, consensus, logger, clock, peers }: ThreadCoreOptions,
   keyThreads: KeyThreads,
 ): ThreadDependencies {
   return {
@@ -217,6 +217,7 @@ function dependenciesOf(
     systemLimits: data.systemLimits,
     origin: data.origin,
     ...sharedWorkers(main, keyThreads, data),
+    recordDamaged: (key) => peers.state.checkRecord(key),
     rootKeyLost: () => void main.call("rootKeyLost").catch(() => {}),
   };
 }

@@ -55,7 +55,7 @@ parentPort?.on("message", async () => {
   parentPort?.close();
 });
 await server.start();
-process.on("uncaughtException", fail);
+process.on("uncaughtException", (error) => server.failed(error));
 collectWhenIdle();
 parentPort?.postMessage("ready");
 flushCompileCache();

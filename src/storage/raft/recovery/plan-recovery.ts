@@ -1,9 +1,9 @@
 // Decides how a node recovers at startup, given its log and state store. Pure.
 import { EMPTY_MEMBERSHIP, type Membership } from "#raft/core/confchange/membership.ts";
-import type { HardState } from "#raft/core/log-storage.ts";
+import type { HardState, Snapshot } from "#raft/core/log-storage.ts";
 import type { LogMark, LogPort, LogWork } from "#raft/node/ports.ts";
 import type { AppliedState } from "../../state/applied-state.ts";
-import { OutdatedDataError, StateDamageError } from "../../storage-errors.ts";
+import { LogBehindStateError, OutdatedDataError, StateDamageError } from "../../storage-errors.ts";
 import { decodeNodeMark, encodeNodeMark } from "./recovery-marks.ts";
 
 export interface Found {
@@ -35,7 +35,7 @@ export function planRecovery({ log, applied, stateMark }: Found): RecoveryPlan {
   const mark = log.mark;
   if (stateMark !== undefined && (mark === undefined || stateMark.index > mark.index)) {
     if (stateMark.index !== applied.index) {
-      throw new StateDamageError(`it was at entry ${applied.index}, but the log that led there is gone`);
+      throw new LogBehindStateError(`it was at entry ${applied.index}, but the log that led there is gone`);
     }
     return { kind: "finish-install", work: installWork(stateMark, log.hardState) };
   }
@@ -49,16 +49,27 @@ export function planRecovery({ log, applied, stateMark }: Found): RecoveryPlan {
     throw new StateDamageError(`it ends at entry ${applied.index} but was durable up to ${mark.index}`);
   }
   if (applied.index > log.lastIndex) {
-    throw new StateDamageError(`it is at entry ${applied.index}, but the log ends at ${log.lastIndex}`);
+    throw new LogBehindStateError(`it is at entry ${applied.index}, but the log ends at ${log.lastIndex}`);
   }
   if (log.term(applied.index) !== applied.term) {
-    throw new StateDamageError(
+    throw new LogBehindStateError(
       `its entry ${applied.index} of term ${applied.term} is another one in the log`,
     );
   }
   const { membership, isClean } = decodeNodeMark(mark.data);
   const isVerified = isClean && applied.index === mark.index;
   return { kind: "go-on", replayFrom: mark.index, membership, isVerified };
+}
+
+/**
+ * To be made durable before a peer's state replaces a damaged one. If the log has the state's last entry, it
+ * keeps all later ones, which this node may have acknowledged. Otherwise the state covers everything that is
+ * committed in the log, and `planRecovery` installs it like any snapshot.
+ */
+export function workToContinueFrom(log: Found["log"], { index, term, membership }: Snapshot): LogWork {
+  if (log.mark === undefined || log.term(index) !== term) return {};
+  const data = encodeNodeMark({ ...decodeNodeMark(log.mark.data), membership, isClean: false });
+  return { hardState: log.hardState, snapshot: { index, term, data }, checkpoint: index };
 }
 
 /** The first state of a cluster's first member. */

@@ -1,5 +1,5 @@
 // Hands on single records of a stopped node's state store, below everything that could notice.
-import { join } from "node:path";
+import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 
 export class DamageState implements AsyncDisposable {
@@ -10,7 +10,7 @@ export class DamageState implements AsyncDisposable {
   }
 
   static async open(dataDirectory: string): Promise<DamageState> {
-    const directory = join(dataDirectory, "state");
+    const directory = stateDirectory(dataDirectory);
     return new DamageState(await LevelStore.open({ directory, cacheBytes: 1 << 20, mustExist: true }));
   }
 

@@ -150,7 +150,10 @@ test("a record that cannot be read is named with its folder, or with the damaged
 
 test("the advice never is to remove what may be the only copy", () => {
   const { message } = new StateDamageError("x");
-  assert.match(message, /first copy .* only voter, restore a snapshot into a new node$/);
+  assert.match(
+    message,
+    /first copy .* only voter, restore a snapshot to a new cluster, or .* -allow-damaged`$/,
+  );
 });
 
 test("an error that is none of damage stays as it is", () => {

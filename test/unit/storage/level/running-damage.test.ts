@@ -1,10 +1,12 @@
 // Damage that LevelDB does not notice while it runs, and compactions that must not look like damage.
+
 import assert from "node:assert/strict";
 import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
+import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { findRestartObstacle, hasCorruptTable } from "#storage/level/table-damage.ts";
 
@@ -81,12 +83,12 @@ test("a table that a compaction deletes during the check is not damage", async (
 test("a missing table is not corruption, so a snapshot can still be saved", async (t) => {
   const { data, table } = await aState(t);
   rmSync(join(data, table));
-  assert.equal(await hasCorruptTable(data), false);
+  assert.equal(await hasCorruptTable({ directory: stateDirectory(data), onDamage: undefined }), false);
 });
 
 test("a missing table does not hide a corrupt one", async (t) => {
   const { data, table, otherTable } = await aState(t);
   rmSync(join(data, table));
   flip(join(data, otherTable));
-  assert.equal(await hasCorruptTable(data), true);
+  assert.equal(await hasCorruptTable({ directory: stateDirectory(data), onDamage: undefined }), true);
 });

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
-import { type Found, planRecovery } from "#storage/raft/recovery/plan-recovery.ts";
+import { type Found, planRecovery, workToContinueFrom } from "#storage/raft/recovery/plan-recovery.ts";
 import { encodeNodeMark } from "#storage/raft/recovery/recovery-marks.ts";
-import { OutdatedDataError, StateDamageError } from "#storage/storage-errors.ts";
+import { LogBehindStateError, OutdatedDataError, StateDamageError } from "#storage/storage-errors.ts";
 
 const membership = { ...EMPTY_MEMBERSHIP, voters: [1, 2, 3] };
 const markAt = (index: number, isClean = false) => ({
@@ -74,4 +74,32 @@ test("where nothing is, nothing goes on", () => {
   assert.deepEqual(planRecovery({ log: empty, applied: { index: 0, term: 0 }, stateMark: undefined }), {
     kind: "empty",
   });
+});
+
+function planAfterRepair(applied: { index: number; term: number }) {
+  const { log } = found();
+  const { snapshot: mark = log.mark } = workToContinueFrom(log, { ...applied, membership });
+  return planRecovery({ log: { ...log, mark }, applied, stateMark: { ...markAt(0), ...applied } });
+}
+
+test("a repair keeps the log if the peer's state is within it", () => {
+  for (const index of [5, 10, 15, 20]) {
+    const plan = { kind: "go-on", replayFrom: index, membership, isVerified: false };
+    assert.deepEqual(planAfterRepair({ index, term: 2 }), plan);
+  }
+});
+
+test("a repair keeps the term and the vote if the peer's state replaces the log", () => {
+  for (const index of [15, 25]) {
+    const plan = planAfterRepair({ index, term: 3 });
+    assert.deepEqual(plan.kind === "finish-install" && plan.work.hardState, {
+      term: 3,
+      vote: 1,
+      commit: index,
+    });
+  }
+});
+
+test("a log that is behind its state is told apart from a damaged state", () => {
+  assert.throws(() => planRecovery(found({ applied: { index: 21, term: 2 } })), LogBehindStateError);
 });

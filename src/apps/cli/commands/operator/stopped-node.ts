@@ -2,7 +2,7 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { StoppedNode } from "#apps/maintenance/recovery/stopped-node.ts";
-import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { type FlagSet, switchFlag } from "#lib/base/flags/flag.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { describeLog, LOG_REJECTED } from "#storage/log/describe-log.ts";
 import type { Call } from "../../call.ts";
@@ -65,6 +65,11 @@ export const recover = defineCommand({
     ["Select the more recent one of two nodes:", "operator raft recover /mnt/node2 /mnt/node5"],
   ],
   output: "plain",
+  flags: {
+    "allow-damaged": switchFlag(
+      "Rebuild a damaged state from its readable records and the Raft log. Use it only if no node has an intact state.",
+    ),
+  },
   maxArguments: 64,
   predict: ["file"],
   isLocal: true,
@@ -73,16 +78,38 @@ export const recover = defineCommand({
     const candidates = await openAll(call, nodes);
     const best = pick(candidates);
     const name = plainText(best.node.record.nodeId);
+    const allowsDamage = call.flags["allow-damaged"];
+    if (best.node.isDamaged && !allowsDamage)
+      call.terminal.err(
+        `WARNING: ${name} has found damage in its state, and may need -allow-damaged to start.\n`,
+      );
     call.terminal.out(
       `\n${name} in ${best.directory} becomes a single-node cluster. All other members are removed.\n`,
     );
     await requireTyped(call, `Type the node's name, ${name}, to confirm: `, best.node.record.nodeId, "name");
     best.node.becomeSoleMember();
+    if (allowsDamage) await salvage(call, best.node);
     call.terminal.out(
       `${name} is a single-node cluster now: start it. Empty the data directories of all other nodes before they join it.\n`,
     );
   },
 });
+
+async function salvage({ terminal }: Call<FlagSet>, node: StoppedNode): Promise<void> {
+  const { isComplete, dropped } = await node.salvage().catch((error: Error) => {
+    throw new CliError(
+      `The state cannot be rebuilt (${error.message}): restore a snapshot instead`,
+      1,
+      error,
+    );
+  });
+  for (const key of dropped) terminal.out(`Dropped an unreadable record: ${plainText(key)}\n`);
+  terminal.out(
+    isComplete
+      ? "The rebuilt state matches its hash: no data is lost.\n"
+      : "WARNING: some records are missing or outdated. Review secrets, policies and tokens, or restore a snapshot.\n",
+  );
+}
 
 /** Opens the given data directories and prints the last entry of each node's log. */
 async function openAll(call: Call<FlagSet>, nodes: AsyncDisposableStack): Promise<readonly Candidate[]> {

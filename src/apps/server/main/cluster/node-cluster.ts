@@ -1,4 +1,5 @@
 // Connects the main thread to the consensus thread for the cluster, and reads the replicated state.
+
 import type { MessagePort } from "node:worker_threads";
 import type { ConsensusMethods } from "#cluster/membership/consensus-methods.ts";
 import type { OwnIdentity } from "#cluster/membership/own-identity.ts";
@@ -8,6 +9,7 @@ import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore, type StoreMemory } from "#storage/level/level-store.ts";
 import { ReplaceableStore } from "#storage/replaceable-store.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
+import { scrubTables } from "../../disk/table-scrub.ts";
 import type { NodeMethods } from "../../links/cluster-messages.ts";
 import { Rpc } from "../../links/rpc.ts";
 import { systemClock } from "../../system-clock.ts";
@@ -46,6 +48,7 @@ export class NodeCluster {
   readonly membership: OwnMembership;
   readonly #options: NodeClusterOptions;
   readonly #consensus: Rpc<ConsensusMethods>;
+  readonly #closing = new AbortController();
   #isForeign = false;
 
   constructor(options: NodeClusterOptions) {
@@ -64,6 +67,9 @@ export class NodeCluster {
       },
     };
     this.#consensus = new Rpc<ConsensusMethods>(port, methods);
+    this.store.current.onDamage = (reason) =>
+      void this.#consensus.call("stateDamaged", { reason }).catch(() => {});
+    void scrubTables(() => this.store.current, this.#closing.signal);
     this.membership = new OwnMembership({
       ...options,
       dataDirectory: settings.dataDirectory,
@@ -83,6 +89,7 @@ export class NodeCluster {
   }
 
   async close(): Promise<void> {
+    this.#closing.abort();
     this.#consensus.close();
     await this.store.current.close();
   }
@@ -90,6 +97,7 @@ export class NodeCluster {
   async #replaceState(directory: string): Promise<void> {
     const next = await LevelStore.openNodeState(directory, CACHE_BYTES, this.#options.storeMemory);
     const before = this.store.replace(next);
+    next.onDamage = before.onDamage;
     this.membership.settled();
     this.#isForeign = await this.#options.sealIfForeign();
     await before.close();

@@ -63,6 +63,7 @@ function raftGauges(status: NodeStatus, nodeId: string): GaugeReading[] {
     gauge("raft_storage.stats.term", status.get("term"), labels),
     gauge("coffer.raft_voters", voters),
     gauge("coffer.storage_full", status.get("restoreWaits") > 0 ? 2 : status.get("diskRoom")),
+    gauge("coffer.state_damaged", status.get("stateDamaged")),
     gauge("coffer.raft_leader_known", Number(status.get("leader") !== 0)),
     ...ROLES.map((role) => gauge("coffer.raft_role", Number(status.role === role), { role })),
   ];

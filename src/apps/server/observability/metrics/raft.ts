@@ -30,6 +30,7 @@ export class ConsensusMeters implements NodeMeter {
   readonly #persistWals;
   readonly #flushReady;
   readonly #pulls;
+  readonly #repairs;
   readonly #offers;
   readonly #logBytes;
   readonly #logEntries;
@@ -55,6 +56,7 @@ export class ConsensusMeters implements NodeMeter {
     this.#persistWals = meter.timer("wal.persistWALs");
     this.#flushReady = meter.timer("wal.flushReady");
     this.#pulls = meter.timer("replication.merkleSync");
+    this.#repairs = meter.counter("coffer.state_repairs");
     this.#offers = meter.counter("logshipper.streamWALs.missing_guard");
     this.#logBytes = meter.counter("coffer.raft_log_bytes");
     this.#logEntries = meter.counter("coffer.raft_log_entries");
@@ -93,6 +95,10 @@ export class ConsensusMeters implements NodeMeter {
   /** A snapshot transfer from another member has completed or failed. */
   statePulled(tookMs: number): void {
     this.#pulls.observe(tookMs);
+  }
+
+  stateRepaired(): void {
+    this.#repairs.add();
   }
 
   /** A group of log entries is durable. */

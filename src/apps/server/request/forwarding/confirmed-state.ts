@@ -18,7 +18,7 @@ export function confirmedStateOf(
   { status, consensus, monotonicMs }: Pick<CoreResources, "status" | "consensus" | "monotonicMs">,
   { staleReadsMs: limitMs }: Pick<RequestThreadData, "staleReadsMs">,
 ): ConfirmedState {
-  const isFollowing = () => status.siteRole === "following";
+  const isFollowing = () => status.siteRole === "following" && status.get("repairsState") === 0;
   return new ConfirmedState({
     limitMs,
     isFollowing,

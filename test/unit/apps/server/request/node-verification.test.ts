@@ -25,7 +25,7 @@ async function checksBuckets({ leadsAtStart = false, leadsAtEnd = false }): Prom
     { key: APPLIED_STATE_KEY, value: encodeAppliedState(INITIAL_STATE) },
     { key: "core/a", value: encodeStored(1, new Uint8Array(ELEMENT_BYTES), new Uint8Array(1)) },
   ]);
-  const status = { isOpenLeader: leadsAtStart };
+  const status = { isOpenLeader: leadsAtStart, get: () => 0 };
   const listeners: ((key: string) => void)[] = [];
   const checked = Promise.withResolvers<boolean>();
   const thread = {
@@ -43,7 +43,7 @@ async function checksBuckets({ leadsAtStart = false, leadsAtEnd = false }): Prom
     thread,
     data: { dataDirectory, record: { nodeId: "n1" } },
     peers: {
-      freeze: () => store.freeze(),
+      state: store,
       consensus: { call: async () => [] },
       members: { members: [], onChange: () => {} },
     },

@@ -1,0 +1,49 @@
+// Opens the source of the log that the configuration selects.
+import type { ClusterIds } from "#cluster/membership/node-file.ts";
+import { randomBelow } from "#lib/crypto/secure-random.ts";
+import { logTimeNow } from "#storage/shared/log-time.ts";
+import type { NodeStatus } from "#storage/shared/node-status.ts";
+import type { ConsensusThreadData } from "../main/thread-data.ts";
+import { type ConsensusTelemetry, raftReports } from "../observability/threads/consensus-telemetry.ts";
+import { systemClock } from "../system-clock.ts";
+import type { LogSource, SourceContext } from "./log-source.ts";
+import { openStore } from "./open-store.ts";
+import { RaftSource, type RaftSourceOptions } from "./raft-source.ts";
+
+interface SourceOptions extends SourceContext, Pick<RaftSourceOptions, "isWhole" | "threads"> {
+  readonly data: ConsensusThreadData;
+  readonly telemetry: ConsensusTelemetry;
+  readonly status: NodeStatus;
+}
+
+export async function openSource(options: SourceOptions): Promise<LogSource> {
+  const { data, telemetry, status, isWhole, threads, ...context } = options;
+  const { cluster, logger } = context;
+  const onCluster = (ids: ClusterIds): void => {
+    cluster().belongTo(ids);
+    threads.clusterChanged(cluster().view);
+  };
+  if (data.sharedStore !== undefined) {
+    const { kind: type } = data.sharedStore;
+    const { SharedSource } = await import("./shared-source.ts");
+    return new SharedSource({
+      ...context,
+      store: await openStore(data.sharedStore, (reason) =>
+        logger.warn(`storage ${type} is not responding yet`, { reason }),
+      ),
+      type,
+      hasNoClusterPort: !data.addresses.isClustered,
+      onCluster,
+    });
+  }
+  return RaftSource.open({
+    ...context,
+    isWhole,
+    threads,
+    meters: telemetry.meters,
+    reports: raftReports(logger, telemetry.meters),
+    record: data.record,
+    random: randomBelow,
+    logTimeMs: () => Math.max(logTimeNow(status, systemClock), systemClock.wallMs()),
+  });
+}
