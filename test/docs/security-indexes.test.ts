@@ -8,6 +8,9 @@ import { advisoriesInTests, badInputsInTests, type Mention } from "#test/securit
 
 const ADVISORIES = "internals/advisories.md";
 
+const advisories = advisoriesInTests();
+const badInputs = badInputsInTests();
+
 /** Ids of a letter have numbers: as numbers they are in order. */
 const byId = new Intl.Collator("en", { numeric: true }).compare;
 const idOf = ({ ids }: Mention): string => ids[0] ?? "";
@@ -46,26 +49,24 @@ function describedAdvisories(): { ids: string[]; description: string }[] {
 
 test("docs/internals/advisories.md describes exactly the advisories that tests name", () => {
   const described = describedAdvisories().flatMap(({ ids }) => ids);
-  const tested = new Set(advisoriesInTests().flatMap(({ ids }) => ids));
+  const tested = new Set(advisories.flatMap(({ ids }) => ids));
   assert.deepEqual(described.sort(byId), [...tested].sort(byId));
 });
 
 test("docs/internals/advisories.md lists the test files of each advisory", () => {
-  const mentions = advisoriesInTests();
   const rows = describedAdvisories().map(({ ids, description }) => {
-    const files = mentions.filter((mention) => mention.ids.some((id) => ids.includes(id)));
+    const files = advisories.filter((mention) => mention.ids.some((id) => ids.includes(id)));
     return [ids.join(", "), description, [...new Set(files.map(({ file }) => file))].join(", ")];
   });
   checkPage(ADVISORIES, () => madeTable(["Advisory", "Verified behavior", "Test files"], rows));
 });
 
 test("test/security/bad-inputs.md lists the tests of bad inputs", () => {
-  const mentions = badInputsInTests();
-  checkPage("../test/security/bad-inputs.md", (letter) => table(rowsOf(mentions, letter)));
+  checkPage("../test/security/bad-inputs.md", (letter) => table(rowsOf(badInputs, letter)));
 });
 
-test("what stands there as without a test has none", () => {
-  const tested = new Set([...advisoriesInTests(), ...badInputsInTests()].flatMap(({ ids }) => ids));
+test("entries listed as untested have no test", () => {
+  const tested = new Set([...advisories, ...badInputs].flatMap(({ ids }) => ids));
   const due = [...dueIn(ADVISORIES), ...dueIn("../test/security/bad-inputs.md")];
   assert.ok(due.includes("CVE-2020-8567"));
   assert.deepEqual(
@@ -75,10 +76,7 @@ test("what stands there as without a test has none", () => {
 });
 
 test("of the bad inputs none is missing: each has a test, or is due with a feature", () => {
-  const known = new Set([
-    ...badInputsInTests().flatMap(({ ids }) => ids),
-    ...dueIn("../test/security/bad-inputs.md"),
-  ]);
+  const known = new Set([...badInputs.flatMap(({ ids }) => ids), ...dueIn("../test/security/bad-inputs.md")]);
   const corpus = { H: 26, J: 15, P: 17, T: 27, A: 13, U: 14, C: 14, R: 21, S: 16, L: 11, X: 10 };
   const expected = Object.entries(corpus).flatMap(([letter, count]) =>
     Array.from({ length: count }, (_, at) => `${letter}${at + 1}`),

@@ -193,13 +193,13 @@ test("reads always see the latest writes, whatever was synced, cut, copied or cr
   for (let seed = 0; seed < 30; seed++) {
     const random = new SeededRandom(seed);
     let disk = diskWith(new Uint8Array(0));
-    let model: number[] = [];
+    let model = Buffer.alloc(0);
     for (let step = 0; step < 60; step++) {
       const file = disk.open("/a", "write");
       const offset = random.below(9000);
       if (random.chance(0.15)) {
         file.truncate(offset);
-        model = Array.from({ length: offset }, (_, at) => model[at] ?? 0);
+        model = Buffer.concat([model], offset);
       } else if (random.chance(0.3)) file.sync();
       else if (random.chance(0.2))
         disk = random.pick([disk.crash(keepAll), new SimulatedDisk(disk.state.clone())]);
@@ -207,17 +207,14 @@ test("reads always see the latest writes, whatever was synced, cut, copied or cr
         const bytes = random.bytes(random.below(6000));
         file.write([bytes], offset);
         if (bytes.length > 0) {
-          model = Array.from(
-            { length: Math.max(model.length, offset + bytes.length) },
-            (_, at) => model[at] ?? 0,
-          );
-          for (const [at, byte] of bytes.entries()) model[offset + at] = byte;
+          model = Buffer.concat([model], Math.max(model.length, offset + bytes.length));
+          model.set(bytes, offset);
         }
       }
-      assert.deepEqual([...disk.content("/a")], model, `seed ${seed}, step ${step}`);
+      assert.deepEqual(Buffer.from(disk.content("/a")), model, `seed ${seed}, step ${step}`);
     }
     disk.open("/a", "write").sync();
-    assert.deepEqual([...disk.crash(loseAll).content("/a")], model, `seed ${seed}, durable`);
+    assert.deepEqual(Buffer.from(disk.crash(loseAll).content("/a")), model, `seed ${seed}, durable`);
   }
 });
 
