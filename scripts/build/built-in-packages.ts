@@ -7,7 +7,7 @@ import type { Plugin } from "esbuild";
 /** The driver of SQL Server is not installed with Coffer: it brings 47 MB for logins by Azure's accounts, which Coffer does not use. */
 const NOT_INSTALLED = ["tedious"];
 /**
- * All threads of a server load these: finding some 170 files in each thread took a sixth of a start's processor time. They are installed
+ * All threads of a server load these: finding some 170 files in each thread took a sixth of a start's CPU time. They are installed
  * as well, since the sources run without being built.
  */
 const LOADED_AT_START = [

@@ -1,7 +1,7 @@
 // Puts the program together in few files: in .cache/program for a checkout, where bin/coffer asks for it when a source
 // is newer; with `--package` in dist, for the archive that npm makes, since Node runs no TypeScript below node_modules.
 //
-// Loading hundreds of modules in each of five threads took half of a start's processor time and 17 MiB of a node's
+// Loading hundreds of modules in each of five threads took half of a start's CPU time and 17 MiB of a node's
 // memory. Names stay: a stack shows `parts/X.js:line`, and a comment above that line names the source. Source maps
 // would cost 3 MiB and 5 % of a start. Of other packages only those are built in that built-in-packages.ts names, since some
 // look for files beside their own.
@@ -60,7 +60,7 @@ function inAscii({ path, contents }: { path: string; contents: Uint8Array }) {
 }
 
 /**
- * Whoever replaces the program's files before the server starts again must not give it engines of another version: the name of an
+ * Anyone who replaces the program's files before the server starts again must not give it engines of another version: the name of an
  * engine's file says what is in it.
  */
 function withNamedEngines(outputs: readonly { path: string; contents: Uint8Array }[]) {

@@ -1,10 +1,10 @@
-// The licences of the packages whose code is in the bundle: most demand that their text goes with every copy.
+// The licenses of the packages whose code is in the bundle: most demand that their text goes with every copy.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 /**
  * @param inputs the bundled files, relative to `root`
- * @throws Error when a package has no licence text
+ * @throws Error when a package has no license text
  */
 export function bundledLicenses(root: string, inputs: readonly string[]): string {
   const folders = new Set(

@@ -11,7 +11,7 @@ const NOT_IMPORTED = "**/{package.json,*.node,*.wasm,{LICEN[CS]E,NOTICE,COPYING,
 const FOUND_BY_PATH = "level";
 const PACKAGE = /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//;
 
-/** What packages ask for in vain unless somebody has installed it, such as native parts of drivers. */
+/** Optional modules that packages try to load, such as native parts of drivers. */
 const missingPackages: Plugin = {
   name: "missing packages",
   setup({ onResolve }) {

@@ -6,7 +6,7 @@ import { fishLines } from "#apps/cli/completion/install-completion.ts";
 
 const DEPLOY = join(import.meta.dirname, "../../deploy");
 const COMMAND = "/usr/bin/coffer";
-/** From the unit for a server that was installed by hand to the packages' places. */
+/** From the unit for a server that was installed manually to the packages' places. */
 const PLACES = [
   ["Copy this file to /etc/systemd/system; see docs/operate/deploying.md. ", ""],
   ["/usr/local/bin/coffer", COMMAND],
@@ -50,7 +50,7 @@ export function layOutInstalled(program: string, root: string, build: string): v
   put("usr/share/zsh/vendor-completions/_coffer", shipped("_coffer"));
 }
 
-/** @throws Error when the unit for servers installed by hand has changed where packages differ from it */
+/** @throws Error when the unit for servers installed manually has changed where packages differ from it */
 export function packagedUnit(): string {
   let unit = readFileSync(join(DEPLOY, "systemd/coffer.service"), "utf8");
   for (const [from, to] of PLACES) {

@@ -1,4 +1,4 @@
-// `npm run release [-- --arch=x64] [--key=ID]`: makes what people install without npm, in dist/release: for each architecture an archive,
+// `npm run release [-- --arch=x64] [--key=ID]`: makes what users install without npm, in dist/release: for each architecture an archive,
 // packages of Debian and of Red Hat and a container image, besides Helm's chart, the list of all components, and checksums, which the key
 // of GnuPG signs. The same commit gives the same bytes.
 import { execFileSync, spawnSync } from "node:child_process";

@@ -1,5 +1,5 @@
-// `npm run catch-up [-- --mib 1024] [--site]`: one of three real nodes is away while that much is written, and catches up while writes
-// go on: by a snapshot; one of a second site from the log, up to 2 GiB. Fails when either side's anonymous memory grows by 150 MiB.
+// `npm run chaos -- catch-up [--mib 1024] [--site]`: one of three real nodes is away while that much is written, and catches up while writes
+// go on: by a snapshot; one of a DR secondary from the log, up to 2 GiB. Fails when either side's anonymous memory grows by 150 MiB.
 import { catchUp } from "#test/cluster/catch-up.ts";
 import { readOptions } from "#test/command/read-options.ts";
 

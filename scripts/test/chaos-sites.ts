@@ -1,4 +1,4 @@
-// `npm run chaos:sites -- [--seconds N] [--delay MS] [--loss SHARE] [--seed S]`: two real sites with a long way between them lose one, first by
+// `npm run chaos -- sites [--seconds N] [--delay MS] [--loss SHARE] [--seed S]`: two real sites with a long way between them lose one, first by
 // `kill -9`, then by a link that is cut under load, and the other fails over. In a third partition
 // keys, members and data change at the primary: `--incidents rotate,rotate-root,rekey,remove-peer,autopilot,restore,restart`;
 // by default the seed chooses. Needs network namespaces.

@@ -2,7 +2,7 @@
 // asks both the same questions, lets that program's Agent and Proxy work with each, and prints where a client would notice
 // a difference. Exits 1 when there is one. VAULT_PROGRAM names the program too.
 //
-// `--ours http://127.0.0.1:8200 --against http://127.0.0.1:8300` takes servers that run, uninitialised: OpenBao, or another build.
+// `--ours http://127.0.0.1:8200 --against http://127.0.0.1:8300` takes servers that run, uninitialized: OpenBao, or another build.
 //
 // It starts what the servers work with, on loopback: databases, a directory, a Kubernetes API.
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// `npm run crash-matrix [-- --workloads N --steps N --subsets N --seed N --workers N]`: opens the log store on every
+// `npm run sim -- crash-matrix [--workloads N --steps N --subsets N --seed N --workers N]`: opens the log store on every
 // disk that a crash could leave behind N random workloads. `--seed N` runs that one workload again.
 import { availableParallelism } from "node:os";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
@@ -44,7 +44,7 @@ async function main(): Promise<void> {
       failures.push(report.violation);
       console.log(`✗ seed ${report.seed}: ${report.violation}`);
       console.log(
-        `  again: npm run crash-matrix -- --seed ${report.seed} --steps ${steps} --subsets ${subsets}`,
+        `  again: npm run sim -- crash-matrix --seed ${report.seed} --steps ${steps} --subsets ${subsets}`,
       );
       return;
     }

@@ -1,4 +1,4 @@
-// `npm run fresh-clone`: clones what is committed, installs, starts, takes the tour there, and stops; then installs the
+// `npm test -- --fresh-clone`: clones what is committed, installs, starts, takes the tour there, and stops; then installs the
 // same commit by its git URL. Needs the package registry.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";

@@ -1,4 +1,4 @@
-// `npm run kill-loop [-- --rounds N --seed N]`: kills a server among its writers N times and looks for what was lost.
+// `npm run chaos -- kill-loop [--rounds N --seed N]`: kills a server among its writers N times and looks for what was lost.
 import { readOptions } from "#test/command/read-options.ts";
 import { runKillLoop } from "#test/durability/kill-loop.ts";
 

@@ -1,4 +1,4 @@
-// `npm run policy-oracle [-- --cases 1000000 --seed 7]`: random questions to random policies, answered by the matcher
+// `npm run compare -- policies [--cases 1000000 --seed 7]`: random questions to random policies, answered by the matcher
 // and by the slow oracle. The first case on which they differ is shrunk and printed with its seed.
 import { readOptions } from "#test/command/read-options.ts";
 import { compare, disagrees } from "#test/policy-oracle/compare.ts";

@@ -1,4 +1,4 @@
-// `npm run seal-storm [-- --seals N --writers N]`: seals and unseals a node N times under write load, then opens every
+// `npm run chaos -- seal-storm [--seals N --writers N]`: seals and unseals a node N times under write load, then opens every
 // record that it has stored.
 import { readOptions } from "#test/command/read-options.ts";
 import { runSealStorm } from "#test/durability/seal-storm.ts";

@@ -1,4 +1,4 @@
-// `npm run sim:effects -- [--seeds N] [--from S] [--workers N] [--until-violation]`: leases and passwords on a modelled server, with
+// `npm run sim -- effects [--seeds N] [--from S] [--workers N] [--until-violation]`: leases and passwords on a modelled server, with
 // crashes, lost leads and late statements at every step (docs/decisions/effects.md). `--seed S`: one run again, with its events.
 // `--planted [--name PART]`: leaves out the rules one at a time, and says which seed notices.
 import { isMainThread, parentPort, Worker } from "node:worker_threads";
@@ -8,7 +8,7 @@ import { type Run, simulate } from "#test/effects/simulation/simulate.ts";
 
 /** Processes that were killed in a run leave promises behind, which only end with their thread. */
 const RUNS_OF_WORKER = 100;
-/** Of processor time. */
+/** Of CPU time. */
 const MAX_SECONDS = 1800;
 
 if (isMainThread) await main();

@@ -1,5 +1,5 @@
-// `npm run sim:mutants [-- --name PART] [--seeds 1000] [--workers 2]`: puts known bugs into copies of the sources and sees whether the
-// simulator finds them. Without --name the table of docs/internals/raft-testing.md is written anew. A run that was ended goes on where it was.
+// `npm run sim -- mutants [--name PART] [--seeds 1000] [--workers 2]`: puts known bugs into copies of the sources and sees whether the
+// simulator finds them. Without --name the table of docs/internals/raft-testing.md is written again. A run that was ended goes on where it was.
 import { readOptions } from "#test/command/read-options.ts";
 import { type Hunt, hunt } from "#test/mutants/hunt.ts";
 import { inParallel } from "#test/mutants/in-parallel.ts";

@@ -1,4 +1,4 @@
-// `npm run sim:sites -- [--seeds N] [--from S]`: clusters at two sites that are lost, take over and come back (docs/internals/raft-testing.md).
+// `npm run sim -- sites [--seeds N] [--from S]`: clusters at two sites that are lost, take over and come back (docs/internals/raft-testing.md).
 // `--seed S`: one run again, with its events when it fails.
 
 import { SeededRandom } from "#lib/base/seeded-random.ts";

@@ -1,4 +1,4 @@
-// `npm run sim:stores -- [--seeds N] [--from S]`: clusters over a store that goes back in time again and again (docs/decisions/shared-stores.md).
+// `npm run sim -- stores [--seeds N] [--from S]`: clusters over a store that goes back in time again and again (docs/decisions/shared-stores.md).
 // `--seed S`: one run again, with its events.
 import { readOptions } from "#test/command/read-options.ts";
 import { goBack } from "#test/shared-store/going-back.ts";

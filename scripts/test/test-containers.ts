@@ -1,4 +1,4 @@
-// `npm run test:containers [-- filter ...]`: tests with real containers of the image that it builds. Without an engine they are skipped
+// `npm test -- --containers [filter ...]`: tests with real containers of the image that it builds. Without an engine they are skipped
 // aloud, in the gate that is a failure.
 import { spawnSync } from "node:child_process";
 import { globSync } from "node:fs";

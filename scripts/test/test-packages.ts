@@ -1,4 +1,4 @@
-// `npm run test:packages [-- filter ...]`: installs what a release has as its users do: packages on fresh systems without a network, and the
+// `npm test -- --packages [filter ...]`: installs what a release has as its users do: packages on fresh systems without a network, and the
 // container image. Needs root, mmdebstrap, Debian's packages, rpm and docker.io.
 import { spawnSync } from "node:child_process";
 import { globSync, mkdtempSync, rmSync } from "node:fs";

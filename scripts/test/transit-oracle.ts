@@ -1,4 +1,4 @@
-// `npm run transit-oracle -- http://127.0.0.1:8200 http://127.0.0.1:8300`: asks two dev servers with the root token
+// `npm run compare -- transit http://127.0.0.1:8200 http://127.0.0.1:8300`: asks two dev servers with the root token
 // "root" the same things of transit, and prints where they answer otherwise: the second is the model, and docs/secrets/transit.md says
 // which differences are meant. Then moves keys in backups, both ways; exits 1 when one does not do its work afterwards.
 import { Asker } from "#test/transit-oracle/asker.ts";

@@ -10,7 +10,7 @@ export interface ForeignTool {
 export function foreignTool(name: string, versionArgs?: readonly string[]): ForeignTool {
   const [command, args] = versionArgs ? [name, versionArgs] : ["sh", ["-c", `command -v ${name}`]];
   const isHere = spawnSync(command, args, { stdio: "ignore" }).status === 0;
-  if (!isHere && process.env.COFFER_CI) throw new Error(`${name} is missing: the gate needs it`);
+  if (!isHere && process.env.COFFER_CI) throw new Error(`${name} is missing: CI needs it`);
   return { skip: isHere ? false : `${name} is not on this machine` };
 }
 

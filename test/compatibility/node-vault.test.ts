@@ -20,7 +20,7 @@ async function rejectedWith(status: number, call: Promise<unknown>): Promise<voi
 // biome-ignore lint/suspicious/noExplicitAny: a foreign client without types
 const any = (value: unknown): any => value;
 
-test("node-vault initialises, unseals, mounts, writes policies and secrets, logs in and seals", async () => {
+test("node-vault initializes, unseals, mounts, writes policies and secrets, logs in and seals", async () => {
   await using server = await ServerProcess.start();
   const ca = readFileSync(server.caFile ?? "");
   const connect = (): Client =>

@@ -17,11 +17,11 @@ const KNOWN = [
 ];
 
 for (const name of ["kv", "logins"]) {
-  test(`Terraform's provider is answered as it was recorded: ${name}`, { skip }, async () => {
+  test(`Terraform's provider gets the recorded responses: ${name}`, { skip }, async () => {
     await using server = await ServerProcess.start({ dev: ["-dev-root-token-id=root"] });
     const recording = join(RECORDINGS, `${name}.json`);
     const words = [join(RECORDINGS, "replay.mjs"), server.address, "root", recording];
-    // It ends with 1 when there are differences.
+    // It exits with 1 when there are differences.
     const said = await runTool(process.execPath, words).catch((error: Error) => error.message);
     assert.match(said, /^\d+ requests, \d+ differences$/m);
     const differences = said.split("\n").filter((line) => /^\d+: /.test(line));

@@ -1,4 +1,4 @@
-// Beside HashiCorp's Vault: the same questions get the same answers, and Vault's own Agent and Proxy work with Coffer as with their
+// Beside HashiCorp's Vault: the same questions get the same responses, and Vault's own Agent and Proxy work with Coffer as with their
 // own server. `npm run compare -- --vault …` asks four times as much.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
@@ -31,7 +31,7 @@ before(async () => {
   theirs = new ComparedServer(started.use(other).address);
 });
 
-test("sealing, tokens, policies, mounts and kv answer as Vault's do", { skip }, async () => {
+test("sealing, tokens, policies, mounts and kv respond as in Vault", { skip }, async () => {
   const found: string[] = [];
   for await (const difference of differences({ ours, theirs, isVault: true }, BASIC_STEPS))
     if (difference) found.push(printed(difference));

@@ -12,7 +12,7 @@ interface Case {
   readonly path: string;
   /** Written one after the other. */
   readonly bodies: readonly Body[];
-  /** What is read then; `undefined`: the answer lacks it. */
+  /** What is read then; `undefined`: the response lacks it. */
   readonly read?: Body;
   /** Of the last write. */
   readonly warning?: RegExp;

@@ -1,5 +1,5 @@
 // Rules that hold for every engine that makes accounts on other servers, whatever these do: no account outlives its lease, nobody asks again
-// and again without longer pauses, nothing waits for ever without a way out, and each state is shown.
+// and again without longer pauses, nothing waits forever without a way out, and each state is shown.
 import assert from "node:assert/strict";
 import { AccountsWorld } from "#test/accounts/accounts-world.ts";
 import {

@@ -25,7 +25,7 @@ export interface Kind {
   readonly missing: string | false;
   start(): Promise<Server>;
   readonly creation: readonly string[];
-  /** A creation that its server refuses in the middle, and what takes the rest back. Absent: it makes accounts at one blow. */
+  /** A creation that its server rejects in the middle, and what takes the rest back. Absent: it makes accounts at one blow. */
   readonly cutShort?: {
     readonly creation: readonly string[];
     readonly rollback: readonly string[];
@@ -149,7 +149,7 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
 
     const { cutShort } = kind;
     if (cutShort) {
-      test("a creation that is refused in the middle is taken back by the role's own statements", async () => {
+      test("a creation that is rejected in the middle is taken back by the role's own statements", async () => {
         const { creation, rollback, details } = cutShort;
         const wish = { ...accountOf("half", "pw"), statements: creation, rollbackStatements: rollback };
         const create = () => ask((session) => session.create(wish, 9000), details);
@@ -185,7 +185,7 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
 
     const { crowd } = kind;
     if (crowd) {
-      test("a server without a free connection has not answered", async () => {
+      test("a server without a free connection counts as unreachable", async () => {
         await crowd(server);
         const login = ask(async () => {}, { username: "crowded" });
         await assert.rejects(login, { name: "EgressError", failure: "unreachable" });
@@ -195,7 +195,7 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
 
     const { watchOnly } = kind;
     if (watchOnly) {
-      test("a standby has refused nothing", async () => {
+      test("a standby has rejected nothing", async () => {
         await watchOnly(server);
         const made = ask((session) => session.create(accountOf("eve", "pw"), 9000), { username: "watcher" });
         await assert.rejects(made, { name: "EgressError", failure: "busy" });

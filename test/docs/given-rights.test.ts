@@ -7,10 +7,10 @@ import { aCore } from "#test/core-harness/a-core.ts";
 import { checkPage, madeTable } from "#test/security/made-tables.ts";
 import { type WrittenField, writtenFields } from "#test/security/written-fields.ts";
 
-/** Names of fields that may give somebody a right. */
+/** Names of fields that may grant a permission. */
 const MAY_GIVE =
   /^source$|(^|_)(polic(y|ies)|groups|entity_ids?|group_ids|canonical_id|member_\w+|aliases)(_glob)?$/;
-/** Rights on other servers: those of the account that the mount was given. */
+/** Permissions on other servers: those of the account that the mount was given. */
 const ELSEWHERE = ["alicloud", "aws", "azure", "consul", "nomad"];
 /** Bounds, questions, and policies about something else. */
 const GIVES_NOTHING =
@@ -36,7 +36,7 @@ const all = await writtenFields();
 const giving = all.filter(({ field }) => field.grantsAccess === "any");
 const titleOf = ({ mount, path, name }: WrittenField): string => `${mount} ${path} ${name}`;
 
-test("whatever may give rights says who may give them, or stands here", () => {
+test("whatever may give permissions says who may give them, or stands here", () => {
   const silent = all.filter(
     ({ mount, name, field }) =>
       MAY_GIVE.test(name) &&

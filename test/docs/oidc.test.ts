@@ -15,7 +15,7 @@ import { until } from "#test/until.ts";
 
 const TIMEOUT_MS = 60_000;
 
-test("somebody logs in by the page's example", async () => {
+test("a user logs in by the page's example", async () => {
   const folder = mkdtempSync(join(tmpdir(), "coffer-page-"));
   const port = await freePort();
   await using provider = await TestProvider.start({

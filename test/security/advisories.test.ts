@@ -56,13 +56,13 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
     assert.deepEqual(seen, []);
   });
 
-  test("CVE-2020-13223: a proxy's password in the environment is in no log and no answer", async () => {
+  test("CVE-2020-13223: a proxy's password in the environment is in no log and no response", async () => {
     const told = ["sys/config/state/sanitized", "sys/host-info", "sys/in-flight-req", "sys/metrics"];
     for (const path of told) assert.ok(!(await server.root.get(`/v1/${path}`)).text.includes(CANARY), path);
     assert.ok(!server.process.output.includes(CANARY));
   });
 
-  test("CVE-2021-3024: no refusal tells an address, with and without a Host", async () => {
+  test("CVE-2021-3024: no rejection tells an address, with and without a Host", async () => {
     const requests = [
       "GET /v1/kv/../a HTTP/1.1\r\nHost: x\r\n\r\n",
       "GET / HTTP/1.0\r\n\r\n",
@@ -100,7 +100,7 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
     }
   });
 
-  test("CVE-2021-45042: a key or a value that is too large is refused by its limit, and the server goes on", async () => {
+  test("CVE-2021-45042: a key or a value that is too large is rejected by its limit, and the server goes on", async () => {
     const key = await server.root.put(`/v1/kv/${"k".repeat(40_000)}`, { x: 1 });
     assertRejected(key, 400, "key is too large: a path has at most 32768 bytes");
     const parts = Object.fromEntries(
@@ -111,7 +111,7 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
     (await server.root.put("/v1/kv/small", { x: 1 })).expect(204);
   });
 
-  test("CVE-2023-6337: a body without end is refused at the limit, with a token and without, and keeps no memory", async () => {
+  test("CVE-2023-6337: a body without end is rejected at the limit, with a token and without, and keeps no memory", async () => {
     const before = memoryOf(server.process.pid);
     const tokens = ["", `X-Vault-Token: ${server.rootToken}\r\n`];
     for (const token of Array.from({ length: 8 }, () => tokens).flat()) {
@@ -121,7 +121,7 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
       for (let sent = 0; sent < 200 && connection.unread.length === 0 && !connection.isClosed; sent++) {
         await connection.send(chunk);
       }
-      // Who may not write is refused before the body is read.
+      // Who may not write is rejected before the body is read.
       assert.equal((await connection.respond()).status, token === "" ? 403 : 413);
     }
     // V8 leaves the garbage of some bodies until it needs the room, but not three quarters of the 512 MiB that came in.
@@ -226,7 +226,7 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
   });
 });
 
-test("CVE-2026-7776: half-open TLS handshakes hold nobody up, and end by themselves", async () => {
+test("CVE-2026-7776: half-open TLS handshakes block no client, and time out", async () => {
   await using front = await aFront({ tls: true, listener: { readHeaderTimeoutMs: 500 } });
   const startedMs = performance.now();
   const idle = Array.from({ length: 200 }, () => connect(front.port, "127.0.0.1").on("error", () => {}));
@@ -276,7 +276,7 @@ test("CVE-2026-4525: no header that carries a token reaches an engine, though it
 });
 
 test("CVE-2021-42135: what a policy calls reading or listing writes nothing, but for what is listed here", () => {
-  // All are reads in Vault. An account on another server is made for whoever may read it; a provider sends browsers back by GET; the
+  // All are reads in Vault. An account on another server is made for anyone who may read it; a provider sends browsers back by GET; the
   // others issue nothing.
   const known = [
     "jwt read oidc/callback",

@@ -39,7 +39,7 @@ describe("bad tokens and credentials", () => {
     (await server.anybody.get("/v1/sys/health")).expect(200);
   });
 
-  test("T2, T3, T4, T5, T6, T7, T8: whatever a token is instead of good, one answer, byte for byte", async () => {
+  test("T2, T3, T4, T5, T6, T7, T8: every kind of invalid token gets the same response, byte for byte", async () => {
     await using other = await UnsealedServer.start({ tls: false });
     const revoked = await made({ policies: ["maker"] });
     (await server.root.put("/v1/auth/token/revoke", { token: revoked.client_token })).expect(204);
@@ -102,7 +102,7 @@ describe("bad tokens and credentials", () => {
     assert.deepEqual(statuses, [200, ...Array.from({ length: 99 }, () => 403)]);
   });
 
-  test("T12: the root policy by somebody else than root, in any spelling → 400 and no token", async () => {
+  test("T12: a non-root caller requests the root policy, in any spelling → 400 and no token", async () => {
     const { client_token } = await made({ policies: ["maker"] });
     using client = server.as(client_token);
     for (const name of [
@@ -152,7 +152,7 @@ describe("bad tokens and credentials", () => {
     assertRejected(await login("nobody", tooLong), 400, reason);
   });
 
-  test("T16: twenty logins at once on a locked user are all refused, with the right password too", async () => {
+  test("T16: twenty logins at once on a locked user are all rejected, with the right password too", async () => {
     (await server.root.put("/v1/auth/userpass/users/eve", { password: "right" })).expect(204);
     const login = (password: string): Promise<HttpResponse> =>
       server.anybody.put("/v1/auth/userpass/login/eve", { password });

@@ -1,4 +1,4 @@
-// Row U of the corpus of bad inputs: initialising and unsealing, against running servers.
+// Row U of the corpus of bad inputs: initializing and unsealing, against running servers.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -31,7 +31,7 @@ const noCounts: [body: unknown, reason: string][] = [
   ],
 ];
 
-describe("a server that is being initialised and unsealed", () => {
+describe("a server that is being initialized and unsealed", () => {
   let server: ServerProcess;
   let anybody: HttpClient;
   let keys: string[];
@@ -49,13 +49,13 @@ describe("a server that is being initialised and unsealed", () => {
   const unseal = (body: unknown): Promise<HttpResponse> => anybody.put("/v1/sys/unseal", body);
   const progress = async (): Promise<number> => (await anybody.get("/v1/sys/seal-status")).json.progress;
 
-  test("U10: counts of shares that cannot be → 400 in Vault's words, and nothing is initialised", async () => {
+  test("U10: counts of shares that cannot be → 400 in Vault's words, and nothing is initialized", async () => {
     for (const [body, reason] of noCounts)
       assertRejected(await anybody.put("/v1/sys/init", body), 400, reason);
     assert.equal((await anybody.get("/v1/sys/init")).json.initialized, false);
   });
 
-  test("U13: what is no PGP key, or not one for each share → 400, and nothing is initialised", async () => {
+  test("U13: what is no PGP key, or not one for each share → 400, and nothing is initialized", async () => {
     const wrong: [object, RegExp][] = [
       [{ pgp_keys: ["x", "y", "z"] }, /PGP key/],
       [{ pgp_keys: ["x"] }, /count mismatch between number of provided PGP keys and number of shares$/],
@@ -69,11 +69,11 @@ describe("a server that is being initialised and unsealed", () => {
     assert.equal((await anybody.get("/v1/sys/init")).json.initialized, false);
   });
 
-  test("before it is initialised nothing can be unsealed → 400", async () => {
+  test("before it is initialized nothing can be unsealed → 400", async () => {
     assertRejected(await unseal({ key: "00".repeat(33) }), 400, /not initialized/);
   });
 
-  test("U9: of ten who initialise at once one succeeds; the others, and who comes later → 400", async () => {
+  test("U9: of ten who initialize at once one succeeds; the others, and who comes later → 400", async () => {
     const parameters = { secret_shares: 5, secret_threshold: 3 };
     const responses = await Promise.all(
       Array.from({ length: 10 }, () => anybody.put("/v1/sys/init", parameters)),
@@ -153,7 +153,7 @@ describe("a server that is being initialised and unsealed", () => {
     (await unseal({ reset: true })).expect(200);
   });
 
-  test("U14: two people who enter keys at once arrive at one unsealed server", async () => {
+  test("U14: two users who enter keys at once arrive at one unsealed server", async () => {
     const responses = await Promise.all(keys.map((key) => unseal({ key })));
     for (const response of responses) response.expect(200);
     assert.equal((await anybody.get("/v1/sys/seal-status")).json.sealed, false);

@@ -115,7 +115,7 @@ async function writeInEveryWay(server: UnsealedServer): Promise<string> {
   return server.process.output;
 }
 
-/** The server reports refused requests, too. */
+/** The server reports rejected requests, too. */
 async function rejectedOnes({ root, anybody }: UnsealedServer): Promise<void> {
   const json = { "Content-Type": "application/json" };
   const send = (body: string) => root.send({ method: "PUT", path: "/v1/c1/bad", body, headers: json });

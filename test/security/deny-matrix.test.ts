@@ -1,5 +1,5 @@
-// Default deny, over every route that the server has: whoever is not permitted gets 403 and nothing else happens; sealed
-// or not initialised, everybody gets 503. Routes that are served while sealed are listed here by hand, so a route that becomes so
+// Default deny, over every route that the server has: anyone who is not permitted gets 403 and nothing else happens; sealed
+// or not initialized, everybody gets 503. Routes that are served while sealed are listed here manually, so a route that becomes so
 // by accident fails (CVE-2023-0665); core/tokenless-access.test.ts lists those that need no token.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
@@ -9,7 +9,7 @@ import { type DeclaredRoute, declaredRoutes } from "#test/security/declared-rout
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf, UnsealedServer } from "#test/server/unsealed-server.ts";
 
-/** Their token is what holds the answer: one that holds nothing is answered 400, as in Vault. */
+/** Their token is what holds the response: one that holds nothing is answered 400, as in Vault. */
 const UNWRAPPING = ["POST sys/wrapping/rewrap", "POST sys/wrapping/unwrap"];
 
 /** Any valid token may use these, for its own data only. */
@@ -63,7 +63,7 @@ describe("every route of a server", () => {
     assert.deepEqual(await everything(server.root), before);
   });
 
-  test("who may everything but sudo is refused where sudo is needed", async () => {
+  test("a caller with every capability but sudo is denied where sudo is required", async () => {
     const all = '"create", "read", "update", "delete", "list", "patch"';
     const token = await tokenWith(server.root, `path "*" { capabilities = [${all}] }`);
     const client = server.as(token);
@@ -99,7 +99,7 @@ describe("every route of a server", () => {
     await server.unseal();
   });
 
-  test("not initialised, everybody is told that it is sealed", async () => {
+  test("not initialized, everybody is told that it is sealed", async () => {
     await using empty = await ServerProcess.start({ tls: false });
     using anybody = clientOf(empty);
     await rejectedAs503([anybody], routes);

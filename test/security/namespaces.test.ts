@@ -11,7 +11,7 @@ const EVERYTHING = 'path "*" { capabilities = ["create", "read", "update", "dele
 describe("between namespaces", () => {
   let server: UnsealedServer;
   let root: HttpClient;
-  /** An administrator of the namespace `one`, with all rights there. */
+  /** An administrator of the namespace `one`, with all permissions there. */
   let admin: HttpClient;
 
   before(async () => {
@@ -112,7 +112,7 @@ describe("between namespaces", () => {
 
   const isRejected = ({ status }: HttpResponse): boolean => status >= 400 && status < 500;
 
-  test("CVE-2020-35453, CVE-2023-3775: all rights in a namespace are none outside of it", async () => {
+  test("CVE-2020-35453, CVE-2023-3775: all permissions in a namespace are none outside of it", async () => {
     (await admin.get("/v1/one/sys/mounts")).expect(200);
     for (const path of [
       "sys/mounts",
@@ -142,7 +142,7 @@ describe("between namespaces", () => {
     (await server.as(made.client_token).get("/v1/later/sys/mounts")).expect(403);
   });
 
-  test("CVE-2023-3774: no name of a namespace ends the process", async () => {
+  test("CVE-2023-3774: no namespace name crashes the process", async () => {
     const names = [
       "..",
       ".",

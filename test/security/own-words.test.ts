@@ -1,4 +1,4 @@
-// A login proves who somebody is. What he only says of himself, beside the proof or in what he signs himself, gives him nothing.
+// A login proves an identity. Claims that are unproven or self-signed grant nothing.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { gcpLoginEngine } from "#auth/gcp/gcp-login-engine.ts";
@@ -82,7 +82,7 @@ const LOGINS: Readonly<Record<string, (words: object) => Promise<TestResponse>>>
 };
 
 for (const [method, logIn] of Object.entries(LOGINS))
-  test(`${method}: what somebody says of himself gives him nothing`, async () => {
+  test(`${method}: a caller's unproven claims grant nothing`, async () => {
     const [plain, boasting] = [await logIn({}), await logIn(WORDS)];
     assert.equal(plain.status, 200, plain.errors.join());
     assert.deepEqual(rightsOf(boasting), rightsOf(plain), boasting.errors.join());

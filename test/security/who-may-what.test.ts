@@ -5,7 +5,7 @@ import { startServer } from "#test/server-for-tests.ts";
 
 const WORLDS = 20;
 
-test("random people in random namespaces get what the manual's rules give them", async () => {
+test("random users in random namespaces get what the manual's rules give them", async () => {
   await using server = await startServer();
   const differences: string[] = [];
   await playWorlds(server, {

@@ -26,7 +26,7 @@ export async function checkTime(
   assert.ok(tookMs <= stretched, `${said}; the limit is ${stretched.toFixed(0)} ms`);
 }
 
-/** The processor time that `work` takes in this thread: time in which other programs run does not count. */
+/** The CPU time that `work` takes in this thread: time in which other programs run does not count. */
 export function processorMs(work: () => void): number {
   const before = process.threadCpuUsage();
   work();
@@ -34,7 +34,7 @@ export function processorMs(work: () => void): number {
   return (user + system) / 1000;
 }
 
-/** The most processor time that this thread spends between two turns of its event loop during `work`. */
+/** The most CPU time that this thread spends between two turns of its event loop during `work`. */
 export async function longestBlockMs(work: () => Promise<unknown>): Promise<number> {
   let before = process.threadCpuUsage();
   let longestMs = 0;

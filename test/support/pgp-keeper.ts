@@ -1,8 +1,8 @@
-// Somebody who keeps an unseal key, with a PGP key of their own.
+// The holder of an unseal key, with their own PGP key.
 import { decrypt, generateKey, readMessage } from "openpgp";
 
 export interface PgpKeeper {
-  /** Armoured, as people send it. */
+  /** Armoured, as users send it. */
   readonly publicKey: string;
   decrypt(base64: string): Promise<string>;
 }

@@ -22,7 +22,7 @@ registerHooks({
   },
 });
 
-/** By hand: a URL for each of some thousand imports takes a fifth of a start. */
+/** Manually: a URL for each of some thousand imports takes a fifth of a start. */
 function urlOf(specifier: string, parent = ""): string | undefined {
   if (specifier.startsWith(".")) return besides(specifier, parent);
   const end = specifier.indexOf("/") + 1;

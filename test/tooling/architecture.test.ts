@@ -1,4 +1,4 @@
-// The architecture as tests: a wrong import is really refused, and files stay findable.
+// The architecture as tests: a wrong import is really rejected, and files stay findable.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import {
@@ -54,7 +54,7 @@ test("the layers that `npm run check` looks at are those of all modules", () => 
   );
 });
 
-test("a wrong import is refused: the core may not know of HTTP, engines not of each other, base not of Node", () => {
+test("a wrong import is rejected: the core may not know of HTTP, engines not of each other, base not of Node", () => {
   const planted: [file: string, imported: string, rule: string][] = [
     ["src/core/pipeline/a.ts", "#lib/http/limits.ts", "layer core/pipeline"],
     ["src/engines/kv/b.ts", "#engines/cubbyhole/cubbyhole.ts", "modules of engines"],

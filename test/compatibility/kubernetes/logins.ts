@@ -16,7 +16,7 @@ export function loginStories(on: () => KubernetesStage): void {
     assert.deepEqual([other.status, other.json.errors], [403, ["service account name not authorized"]]);
   });
 
-  test("a token ends with its account, before its time", async () => {
+  test("a token is revoked early with its account", async () => {
     const { cluster } = on();
     await cluster.kubectl("create namespace gone");
     await cluster.kubectl("create serviceaccount web -n gone");

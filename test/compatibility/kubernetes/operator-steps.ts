@@ -1,4 +1,4 @@
-// What stories of the operator have in common: it runs with the rights of its manifest, and its Secrets are looked at.
+// What stories of the operator have in common: it runs with the permissions of its manifest, and its Secrets are looked at.
 import type { KubernetesStage } from "#test/kubernetes/stage.ts";
 import { freePort } from "#test/server/free-port.ts";
 import type { PrintingProcess } from "#test/server/printing-process.ts";

@@ -12,7 +12,7 @@ import { until } from "#test/until.ts";
 import { withInjector } from "./with-injector.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
-/** An agent needs a second of processor time, which a busy machine gives it late. */
+/** An agent needs a second of CPU time, which a busy machine gives it late. */
 const START_MS = 150_000;
 const NEEDS_POD = /^kubectl (rollout|exec) .*$/gm;
 

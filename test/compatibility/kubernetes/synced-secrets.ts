@@ -1,4 +1,4 @@
-// The operator against a real API, with resources as people wrote them for the operators that it replaces.
+// The operator against a real API, with resources as users wrote them for the operators that it replaces.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -67,7 +67,7 @@ export function syncedSecretStories(on: () => KubernetesStage, steps: OperatorSt
     steps.shows(name, field, value, ms);
   const condition = (resource: string, pattern: RegExp) => steps.condition(resource, pattern);
 
-  test("the operator begins with the rights of its manifest", async () => {
+  test("the operator begins with the permissions of its manifest", async () => {
     const { cluster, server } = on();
     for (const file of ["resources.yaml", "operator.yaml"])
       await cluster.apply(readFileSync(join(MANIFESTS, file), "utf8"));
@@ -105,7 +105,7 @@ export function syncedSecretStories(on: () => KubernetesStage, steps: OperatorSt
     await shows("later", "a", "b", CHANGE_MS);
   });
 
-  test("who changes the Secret by hand does not keep that", async () => {
+  test("a manual change to the Secret is reverted", async () => {
     const { cluster } = on();
     await cluster.apply(staticSecret("kept"));
     await shows("kept", "password", "second");
@@ -116,7 +116,7 @@ export function syncedSecretStories(on: () => KubernetesStage, steps: OperatorSt
     await shows("kept", "password", "second");
   });
 
-  test("templates and filters make the content; a Secret of somebody else is not taken", async () => {
+  test("templates and filters produce the content; a Secret with another owner is not adopted", async () => {
     const { cluster } = on();
     const transformation = `transformation: { excludeRaw: true, excludes: [".*"], templates: { url: { text: 'pg://{{ get .Secrets "user" }}:{{ .Secrets.password | b64enc }}@db' } } }`;
     await cluster.apply(staticSecret("url", "", `create: true, ${transformation}`));
@@ -250,7 +250,7 @@ spec:
     await shows("env-file", ".env", "TOKEN=T0K3N\n");
   });
 
-  test("of two operators one works, and the other goes on when it ends", async () => {
+  test("one of two operators is active, and the other takes over when it exits", async () => {
     await using second = { process: await steps.another(), [Symbol.asyncDispose]: async () => undefined };
     await second.process.printed("another operator holds it");
     await steps.end();

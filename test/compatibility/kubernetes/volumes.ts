@@ -1,4 +1,4 @@
-// The CSI provider with the rights of its manifest, and tokens of a real cluster.
+// The CSI provider with the permissions of its manifest, and tokens of a real cluster.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

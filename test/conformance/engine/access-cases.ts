@@ -1,4 +1,4 @@
-// Nothing is served to somebody who may not, and nothing while sealed.
+// Nothing is served to an unauthorized caller, or while sealed.
 import assert from "node:assert/strict";
 import { declaredBy, stage } from "./engine-stage.ts";
 import type { EngineCase, EngineSubject } from "./engine-subject.ts";

@@ -36,7 +36,7 @@ const BLANKS: Readonly<Record<string, unknown>> = { string: "", number: 0, boole
 /** Of lists, which share the path. */
 const PAGE = ["after", "limit"];
 
-/** Whoever asks the engine under test. */
+/** The caller of the engine under test. */
 export interface Client {
   request(request: TestRequest): Promise<Pick<TestResponse, "status" | "errors" | "data">>;
 }
@@ -98,7 +98,7 @@ async function faultOf(
   return isKept ? "a blank does not remove it" : undefined;
 }
 
-/** A refusal often names the values that there are. */
+/** A rejection often names the values that there are. */
 async function firstAccepted(
   write: (value: unknown) => ReturnType<Client["request"]>,
   values: readonly unknown[],
@@ -118,7 +118,7 @@ async function firstAccepted(
   return undefined;
 }
 
-/** The member of the answer, or of an object within it. */
+/** The member of the response, or of an object within it. */
 async function shown(core: Client, path: string, name: string): Promise<unknown> {
   const data: Record<string, unknown> = (await core.request({ method: "GET", path })).data ?? {};
   if (name in data) return data[name];

@@ -1,4 +1,4 @@
-// A stored secret goes to no server that it was not given for: whoever may change an address would learn it.
+// A stored secret goes to no server that it was not given for: anyone who may change an address would learn it.
 import assert from "node:assert/strict";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";

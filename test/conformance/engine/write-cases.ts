@@ -42,7 +42,7 @@ async function looks(core: TestCore, subject: EngineSubject): Promise<unknown[]>
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
-/** Without what is random in every answer. */
+/** Without what is random in every response. */
 function comparable({ status, data, auth, warnings, errors }: TestResponse): unknown {
   const plain = data && JSON.parse(JSON.stringify(data).replace(UUID, "<uuid>"));
   return { status, data: plain, warnings, errors, policies: auth?.policies, lease: auth?.lease_duration };

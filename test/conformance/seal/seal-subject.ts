@@ -16,7 +16,7 @@ export interface SealSubject {
   keyMemory?(): readonly Uint8Array[];
   /** A seal that still reads blobs of `open`, but knows a newer key. */
   openAfterRotation?(): Promise<Seal>;
-  /** Cuts off what the seals reach out to; call the answer to bring it back. */
+  /** Cuts off what the seals reach out to; call the response to bring it back. */
   cutOff?(): () => void;
 }
 

@@ -116,7 +116,7 @@ async function type(page: string, { instead, env }: Partial<ReadersServer> = {})
     (text, [shown, here]) => text.replaceAll(shown, here),
     commandsOf(page),
   );
-  // A page that names its server anew must not lead to somebody else's.
+  // A page that sets its server address again must not reach an unrelated server.
   if (instead) assert.doesNotMatch(commands, /\bexample\.(?:com|org)[:/]|\blocalhost:/, page);
   const terminal = `export PATH="$PWD/bin:$PATH" VAULT_ADDR=http://127.0.0.1:${port}
 VAULT_TOKEN="$(cat data/local/root-token)"; export VAULT_TOKEN
@@ -135,7 +135,7 @@ ${commands}`;
   assertShown(printed);
 }
 
-test("whoever is named as tested elsewhere is there", () => {
+test("every page that is listed as tested elsewhere exists", () => {
   const pages = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" });
   assert.deepEqual(
     Object.keys(ELSEWHERE).filter((page) => !pages.includes(page)),

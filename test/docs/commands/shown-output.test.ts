@@ -8,7 +8,7 @@ const printed = (commands: string, shown: string): string =>
 
 const TABLE = "printf 'Key         Value\\n---         -----\\npassword    a1\\nusername    b2\\n'";
 
-test("what a command prints is what its page shows, but for times, ids and tokens", () => {
+test("a command's output matches its page, except for times, IDs and tokens", () => {
   assertShown(printed("printf first", "first"));
   assertShown(
     printed("echo it\\'s; echo 'created 2026-12-23T05:34:39.617Z'", "created 2025-01-01T00:00:00Z"),

@@ -19,7 +19,7 @@ test("the README's two lines are those of package.json", () => {
   assert.equal(scripts.test, "scripts/node --no-warnings scripts/run.ts test");
 });
 
-test("what the README says works is there, and nothing that is there is called missing", () => {
+test("the README's features exist, and none that exists is listed as missing", () => {
   const readme = readFileSync(join(root, "README.md"), "utf8");
   const rows = { "Secrets engines": "src/engines", "Auth methods": "src/auth" };
   for (const [row, folder] of Object.entries(rows)) {

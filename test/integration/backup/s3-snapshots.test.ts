@@ -134,7 +134,7 @@ describe("snapshots in buckets of Amazon", { skip: minioMissing() }, () => {
     assert.doesNotMatch(await askMinio(server, "GET", "backups?uploads="), /<Upload>/);
   });
 
-  test("what is wrong is told in the words of S3", async (t) => {
+  test("errors quote the message from S3", async (t) => {
     const rejection = async (changes: StorageValues<"aws-s3">) => {
       const storage = await opened(changes);
       return await storage.keep(file, "nightly-9.snap").then(

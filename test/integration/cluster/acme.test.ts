@@ -72,7 +72,7 @@ describe("ACME of three nodes", { skip }, async () => {
     for (const life of lives) life.end();
     await Promise.all(living);
     const failures = lives.flatMap((life) => life.failures);
-    // Whoever is connected to the killed node itself sees that, with both of its connections at most.
+    // Only a client of the killed node sees errors, on at most its two connections.
     assert.ok(failures.length <= 2 * KILLS * lives.length, failures.join("\n"));
     const { keys } = (await cluster.root(await cluster.leader()).list("/v1/servers/certs/revoked")).data;
     const revoked = lives.flatMap((life) => life.revoked);
@@ -100,7 +100,7 @@ describe("ACME of three nodes", { skip }, async () => {
     );
     const { csr } = await client.csr(["late.example.org"]);
     assert.equal((await client.send(order.finalize, { csr })).body.status, "valid");
-    // A client may send these requests twice, because the first answer was lost.
+    // A client may send these requests twice, because the first response was lost.
     assert.equal((await client.send(order.finalize, { csr })).body.status, "valid");
     assert.equal((await client.send(headers.Location ?? "")).body.status, "valid");
     assert.ok(nodes.turn > 8);

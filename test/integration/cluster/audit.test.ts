@@ -69,7 +69,7 @@ test("a user of a child namespace is found by name", async () => {
   assert.equal(found.expect(200).json.data.events[0]?.name, "dora");
 });
 
-test("one question finds what happened on all nodes, and names those that could not answer it", async () => {
+test("one query searches all nodes, and names those that did not respond", async () => {
   const leader = await cluster.leader();
   (await cluster.root(leader).put("/v1/sys/mounts/kv", { type: "kv" })).expect(204);
   (await cluster.root(leader).put("/v1/kv/a", { value: "1" })).expect(204);

@@ -28,7 +28,7 @@ async function isSealed(node: ClusterNode): Promise<boolean> {
   return (await node.client.get("/v1/sys/seal-status")).expect(200).json.sealed;
 }
 
-test("initialised on one node, all three are unsealed and tell by whom", async () => {
+test("initialized on one node, all three are unsealed and tell by whom", async () => {
   await writeUntilTaken(cluster.root(cluster.node(0)), "/v1/sys/mounts/kv", { type: "kv" });
   await writeUntilTaken(cluster.root(cluster.node(2)), "/v1/kv/a", { n: 1 });
   for (const node of cluster.nodes) {
@@ -52,7 +52,7 @@ test("all three are killed: started again, they serve without a hand", async (t)
   });
 });
 
-/** @returns how long it takes from there to an answer, in milliseconds */
+/** @returns how long it takes from there to a response, in milliseconds */
 async function startAllAgain(): Promise<number> {
   await Promise.all(cluster.nodes.map((node) => node.end("SIGKILL")));
   const startedMs = performance.now();
@@ -91,7 +91,7 @@ test("the peer is down: a restarted node says so and waits, the others go on, an
   assert.equal((await cluster.root(waiting).get("/v1/kv/meanwhile")).expect(200).data.n, 2);
 });
 
-test("the peer's key is rotated: the leader wraps the root key anew, and old versions may go", async () => {
+test("the peer's key is rotated: the leader wraps the root key again, and old versions may go", async () => {
   await peer.rotateKey();
   const leader = await cluster.leader();
   const from = leader.output.length;
@@ -102,7 +102,7 @@ test("the peer's key is rotated: the leader wraps the root key anew, and old ver
   await cluster.whole();
 });
 
-test("the peer is lost for good: a seal that is added to all nodes takes over, and unseals them", async () => {
+test("the peer is lost permanently: a seal that is added to all nodes takes over, and unseals them", async () => {
   await peer.node.end("SIGKILL");
   const added = (priority: string) => `seal "static" {
   ${priority}

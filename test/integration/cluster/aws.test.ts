@@ -1,4 +1,4 @@
-// Accounts and keys of AWS, as moto has it, while leaders of three nodes are killed in the middle of a call. `npm run test:aws-crashes`
+// Accounts and keys of AWS, as moto has it, while leaders of three nodes are killed in the middle of a call. `npm run nightly -- aws-crashes`
 // cuts each call that issue, revocation and rotation make, before AWS hears of it and after.
 import assert from "node:assert/strict";
 import { after, describe, test } from "node:test";
@@ -95,7 +95,7 @@ describe("aws", { skip: motoMissing() }, async () => {
     await until("no lease", async () => (await leases()).length === 0 || undefined, ABANDONED_AFTER_MS);
   });
 
-  test("whoever reads a static role gets a key that works, at any time", { timeout: 1_800_000 }, async () => {
+  test("a static role returns a working key at any time", { timeout: 1_800_000 }, async () => {
     await writeUntilTaken(await client(), "/v1/aws/static-roles/robot", {
       username: "robot",
       rotation_period: "1m",

@@ -1,4 +1,4 @@
-// The short form of `npm run catch-up`.
+// The short form of `npm run chaos -- catch-up`.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { catchUp } from "#test/cluster/catch-up.ts";

@@ -1,4 +1,4 @@
-// Somebody sets the clock of one node an hour ahead, or back: no token lives longer for that, and none dies earlier.
+// One node's clock jumps an hour ahead or back, and no token expires later or earlier.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -65,7 +65,7 @@ describe("a clock that jumps", { skip: missingClocks() }, () => {
     }
   }
 
-  test("of one node, before all three start anew: the median of the clocks counts", async () => {
+  test("of one node, before all three start again: the median of the clocks counts", async () => {
     await jump(cluster.node(0), HOUR_SECONDS);
     await Promise.all(cluster.nodes.map((node) => node.end("SIGKILL")));
     await Promise.all(cluster.nodes.map((node) => node.start()));

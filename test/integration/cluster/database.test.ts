@@ -9,7 +9,7 @@ import { until } from "#test/until.ts";
 
 const ACCOUNTS = 80;
 const ASKING = 8;
-/** Until a client that was refused asks again: nodes without a leader refuse at once. */
+/** Until a client that was rejected asks again: nodes without a leader reject at once. */
 const REJECTED_MS = 50;
 /** Work that a killed leader has left is due 40 seconds later, and looked for once more 150 seconds after that. */
 const ABANDONED_AFTER_MS = 300_000;

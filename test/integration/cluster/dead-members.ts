@@ -1,4 +1,4 @@
-// `npm run test:dead-members`: real nodes, one of which stays away for longer than anybody waits. A command of its own, since
+// `npm test -- --dead-members`: real nodes, one of which stays away for longer than anybody waits. A command of its own, since
 // nobody may set less than a minute; test/unit/cluster/membership/autopilot has its short form.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";

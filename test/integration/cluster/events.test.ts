@@ -16,7 +16,7 @@ function namesIn(output: string): string[] {
   return lines.map((line) => JSON.parse(line).data.event.metadata.path.split("/").at(-1));
 }
 
-test("who listens misses nothing while the leader is killed: over a standby, and by the command at the leader itself", async () => {
+test("subscribers miss nothing when the leader is killed: through a standby, and with the CLI at the leader", async () => {
   await using cluster = await startCluster({ nodes: 3 });
   const leader = await cluster.leader();
   const [first, second] = await cluster.followers();

@@ -105,7 +105,7 @@ test("the site that was lost follows when it is back", async () => {
   for (const node of of("geneva")) await reads(node, "after", "zurich");
 });
 
-test("a site that still ran stops when the link is mended, lists what it alone has, and follows", async (t) => {
+test("a site that still ran stops when the link is repaired, lists what it alone has, and follows", async (t) => {
   const [asked] = of("geneva");
   const [former] = of("zurich");
   assert.ok(asked && former);
@@ -160,7 +160,7 @@ async function reads(node: ClusterNode, name: string, site: string): Promise<voi
   });
 }
 
-/** As people prepare one for the emergency: an orphan batch token, which any node can check by itself. */
+/** An emergency token: an orphan batch token, which any node can verify locally. */
 async function operationToken(): Promise<string> {
   const client = cluster.root(await cluster.leader());
   const policy = `path "sys/replication/dr/secondary/promote" { capabilities = ["update", "sudo"] }

@@ -65,7 +65,7 @@ test("a challenge gives the sealed root key to nobody, and a node that asks for 
   assertRejected(rejected, 400, /^certificate_sha256: .*older version: install this cluster's version there/);
 });
 
-test("R20: a wrong answer, a made-up challenge and a name without end are refused", async () => {
+test("R20: a wrong response, a made-up challenge and a name without end are rejected", async () => {
   const { challenge: text } = await challenge();
   assertRejected(await respond(WISH, text, new Uint8Array(32)), 400, "invalid answer given");
   assertRejected(await respond(WISH, "made-up", new Uint8Array(32)), 400, "invalid answer given");
@@ -75,7 +75,7 @@ test("R20: a wrong answer, a made-up challenge and a name without end are refuse
   }
 });
 
-test("R20: a used answer repeats the same join and no other; a name that is taken stays so", async () => {
+test("R20: a reused response repeats only the same join; a name that is taken stays taken", async () => {
   const given = await challenge();
   const { challenge: text } = given;
   const key = keyOf(given);

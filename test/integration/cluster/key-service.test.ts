@@ -1,4 +1,4 @@
-// Three nodes whose root key a cloud's key service guards: they restart without a hand, follow its key and their credentials,
+// Three nodes whose root key a cloud's KMS guards: they restart without a hand, follow its key and their credentials,
 // and serve on while it is away.
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -89,7 +89,7 @@ test("keys in a shared file are replaced while the nodes run", async () => {
   await cluster.whole();
 });
 
-test("the key service is away: the cluster serves on, a restarted node waits and says for what", async () => {
+test("the KMS is away: the cluster serves on, a restarted node waits and says for what", async () => {
   const [waiting] = await cluster.followers();
   assert.ok(waiting);
   aws.fault = "internal";

@@ -78,7 +78,7 @@ describe("KMIP on three nodes", () => {
   const ask = async (open: KmipConnection, operation: OperationName, content: Content): Promise<Item> =>
     readResponse(await open.ask(writeRequest(4, OPERATION[operation], content)));
 
-  test("each node answers reads itself, and a revocation counts at once on connections that are open", async () => {
+  test("each node serves reads, and a revocation applies immediately to open connections", async () => {
     const revoked = await newCredential();
     using writer = await connection();
     const id = textOf(await ask(writer, "register", secretData(keyOf(77))), "uniqueIdentifier") ?? "";

@@ -1,4 +1,4 @@
-// A snapshot beside a running server: what was deleted is read there, compared and brought back, with the rights of today.
+// A snapshot beside a running server: what was deleted is read there, compared and brought back, with the permissions of today.
 import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -85,7 +85,7 @@ test("a recovered auth method gets its aliases back, so a disabled entity stays 
   assert.equal((await client.get(`/v1/identity/group/id/${group}`)).data.alias.name, "ops");
 });
 
-test("what was deleted since yesterday comes back: versions, a folder, a policy and a whole mount", async () => {
+test("deleted data is recovered: versions, a folder, a policy and a whole mount", async () => {
   await write("sys/mounts/shop", { type: "kv", options: { version: "2" } });
   await write("sys/mounts/old", { type: "kv" });
   await write("sys/mounts/keys", { type: "transit" });
@@ -151,7 +151,7 @@ test("subscribers learn that they missed the changes of a recovered secrets engi
   assert.equal((await poll(`wait=5&cursor=${cursor}`)).status, 410);
 });
 
-test("the rights are those of today: to recover is neither to read nor to write, and a policy can keep readers out", async () => {
+test("the permissions are those of today: to recover is neither to read nor to write, and a policy can keep readers out", async () => {
   const id = await loadedId();
   const recovers = await tokenFor('path "old/plain" { capabilities = ["recover"] }');
   const of = (token: string) => root.with({ token });

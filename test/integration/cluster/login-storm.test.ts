@@ -1,4 +1,4 @@
-// People and programs log in while the leader is killed: whoever has got a token keeps it.
+// Users and applications log in while the leader is killed, and every issued token stays valid.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { exportSPKI, generateKeyPair, SignJWT } from "jose";
@@ -52,7 +52,7 @@ test("a leader that is killed during a login storm loses no token that a client 
   assert.equal(new Set(tokens).size, tokens.length);
 });
 
-test("a login by browser that began before the leader changed ends after it, once, through any node", async () => {
+test("a browser login that spans a leader change completes once, through any node", async () => {
   const redirect = "http://localhost:8250/oidc/callback";
   await using provider = await TestProvider.start({ redirectUris: [redirect] });
   const leader = await cluster.leader();

@@ -57,7 +57,7 @@ test("a node joins by command, through a load balancer, with name and folder of 
   assert.ok(!existsSync(join(node.dataDirectory, "node.json")));
 });
 
-test("a member without a vote serves, and has none until somebody gives it one", async () => {
+test("a non-voter serves requests, and has no vote until it is promoted", async () => {
   const node = cluster.node(2);
   await writeUntilTaken(cluster.root(node), "/v1/sys/mounts/kv", { type: "kv" });
   await writeUntilTaken(cluster.root(node), "/v1/kv/a", { through: "a non-voter" });
@@ -102,7 +102,7 @@ test("auto_join finds the pods that run and are ready, dead addresses are passed
   assert.ok(performance.now() - since > 2000, "it had its vote before it was stable");
 });
 
-test("a removed member's connections are cut at once; what it tries later is refused, and told once", async () => {
+test("a removed member's connections are cut at once; what it tries later is rejected, and told once", async () => {
   const leader = await cluster.leader();
   const removed = cluster.node(3);
   const [own, theirs] = await Promise.all(

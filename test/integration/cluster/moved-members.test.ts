@@ -36,7 +36,7 @@ test("members whose addresses have all changed find each other by retry_join, or
   });
 });
 
-test("a node on a copy of a member's data directory ends and says why; the member goes on", async () => {
+test("a node on a copy of a member's data directory exits and says why; the member continues", async () => {
   const [member] = await cluster.followers();
   assert.ok(member);
   const copy = await cluster.add({ storage: "" });
@@ -55,7 +55,7 @@ test("a node on a copy of a member's data directory ends and says why; the membe
     copy.output,
     new RegExp(`another process is the member "${member.name}" and runs at ${place}, `),
   );
-  // It ends as soon as one member has refused it, which need not be the leader.
+  // It ends as soon as one member has rejected it, which need not be the leader.
   const rejection = new RegExp(`two processes are the member "${member.name}"`);
   await until(
     "a member's log says so",
@@ -122,7 +122,7 @@ test("a copy has taken a member's place: the member says what to do, and that br
   assert.equal(servers.filter(({ node_id }) => node_id === member.name).length, 1, "its former self is gone");
 });
 
-test("a directory that is put back from an older copy: on one node it is noticed, whoever leads since, and on all the cluster is as it was then", async () => {
+test("an outdated data directory is detected on one node under any leader, and on all nodes it rolls the cluster back", async () => {
   // The others were removed.
   const members = cluster.nodes.slice(0, 3);
   const copies = mkdtempSync(join(tmpdir(), "coffer-copies-"));

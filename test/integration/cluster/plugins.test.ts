@@ -23,7 +23,7 @@ test("after a killed leader the next one's plugin goes on, and removes an accoun
   const root = cluster.root(killed);
   (await root.put("/v1/books/notes/a", { text: "kept" })).expect(204);
   const leased = (await root.get("/v1/books/creds/reader")).expect(200).json;
-  // The plugin makes the account, and its answer never comes.
+  // The plugin makes the account, and its response never comes.
   const lost = root.get("/v1/books/creds/slow").catch(() => undefined);
   await until("the second account", () => directory.accounts.length === 2 || undefined);
   await killed.end("SIGKILL");

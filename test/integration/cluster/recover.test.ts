@@ -1,4 +1,4 @@
-// A cluster that has lost its quorum for good goes on with one node, and leaves the others behind.
+// A cluster that has permanently lost its quorum continues with one node, and leaves the others behind.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";

@@ -1,4 +1,4 @@
-// Three nodes whose root key moves from people with keys to another cluster, on to another key there, and back, while
+// Three nodes whose root key moves from users with keys to another cluster, on to another key there, and back, while
 // clients write. Nodes are restarted one by one with the new configuration; each step can be left half done, continued,
 // or undone.
 import assert from "node:assert/strict";
@@ -63,7 +63,7 @@ async function reconfigure(node: ClusterNode, config: string): Promise<void> {
   await serves(node);
 }
 
-/** The leader comes last: whoever leads after it has been told of the new seal, and moves the root key. */
+/** The leader comes last, so that its successor knows the new seal and migrates the root key. */
 async function migrate(config: string): Promise<void> {
   const leader = await cluster.leader();
   for (const node of await cluster.followers()) {

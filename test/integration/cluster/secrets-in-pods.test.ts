@@ -114,7 +114,7 @@ async function podOf(name: string, mount = "north", annotations = ANNOTATIONS): 
   });
 }
 
-test("the first agent ends with the file written, in both clusters", async () => {
+test("the first agent writes the file and exits, in both clusters", async () => {
   for (const mount of ["north", "south"]) {
     await using pod = await podOf("orders", mount);
     const agent = pod.start("vault-agent-init");

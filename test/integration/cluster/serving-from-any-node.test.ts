@@ -18,7 +18,7 @@ describe("three nodes", () => {
     await cluster[Symbol.asyncDispose]();
   });
 
-  test("what is written through one node is read through every other, at once", async () => {
+  test("a write through one node is immediately readable through every other", async () => {
     for (const [at, writer] of cluster.nodes.entries()) {
       const path = `/v1/secret/data/through-${at}`;
       (await cluster.root(writer).put(path, { data: { at } })).expect(200);
@@ -47,7 +47,7 @@ describe("three nodes", () => {
     assert.deepEqual([asked.status, asked.headers.location], [307, leader.address + path]);
   });
 
-  test("refusals of the leader come as they are: no token, a bad one, an unknown path", async () => {
+  test("rejections of the leader come as they are: no token, a bad one, an unknown path", async () => {
     const [follower] = await cluster.followers();
     assert.ok(follower);
     assert.equal((await follower.client.get("/v1/secret/data/through-0")).status, 403);
@@ -55,7 +55,7 @@ describe("three nodes", () => {
     assert.equal((await cluster.root(follower).get("/v1/nowhere/a")).status, 404);
   });
 
-  test("a standby refuses who may not write before the body is sent, and knows a token that was made a moment ago", async () => {
+  test("a standby rejects who may not write before the body is sent, and knows a token that was made a moment ago", async () => {
     const [follower] = await cluster.followers();
     assert.ok(follower);
     const leader = cluster.root(await cluster.leader());
@@ -102,7 +102,7 @@ describe("three nodes", () => {
     assert.equal((await cluster.root(leader).get("/v1/secret/data/after")).json.data.data.ok, true);
   });
 
-  test("a leader that steps down, or ends by SIGTERM, fails nobody's request, not even its own clients'", async () => {
+  test("a leader that steps down or gets SIGTERM fails no request, not even of its own clients", async () => {
     for (const leave of ["step-down", "SIGTERM"]) {
       const leader = await cluster.leader();
       const [follower] = await cluster.followers();

@@ -98,7 +98,7 @@ async function isWithoutUpgrades(dataDirectory: string): Promise<true | undefine
   return store.get(ROOT_KEY_UPGRADE_KEY) === undefined || undefined;
 }
 
-test("a node that is told to join is initialised from then on, and the answer to its last key describes it", async () => {
+test("a node that is told to join is initialized from then on, and the response to its last key describes it", async () => {
   await using cluster = await startCluster({ nodes: 1, seal: "shamir", keys: { shares: 3, threshold: 2 } });
   const node = await cluster.add({ storage: "" });
   await node.start();

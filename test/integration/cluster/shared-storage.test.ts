@@ -25,7 +25,7 @@ async function tests(): Promise<void> {
     (await cluster.root(node).get("/v1/kv/a")).json.data?.at as number | undefined;
   const write = (node: ClusterNode, at: number) => writeUntilTaken(cluster.root(node), "/v1/kv/a", { at });
 
-  test("what is written through one node is read through all, and the database sees only ciphertext", async () => {
+  test("a write through one node is readable through all, and the database sees only ciphertext", async () => {
     await writeUntilTaken(cluster.root(cluster.node(0)), "/v1/sys/mounts/kv", { type: "kv" });
     await writeUntilTaken(cluster.root(cluster.node(1)), "/v1/kv/canary", { word: "canary-word" });
     for (const [at, node] of cluster.nodes.entries()) await write(node, at);
@@ -53,7 +53,7 @@ async function tests(): Promise<void> {
     assert.equal(await until("the woken node answers", () => valueAt(paused)), 11);
   });
 
-  test("while the database is gone nothing is answered wrongly, and all goes on when it is back", async () => {
+  test("a database outage causes no wrong response, and service resumes afterward", async () => {
     await database.kill();
     const response = await cluster.root(cluster.node(0)).put("/v1/kv/a", { at: 12 });
     assert.ok(response.status >= 400, `${response.status}`);

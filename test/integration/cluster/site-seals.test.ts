@@ -1,4 +1,4 @@
-// A site with a key service of its own: its nodes unseal without that of the main site, also after the root key has changed.
+// A site with a KMS of its own: its nodes unseal without that of the main site, also after the root key has changed.
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";

@@ -121,7 +121,7 @@ test("monitoring and load balancers can tell the sites apart", async () => {
   assert.deepEqual([await health(""), await health("?standbyok=true")], [472, 200]);
 });
 
-test("a site that is cut off answers reads, and says how old they are", async () => {
+test("a disconnected site serves reads, and reports their age", async () => {
   const far = cluster.root(cluster.node(2));
   const others = cluster.nodes.slice(0, 2);
   for (const node of others) node.signal("SIGSTOP");

@@ -112,7 +112,7 @@ test("restoring brings all nodes back to what was saved, also behind a rotated k
   for (const node of cluster.nodes) await writeUntilTaken(cluster.root(node), "/v1/kv/after", { value: "1" });
 });
 
-test("a loaded snapshot answers through any node, until another one leads: then it is loaded again", async () => {
+test("a loaded snapshot is readable through any node, and is loaded again after a leader change", async () => {
   const load = async () => {
     const { data } = (await upload(readFileSync(archive), "/v1/sys/storage/raft/snapshot-load")).expect(200);
     return String(data.snapshot_id);
@@ -132,7 +132,7 @@ test("a loaded snapshot answers through any node, until another one leads: then 
   assert.equal((await readBy(follower, await load())).expect(200).data.value, "of the snapshot");
 });
 
-test("what is no whole snapshot is refused with what is wrong, and nothing changes", async () => {
+test("an incomplete snapshot is rejected with the reason, and nothing changes", async () => {
   const good = readFileSync(archive);
   const integrity = "failed checking integrity of snapshot: ";
   for (const [content, reason] of [

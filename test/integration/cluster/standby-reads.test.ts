@@ -93,7 +93,7 @@ describe("reads through standbys", () => {
     }
   });
 
-  test("what one node encrypts another one decrypts; a key that is missing is made by the leader", async () => {
+  test("one node decrypts what another encrypts; the leader creates a missing key", async () => {
     const [first, second] = standbys.map((node) => cluster.root(node));
     assert.ok(first && second);
     for (const key of ["k", "made-by-encrypting"]) {

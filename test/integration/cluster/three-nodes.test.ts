@@ -16,7 +16,7 @@ process.on("exit", (code) => {
   if (code !== 0) process.stderr.write(cluster.output);
 });
 
-test("what is written through one node is read through all", async () => {
+test("a write through one node is readable through all", async () => {
   await writeUntilTaken(cluster.root(cluster.node(0)), "/v1/sys/mounts/kv", { type: "kv" });
   for (const [at, node] of cluster.nodes.entries()) {
     await writeUntilTaken(cluster.root(node), `/v1/kv/from-${at}`, { at });
@@ -29,7 +29,7 @@ test("what is written through one node is read through all", async () => {
   }
 });
 
-test("a step-down is answered when the leader leads no more", async () => {
+test("a step-down returns once the leader has stepped down", async () => {
   for (let round = 0; round < 10; round++) {
     const leader = await cluster.leader();
     (await cluster.root(leader).put("/v1/sys/step-down")).expect(204);
@@ -93,7 +93,7 @@ test("three nodes killed at once come back automatically, with all that was writ
   }
 });
 
-test("a change that would cost the quorum is refused, and names who is missing", async () => {
+test("a change that would cost the quorum is rejected, and names who is missing", async () => {
   const [missing, well] = await cluster.followers();
   assert.ok(missing && well);
   await missing.end("SIGKILL");
@@ -125,7 +125,7 @@ test("a node that lost its disk takes its old place without a word", async () =>
   await caughtUp();
 });
 
-test("a removed node says so and seals, does so again when it restarts, and joins anew with an empty disk", async () => {
+test("a removed node says so and seals, does so again when it restarts, and joins again with an empty disk", async () => {
   const [removed] = await cluster.followers();
   assert.ok(removed);
   const leader = await cluster.leader();

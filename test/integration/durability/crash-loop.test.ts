@@ -14,7 +14,7 @@ async function logOf(dataDirectory: string): Promise<{ last: number; checkpoint:
   return { last: Number(last), checkpoint: Number(checkpoint) };
 }
 
-test("what a killed node has replayed is durable soon after", async () => {
+test("entries that a killed node replays soon become durable", async () => {
   await using server = await UnsealedServer.start();
   const { root, process } = server;
   (await root.put("/v1/sys/mounts/kv", { type: "kv" })).expect(204);

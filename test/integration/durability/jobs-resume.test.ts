@@ -63,7 +63,7 @@ test("the revocation of a tree of tokens is gone on with after a kill, and leave
   (await server.as(bystander).get("/v1/auth/token/lookup-self")).expect(200);
 });
 
-/** @param plant what the work is done on, anew for each try */
+/** @param plant what the work is done on, again for each try */
 async function killInTheMiddle(
   server: UnsealedServer,
   plant: (turn: number) => Promise<LongWork & { survivors?: number; check?(): Promise<void> }>,

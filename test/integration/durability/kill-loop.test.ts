@@ -1,4 +1,4 @@
-// The short form of `npm run kill-loop`.
+// The short form of `npm run chaos -- kill-loop`.
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,7 +11,7 @@ test("ten kills among writers lose no acknowledged write and leave nothing half 
   assert.ok(report.acknowledged >= 100, JSON.stringify(report));
 });
 
-test("the loop finds what is lost: a data folder that is put back to an earlier state", async () => {
+test("the loop finds what is lost: a data directory that is put back to an earlier state", async () => {
   const earlier = mkdtempSync(join(tmpdir(), "coffer-kill-loop-"));
   const whileDown = (round: number, dataDirectory: string): void => {
     if (round === 1) cpSync(dataDirectory, earlier, { recursive: true });

@@ -1,4 +1,4 @@
-// Data directories recorded from servers of the time before nodes had members, by commits 19e5228 and 3ae04b6: refused
+// Data directories recorded from servers of the time before nodes had members, by commits 19e5228 and 3ae04b6: rejected
 // with a way out, and left whole for the version that made them.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -26,7 +26,7 @@ for (const [name, why] of [
   ["first-sole-voter", "the log contains no members"],
   ["last-sole-voter", "node.json names no cluster"],
 ]) {
-  test(`data of the ${name?.replaceAll("-", " ")} is refused: ${why}`, async (t) => {
+  test(`data of the ${name?.replaceAll("-", " ")} is rejected: ${why}`, async (t) => {
     const folder = mkdtempSync(join(tmpdir(), "coffer-outdated-"));
     t.after(() => rmSync(folder, { recursive: true, force: true }));
     execFileSync("tar", ["-xzf", join(RECORDED, `${name}.tar.gz`), "-C", folder]);

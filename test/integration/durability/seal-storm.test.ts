@@ -1,4 +1,4 @@
-// The short form of `npm run seal-storm`.
+// The short form of `npm run chaos -- seal-storm`.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runSealStorm } from "#test/durability/seal-storm.ts";

@@ -1,4 +1,4 @@
-// Answers that scripts and people know from Vault, each with the part of Vault 2.0.1's answer that they use.
+// Answers that scripts and users know from Vault, each with the part of Vault 2.0.1's response that they use.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";

@@ -44,7 +44,7 @@ test("entries go to a socket; once its peer is gone the file alone is enough, an
   (await root.delete("/v1/sys/audit/far")).expect(204);
 });
 
-test("a device that reaches nobody is refused when it is enabled", async () => {
+test("a device that reaches nobody is rejected when it is enabled", async () => {
   const rejected = await server.root.put("/v1/sys/audit/nobody", {
     type: "socket",
     options: { address: `${server.process.folder}/nobody`, socket_type: "unix" },

@@ -21,7 +21,7 @@ test("a new cluster audits its first request; keys of the seal are in no log, no
   for (const key of shares) (await anybody.put("/v1/sys/unseal", { key })).expect(200);
   (await root.get("/v1/sys/mounts")).expect(200);
 
-  // Somebody comes late with a key, and the keys are exchanged.
+  // A key share arrives late, and the keys are replaced.
   (await anybody.put("/v1/sys/unseal", { key: shares[0] })).expect(200);
   const started = await root.put("/v1/sys/rekey/init", { secret_shares: 2, secret_threshold: 2 });
   const { nonce } = started.expect(200).json;

@@ -38,7 +38,7 @@ test("clients do not meet a node that is about to unseal itself, unless its peer
   await cluster.whole();
 });
 
-test("a token that ended is replaced in its file, and neither restart nor signal is needed", async () => {
+test("an expired token is replaced in its file, without a restart or signal", async () => {
   const tokenFile = join(peer.cluster.folder, "ending-token");
   const write = (token: string) => writeFileSync(tokenFile, token, { mode: 0o600 });
   const first = await peer.makeToken({ ttl: "1h" });

@@ -39,14 +39,14 @@ test("settings that only the plugin knows are kept, and secret ones are not show
   assert.deepEqual(data.connection_details, { username: "root", region: "north" });
 });
 
-test("a login that the plugin refuses is refused when it is configured", async () => {
+test("a login that the plugin rejects is rejected when it is configured", async () => {
   const { errors } = (await write("database/config/wrong", { ...CONFIG, password: "guess" })).expect(
     400,
   ).json;
   assert.match(errors[0], /the ledger refuses the login/);
 });
 
-test("the plugin names a new account, which ends with its lease", async () => {
+test("the plugin names a new account, which is deleted with its lease", async () => {
   const {
     data,
     lease_id: id,
@@ -86,7 +86,7 @@ test("teams use the same plugin for databases of their own", async () => {
   assert.ok(!directory.accounts.includes(data.username));
 });
 
-test("a database that nobody has registered is refused", async () => {
+test("a database that nobody has registered is rejected", async () => {
   const { errors } = (await write("database/config/x", { plugin_name: "nobodys-db" })).expect(400).json;
   assert.match(errors[0], /there is no such plugin/);
 });

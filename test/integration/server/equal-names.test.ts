@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: references, as text
-// Three namespaces with equal mounts, policies, people and names: each feature must work in its own alone. `red` and the root allow what
+// Three namespaces with equal mounts, policies, users and names: each feature must work in its own alone. `red` and the root allow what
 // `blue` forbids, in policies of the same name.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
@@ -67,7 +67,7 @@ const TOKENS: Readonly<Record<string, (at: Place) => Promise<string>>> = {
   "a login with a batch token": (at) => ofAnn("batch", at),
 };
 
-/** What each gives to somebody of a namespace: the name of his own, or nothing. */
+/** What each returns to a user of a namespace: that namespace's name, or nothing. */
 const READS: Readonly<Record<string, (at: Place) => Promise<unknown>>> = {
   "settings for a client without a token": async (at) => {
     const { status, json } = await server.anybody.get(
@@ -175,7 +175,7 @@ describe("namespaces with equal names", () => {
     }
   });
 
-  test("who may read a secret is asked in its namespace or above, with those who reach in from above", async () => {
+  test("a secret's readers are listed in its namespace or above, including those from ancestors", async () => {
     const policy = 'path "red/kv/*" { capabilities = ["read"] }';
     await put("sys/policies/acl/auditor", { policy });
     await put("identity/entity", { name: "auditor", policies: "auditor" });

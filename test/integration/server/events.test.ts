@@ -144,7 +144,7 @@ describe("events", () => {
     assert.equal(await until("it is refused", async () => old.rejected), 410);
   });
 
-  test("without a WebSocket the answer waits for the next event", async () => {
+  test("without a WebSocket the response waits for the next event", async () => {
     const ask = (query: string) => server.root.get(`/v1/sys/events/subscribe/kv-v2/*?${query}`);
     const { cursor } = (await ask("wait=0")).expect(200).json.data;
     const waiting = ask(`wait=30&cursor=${cursor}`);

@@ -1,4 +1,4 @@
-// One server as people run Vault from a compose file: storage "file" in a folder that another program made, and a key file
+// One server as users run Vault from a compose file: storage "file" in a folder that another program made, and a key file
 // that everybody may read.
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
@@ -29,7 +29,7 @@ test("it starts with a warning for each file that is too open, and closes its ow
   await server.process.printed(/tls_key_file: names a file that all users of this machine can read/);
 });
 
-test("what it has acknowledged survives a kill, and so does the node's name", async () => {
+test("acknowledged writes and the node's name survive a kill", async () => {
   (await server.root.put("/v1/sys/mounts/secret", { type: "kv" })).expect(204);
   (await server.root.put("/v1/secret/a", { word: "kept" })).expect(204);
   const nodeId = async (): Promise<unknown> =>

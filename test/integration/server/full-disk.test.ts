@@ -20,7 +20,7 @@ function fill(name: string): void {
   spawnSync("dd", ["if=/dev/zero", `of=${join(folder, name)}`, "bs=1M"]);
 }
 
-test("a full disk refuses writes alone, also to a server that starts on it", {
+test("a full disk rejects writes alone, also to a server that starts on it", {
   skip: !isMounted,
 }, async () => {
   await using server = await UnsealedServer.start({ folder, tls: false });
@@ -34,7 +34,7 @@ test("a full disk refuses writes alone, also to a server that starts on it", {
   const rejected = await until(
     "the disk is noticed",
     async () => {
-      // A disk that fills while LevelDB writes a table ends the node, and whoever watches over it starts it again.
+      // If the disk fills while LevelDB writes a table, the node exits and its supervisor restarts it.
       if (!server.process.isRunning) await server.restart();
       const response = await write("c");
       return response.status === 423 ? response : undefined;

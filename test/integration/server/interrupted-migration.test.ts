@@ -1,4 +1,4 @@
-// A root key on its way from people with shares to another cluster: each step can be left before it is done.
+// A root key on its way from users with shares to another cluster: each step can be left before it is done.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
@@ -98,7 +98,7 @@ test("until the keys are in, nothing has happened: the old configuration goes on
   await peer.cluster.whole();
 });
 
-test("unseal keys become recovery keys: they give a root token, and unseal a node that was sealed by hand", async () => {
+test("unseal keys become recovery keys: they give a root token, and unseal a node that was sealed manually", async () => {
   await using node = await MigratingNode.start();
   const [one, two, three] = node.keys;
   await node.restart(peer.seal());
@@ -124,7 +124,7 @@ test("a seal that is left without its block being kept is named", async () => {
   await node.enter([one, two], true);
   await node.moved();
   await node.restart("");
-  // As on a node that was away during the migration: people enter keys, since its configuration has no seal.
+  // As on a node that was away during the migration: users enter keys, since its configuration has no seal.
   assert.match(
     (await node.unseal(one, false)).expect(400).errors[0] ?? "",
     /moved to a transit seal, which this node's configuration lacks: add its block/,

@@ -27,7 +27,7 @@ describe("large bodies", () => {
       { token: server.rootToken, path: "kv/small" },
     );
 
-  test("what could not be stored is refused before it is read, with the limit", async () => {
+  test("a body too large to store is rejected unread, with the limit", async () => {
     const { responses, peakMiB, readMs } = await postMany(server.rootToken, "kv/large", manyTexts());
     assert.deepEqual([...new Set(responses.map(({ status }) => status))], [413]);
     for (const { text } of responses) assert.match(text, TOO_LARGE);

@@ -40,7 +40,7 @@ describe("one running server", () => {
   });
   after(() => server[Symbol.asyncDispose]());
 
-  test("a second server on a taken port ends with 1, says which, and leaves the first alone", async () => {
+  test("a second server on a taken port exits with 1, says which, and leaves the first alone", async () => {
     const folder = mkdtempSync(join(tmpdir(), "coffer-second-"));
     const port = Number(new URL(server.process.address).port);
     await assert.rejects(
@@ -51,7 +51,7 @@ describe("one running server", () => {
     (await server.root.get("/v1/sys/mounts")).expect(200);
   });
 
-  test("a second server over the same data ends, and names what is locked", async () => {
+  test("a second server on the same data exits, and names the lock", async () => {
     await assert.rejects(
       ServerProcess.start({ tls: false, folder: server.process.folder }),
       /the server ended:[\s\S]*data\/state is in use by another process/,
@@ -59,7 +59,7 @@ describe("one running server", () => {
     (await server.root.get("/v1/sys/mounts")).expect(200);
   });
 
-  test("the signal on which Vault writes its stacks ends nothing", async () => {
+  test("Vault's stack dump signal does not stop the server", async () => {
     server.process.signal("SIGUSR2");
     await server.process.printed(/stack dumps are not supported/);
     (await server.root.get("/v1/sys/mounts")).expect(200);
@@ -126,7 +126,7 @@ audit "file" "declared" { options { file_path = "${file}" } }
   });
 });
 
-test("of several who initialise a node at once, one does, and the others are told so", async () => {
+test("of several who initialize a node at once, one does, and the others are told so", async () => {
   await using server = await ServerProcess.start({ tls: false });
   using anybody = clientOf(server);
   const parameters = { secret_shares: 1, secret_threshold: 1 };
@@ -138,7 +138,7 @@ test("of several who initialise a node at once, one does, and the others are tol
   }
 });
 
-test("SIGTERM answers what is under way, and ends with 0", async () => {
+test("SIGTERM drains requests and exits with 0", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   (await server.root.put("/v1/sys/mounts/kv", { type: "kv" })).expect(204);
   const responses = Array.from({ length: 50 }, (_, at) =>
@@ -196,7 +196,7 @@ audit "file" "declared" { options { file_path = "${file}" } }
   rmSync(folder, { recursive: true });
 });
 
-test("an audit block that cannot be is refused at the start, by name", async () => {
+test("an audit block that cannot be is rejected at the start, by name", async () => {
   const folder = mkdtempSync(join(tmpdir(), "coffer-audit-"));
   const config = 'audit "file" "declared" { options { mode = "0600" } }';
   await assert.rejects(
@@ -215,7 +215,7 @@ function textIn(path: string): string {
   }
 }
 
-test("the log's file takes every thread's lines, is put aside when it is large, and opened anew by SIGHUP", async () => {
+test("the log's file takes every thread's lines, is put aside when it is large, and opened again by SIGHUP", async () => {
   const folder = mkdtempSync(join(tmpdir(), "coffer-log-"));
   const file = join(folder, "server.log");
   const pidFile = join(folder, "server.pid");
@@ -267,7 +267,7 @@ test("SIGHUP while a server starts is a reload as soon as it runs", async () => 
   }
 });
 
-test("a log file that cannot be opened is refused at the start", async () => {
+test("a log file that cannot be opened is rejected at the start", async () => {
   const folder = mkdtempSync(join(tmpdir(), "coffer-log-"));
   const config = `log_file = "${join(folder, "nowhere/server.log")}"`;
   await assert.rejects(

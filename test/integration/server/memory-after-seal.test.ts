@@ -1,5 +1,5 @@
 // After sealing, the root key and the barrier's keys are gone from the process: looked for from outside, in all of its
-// memory and in a heap snapshot, as bytes and as the texts that people write keys in.
+// memory and in a heap snapshot, as bytes and as the texts that users write keys in.
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -87,7 +87,7 @@ describe("namespaces", () => {
     (await ann.get("/v1/violet/kv/a")).expect(403);
   });
 
-  test("a child of a root token in a namespace ends with its parent", async () => {
+  test("a child of a root token in a namespace is revoked with its parent", async () => {
     await aTeam("grey");
     const parent = (await root.put("/v1/auth/token/create", { ttl: "1h" })).expect(200).json.auth;
     const child = (
@@ -100,7 +100,7 @@ describe("namespaces", () => {
     (await own.get("/v1/grey/kv/a")).expect(403);
   });
 
-  test("a lease below ends with the token above that asked for it", async () => {
+  test("a lease in a child namespace is revoked with the ancestor's token that created it", async () => {
     await aTeam("pink");
     (await root.put("/v1/pink/sys/mounts/ssh", { type: "ssh" })).expect(204);
     const role = { key_type: "otp", default_user: "u", cidr_list: "127.0.0.0/8" };
@@ -114,7 +114,7 @@ describe("namespaces", () => {
     (await root.put("/v1/pink/sys/leases/lookup", { lease_id: lease })).expect(400);
   });
 
-  test("a wrapped answer is opened in its namespace", async () => {
+  test("a wrapped response is opened in its namespace", async () => {
     const { ann } = await aTeam("olive");
     (await ann.put("/v1/olive/kv/a", { x: "wrapped" })).expect(204);
     const wrapped = await ann.send({
@@ -127,7 +127,7 @@ describe("namespaces", () => {
     assert.equal(opened.json.data.x, "wrapped");
   });
 
-  test("what concerns the whole cluster is only for the root namespace", async () => {
+  test("cluster-wide paths exist only in the root namespace", async () => {
     await aTeam("teal");
     for (const path of [
       "sys/audit",
@@ -154,7 +154,7 @@ describe("namespaces", () => {
     }
   });
 
-  test("a locked API answers nobody until it is unlocked", async () => {
+  test("a locked API serves no request until it is unlocked", async () => {
     const { ann } = await aTeam("lime");
     const locked = (await root.put("/v1/sys/namespaces/api-lock/lock/lime")).expect(200);
     (await ann.get("/v1/lime/kv/a")).expect(503);
@@ -363,7 +363,7 @@ describe("namespaces", () => {
       (await root.put(`/v1/sys/namespaces/api-lock/unlock/${path}`)).expect(204);
   });
 
-  test("a deleted namespace takes everything along, and its name can begin anew", async () => {
+  test("a deleted namespace takes everything along, and its name can begin again", async () => {
     const { ann } = await aTeam("rust");
     await aTeam("rust/below");
     (await ann.put("/v1/rust/kv/a", { x: 1 })).expect(204);

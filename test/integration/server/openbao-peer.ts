@@ -1,4 +1,4 @@
-// The transit seal against OpenBao as the peer, AppRole login included: `npm run test:openbao`, outside of CI. Needs a
+// The transit seal against OpenBao as the peer, AppRole login included: `npm test -- --openbao`, outside of CI. Needs a
 // `bao` program, in the path or named by COFFER_OPENBAO.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
@@ -101,7 +101,7 @@ test("OpenBao guards the root key of a node that logs in by AppRole: restarts, a
   await node.printed(/logged in to the seal's peer/);
 });
 
-test("a token of OpenBao that ends is renewed for as long as it may be, and its end is told", async () => {
+test("an OpenBao token is renewed up to its maximum TTL, and its expiry is logged", async () => {
   const parameters = { policies: ["autounseal"], ttl: "15s", explicit_max_ttl: "35s", renewable: true };
   const made = (await root.put("/v1/auth/token/create-orphan", parameters)).expect(200).json.auth
     .client_token;
@@ -112,7 +112,7 @@ test("a token of OpenBao that ends is renewed for as long as it may be, and its 
   await cluster.node(0).printed(/could not be renewed|is not renewable/);
 });
 
-test("a peer that is gone for good and comes back empty is named as holding another key", async () => {
+test("a peer that is gone permanently and comes back empty is named as holding another key", async () => {
   await using cluster = await sealedBy('token = "root"');
   const node = cluster.node(0);
   bao.kill("SIGKILL");

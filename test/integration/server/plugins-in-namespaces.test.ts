@@ -21,7 +21,7 @@ after(async () => {
   directory[Symbol.dispose]();
 });
 
-/** A namespace with a plugin at `books/`. @returns its administrator, who has no rights elsewhere */
+/** A namespace with a plugin at `books/`. @returns its administrator, who has no permissions elsewhere */
 async function aTeam(name: string): Promise<HttpClient> {
   const { root } = server;
   (await root.put(`/v1/sys/namespaces/${name}`)).expect(200);
@@ -84,7 +84,7 @@ test("a team's administrator sees the plugins, and cannot add or remove one for 
   (await server.root.get("/v1/sys/plugins/catalog/secret/mine")).expect(200);
 });
 
-test("what a plugin asks of the server comes from the namespace of its mount", async () => {
+test("a plugin's requests use the namespace of its mount", async () => {
   const admin = await aTeam("olive");
   const policy = 'length = 12\nrule "charset" { charset = "o" }';
   (await admin.put("/v1/olive/sys/policies/password/o", { policy })).expect(204);
@@ -105,7 +105,7 @@ test("what a plugin asks of the server comes from the namespace of its mount", a
   assert.ok(keys.some((key: { kid: string }) => key.kid === kid));
 });
 
-test("people log in by a plugin of their namespace, and its engines know them", async () => {
+test("users log in by a plugin of their namespace, and its engines know them", async () => {
   const admin = await aTeam("pink");
   (await admin.put("/v1/pink/sys/auth/people", { type: "ledger" })).expect(204);
   (await admin.put("/v1/pink/sys/policies/acl/readers", { policy: ALL })).expect(204);

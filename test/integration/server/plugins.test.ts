@@ -26,7 +26,7 @@ after(async () => {
   directory[Symbol.dispose]();
 });
 
-test("a plugin keeps its data in the server's storage, and refuses in its own words", async () => {
+test("a plugin keeps its data in the server's storage, and rejects in its own words", async () => {
   (await write("books/notes/a", { text: "one", big: 12_345 })).expect(204);
   assert.deepEqual((await read("books/notes/a")).expect(200).json.data, { text: "one", big: 12_345 });
   const names = await server.root.send({ method: "LIST", path: "/v1/books/notes" });
@@ -40,7 +40,7 @@ test("a plugin keeps its data in the server's storage, and refuses in its own wo
   (await read("books/nothing")).expect(404);
 });
 
-test("a lease ends what the plugin has made, and a renewal follows the plugin's terms", async () => {
+test("revoking a lease deletes what the plugin created, and a renewal follows the plugin's terms", async () => {
   const { lease_id: id, lease_duration: seconds, data } = (await read("books/creds/reader")).expect(200).json;
   assert.match(id, /^books\/creds\/reader\//);
   assert.equal(seconds, 600);
@@ -83,7 +83,7 @@ test("a login by a plugin gives a token, which it renews", async () => {
   );
 });
 
-test("what a plugin wraps comes out once", async () => {
+test("a response that a plugin wraps unwraps once", async () => {
   const { token } = (await write("books/wrapped", { text: "for one reader" })).expect(200).json.data;
   const unwrap = () => server.anybody.with({ token }).put("/v1/sys/wrapping/unwrap");
   assert.deepEqual((await unwrap()).expect(200).json.data, { text: "for one reader" });
@@ -256,7 +256,7 @@ test("a disabled mount also takes along the account that nobody got, though its 
   await until("its account is gone", () => directory.accounts.length === 0 || undefined);
 });
 
-test("a plugin that floods its log is answered, and the log says what it left out", async () => {
+test("a plugin that floods its log is still served, and the log reports the omission", async () => {
   (await read("books/flood")).expect(200);
   await until("the log tells of dropped lines", async () => {
     await read("books/notes/none");
@@ -264,7 +264,7 @@ test("a plugin that floods its log is answered, and the log says what it left ou
   });
 });
 
-test("a replaced file does not run, and the refusal names it", async () => {
+test("a replaced file does not run, and the rejection names it", async () => {
   directory.write("other");
   const registration = directory.registration("other");
   directory.write("other", "# replaced");
@@ -272,7 +272,7 @@ test("a replaced file does not run, and the refusal names it", async () => {
   assert.match(errors[0], /plugin file "other": checksums did not match/);
 });
 
-test("a program of another type is refused when it is registered", async () => {
+test("a program of another type is rejected when it is registered", async () => {
   const { errors } = (await write("sys/plugins/catalog/auth/wrong", directory.registration())).expect(
     400,
   ).json;

@@ -43,7 +43,7 @@ async function unseal(anybody: HttpClient, keys: readonly string[]): Promise<boo
   return !isSealed;
 }
 
-/** Gives the keys one after the other. @returns the last answer's body, without an envelope */
+/** Gives the keys one after the other. @returns the last response's body, without an envelope */
 async function give(
   client: HttpClient,
   path: string,
@@ -74,7 +74,7 @@ async function opened(keeper: Keeper, base64: string): Promise<string> {
   return String(data);
 }
 
-test("unseal keys are made anew and verified: the old ones are void, the data is there", async () => {
+test("unseal keys are made again and verified: the old ones are void, the data is there", async () => {
   await using cluster = await startCluster({ secret_shares: 3, secret_threshold: 2 });
   const { root, anybody, keys, process } = cluster;
   for (const path of [`${OPEN.rekey}/init`, `${OPEN.generateRoot}/attempt`, `${OPEN.recovery}/init`]) {
@@ -173,7 +173,7 @@ test("of two who complete a rekey at once one gets new keys, and they count", as
   assert.equal(await unseal(anybody, [await opened(keeper, made)]), true);
 });
 
-test("recovery keys are made anew for their keepers' PGP keys, kept as a backup, and authorise from then on", async () => {
+test("recovery keys are made again for their keepers' PGP keys, kept as a backup, and authorise from then on", async () => {
   await using cluster = await startCluster({ recovery_shares: 1, recovery_threshold: 1 }, STATIC_SEAL);
   const { root, keys, process, anybody } = cluster;
   const keepers = [await newKeeper(), await newKeeper()];
@@ -206,7 +206,7 @@ test("recovery keys are made anew for their keepers' PGP keys, kept as a backup,
   assert.equal((await give(root, "sys/generate-root-token/update", attempt.nonce, fresh)).complete, true);
 });
 
-test("shares and root token of a new cluster go out encrypted, and what is no key is refused", async () => {
+test("shares and root token of a new cluster go out encrypted, and what is no key is rejected", async () => {
   await using server = await ServerProcess.start({ tls: false });
   using anybody = clientOf(server);
   const keepers = [await newKeeper(), await newKeeper()];

@@ -1,4 +1,4 @@
-// A node whose key service is lost for good: recovery keys unseal it where its operators chose so, and another seal takes the
+// A node whose KMS is lost permanently: recovery keys unseal it where its operators chose so, and another seal takes the
 // lost one's place.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
@@ -33,7 +33,7 @@ async function vault({ address }: ServerProcess, ...args: readonly string[]): Pr
   return (await promisify(execFile)(CLI, args, { env })).stdout;
 }
 
-test("the key service is gone: two recovery keys unseal, and from then on another seal does", async () => {
+test("the KMS is gone: two recovery keys unseal, and from then on another seal does", async () => {
   await using aws = await FakeAws.start();
   await using server = await ServerProcess.start({ tls: false, config: awsSeal(aws) });
   const anybody = clientOf(server);

@@ -31,7 +31,7 @@ test("a listener that redacts names no version, cluster or address to anybody", 
   assert.notEqual(health.cluster_id, "");
 });
 
-test("completed requests are in the log, refused ones too, without their query", async () => {
+test("completed requests are in the log, rejected ones too, without their query", async () => {
   (await server.anybody.get("/v1/secret/a?list=false&x=hidden")).expect(403);
   await server.process.printed(
     /\[INFO\] +http: completed_request: start_time=\S+ duration=\d+ms client_address=127\.0\.0\.1:\d+ status_code=403 request_path=\/v1\/secret\/a request_method=GET request_id=\S+\n/,
@@ -69,7 +69,7 @@ test("SIGHUP takes the certificate from where the file says now, and names what 
   assert.notEqual(await fingerprint(), before);
 });
 
-test("SIGHUP opens rotated logs anew, also beside a broken certificate or configuration", async (t) => {
+test("SIGHUP opens rotated logs again, also beside a broken certificate or configuration", async (t) => {
   const logs = mkdtempSync(join(tmpdir(), "coffer-log-"));
   t.after(() => rmSync(logs, { recursive: true }));
   const log = join(logs, "server.log");

@@ -1,4 +1,4 @@
-// How long people wait for one process.
+// How long users wait for one process.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";

@@ -27,7 +27,7 @@ async function ask(
   });
 }
 
-test("all threads' server answers on a socket with the given permissions, also after a kill", async () => {
+test("the server listens on a socket with the given permissions, also after a kill", async () => {
   const config = `listener "unix" { address = "${socketPath}" socket_mode = "0660" redact_version = true }`;
   await using server = await UnsealedServer.start({ tls: false, requestThreads: 2, config });
   assert.equal(statSync(socketPath).mode & 0o777, 0o660);

@@ -58,7 +58,7 @@ const pod = (chart = VAULT) =>
     ])
     .withEntrypoint(["/bin/sh", "-ec", startScript(chart)]);
 
-test("the preStop hook ends the server in good order, within the grace period", async (t) => {
+test("the preStop hook stops the server gracefully, within the grace period", async (t) => {
   const endsWell = async (chart: Chart): Promise<void> => {
     const container = await pod(chart).serving(t, { status: 2 });
     const startedMs = performance.now();

@@ -105,7 +105,7 @@ async function lastLines(): Promise<string> {
   return (await Promise.all(["peer", ...NODES].map(ofNode))).join("\n");
 }
 
-test("once `up` returns, one command initialises the cluster, and the load balancer serves it", {
+test("once `up` returns, one command initializes the cluster, and the load balancer serves it", {
   skip,
 }, async () => {
   const init = ["vault", "operator", "init", "-format=json", "-recovery-shares=1", "-recovery-threshold=1"];

@@ -1,4 +1,4 @@
-// The image, as people run Vault's image.
+// The image, as users run Vault's image.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { VaultContainer } from "@testcontainers/vault";
@@ -66,7 +66,7 @@ test("CVE-2020-35192: nobody in the image has a password, not even a blank one",
   for (const [name = "", password = ""] of accounts) assert.match(password, /^[!*]/, name);
 });
 
-test("a read-only root, any user of group 0, no rights and no new ones: it runs", async (t) => {
+test("a read-only root, any user of group 0, no permissions and no new ones: it runs", async (t) => {
   await new CofferContainer()
     .withReadOnlyRoot()
     .withTmpFs({ "/tmp": "" })
@@ -102,7 +102,7 @@ test("a read-only root without a folder for temporary files: one sentence that s
   assert.match(local.output, /^VAULT_LOCAL_CONFIG can be kept neither .* --tmpfs \/tmp\)\n$/);
 });
 
-test("SIGTERM, from the engine or by the name as a chart's preStop does, ends it in good order", async (t) => {
+test("SIGTERM from the engine, or by name as in a chart's preStop, stops it gracefully", async (t) => {
   for (const how of ["engine", "name"]) {
     const container = await new CofferContainer().serving(t);
     const startedMs = performance.now();

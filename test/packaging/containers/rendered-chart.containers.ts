@@ -1,4 +1,4 @@
-// The pods that Vault's chart makes of an operator's values with TLS and Raft: initialised, unsealed and restarted by hand,
+// The pods that Vault's chart makes of an operator's values with TLS and Raft: initialized, unsealed and restarted manually,
 // then with a seal that needs no hands. The rendered manifests lie beside the checkout; without them this says so and ends.
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";

@@ -76,7 +76,7 @@ test("the certificate is made for every name by which a node or the load balance
   for (const name of [...NODES, "peer", "load-balancer", "localhost"]) assert.ok(names.includes(name));
 });
 
-test("a node has no more rights than it needs", () => {
+test("a node has no more permissions than it needs", () => {
   for (const node of [...NODES, "peer"]) {
     const service = compose.services[node];
     assert.equal(service.read_only, true);

@@ -1,4 +1,4 @@
-// Our chart, with the values that people combine: helm's own checks, Kubernetes' schemas, and one piece with the plain manifests.
+// Our chart, with the values that users combine: helm's own checks, Kubernetes' schemas, and one piece with the plain manifests.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -176,7 +176,7 @@ describe("the Helm chart", { skip }, () => {
     );
   });
 
-  test("values that the chart does not know are named, and labels that it sets itself are refused", () => {
+  test("values that the chart does not know are named, and labels that it sets itself are rejected", () => {
     const values = { server: { hostNetwork: true, ha: { enabled: true } }, global: { psp: {} } };
     const notes = run(["install", "vault", "--dry-run=client"], values);
     assert.match(notes, /no such values.*:\n {2}server\.ha\.enabled\n {2}server\.hostNetwork\n*$/);
@@ -223,7 +223,7 @@ describe("the Helm chart", { skip }, () => {
   });
 });
 
-test("the chart has this version, and the operator's rights are those of the manifests", () => {
+test("the chart has this version, and the operator's permissions are those of the manifests", () => {
   const { version, appVersion } = parse(readFileSync(join(CHART, "Chart.yaml"), "utf8"));
   assert.deepEqual([version, appVersion], [COFFER_VERSION, COFFER_VERSION]);
   const manifest = readFileSync(join(CHART, "../../kubernetes/operator/operator.yaml"), "utf8");

@@ -45,7 +45,7 @@ function docker(...words: string[]): string {
   return execFileSync("docker", words, { env: engine?.environment, encoding: "utf8" }).trim();
 }
 
-test("loaded from its file, it serves with the fewest rights, and keeps a secret over a restart", async () => {
+test("loaded from its file, it serves with the fewest permissions, and keeps a secret over a restart", async () => {
   assert.match(docker("load", `--input=${join(folder, archive)}`), new RegExp(IMAGE));
   const settings = ["--env=VAULT_ADDR=http://127.0.0.1:8200", `--env=VAULT_LOCAL_CONFIG=${STORAGE}`];
   const id = docker("run", "--detach", ...RESTRICTED, ...settings, IMAGE, "server");
@@ -75,7 +75,7 @@ test("loaded from its file, it serves with the fewest rights, and keeps a secret
   assert.equal(docker("inspect", "--format={{.State.ExitCode}}", id), "0");
 });
 
-test("it has no shell and no npm, and runs as a user without rights", () => {
+test("it has no shell and no npm, and runs as a user without permissions", () => {
   const files = docker(
     "run",
     "--rm",

@@ -96,7 +96,7 @@ vault version | head -c 7; echo`);
   assert.deepEqual(printed, ["Vault v", "the other", "the other", "the other", "Vault v"]);
 });
 
-/** Two that differ in their versions, and one of somebody else with the command `vault`. */
+/** Two versions of Coffer, and another vendor's package with the command `vault`. */
 function makePackages(): void {
   const folder = join(debian.root, "packages");
   const architecture = process.arch as Architecture;

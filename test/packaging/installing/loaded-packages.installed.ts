@@ -31,7 +31,7 @@ test("with what is left of the packages a server keeps a secret", async () => {
   }
 });
 
-test("what is left of the packages can be loaded, each that the program imports", async () => {
+test("every imported package still loads after pruning", async () => {
   const { metafile } = await build({
     absWorkingDir: folder,
     entryPoints: globSync("dist/**/*.js", { cwd: folder, exclude: ["dist/apps/ui/**"] }),

@@ -1,4 +1,4 @@
-// Coffer as npm installs it from the archive that `npm pack` makes: in a folder of somebody else, and for the whole machine.
+// Installs the archive of `npm pack`, in another project and globally.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -25,7 +25,7 @@ const [archive] = JSON.parse(
 ) as Packed[];
 assert.ok(archive, "npm made an archive");
 
-test("the archive holds the built program, its manual and the licences of what is built in, and is small", () => {
+test("the archive holds the built program, its manual and the licenses of what is built in, and is small", () => {
   const paths = archive.files.map(({ path }) => path);
   assert.ok(paths.length < MAX_FILES, `${paths.length} files`);
   assert.ok(archive.size < MAX_BYTES, `${archive.size} bytes`);

@@ -1,4 +1,4 @@
-// Every setting that narrows what others may do keeps somebody out, and a new one without a test fails here.
+// Every constraint denies some caller, and a new one without a test fails here.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -55,7 +55,7 @@ test("a field that is named like a bound is declared as one, or stands here", ()
   assert.deepEqual(left.map(titleOf), []);
 });
 
-test("every setting that narrows has a test of somebody outside", () => {
+test("every constraint has a test that violates it", () => {
   // Settings of all login methods are one field.
   const shared = [...Map.groupBy(narrowing, ({ field }) => field).values()];
   const without = shared.filter((places) => !places.some((place) => tested.has(titleOf(place))));

@@ -1,4 +1,4 @@
-// What the configuration bounds, a server refuses; and what it opens, one without that key keeps shut.
+// What the configuration bounds, a server rejects; and what it opens, one without that key keeps shut.
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

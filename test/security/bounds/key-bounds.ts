@@ -1,4 +1,4 @@
-// What keys of transit refuse.
+// What keys of transit reject.
 import type { Bound, Bounded } from "#test/security/bound.ts";
 import { coreWith } from "./bounds-stage.ts";
 

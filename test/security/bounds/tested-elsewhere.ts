@@ -88,19 +88,20 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "a missing key is made only where its settings allow that": "sys allow_generate_key",
   },
   "unit/core/identity/login.test.ts": {
-    "a disabled entity cannot log in and its tokens are refused; enabled again they go on":
+    "a disabled entity cannot log in and its tokens are rejected; enabled again they go on":
       "identity disabled",
   },
   "unit/core/identity/second-factors.test.ts": {
     "a method says how many wrong codes there may be": "identity max_validation_attempts",
   },
   "unit/core/identity/oidc-provider.test.ts": {
-    "authorize answers ${error} to": "identity redirect_uris",
-    "only people whom an assignment names log in, themselves or by a group above theirs":
+    "authorize returns ${error} for": "identity redirect_uris",
+    "only users whom an assignment names log in, themselves or by a group above theirs":
       "identity assignments",
   },
   "unit/core/identity/oidc.test.ts": {
-    "a token without an entity, a foreign client and a key in use are refused": "identity allowed_client_ids",
+    "a token without an entity, a foreign client and a key in use are rejected":
+      "identity allowed_client_ids",
   },
   "integration/server/vault-import-exact-matching.test.ts": {
     "deny empty values, combinations and other spellings": "sys exact_allowed_parameters",
@@ -122,7 +123,7 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "time to live: the user's, within mount and maxima": "sys max_lease_ttl",
   },
   "unit/core/tokens/renew.test.ts": {
-    "an explicit maximum counts from the issue, and ends renewals": "auth/token explicit_max_ttl",
+    "an explicit maximum counts from issuance, and limits renewals": "auth/token explicit_max_ttl",
   },
   "unit/core/tokens/uses.test.ts": {
     "of a hundred parallel uses of ten, exactly ten succeed": "auth/token num_uses",
@@ -137,22 +138,22 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "a key of an account that exists lives as long as its lease": "gcp max_ttl",
   },
   "unit/engines/consul/consul.test.ts": {
-    "a token has its role's rights until its lease ends": "consul max_ttl",
+    "a token has its role's permissions until its lease expires": "consul max_ttl",
   },
   "unit/engines/ldap/ldap.test.ts": {
     "a borrower may ask for a shorter time, also where the library has none": "ldap max_ttl",
   },
   "unit/engines/nomad/nomad.test.ts": {
-    "a token has its role's rights until its lease ends": "nomad max_ttl",
+    "a token has its role's permissions until its lease expires": "nomad max_ttl",
   },
   "unit/engines/rabbitmq/rabbitmq.test.ts": {
-    "a user may do what his role says, and ends with his lease": "rabbitmq max_ttl",
+    "a user has the role's permissions, and is deleted with the lease": "rabbitmq max_ttl",
   },
   "unit/engines/azure/azure.test.ts": {
     "no credentials live longer than their role and Azure allow": "azure explicit_max_ttl max_ttl",
   },
   "unit/engines/config/apollo.test.ts": {
-    "who signs nothing, or with another secret, or at another time, gets nothing": "config disabled",
+    "a request that is unsigned, or signed with another secret or time, gets nothing": "config disabled",
   },
   "unit/engines/database/accounts.test.ts": {
     "a renewal follows the role as it is now": "database max_ttl",
@@ -193,7 +194,7 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "a role limits the types and sizes of keys": "ssh allowed_user_key_lengths",
   },
   "unit/engines/transit/bad-inputs.test.ts": {
-    "X2: a version below the minimum is refused, until the minimum is lowered again":
+    "X2: a version below the minimum is rejected, until the minimum is lowered again":
       "transit min_decryption_version",
     "X10: what is not exportable stays, whatever it is asked as": "transit exportable",
   },

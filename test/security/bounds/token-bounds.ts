@@ -1,4 +1,4 @@
-// Bounds of tokens that a login gives. Each method hands on the settings of its role by itself.
+// Constraints on login tokens. Each auth method passes on its role's settings separately.
 import { TestAuthority } from "#test/certificates/test-authority.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";

@@ -22,9 +22,9 @@ export interface Faults {
   keepsAccounts: boolean;
   /** Whether it does not want the next change. */
   rejects(): boolean;
-  /** How long the request and the answer to it travel. */
+  /** How long the request and the response to it travel. */
   delaysMs(): readonly [request: number, answer: number];
-  /** The answer to what has changed something is lost. */
+  /** The response to what has changed something is lost. */
   losesResponse(): boolean;
 }
 
@@ -85,7 +85,7 @@ export class Counterpart {
     return [...new Set([...known, ...coming])].filter((key) => key.startsWith(ACCOUNT));
   }
 
-  /** Somebody deletes all accounts by hand. */
+  /** An operator deletes all accounts manually. */
   loseAccounts(): void {
     for (const things of this.#replicas)
       for (const key of things.keys()) if (key.startsWith(ACCOUNT)) things.delete(key);

@@ -33,7 +33,7 @@ export interface AccountsRow extends EngineRow {
   /** Makes an account. */
   readonly creds: string;
   readonly method?: "GET" | "POST";
-  /** The server chooses the name of the account, and tells it with the answer only. */
+  /** The server chooses the name of the account, and tells it with the response only. */
   readonly isNamedByResponse?: boolean;
   /** Its server cannot tell which of all accounts the engine has made. */
   readonly isUnlisted?: boolean;

@@ -23,7 +23,7 @@ export const REJECTION = "permission denied to change accounts";
 const NO: HttpResponse = [403, REJECTION];
 
 interface HttpModelOptions {
-  /** The refusal of a change, where a status is not enough. */
+  /** The rejection of a change, where a status is not enough. */
   readonly no?: HttpResponse;
   /** All replicas hand changes on to the first one. */
   readonly leaderWrites?: boolean;

@@ -17,7 +17,7 @@ export const ACME_BASE = "https://pki.example/v1/pki";
 
 export type AcmeResponse = Pick<TestResponse, "status" | "headers" | "body">;
 
-/** Whoever answers: a core, or the nodes of a cluster. */
+/** The server: a core, or the nodes of a cluster. */
 export interface AcmeServer {
   request(asked: { method: "GET"; path: string; token: null }): Promise<AcmeResponse>;
   post(path: string, body: Record<string, string>, token: null): Promise<AcmeResponse>;

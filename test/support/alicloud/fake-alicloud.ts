@@ -1,4 +1,4 @@
-// Alibaba Cloud as a seal sees it, on one port of this machine: the key service, the token service and an instance's
+// Alibaba Cloud as a seal sees it, on one port of this machine: the KMS, the token service and an instance's
 // metadata. It verifies every signature, by the steps of the vendor's documentation.
 import { utf8 } from "#lib/base/bytes.ts";
 import { open, seal } from "#lib/crypto/aes-gcm.ts";

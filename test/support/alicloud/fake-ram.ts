@@ -44,7 +44,7 @@ export class FakeRam implements AsyncDisposable {
   }
 
   #respond({ method, url, body }: FakeRequest): FakeResponse {
-    // Signed calls that somebody else sends have their parameters in the address.
+    // Signed calls that another user sends have their parameters in the address.
     const parameters = new URLSearchParams(body || url.split("?")[1]);
     const accounts = new Map<string, AliCloudAccount>([...this.keys].filter(([, { isActive }]) => isActive));
     const wrong = aliCloudSignatureFault({ method, parameters }, accounts, Date.now());

@@ -1,4 +1,4 @@
-// A table of DynamoDB whose capacity is exceeded from time to time: it refuses requests, or carries out a part of a batch.
+// A table of DynamoDB whose capacity is exceeded from time to time: it rejects requests, or carries out a part of a batch.
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -13,7 +13,7 @@ interface Batch {
 }
 
 export class BusyDynamodb implements AsyncDisposable {
-  /** The next so many requests are refused. */
+  /** The next so many requests are rejected. */
   rejections = 0;
   /** Actions, in the order in which they came. */
   readonly asked: string[] = [];

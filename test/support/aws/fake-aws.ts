@@ -1,4 +1,4 @@
-// AWS as a seal sees it, on one port of this machine: the key service, the token service, an instance's metadata and a
+// AWS as a seal sees it, on one port of this machine: the KMS, the token service, an instance's metadata and a
 // container's credentials. It verifies every signature.
 import { open, seal } from "#lib/crypto/aes-gcm.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
@@ -42,7 +42,7 @@ export class FakeAws implements AsyncDisposable {
   faults = Infinity;
   /** The service's clock, compared with this machine's. */
   skewMs = 0;
-  /** The operations of the key service, in order. */
+  /** The operations of the KMS, in order. */
   readonly operations: string[] = [];
   /** Temporary keys that were given. */
   grants = 0;

@@ -1,4 +1,4 @@
-// moto (https://docs.getmoto.org): AWS on this machine, which checks signatures and the rights of whoever signs.
+// moto (https://docs.getmoto.org): AWS on this machine, which checks signatures and the permissions of anyone who signs.
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
@@ -27,7 +27,7 @@ const PROGRAM = [
 export const motoMissing = (): string | false => (PROGRAM === undefined ? missing("moto_server") : false);
 
 const START_MS = 120_000;
-/** The requests that `start` makes before anybody has rights. */
+/** The requests that `start` makes before anybody has permissions. */
 const SET_UP_REQUESTS = 4;
 
 export const ALL_RIGHTS = policy("*", "*");
@@ -122,7 +122,7 @@ export class Moto implements AsyncDisposable {
     );
   }
 
-  /** Whom AWS takes the holder of these keys for; `undefined`: it refuses them. */
+  /** Whom AWS takes the holder of these keys for; `undefined`: it rejects them. */
   async callerOf(keys: Keys): Promise<string | undefined> {
     try {
       const api = stsApi("us-east-1", this.origin);

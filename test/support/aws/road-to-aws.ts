@@ -8,7 +8,7 @@ export interface Cut {
   readonly action: string;
   /** Only calls about users whose names begin so. */
   readonly user?: string;
-  /** AWS has done it, and the answer is lost. */
+  /** AWS has done it, and the response is lost. */
   readonly isHeard: boolean;
 }
 
@@ -37,7 +37,7 @@ export class RoadToAws implements AsyncDisposable {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** Ends the next such call, which gets no answer. @param end happens at that moment. @returns when it has */
+  /** Ends the next such call, which gets no response. @param end happens at that moment. @returns when it has */
   async cut(at: Cut, end: () => Promise<void>): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     this.#cut = { ...at, end: () => end().then(resolve, reject) };

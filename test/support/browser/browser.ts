@@ -1,4 +1,4 @@
-// Debian's Chromium without windows, which takes a third of the processor time, driven by playwright-core. It reaches this machine
+// Debian's Chromium without windows, which takes a third of the CPU time, driven by playwright-core. It reaches this machine
 // and nothing else. `npm test` starts one for all its files.
 import { existsSync } from "node:fs";
 import { type Browser, type BrowserServer, chromium } from "playwright-core";

@@ -1,4 +1,4 @@
-// People's actions on the web page, by the words that they read on it.
+// Users's actions on the web UI, by the words that they read on it.
 import type { BrowserContext, Download, Locator, Page } from "playwright-core";
 
 type Place = Page | Locator;

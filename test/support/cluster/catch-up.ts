@@ -11,7 +11,7 @@ export interface CatchUpOptions {
   readonly mib: number;
   /** Its disk is gone: it needs a snapshot however little there is. Otherwise it lags by more than the log keeps. */
   readonly isDiskLost: boolean;
-  /** It belongs to a second site, for which the log is kept longer. */
+  /** It belongs to a DR secondary, for which the log is kept longer. */
   readonly isOfOtherSite?: boolean;
 }
 

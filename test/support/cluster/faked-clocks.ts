@@ -1,5 +1,5 @@
 // Wall clocks of real processes that a test moves while they run (Debian's package faketime). Monotonic time goes on as
-// it does when somebody sets a machine's clock.
+// it does when a user sets a machine's clock.
 import { existsSync, globSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -8,7 +8,7 @@ const [LIBRARY] = globSync("/usr/lib/*/faketime/libfaketimeMT.so.1");
 /** Why tests of clocks are skipped; the gate does without no test. @throws Error there */
 export function missingClocks(): string | false {
   if (LIBRARY !== undefined && existsSync(LIBRARY)) return false;
-  if (process.env.COFFER_CI) throw new Error("faketime is missing: the gate needs it");
+  if (process.env.COFFER_CI) throw new Error("faketime is missing: CI needs it");
   return "faketime is not on this machine";
 }
 

@@ -1,4 +1,4 @@
-// A cluster of real node processes on loopback, initialised and with all its votes: for tests of what several nodes do.
+// A cluster of real node processes on loopback, initialized and with all its votes: for tests of what several nodes do.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -127,7 +127,7 @@ export class TestCluster implements AsyncDisposable {
         const leader = await this.leader();
         const servers = await this.servers(leader);
         const states = await Promise.all(this.running.map(({ client }) => client.get("/v1/sys/health")));
-        // 472 is a standby of a second site; 474 would be one that does not reach the leader.
+        // 472 is a standby of a DR secondary; 474 would be one that does not reach the leader.
         const isServing = states.every(({ status }) => status === 200 || status === 429 || status === 472);
         return isServing && servers.filter(({ voter }) => voter).length === voters;
       },
@@ -241,7 +241,7 @@ export async function startAgain(
   return cluster;
 }
 
-/** Initialises the first node; the others join automatically, with a Shamir seal once they are given the keys. */
+/** Initializes the first node; the others join automatically, with a Shamir seal once they are given the keys. */
 async function initialize(cluster: TestCluster, { seal, keys }: ClusterOptions): Promise<void> {
   const { shares, threshold } = keys ?? { shares: 1, threshold: 1 };
   const isShamir = seal === "shamir";

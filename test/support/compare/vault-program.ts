@@ -15,7 +15,7 @@ const LOOK_MS = 50;
 export function vaultProgram(): string | undefined {
   const program = process.env.VAULT_PROGRAM || INSTALLED;
   if (existsSync(program)) return program;
-  if (process.env.COFFER_CI) throw new Error(`${program} is missing: the gate needs it`);
+  if (process.env.COFFER_CI) throw new Error(`${program} is missing: CI needs it`);
   return undefined;
 }
 

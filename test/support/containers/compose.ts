@@ -14,7 +14,7 @@ const hasPlugin = succeeds("docker", "compose", "version");
 /** Why its tests are skipped, or false. @throws Error in the gate, which needs compose */
 export function composeIsMissing(): string | false {
   if (hasPlugin || succeeds("docker-compose", "version")) return false;
-  if (process.env.COFFER_CI) throw new Error("docker compose is missing: the gate needs it");
+  if (process.env.COFFER_CI) throw new Error("docker compose is missing: CI needs it");
   return "docker compose is not on this machine";
 }
 

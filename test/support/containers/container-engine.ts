@@ -1,5 +1,5 @@
 // A container engine for tests: the one that DOCKER_HOST or the machine has, else a dockerd that the test starts and
-// stops, with a data folder and a socket of its own.
+// stops, with a data directory and a socket of its own.
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

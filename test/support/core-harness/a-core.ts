@@ -1,4 +1,4 @@
-// Builds a core for a test: initialised, unsealed, leading, with the engines and mounts that the test names.
+// Builds a core for a test: initialized, unsealed, leading, with the engines and mounts that the test names.
 
 import type { AuditLog } from "#core/model/audit-log.ts";
 import type { TokenLeaseRevoker } from "#core/model/lease.ts";

@@ -1,4 +1,4 @@
-// Work that a core does by itself when its time has come.
+// A core's scheduled work.
 import { until } from "../until.ts";
 import type { TestCore } from "./test-core.ts";
 

@@ -45,7 +45,7 @@ const notes = defineEngine<null>({
 
 const withNotes = () => aCore({ engines: [notes], mounts: [{ path: "notes/", type: "notes" }] });
 
-test("what one thread wrote another reads, and a restart keeps it", async () => {
+test("one thread reads what another wrote, and a restart keeps it", async () => {
   const core = await withNotes();
   assert.equal((await core.post("notes/a", { text: "first" })).status, 204);
   assert.deepEqual((await core.anotherThread().get("notes/a")).data, { text: "first" });
@@ -56,7 +56,7 @@ test("what one thread wrote another reads, and a restart keeps it", async () => 
   assert.equal((await later.get("notes/a")).status, 404);
 });
 
-test("a token that nobody gave is refused", async () => {
+test("a token that nobody gave is rejected", async () => {
   const core = await withNotes();
   assert.equal((await core.get("notes/a", "hvs.unknown")).status, 403);
   assert.equal((await core.get("notes/a", null)).status, 403);

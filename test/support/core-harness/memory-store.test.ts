@@ -14,7 +14,7 @@ const LETTERS = ["a", "b", "/", "0", "é", "\u{ffff}", "\u{10000}", "\u{10ffff}"
 const plain = (entries: [string, StoredValue][]) =>
   entries.map(([key, { version, value }]) => [key, version, value.toHex()]);
 
-test("the store in memory answers as LevelDB does", async () => {
+test("the in-memory store behaves like LevelDB", async () => {
   const directory = await mkdtemp(join(tmpdir(), "memory-store-"));
   const level = await LevelStore.open({ directory, cacheBytes: 1 << 20, mustExist: false });
   try {

@@ -1,4 +1,4 @@
-// A turn moves the core's clock by a millisecond, and thousands of turns fit into the time that a real server needs for its answer, or another
+// A turn moves the core's clock by a millisecond, and thousands of turns fit into the time that a real server needs for its response, or another
 // thread for a new key: the time limits of a core would be over too soon. So a turn takes a real millisecond meanwhile.
 import { setImmediate, setTimeout } from "node:timers/promises";
 

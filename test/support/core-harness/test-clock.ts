@@ -25,7 +25,7 @@ export class TestClock implements Clock {
     return this.#logMs;
   }
 
-  /** Whether somebody waits for time to pass. */
+  /** Whether anything is waiting for time to pass. */
   get isAwaited(): boolean {
     return this.#sleepers.length > 0;
   }

@@ -111,7 +111,7 @@ export class TestConsensus implements Consensus {
   }
 
   /**
-   * Loses leadership. Waiting proposals are refused; accepted ones have an unknown outcome and are not executed here.
+   * Loses leadership. Waiting proposals are rejected; accepted ones have an unknown outcome and are not executed here.
    */
   stepDown(): void {
     this.#options.status.setRole("follower");
@@ -120,7 +120,7 @@ export class TestConsensus implements Consensus {
       offered.respond({ kind: "unknown", reason: "the leader changed" });
   }
 
-  /** Proposals that are under way do not hear that they are committed, and no further one is. `stepDownLate` follows. */
+  /** Proposals that are in progress do not hear that they are committed, and no further one is. `stepDownLate` follows. */
   beginToLeave(): void {
     this.#isLeaving = true;
   }

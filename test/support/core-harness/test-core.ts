@@ -50,7 +50,7 @@ export class TestCore {
     return this.#options.policies;
   }
 
-  /** Never rejects for an invalid request, which gets an answer with a status. */
+  /** Never rejects for an invalid request, which gets a response with a status. */
   async request(test: TestRequest): Promise<TestResponse> {
     const request = asRequest(test, this.rootToken);
     try {

@@ -8,7 +8,7 @@ export type AnyJson = any;
 
 export interface TestResponse {
   status: number;
-  /** JSON; text or bytes where the answer is no JSON. Undefined: no body. */
+  /** JSON; text or bytes where the response is no JSON. Undefined: no body. */
   body: AnyJson;
   headers: Readonly<Record<string, string>>;
   data: AnyJson;

@@ -1,4 +1,4 @@
-// One changed bit in a log of which all is acknowledged: refused by file and offset, or without any effect.
+// One changed bit in a log of which all is acknowledged: rejected by file and offset, or without any effect.
 import assert from "node:assert/strict";
 import { walkRecords } from "#storage/log/format/record.ts";
 import { decodeSegmentHeader } from "#storage/log/format/segment-header.ts";
@@ -37,7 +37,7 @@ export class BitFlips {
     return ranges;
   }
 
-  /** @throws AssertionError when the flip has an effect, or is refused with a wrong place */
+  /** @throws AssertionError when the flip has an effect, or is rejected with a wrong place */
   flip(path: string, offset: number, bit: number, ranges: readonly ProtectedRange[]): "refused" | "harmless" {
     const image = this.#copy();
     image.flipBit(path, offset, bit);

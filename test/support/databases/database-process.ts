@@ -16,7 +16,7 @@ const START_MS = 60_000;
 /** For node:test: false, or why the test is skipped. */
 export function missing(...programs: readonly string[]): string | false {
   const absent = programs.find((program) => spawnSync(program, ["--version"], { stdio: "ignore" }).error);
-  if (absent && process.env.COFFER_CI) throw new Error(`${absent} is missing: the gate needs it`);
+  if (absent && process.env.COFFER_CI) throw new Error(`${absent} is missing: CI needs it`);
   return absent ? `${absent} is not on this machine` : false;
 }
 
@@ -50,7 +50,7 @@ export class DatabaseFolder {
     return new DatabaseFolder(path, certificatePem, prefix);
   }
 
-  /** Writes another certificate, which the server must read anew. @returns it */
+  /** Writes another certificate, which the server must read again. @returns it */
   async certify(options: CertificateOptions | Omit<NewCertificate, "der">): Promise<string> {
     const made = "keyPem" in options ? options : await makeSelfSignedCertificate(options);
     const { certificatePem, keyPem } = made;

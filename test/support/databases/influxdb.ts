@@ -59,7 +59,7 @@ auth-enabled = true
     return { plugin_name: "influxdb-database-plugin", host: "127.0.0.1", port: this.port, ...ROOT };
   }
 
-  /** @returns the rows of the first answer */
+  /** @returns the rows of the first response */
   async query(q: string, { username, password } = ROOT): Promise<unknown[][]> {
     const login = Buffer.from(`${username}:${password}`).toString("base64");
     const response = await fetch(`${this.origin}/query`, {

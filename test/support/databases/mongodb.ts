@@ -52,7 +52,7 @@ export class Mongodb implements AsyncDisposable {
       );
     };
     const server = new Mongodb(folder, port, await Promise.all([member(0), member(1)]));
-    // Until there is an account, whoever comes from this machine may make it.
+    // Until an account exists, any local client may create it.
     const first = { _id: 0, host: `127.0.0.1:${port}` };
     await server.#run({ replSetInitiate: { _id: "test", members: [first] } }, "admin", undefined);
     const { username, password } = ROOT;

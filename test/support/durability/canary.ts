@@ -25,7 +25,7 @@ export class Canary {
   }
 }
 
-/** As part of a longer text that begins `shift` bytes earlier: its first and last letters depend on the neighbours. */
+/** As part of a longer text that begins `shift` bytes earlier: its first and last letters depend on the neighbors. */
 function base64Forms(raw: Buffer, shift: number): { name: string; bytes: Buffer }[] {
   const whole = Buffer.concat([Buffer.alloc(shift), raw]);
   const inner = (encoding: "base64" | "base64url"): Buffer =>

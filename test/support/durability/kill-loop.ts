@@ -1,5 +1,5 @@
 // Kills a server in the middle of its work, starts it again, and compares what it has with what it acknowledged: the
-// same data folder, round after round.
+// same data directory, round after round.
 import { setTimeout as delay } from "node:timers/promises";
 import { seededRandom } from "#test/seeded-random.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
@@ -22,7 +22,7 @@ export interface KillLoopReport {
   acknowledged: number;
   /** Cut off and done all the same. */
   doneUnheard: number;
-  /** From the start of the process to the first answer, the slowest. */
+  /** From the start of the process to the first response, the slowest. */
   slowestStartMs: number;
   /** Records that the stopped node's store held in the end. */
   records: number;
@@ -81,7 +81,7 @@ async function writeUntilKilled(
 ): Promise<void> {
   const stop = new AbortController();
   const writing = writers.map((writer) => writer.write(server.root, stop.signal));
-  // A refusal ends the round early; it is thrown below.
+  // A rejection ends the round early; it is thrown below.
   await Promise.race([acknowledged(writers, count), Promise.all(writing)]);
   await server.process.end("SIGKILL");
   stop.abort();

@@ -12,7 +12,7 @@ export interface SealStormOptions {
 
 export interface SealStormReport {
   acknowledged: number;
-  /** Writes that were refused because the node was sealed. */
+  /** Writes that were rejected because the node was sealed. */
   rejected: number;
   slowestSealMs: number;
   slowestUnsealMs: number;
@@ -23,7 +23,7 @@ const MOUNT = "storm";
 /** Each writer goes round so many keys: every round rewrites records of earlier epochs. */
 const KEYS = 50;
 
-/** @throws Error when an answer is neither done nor "sealed", a write is lost, or a record does not open */
+/** @throws Error when a response is neither done nor "sealed", a write is lost, or a record does not open */
 export async function runSealStorm(options: SealStormOptions): Promise<SealStormReport> {
   await using server = await UnsealedServer.start({ tls: false, requestThreads: 2 });
   (await server.root.put(`/v1/sys/mounts/${MOUNT}`, { type: "kv" })).expect(204);

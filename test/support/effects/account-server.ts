@@ -4,7 +4,7 @@ import { EgressError } from "#sdk/logical/egress.ts";
 
 /** The methods that the engine of accounts needs of its server. */
 export interface AccountsPort {
-  /** @param signal once it is aborted, nobody hears the answer */
+  /** @param signal once it is aborted, nobody hears the response */
   create(name: string, password: string, untilWallMs: number, signal?: AbortSignal): Promise<void>;
   has(name: string): Promise<boolean>;
   drop(name: string): Promise<void>;
@@ -12,7 +12,7 @@ export interface AccountsPort {
   setPassword(name: string, password: string): Promise<void>;
 }
 
-/** `stumbles`: refuses after it has executed what it was asked for. */
+/** `stumbles`: rejects after it has executed what it was asked for. */
 export type ServerMood = "well" | "refuses" | "stumbles" | "unreachable" | "silent";
 
 export class AccountServer implements AccountsPort {

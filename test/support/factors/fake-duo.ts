@@ -5,10 +5,10 @@ import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake
 export class FakeDuo implements AsyncDisposable {
   readonly integrationKey = "DIXXXXXXXXXXXXXXXXXX";
   readonly secretKey = "secret-of-the-application";
-  /** What preauth says of a person. */
+  /** What preauth says of a user. */
   preauth = "auth";
   passcode = "755248";
-  /** What the person does with the notification, one answer for each question; the last one stays. */
+  /** What the user does with the notification, one answer for each question; the last one stays. */
   phone: readonly ("waiting" | "allow" | "deny")[] = ["waiting", "allow"];
   /** The parameters of each call, by its path. */
   readonly calls: { readonly path: string; readonly parameters: Readonly<Record<string, string>> }[] = [];

@@ -9,11 +9,11 @@ export interface OktaUser {
   readonly email?: string;
   readonly password: string;
   readonly groups?: readonly string[];
-  /** What the app on the person's phone says, one answer for each question; the last one stays. Absent: there is no app. */
+  /** What the app on the user's phone says, one answer for each question; the last one stays. Absent: there is no app. */
   readonly phone?: readonly FactorResult[];
   /** The code that another app shows. */
   readonly passcode?: string;
-  /** The phone shows three numbers, and the person has to tap this one. */
+  /** The phone shows three numbers, and the user has to tap this one. */
   readonly number?: number;
   /** Of a right password, in place of what follows from the factors. */
   readonly status?: string;
@@ -24,7 +24,7 @@ const PAGE = 2;
 export class FakeOkta implements AsyncDisposable {
   readonly apiToken = "token-of-the-organisation";
   readonly users: OktaUser[] = [];
-  /** How often phones were asked, also while people thought. */
+  /** How often phones were asked, also while users thought. */
   questions = 0;
   #server: FakeVault | undefined;
 

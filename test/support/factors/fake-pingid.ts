@@ -1,4 +1,4 @@
-// PingID's Authentication API: it takes requests that are signed with the key of the settings file, and signs its answers so.
+// PingID's Authentication API: it takes requests that are signed with the key of the settings file, and signs its responses so.
 import { createHmac } from "node:crypto";
 import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
@@ -7,9 +7,9 @@ const TOKEN = "1a2b3c4d5e6f";
 const ORGANISATION = "aaaaaaaa-a1b2-123a-b456-1234abcd5678";
 
 export class FakePingid implements AsyncDisposable {
-  /** `errorId` of the next answers; 200: the person has confirmed. */
+  /** `errorId` of the next answers; 200: the user has confirmed. */
   outcome = 200;
-  /** Signs with another key, as somebody would who sits between. */
+  /** Signs with another key, like an on-path attacker. */
   isForged = false;
   readonly names: string[] = [];
   #server: FakeVault | undefined;

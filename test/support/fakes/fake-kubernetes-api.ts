@@ -1,4 +1,4 @@
-// A Kubernetes API server that holds one pod, others of its StatefulSet, and a list of neighbours: checks what it is
+// A Kubernetes API server that holds one pod, others of its StatefulSet, and a list of neighbors: checks what it is
 // asked as the real one does, and applies JSON Patches by RFC 6902, whole or not at all.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -39,7 +39,7 @@ export class FakeKubernetesApi implements AsyncDisposable {
   readonly objects = new Map<string, StoredObject>();
   /** Every patch that was applied. */
   readonly patches: Operation[][] = [];
-  /** Refused with this, while it is set. */
+  /** Rejected with this, while it is set. */
   rejection: { status: number; message: string } | undefined;
   /** The token that is good now. */
   token = "first-token";

@@ -37,7 +37,7 @@ export class FakeKubernetesCluster implements AsyncDisposable {
   readonly annotations = new Map<string, Readonly<Record<string, string>>>();
   /** Accounts with the cluster role system:auth-delegator, as `namespace/name`. */
   readonly delegators = new Set<string>();
-  /** While set, requests get this text instead of an answer; `hang`: nothing at all. */
+  /** While set, requests get this text instead of a response; `hang`: nothing at all. */
   fault: "hang" | { readonly text: string } | undefined;
   /** Calls by path. */
   readonly calls: string[] = [];

@@ -1,5 +1,5 @@
 // The part of a Kubernetes API that keeps objects of any kind, lists them in pages and tells who watches of changes. It knows their
-// versions as the real one does, and can lose changes, refuse calls and end watches.
+// versions as the real one does, and can lose changes, reject calls and end watches.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
@@ -31,7 +31,7 @@ export interface ApiCall {
   readonly query: URLSearchParams;
 }
 
-/** Status and message instead of an answer, `hang`: no answer, `end`: a whole, but empty one. */
+/** Status and message instead of a response, `hang`: no response, `end`: a whole, but empty one. */
 export type Fault = readonly [status: number, message: string] | "hang" | "end" | undefined;
 
 export class FakeResources implements AsyncDisposable {

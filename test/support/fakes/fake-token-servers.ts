@@ -1,4 +1,4 @@
-// Consul and Nomad, as far as they make, tell and delete tokens: with the paths, members and refusals of the real ones.
+// Consul and Nomad, as far as they make, tell and delete tokens: with the paths, members and rejections of the real ones.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
@@ -15,7 +15,7 @@ abstract class FakeTokenServer implements AsyncDisposable {
   readonly token = "administrator";
   /** By accessor. */
   readonly tokens = new Map<string, FakeToken>();
-  /** The answer to the next creation is lost. */
+  /** The response to the next creation is lost. */
   losesResponse = false;
   /** Answers to reads end in their middle. */
   cutsResponses = false;

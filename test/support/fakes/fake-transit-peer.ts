@@ -41,7 +41,7 @@ export class FakeTransitPeer implements AsyncDisposable {
   fault: PeerFault | undefined;
   /** The lifetime after a renewal, instead of the token's own. */
   renewedTtl: number | undefined;
-  /** How often it has sent a little more of an answer without end. */
+  /** How often it has sent a little more of a response without end. */
   trickles = 0;
   logins = 0;
   renewals = 0;
@@ -129,7 +129,7 @@ export class FakeTransitPeer implements AsyncDisposable {
     }
   }
 
-  /** An answer that goes on for ever. */
+  /** A response that goes on forever. */
   #trickle(response: ServerResponse): undefined {
     response.writeHead(200, { "Content-Type": "application/json" });
     const timer = setInterval(() => {

@@ -19,7 +19,7 @@ export class FakeSecrets {
   leaseSeconds = 3600;
   renewals = 0;
 
-  /** Writes a secret, and tells whoever listens. */
+  /** Writes a secret, and notifies subscribers. */
   change(path: string, data: Record<string, string> | undefined): void {
     const isNew = !this.secrets.has(path);
     this.secrets.set(path, data);

@@ -27,7 +27,7 @@ export interface FakeResponse {
   readonly text?: string;
 }
 
-/** `"hang up"` closes the connection without an answer. */
+/** `"hang up"` closes the connection without a response. */
 export type FakeHandler = (
   request: FakeRequest,
   response: ServerResponse,

@@ -35,7 +35,7 @@ export interface ForwardingPairOptions {
 export interface ForwardingPair extends AsyncDisposable {
   readonly links: LeaderLinks;
   readonly leader: Leader;
-  /** The receiver's reasons for refused callers. */
+  /** The receiver's reasons for rejected callers. */
   readonly rejections: string[];
   /** How often the caller has dialled. */
   readonly dialled: number;
@@ -51,7 +51,7 @@ export interface ForwardingPair extends AsyncDisposable {
   lead(by: Leader | undefined): void;
   /** Tells the caller which nodes may lead next. */
   succeed(by: readonly Leader[]): void;
-  /** The receiver's process stands still: nothing comes from it, and nothing is refused. */
+  /** The receiver's process stands still: nothing comes from it, and nothing is rejected. */
   freeze(): void;
   /** The receiver's process goes on: later bytes arrive again. */
   thaw(): void;
@@ -67,7 +67,7 @@ export function keyOf(text: string): Prove {
   return (message) => hmacSha256(key, message);
 }
 
-/** @returns an answer of the leader with this text as its body */
+/** @returns a response of the leader with this text as its body */
 export function said(body: string): ForwardedResponse {
   const response = new RelayedResponse({
     status: 200,

@@ -1,4 +1,4 @@
-// Google Cloud as a seal sees it, on one port of this machine: the key service, the token service, which verifies signed
+// Google Cloud as a seal sees it, on one port of this machine: the KMS, the token service, which verifies signed
 // statements, and an instance's metadata.
 import { generateKeyPairSync, verify } from "node:crypto";
 import { open, seal } from "#lib/crypto/aes-gcm.ts";
@@ -39,7 +39,7 @@ export class FakeGcp implements AsyncDisposable {
     });
   }
 
-  /** A credential file of someone who is known elsewhere. @param source where his token is */
+  /** A credential file of someone who is known elsewhere. @param source where their token is */
   federationFile(source: object): string {
     return JSON.stringify({
       type: "external_account",

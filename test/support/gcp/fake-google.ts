@@ -25,7 +25,7 @@ export const MACHINE = {
 export class FakeGoogle implements AsyncDisposable {
   /** Answers to GET and POST, by host and path. */
   readonly things = new Map<string, object>();
-  /** Tokens of another issuer, by the provider that vouches for them: whoever has one may be Coffer's account. */
+  /** Tokens of another issuer, by the provider that vouches for them: anyone who has one may be Coffer's account. */
   readonly foreignTokens = new Map<string, string>();
   readonly #server: FakeVault;
   readonly #keys: Keys;

@@ -29,7 +29,7 @@ export class FakeIam implements AsyncDisposable {
   isLate = false;
   /** Who asks may not look up accounts. */
   isHidden = false;
-  /** Statements for tokens that were refused. */
+  /** Statements for tokens that were rejected. */
   rejectedStatements = 0;
   /** For the ends of tokens. */
   nowMs = () => Date.now();
@@ -43,7 +43,7 @@ export class FakeIam implements AsyncDisposable {
 
   static async start(): Promise<FakeIam> {
     let iam: FakeIam | undefined;
-    // An answer that needs a verification is sent when there is one.
+    // A response that needs a verification is sent when there is one.
     const server = await FakeVault.start((request, response) => {
       iam?.respond(request).then(({ status = 200, json = {} }) => {
         response.writeHead(status, { "Content-Type": "application/json" }).end(JSON.stringify(json));

@@ -1,4 +1,4 @@
-// GitHub's REST API as docs.github.com/rest describes it: people with their organisations and teams, in pages that the header Link joins.
+// GitHub's REST API as docs.github.com/rest describes it: users with their organisations and teams, in pages that the header Link joins.
 import {
   type FakeRequest,
   type FakeResponse,
@@ -21,14 +21,14 @@ export interface GithubUser {
   readonly teams: readonly GithubTeam[];
 }
 
-/** GitHub allows 100; so few show whether somebody reads on. */
+/** GitHub allows 100; a small page shows whether the client paginates. */
 const PAGE = 2;
 
 export class FakeGithub implements AsyncDisposable {
   readonly users: GithubUser[] = [];
   /** Their ids by name. */
   readonly organizations = new Map<string, number>();
-  /** `down`, or an answer to all requests. */
+  /** `down`, or a response to all requests. */
   fault: "down" | FakeResponse | undefined;
   #server: FakeVault | undefined;
 
@@ -57,7 +57,7 @@ export class FakeGithub implements AsyncDisposable {
   #respond({ url: target, headers }: FakeRequest): FakeResponse {
     if (this.fault === "down") return { status: 503, json: { message: "Unicorn!" } };
     if (this.fault) return this.fault;
-    // Requests without it are refused by the real one.
+    // Requests without it are rejected by the real one.
     if (!headers["user-agent"])
       return { status: 403, json: { message: "Request forbidden by administrative rules." } };
     const url = new URL(target, this.address);

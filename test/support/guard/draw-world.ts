@@ -1,5 +1,5 @@
-// Random worlds: equal mounts, policies and people in every namespace, so that whatever mixes two of them up is seen; then changes
-// and questions by whoever has a token.
+// Random worlds: equal mounts, policies and users in every namespace, so that whatever mixes two of them up is seen; then changes
+// and questions by anyone who has a token.
 import type { Below } from "#test/policy-oracle/draw-case.ts";
 import type { DrawnPolicy, DrawnRule } from "#test/policy-oracle/policy-case.ts";
 import { asHcl } from "#test/policy-oracle/write-policy.ts";
@@ -10,7 +10,7 @@ export interface WorldKind {
   /** Part of every name, so that many worlds fit into one server: letters and digits. */
   mark: string;
   length: number;
-  /** Without namespaces, and without what Vault allows or refuses on purpose where Coffer does not. */
+  /** Without namespaces, and without what Vault allows or rejects on purpose where Coffer does not. */
   isForVault: boolean;
 }
 
@@ -30,7 +30,7 @@ class WorldDrawer {
   readonly #isForVault: boolean;
   readonly #namespaces: readonly string[];
   readonly #below: Below;
-  /** Says which tokens there are: others would only be refused. */
+  /** Says which tokens there are: others would only be rejected. */
   readonly #model = new Model();
   readonly #tokens = ["root"];
   readonly #homes = new Map<string, string>();
@@ -351,7 +351,7 @@ class WorldDrawer {
     ]);
   }
 
-  /** Whether a write counts as one of something new differs by path, so both rights go together. */
+  /** Whether a write counts as one of something new differs by path, so both permissions go together. */
   #capabilities(): string[] {
     if (this.#below(8) === 0) return ["deny"];
     const others = ["read", "list", "delete", "sudo"].filter(() => this.#below(2) === 0);

@@ -1,4 +1,4 @@
-// People, groups and the second factors that are demanded of them, as the manual's pages on identity and second factors say.
+// Users, groups and their MFA requirements, as the manual describes them.
 import type { Question } from "./question.ts";
 
 interface Entity {
@@ -33,7 +33,7 @@ export class Identities {
   /** Entities by namespace and the name with which they log in. */
   readonly #aliases = new Map<string, string>();
 
-  /** @returns false: refused */
+  /** @returns false: rejected */
   write(question: Question, path: string, body: Body): boolean {
     const [kind = "", by = "", ...rest] = path.split("/");
     if (kind === "mfa") return this.#demand(question, path, body);
@@ -84,7 +84,7 @@ export class Identities {
       identity_entity_ids: entities = before?.entities ?? [],
       identity_group_ids: groups = before?.groups ?? [],
     } = body as Record<string, string[]>;
-    // Whoever misspells a name would believe that a second factor is asked for.
+    // After misspelling a name, an operator would believe that MFA is enforced.
     const isKnown = (ids: readonly string[], records: Map<string, { namespace: string }>) =>
       ids.every((id) => records.get(id)?.namespace === namespace);
     if (!isKnown(entities, this.#entities) || !isKnown(groups, this.#groups)) return false;
@@ -97,7 +97,7 @@ export class Identities {
     this.#aliases.set(`${namespace}${name}`, String(entity));
   }
 
-  /** The first login of somebody unknown makes an entity. */
+  /** An unknown user's first login creates an entity. */
   ofLogin(namespace: string, name: string): string {
     const known = this.#aliases.get(namespace + name);
     if (known !== undefined) return known;

@@ -1,5 +1,5 @@
 // Who may do what, once more and slowly: a small server of plain data, written from the manual's pages on namespaces, tokens,
-// policies, identity, second factors, wrapping and rate limits. It shares nothing with src/core, and must not begin to.
+// policies, identity, MFA, wrapping and rate limits. It shares nothing with src/core, and must not begin to.
 import type { Operation } from "#sdk/logical/operation.ts";
 import { oracleDenies, oracleVerdict } from "#test/policy-oracle/oracle.ts";
 import type { DrawnPolicy, DrawnValue } from "#test/policy-oracle/policy-case.ts";
@@ -65,7 +65,7 @@ export class Model {
   readonly #roles = new Map<string, TokenRole>();
   readonly #users = new Map<string, User>();
   readonly #secrets = new Set<string>();
-  /** The namespaces of answers that wait, by the name of their token. */
+  /** The namespaces of responses that wait, by the name of their token. */
   readonly #wrapped = new Map<string, string>();
   readonly #identities = new Identities();
   readonly #limits = new RateLimits();
@@ -95,7 +95,7 @@ export class Model {
     return [...this.#locked].some((locked) => namespace.startsWith(locked));
   }
 
-  /** People may ask about their own token in any namespace that there is. */
+  /** Users may ask about their own token in any namespace that there is. */
   #ofOwnToken(question: Question): Question {
     const own = question.path === "auth/token/lookup-self" && this.#tokens.get(question.as ?? "root");
     return own && this.#namespaces.has(question.namespace)
@@ -238,7 +238,7 @@ export class Model {
     if (!namespace.startsWith(caller.namespace)) return false;
     if (caller.policies.includes("root")) return true;
     const below = namespace.slice(caller.namespace.length);
-    // To make tokens for a namespace below is to hand out rights that one does not have oneself.
+    // To make tokens for a namespace below is to hand out permissions that one does not have oneself.
     const isForOthers = path.startsWith("auth/token/create") && below !== "";
     const operation = this.#operation(question);
     return oracleVerdict({
@@ -387,7 +387,7 @@ export class Model {
     return GRANTED;
   }
 
-  /** Once, by whoever has it. */
+  /** Once, by anyone who has it. */
   #unwrap({ question: { as = "" } }: Call): Response {
     const namespace = this.#wrapped.get(as) ?? "none";
     if (this.#isLocked(namespace)) return REJECTED;

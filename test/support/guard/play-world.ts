@@ -29,13 +29,13 @@ export async function playWorld(
         ...(wrapSeconds && { "X-Vault-Wrap-TTL": String(wrapSeconds) }),
       },
     });
-    // A login that waits for a second factor has an empty one.
+    // A login that waits for MFA has an empty one.
     for (const name of Object.keys(keep)) if (!server.kept.get(name)) server.kept.set(name, "none");
     if (!goesOn(question, responseOf(seen), seen)) return;
   }
 }
 
-/** @throws Error for an answer that no request of ours should get */
+/** @throws Error for a response that no request of ours should get */
 function responseOf({ status, text }: SeenResponse): Response {
   // 202: a revocation goes on in the background.
   if (status === 204 || status === 202) return { outcome: "granted" };

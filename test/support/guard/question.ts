@@ -13,14 +13,14 @@ export interface Question {
   /** The address from which it is asked. Default: 127.0.0.1. */
   from?: string;
   wrapSeconds?: number;
-  /** Names under which parts of the answer are kept, such as `{ t1: "auth.client_token" }`. */
+  /** Names under which parts of the response are kept, such as `{ t1: "auth.client_token" }`. */
   keep?: Readonly<Record<string, string>>;
   /** What the text in `body.policy` says. */
   rules?: DrawnPolicy;
 }
 
 export interface Response {
-  /** `factor`: a login that waits for a second factor. `limited`: by a quota. */
+  /** `factor`: a login that waits for MFA. `limited`: by a quota. */
   outcome: "granted" | "refused" | "factor" | "limited";
   /** Of a new token: its own and those of its identity. */
   policies?: readonly string[];

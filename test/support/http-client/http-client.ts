@@ -47,7 +47,7 @@ export class HttpClient implements Disposable {
     return new HttpClient({ ...this.#options, ...options });
   }
 
-  /** @throws Error when no whole answer came: then nobody knows what the server did */
+  /** @throws Error when no whole response came: then nobody knows what the server did */
   send({ method, path, body, headers }: HttpCall): Promise<HttpResponse> {
     const { address, token, namespace, timeoutMs = TIMEOUT_MS } = this.#options;
     const bytes = bodyBytes(body);

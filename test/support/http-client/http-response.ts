@@ -1,4 +1,4 @@
-// A server's whole answer.
+// A server's whole response.
 import assert from "node:assert/strict";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 
@@ -16,7 +16,7 @@ export class HttpResponse {
     this.bytes = bytes;
   }
 
-  /** @throws Error when the connection ends before the answer does */
+  /** @throws Error when the connection ends before the response does */
   static async read(incoming: IncomingMessage): Promise<HttpResponse> {
     const chunks: Buffer[] = [];
     for await (const chunk of incoming) chunks.push(chunk as Buffer);
@@ -46,7 +46,7 @@ export class HttpResponse {
     return this.status >= 200 && this.status < 300;
   }
 
-  /** @throws AssertionError with the answer when it is none of these */
+  /** @throws AssertionError with the response when it is none of these */
   expect(...statuses: readonly number[]): this {
     assert.ok(
       statuses.includes(this.status),

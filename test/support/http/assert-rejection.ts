@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { RawResponse } from "./raw-connection.ts";
 
-/** Every refusal looks the same: JSON, never cached, dated, and not a word more than `message` ("" for none). */
+/** Every rejection looks the same: JSON, never cached, dated, and not a word more than `message` ("" for none). */
 export function assertRejection(response: RawResponse, status: number, message: string): void {
   const errors = message === "" ? [] : [message];
   assert.deepEqual([response.status, response.body], [status, `${JSON.stringify({ errors })}\n`]);

@@ -9,7 +9,7 @@ export interface BadHttp {
   send: string | string[];
   status: number;
   message: string;
-  /** Whether the connection ends with the answer. */
+  /** Whether the connection ends with the response. */
   closes: boolean;
   front?: FrontOptions;
 }

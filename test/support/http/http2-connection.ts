@@ -19,7 +19,7 @@ export class Http2Connection implements AsyncDisposable {
     return new Http2Connection(session);
   }
 
-  /** @param body undefined: no body at all. @throws with the stream's code when there is no answer */
+  /** @param body undefined: no body at all. @throws with the stream's code when there is no response */
   ask(headers: OutgoingHttpHeaders, body?: string | Uint8Array): Promise<RawResponse> {
     return new Promise((resolve, reject) => {
       const stream = this.session.request(headers, { endStream: body === undefined });

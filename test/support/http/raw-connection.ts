@@ -1,4 +1,4 @@
-// HTTP/1 by hand: bytes go out as they are given, answers come back parsed. For what no HTTP client would send.
+// HTTP/1 manually: bytes go out as they are given, answers come back parsed. For what no HTTP client would send.
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 
@@ -54,7 +54,7 @@ export class RawConnection implements AsyncDisposable {
     return this.#isClosed;
   }
 
-  /** Received bytes that were not yet taken as an answer. */
+  /** Received bytes that were not yet taken as a response. */
   get unread(): Buffer {
     return this.#bytes;
   }
@@ -66,7 +66,7 @@ export class RawConnection implements AsyncDisposable {
     });
   }
 
-  /** The next whole answer. @throws when the server closes before it is there */
+  /** The next whole response. @throws when the server closes before it is there */
   async respond(method = "GET"): Promise<RawResponse> {
     let taken: [RawResponse, number] | undefined;
     await this.#until(() => {
@@ -113,7 +113,7 @@ export class RawConnection implements AsyncDisposable {
   }
 }
 
-/** An answer and how many bytes it took; `undefined` while it is not whole. */
+/** A response and how many bytes it took; `undefined` while it is not whole. */
 function parseResponse(bytes: Buffer, method: string, isClosed: boolean): [RawResponse, number] | undefined {
   const text = bytes.toString("latin1");
   const headEnd = text.indexOf("\r\n\r\n");

@@ -53,7 +53,7 @@ export class PodOnDisk implements AsyncDisposable {
     }
   }
 
-  /** Has a pod made: the injector patches it. @throws Error with the refusal */
+  /** Has a pod made: the injector patches it. @throws Error with the rejection */
   static async make(injector: RunningInjector, options: PodOptions): Promise<PodOnDisk> {
     const { namespace, name, annotations } = options;
     const prefixed = Object.entries({ "agent-inject": "true", ...annotations }).map(([key, text]) => [

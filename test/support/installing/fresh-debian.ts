@@ -8,7 +8,7 @@ import { join } from "node:path";
 /** Merged from the start: the package that merges a root later brings all of Perl. */
 const MERGED = "/usr/share/mmdebstrap/hooks/merged-usr";
 
-/** What people type, and the unit does: there is no systemd in the tree. */
+/** What users type, and the unit does: there is no systemd in the tree. */
 const WORDS = `
 export VAULT_ADDR=http://127.0.0.1:8200 DEBIAN_FRONTEND=noninteractive HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin
 start() {

@@ -19,7 +19,7 @@ export class KmipConnection implements Disposable {
     return new KmipConnection(socket);
   }
 
-  /** @throws when the server ends the connection without an answer */
+  /** @throws when the server ends the connection without a response */
   async ask(message: Uint8Array): Promise<Uint8Array> {
     this.socket.write(message);
     return this.next();

@@ -18,7 +18,7 @@ export interface KmipServer extends AsyncDisposable {
   /** Of a client that may do everything. */
   readonly certificate: string;
   readonly key: string;
-  /** Set: it ends each connection without an answer. */
+  /** Set: it ends each connection without a response. */
   isSilent: boolean;
 }
 

@@ -40,7 +40,7 @@ export async function aKmipCore(): Promise<TestCore> {
   return core;
 }
 
-/** @returns the data of an answer without errors */
+/** @returns the data of a response without errors */
 export async function done(
   responding: Promise<{ status: number; errors: readonly string[]; data: unknown }>,
 ): Promise<Record<string, string>> {
@@ -82,7 +82,7 @@ export async function send(
   return decodeBase64(response) ?? assert.fail("no base64");
 }
 
-/** @returns the payload of the answer. @throws KmipRejection */
+/** @returns the payload of the response. @throws KmipRejection */
 export async function ask(
   client: Client,
   operation: OperationName,

@@ -46,7 +46,7 @@ function bodyOf(name: string, itemOf: (text: string) => string): Buffer {
   return Buffer.from(`{"${name}":[${Array.from({ length: TEXTS }, () => itemOf(text)).join(",")}]}`);
 }
 
-/** @param readPath is read all the while, with the same rights as `reader` has */
+/** @param readPath is read all the while, with the same permissions as `reader` has */
 export async function postWatched(
   pid: number,
   posts: Posts,
@@ -62,7 +62,7 @@ export async function postWatched(
   return { peakMiB: await memory, readMs: await reads, responses, tookMs };
 }
 
-/** A client that gets an answer before it has sent everything stops sending, as Go's does. */
+/** A client that gets a response before it has sent everything stops sending, as Go's does. */
 export function post({ address, token, path, body }: Omit<Posts, "count">): Promise<PostResponse> {
   return new Promise((resolve, reject) => {
     const headers = { "X-Vault-Token": token, "Content-Length": String(body.length) };

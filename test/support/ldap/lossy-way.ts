@@ -1,4 +1,4 @@
-// A way to a directory on which the answer to the next change is lost: it has been made, and nobody knows.
+// A way to a directory on which the response to the next change is lost: it has been made, and nobody knows.
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { freePort } from "../server/free-port.ts";
 

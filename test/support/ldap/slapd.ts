@@ -16,7 +16,7 @@ export const ADMIN = { binddn: "cn=admin,dc=example,dc=org", bindpass: "admin-pw
 /** For node:test: false, or why the test is skipped. */
 export function slapdMissing(): string | false {
   const isHere = spawnSync(SLAPD, ["-VV"], { stdio: "ignore" }).error === undefined;
-  if (!isHere && process.env.COFFER_CI) throw new Error("slapd is missing: the gate needs it");
+  if (!isHere && process.env.COFFER_CI) throw new Error("slapd is missing: CI needs it");
   return isHere ? false : "slapd is not on this machine";
 }
 

@@ -10,7 +10,7 @@ export interface StartedLogThread {
   readonly worker: Worker;
   /** The failure that the link reported. */
   readonly failure: Promise<string>;
-  /** The error that ended the worker, or undefined when it ended by itself. */
+  /** The error that stopped the worker, or undefined after a normal exit. */
   readonly ended: Promise<unknown>;
 }
 

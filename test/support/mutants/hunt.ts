@@ -12,7 +12,7 @@ export interface Hunt {
   readonly output: string;
 }
 
-/** Of processor time: a thousand seeds take less than ten minutes. */
+/** Of CPU time: a thousand seeds take less than ten minutes. */
 const MAX_SECONDS = 3600;
 
 export async function hunt(copy: SourceCopy, bug: PlantedBug, seeds: number): Promise<Hunt> {

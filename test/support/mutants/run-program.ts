@@ -1,4 +1,4 @@
-// A program in a mutant's copy. It may run for ever, so its processor time is limited, or wait for ever, so it must use
+// A program in a mutant's copy. It may run forever, so its CPU time is limited, or wait forever, so it must use
 // some; time on the clock says little on a machine that is busy with other mutants.
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";

@@ -11,7 +11,7 @@ export class FakeBlobs implements AsyncDisposable {
   readonly containers = new Set<string>();
   /** Nobody may change anything. */
   isImmutable = false;
-  /** The next so many requests are refused. */
+  /** The next so many requests are rejected. */
   busy = 0;
   /** Uploads succeed, but downloads fail. */
   isUnreadable = false;

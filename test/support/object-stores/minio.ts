@@ -1,4 +1,4 @@
-// MinIO (https://min.io): an S3 that checks signatures, clocks, rights and conditions as that of AWS does.
+// MinIO (https://min.io): an S3 that checks signatures, clocks, permissions and conditions as that of AWS does.
 // `micromamba create -p ~/.cache/coffer-tests/minio -c conda-forge minio-server` installs it, as the gate does.
 import { homedir } from "node:os";
 import { join } from "node:path";

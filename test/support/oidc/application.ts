@@ -1,4 +1,4 @@
-// An application that lets people in with their account elsewhere: a web server of its own, with `openid-client` as in many real ones.
+// An application that lets users in with their account elsewhere: a web server of its own, with `openid-client` as in many real ones.
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as relyingParty from "openid-client";
@@ -7,7 +7,7 @@ interface Registration {
   readonly issuer: string;
   readonly clientId: string;
   readonly clientSecret: string;
-  /** Further parameters with which it sends people away. */
+  /** Further parameters with which it sends users away. */
   readonly asks?: Readonly<Record<string, string>>;
 }
 

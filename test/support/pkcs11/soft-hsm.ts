@@ -11,7 +11,7 @@ export const PIN = "canary-of-the-pin-4321";
 
 /** For `skip`: what is missing. The gate needs it. */
 export const withoutSoftHsm = existsSync(LIBRARY) ? false : "softhsm2 is not installed";
-if (withoutSoftHsm && process.env.COFFER_CI) throw new Error(`${withoutSoftHsm}: the gate needs it`);
+if (withoutSoftHsm && process.env.COFFER_CI) throw new Error(`${withoutSoftHsm}: CI needs it`);
 
 export class SoftHsm implements Disposable {
   readonly library = LIBRARY;

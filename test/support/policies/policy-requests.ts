@@ -1,4 +1,4 @@
-// Requests to the policy paths as a client writes them, and the refusals they may meet.
+// Requests to the policy paths as a client writes them, and the rejections they may meet.
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import type { PolicyHarness, Received } from "./policy-harness.ts";
 
@@ -14,7 +14,7 @@ export function patch(harness: PolicyHarness, name: string, body: Body): Promise
   return harness.ask("patch", `policies/acl/${name}`, { body });
 }
 
-/** The answer's data; undefined: nothing there. */
+/** The response's data; undefined: nothing there. */
 export async function read(harness: PolicyHarness, path: string): Promise<Body | undefined> {
   return (await harness.ask("read", path)).response?.data;
 }

@@ -16,7 +16,7 @@ const START_MS = 120_000;
 /** For node:test: false, or why the test is skipped. */
 export function rabbitMqMissing(): string | false {
   const isHere = existsSync(PROGRAM);
-  if (!isHere && process.env.COFFER_CI) throw new Error("rabbitmq-server is missing: the gate needs it");
+  if (!isHere && process.env.COFFER_CI) throw new Error("rabbitmq-server is missing: CI needs it");
   return isHere ? false : "rabbitmq-server is not on this machine";
 }
 
@@ -81,7 +81,7 @@ export class RabbitMq implements AsyncDisposable {
     }
   }
 
-  /** Asks the management API, as the administrator unless `login` says otherwise. @returns `undefined` for a refusal */
+  /** Asks the management API, as the administrator unless `login` says otherwise. @returns `undefined` for a rejection */
   async get(path: string, login = { username: "guest", password: "guest" }): Promise<unknown> {
     const authorization = `Basic ${btoa(`${login.username}:${login.password}`)}`;
     const response = await fetch(`${this.url}/api/${path}`, { headers: { authorization } });

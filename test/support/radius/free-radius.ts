@@ -15,7 +15,7 @@ export const RADIUS_SECRET = "shared with the server";
 /** For node:test: false, or why the test is skipped. */
 export function freeRadiusMissing(): string | false {
   const isHere = spawnSync(PROGRAM, ["-v"], { stdio: "ignore" }).error === undefined;
-  if (!isHere && process.env.COFFER_CI) throw new Error("freeradius is missing: the gate needs it");
+  if (!isHere && process.env.COFFER_CI) throw new Error("freeradius is missing: CI needs it");
   return isHere ? false : "freeradius is not on this machine";
 }
 

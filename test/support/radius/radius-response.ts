@@ -1,4 +1,4 @@
-// An answer as a RADIUS server makes it (RFC 2865 §3, RFC 2869 §5.14).
+// A response as a RADIUS server makes it (RFC 2865 §3, RFC 2869 §5.14).
 import { createHash, createHmac } from "node:crypto";
 
 export const ACCEPT = 2;

@@ -1,10 +1,10 @@
-// A setting that bounds what others may do, with somebody outside the bound: a row of test/security/bounds.
+// A constraint and a caller who violates it: a row of test/security/bounds.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import type { TestResponse } from "#test/core-harness/test-response.ts";
 
-/** Whether somebody could do it. */
+/** Whether a user could do it. */
 type Attempt = (core: TestCore, record: string) => Promise<boolean | TestResponse>;
 
 export interface Bound {

@@ -1,4 +1,4 @@
-// Checks every refusal of a running server: JSON with one reason, no internal detail, no input repeated.
+// Checks every rejection of a running server: JSON with one reason, no internal detail, no input repeated.
 import assert from "node:assert/strict";
 import type { HttpResponse } from "#test/http-client/http-response.ts";
 

@@ -64,7 +64,7 @@ function titleOf(node: ts.Node): string | undefined {
   return node.arguments[0] && textOf(node.arguments[0]);
 }
 
-/** `["id", "what", …]` or `refused("id", "what", …)`, whose last part may be the answer. */
+/** `["id", "what", …]` or `refused("id", "what", …)`, whose last part may be the response. */
 function rowOf(node: ts.Node): string | undefined {
   const parts = ts.isArrayLiteralExpression(node)
     ? node.elements

@@ -13,7 +13,7 @@ const BLOCK = 1 + NEIGHBOURS;
 export const NEIGHBOURS_OF_LOCAL_CLUSTER = 22;
 
 /**
- * A port of loopback that nobody uses now, with its neighbours above free as well. It is this process's until that ends:
+ * A port of loopback that nobody uses now, with its neighbors above free as well. It is this process's until that ends:
  * other tests run beside it, and a server takes a while to listen.
  */
 export async function freePort(neighbours = NEIGHBOURS): Promise<number> {

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "#test/until.ts";
 
-/** A start takes a second of processor time, which a machine with many times more to do gives in a minute. */
+/** A start takes a second of CPU time, which a machine with many times more to do gives in a minute. */
 export const START_MS = 150_000;
 
 export interface ProcessOptions {

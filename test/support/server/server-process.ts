@@ -61,7 +61,7 @@ export class ServerProcess extends NodeProcess implements AsyncDisposable {
       await server.start();
       return server;
     } catch (error) {
-      // Left alone it would keep the test's process alive for ever.
+      // Left alone it would keep the test's process alive forever.
       await server[Symbol.asyncDispose]();
       throw error;
     }
@@ -71,7 +71,7 @@ export class ServerProcess extends NodeProcess implements AsyncDisposable {
     return join(this.folder, "data");
   }
 
-  /** Writes the configuration anew, with other additions; SIGHUP or a restart reads it. */
+  /** Writes the configuration again, with other additions; SIGHUP or a restart reads it. */
   configure(config = ""): void {
     const { folder, caFile } = this;
     const text = configText({ folder, caFile, port: this.#port }, { ...this.#options, config });

@@ -1,4 +1,4 @@
-// A server process with an initialised, unsealed cluster of one node, and a client that may do everything.
+// A server process with an initialized, unsealed cluster of one node, and a client that may do everything.
 import { readFileSync } from "node:fs";
 import { HttpClient } from "#test/http-client/http-client.ts";
 import type { HttpResponse } from "#test/http-client/http-response.ts";

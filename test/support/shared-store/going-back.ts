@@ -150,7 +150,7 @@ class Run {
     await this.#cluster.random.pick([this.#slow, this.#damage, this.#empty]).call(this);
   }
 
-  /** All answers of the store come late. */
+  /** All responses of the store come late. */
   async #slow(): Promise<void> {
     const { random, nodes } = this.#cluster;
     const slowMs = random.between(500, 2000);
@@ -180,7 +180,7 @@ class Run {
     }
   }
 
-  /** Somebody deletes all while nodes write, and begins another cluster there. */
+  /** A user deletes all while nodes write, and begins another cluster there. */
   async #empty(): Promise<void> {
     const cluster = this.#cluster;
     this.#say("the store is emptied");
@@ -200,7 +200,7 @@ class Run {
     await this.#requireWhole("after a restart of the next cluster");
   }
 
-  /** @param waitMs for the answer to a write */
+  /** @param waitMs for the response to a write */
   async #requireWhole(when: string, waitMs = 1000): Promise<void> {
     const cluster = this.#cluster;
     for (let count = 0; count < 5; count++) {

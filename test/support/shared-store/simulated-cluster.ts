@@ -158,7 +158,7 @@ export class SimulatedCluster {
     void leader.node.log.announceRemoval(index).then((isKnown) => {
       mayRemove = isKnown;
     });
-    // Without an answer from the store, time must go on.
+    // Without a response from the store, time must go on.
     await this.pass(100);
     if (!mayRemove) return false;
     for (const range of [groupsThrough(index), piecesThrough(index)])
@@ -175,7 +175,7 @@ export class SimulatedNode {
   readonly store: SimulatedStore;
   readonly node: ReplicatedNode<SharedLog>;
   state: SimulatedStateStore;
-  /** Its process gets no processor time, while its requests to the store go on. */
+  /** Its process gets no CPU time, while its requests to the store go on. */
   isPaused = false;
   #hasEnded = false;
   readonly failures: unknown[] = [];

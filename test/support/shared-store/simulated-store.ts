@@ -17,12 +17,12 @@ export class SimulatedStore implements SharedStore {
   readonly faultOf = () => "unreachable" as const;
   leaseTimes: LeaseTimes | undefined;
   readonly #world: StoreWorld;
-  /** Chance that an operation loses its answer, or is carried out late. */
+  /** Chance that an operation loses its response, or is carried out late. */
   faults = 0;
   isCutOff = false;
   /** Whether a write can depend on another record. Otherwise that is looked at beside it. */
   isTransactional = true;
-  /** Added to every answer. */
+  /** Added to every response. */
   slowMs = 0;
   readonly counts = { lost: 0, late: 0, rejected: 0 };
 

@@ -1,5 +1,5 @@
 // A cluster whose two sites are far from each other is used at both while one is lost: killed first, and cut off later, when it goes on
-// answering. What clients were told on each side of a take-over must be linearizable, and what was lost must be listed.
+// answering. What clients were told on each side of a failover must be linearizable, and what was lost must be listed.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -92,7 +92,7 @@ class SitesRun {
     this.problems.push(...(await after.end()), ...(await after.stored()));
   }
 
-  /** `lost` goes on without knowing of the take-over, until the link is mended. */
+  /** `lost` goes on without knowing of the failover, until the link is repaired. */
   async cutOff(lost: Site, left: Site): Promise<void> {
     const before = await this.#work("at the site that is cut off", this.#of(lost));
     const near = await this.#work("at the other site before the cut", this.#of(left));
@@ -173,7 +173,7 @@ class SitesRun {
     return SideOfFailover.start({ name, nodes, rootToken: this.#cluster.rootToken, seed, say });
   }
 
-  /** The nodes of `site` have what `leader` wrote after its take-over. */
+  /** The nodes of `site` have what `leader` wrote after its failover. */
   async #follows(site: Site, leader: Site): Promise<void> {
     for (const node of this.#of(site)) {
       await until(`${node.name} follows ${leader}`, async () => {

@@ -7,7 +7,7 @@ import { Slapd, slapdMissing } from "../ldap/slapd.ts";
 import { RabbitMq, rabbitMqMissing } from "../rabbitmq/rabbitmq.ts";
 import { freePort } from "../server/free-port.ts";
 
-/** What a reader has to say in his own way. */
+/** Values that readers replace with their own. */
 export interface ReadersServer {
   /** Texts of the pages, and what stands in their place here. */
   readonly instead: Readonly<Record<string, string>>;

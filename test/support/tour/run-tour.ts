@@ -51,7 +51,7 @@ export function runInShell(commands: string, folder: string): string {
     input: commands,
     encoding: "utf8",
     env: { PATH: process.env.PATH ?? "", HOME: folder },
-    // A command that waits for ever would hold up the whole process of the test.
+    // A command that waits forever would hold up the whole process of the test.
     timeout: MAX_COMMANDS_MS,
   });
   assert.equal(run.status, 0, `${run.stdout}\n${run.stderr}`);

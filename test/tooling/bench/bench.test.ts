@@ -80,7 +80,7 @@ test("reads with many keys may lose 35 %, writes 40 %", () => {
   );
 });
 
-test("beside the last release a third more processor time or much more memory is a fault, beside other programs nothing", () => {
+test("beside the last release a third more CPU time or much more memory is a fault, beside other programs nothing", () => {
   const name = `kv2 write, 32 conn, beside ${RELEASED}`;
   const ofCluster = `kv2 write, 3 nodes, 32 conn, beside ${RELEASED}`;
   const memory = `memory after it, 3 nodes, beside ${RELEASED}`;
@@ -102,7 +102,7 @@ test("beside the last release a third more processor time or much more memory is
   );
 });
 
-test("an unknown bench is refused with the list of those there are", () => {
+test("an unknown bench is rejected with the list of those there are", () => {
   const { status, stdout, stderr } = bench("kvv");
   assert.equal(status, 1);
   assert.match(stderr, /no bench kvv/);

@@ -63,7 +63,7 @@ describe("generated protobuf code for Raft", () => {
     assert.deepEqual([decoded.from, decoded.to, decoded.term], [2 ** 53 - 1, 0, 0]);
   });
 
-  test("an integer beyond 2^53 arrives as one that the core refuses", () => {
+  test("an integer beyond 2^53 arrives as one that the core rejects", () => {
     const beyond = Uint8Array.of(0x08, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f);
     assert.equal(Number.isSafeInteger(Message.decode(beyond).from), false);
   });

@@ -8,7 +8,7 @@ import { until } from "#test/until.ts";
 
 const PRINTING_PROCESS = join(import.meta.dirname, "../../support/server/printing-process.ts");
 
-test("who leaves a program behind ends nevertheless, and the program with it", async () => {
+test("a test that leaks a child process still exits, and kills it", async () => {
   for (const options of ["{}", "{ isGroup: true }"]) {
     const script = `import { PrintingProcess } from "${PRINTING_PROCESS}";
       console.log(new PrintingProcess("sleep", ["600"], ${options}).pid);`;

@@ -49,7 +49,7 @@ test("a role in the block comes before keys of the environment; half a role of t
   assert.equal(half.credentials.webIdentity, undefined);
 });
 
-test("the machine's own services: where they are by themselves, elsewhere, and never", () => {
+test("metadata services: at their default address, at another, and disabled", () => {
   const container = { AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: "/v2/credentials/1" };
   const plain = read('kms_key_id = "k"', container).credentials;
   assert.deepEqual(

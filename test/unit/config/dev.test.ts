@@ -31,7 +31,7 @@ test("-dev-tls takes the files made for it", () => {
   assert.equal(accept("", { sources: [source] }).listeners[0]?.tls?.certFile, "/t/c");
 });
 
-test("a bad address or token is refused by its flag's name", () => {
+test("a bad address or token is rejected by its flag's name", () => {
   assert.deepEqual(
     lines(devSettings({ listenAddress: 'x" {' }, {}).errors),
     ["-dev-listen-address: must start with a host name or an address"].map((line) => line),

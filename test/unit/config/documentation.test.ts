@@ -47,7 +47,7 @@ const EXPECTED: Readonly<Record<string, string>> = {
 };
 
 for (const [title, names] of Object.entries(EXPECTED)) {
-  test(`what operators of Vault write is known: ${title === "" ? "top level" : title}`, () => {
+  test(`Vault's configuration keys are known: ${title === "" ? "top level" : title}`, () => {
     const keys = ALL_STANZAS.find((shape) => shape.title === title)?.keys ?? {};
     assert.deepEqual(
       names.split(" ").filter((name) => !Object.hasOwn(keys, name)),

@@ -110,7 +110,7 @@ describe("a variable wins over the file", () => {
   });
 });
 
-describe("a variable of the wrong kind refuses the start and names itself", () => {
+describe("a variable of the wrong kind rejects the start and names itself", () => {
   const cases: readonly (readonly [string, string, string])[] = [
     ["VAULT_UI", "perhaps", "environment:VAULT_UI: ui: must be true or false"],
     ["BAO_UI", "2", "environment:BAO_UI: ui: must be true or false"],

@@ -113,7 +113,7 @@ describe("custom response headers", () => {
   });
 });
 
-describe("who may say where a request came from", () => {
+describe("proxies that may report a request's origin", () => {
   test("nobody, unless named", () => assert.equal(listener(PLAIN).forwardedFor, undefined));
 
   test("addresses become networks; clients and nodes that use no proxy get in unless that is forbidden", () => {
@@ -143,7 +143,7 @@ describe("who may say where a request came from", () => {
   });
 });
 
-describe("what is open without a token", () => {
+describe("endpoints that need no token", () => {
   test("neither rekey nor generate-root, unless the listener or the top level says so", () => {
     const access = (body: string, more = ""): unknown => {
       const { rekeyWithoutToken, generateRootWithoutToken } = listener(`${PLAIN} ${body}`, more).access;

@@ -67,7 +67,7 @@ describe("which files count", () => {
     );
   });
 
-  test("what cannot be read, is too large or is no text is an error in one line", () => {
+  test("an unreadable, oversized or binary file causes a one-line error", () => {
     assert.equal(rejection({}), "/etc/a.hcl: does not exist");
     assert.equal(rejection({ "/etc/a.hcl": {} }), "/etc/a.hcl: cannot be read");
     assert.equal(
@@ -86,7 +86,7 @@ describe("which files count", () => {
 });
 
 describe("C10: odd texts", () => {
-  test("NUL is refused with its place", () => {
+  test("NUL is rejected with its place", () => {
     assert.equal(
       rejection({ "/etc/a.hcl": { content: `${MINIMAL}ui = "\0"` } }),
       "/etc/a.hcl:3: NUL character",
@@ -106,7 +106,7 @@ describe("C10: odd texts", () => {
   });
 });
 
-describe("C12: a bomb is refused within 200 ms", () => {
+describe("C12: a bomb is rejected within 200 ms", () => {
   const bombs: readonly (readonly [string, string])[] = [
     ["nested blocks", "a {".repeat(300_000)],
     ["values", `a = [${"1,".repeat(500_000)}]`],
@@ -127,7 +127,7 @@ describe("C12: a bomb is refused within 200 ms", () => {
 });
 
 describe("on the real file system", () => {
-  test("C11: links in a circle, directories and pipes in a file's place are refused, not waited for", (context) => {
+  test("C11: links in a circle, directories and pipes in a file's place are rejected, not waited for", (context) => {
     const folder = mkdtempSync(join(tmpdir(), "coffer-config-"));
     context.after(() => rmSync(folder, { recursive: true }));
     symlinkSync(join(folder, "loop.hcl"), join(folder, "loop.hcl"));

@@ -18,7 +18,7 @@ test("plugins run as a named user, as one of a range, or as one of the usual ran
 });
 
 for (const user of ["0-10", "10-1", "1-9999999999", "5 to 9"]) {
-  test(`refused as the users of plugins: ${user}`, () => {
+  test(`rejected as the users of plugins: ${user}`, () => {
     const { errors } = decide(`${WITH_PLUGINS}plugin_user = "${user}"`);
     assert.match(lines(errors).join(), /plugin_user: must be a user name, a user ID, or a range such as/);
   });
@@ -39,7 +39,7 @@ test("owner and permissions of the files count as soon as one of Vault's setting
   );
 });
 
-test("a user whom the system does not know is refused, before a plugin needs him", () => {
+test("an unknown system user is rejected before a plugin needs it", () => {
   const content = `${WITH_PLUGINS}plugin_user = "ada"`;
   const list = { content: "root:x:0:0::/root:/bin/sh\nada:x:1001:1001::/home/ada:/bin/sh\n" };
   assert.ok(load({ "/etc/a.hcl": { content }, "/etc/passwd": list }).config);

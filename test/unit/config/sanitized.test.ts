@@ -11,13 +11,13 @@ function sanitized(text: string, environment: Record<string, string> = {}): Reco
   return { ...sanitizedConfig(decision.config, decision) };
 }
 
-// The answer of OpenBao 2.6.2 for the same file (Vault adds disable_mlock).
+// The response of OpenBao 2.6.2 for the same file (Vault adds disable_mlock).
 const EXPECTED: unknown = JSON.parse(
   readFileSync(join(import.meta.dirname, "testdata/sanitized.json"), "utf8"),
 );
 const TEXT = readFileSync(join(import.meta.dirname, "testdata/sanitized.hcl"), "utf8");
 
-test("has the keys and values that Vault's family answers", () => {
+test("has the keys and values that Vault and OpenBao return", () => {
   assert.deepEqual(JSON.parse(JSON.stringify(sanitized(TEXT))), EXPECTED);
 });
 

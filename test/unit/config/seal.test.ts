@@ -56,7 +56,7 @@ describe("which seal is in charge", () => {
     assert.deepEqual([seal.address, seal.keyName, seal.mountPath], ["https://p:8200", "k", "transit"]);
   });
 
-  test("VAULT_SEAL_TYPE of an unknown kind refuses the start", () => {
+  test("VAULT_SEAL_TYPE of an unknown kind rejects the start", () => {
     const { errors } = decide(MINIMAL, { environment: { BAO_SEAL_TYPE: "magic" } });
     assert.match(lines(errors)[0] ?? "", /^environment:BAO_SEAL_TYPE: seal: type "magic" is not supported/);
   });
@@ -114,7 +114,7 @@ describe("a static key", () => {
     }
   });
 
-  test("that is a pass phrase of 32 letters is refused before the start", () => {
+  test("that is a pass phrase of 32 letters is rejected before the start", () => {
     const { errors } = decide(
       `${MINIMAL}seal "static" { current_key = "${"x".repeat(32)}" current_key_id = "a" }`,
     );
@@ -202,7 +202,7 @@ describe("the key of a KMIP server", () => {
     assert.match(seal.ciphers ?? "", /^TLS_AES_128_GCM_SHA256:/);
   });
 
-  test("is an AES key: what RSA would need is refused before the start", () => {
+  test("is an AES key: what RSA would need is rejected before the start", () => {
     const wrong = block.replace("client_key", 'encrypt_alg = "RSA_OAEP_SHA256" client_token');
     const { errors } = decide(`${MINIMAL}${wrong}`);
     const said = lines(errors).join("\n");

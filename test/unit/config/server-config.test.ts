@@ -190,7 +190,7 @@ describe("addresses nobody gave", () => {
     assert.deepEqual(config.addresses.clusterAddr, { host: "10.0.0.7", port: 8201 });
   });
 
-  test("a template that finds nothing, or that is not known, refuses the start", () => {
+  test("a template that finds nothing, or that is not known, rejects the start", () => {
     const only = { networkAddresses: [LOOPBACK] };
     const api = (template: string): string => `${MINIMAL}api_addr = "http://${template}:8200"`;
     assert.match(

@@ -1,4 +1,4 @@
-// Every wrong value refuses the start with exactly one line `file:line: field: reason` that repeats no value. The
+// Every wrong value rejects the start with exactly one line `file:line: field: reason` that repeats no value. The
 // cases stand in testdata/wrong-*.txt: what is written, then, after an exclamation mark, the line without `a.hcl:`.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The core can tell whether anybody still waits for an answer.
+// The core can tell whether anybody still waits for a response.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { CoreResponse } from "#core/model/core-response.ts";
@@ -35,7 +35,7 @@ test("a client of HTTP/2 may give up one request and wait for another", async ()
   assert.ok(remainingOf(b) > 0);
 });
 
-test("who was told that a request took too long does not wait for it", async () => {
+test("a request that has timed out is not awaited", async () => {
   await using front = await aFront({ handle: never, maxDurationSeconds: 0.05 });
   await using client = await RawConnection.open(front);
   await client.send(GET);

@@ -44,7 +44,7 @@ test("a large body is read only for whom it is admitted; for small ones nothing 
   assert.deepEqual(front.faults, []);
 });
 
-test("the refusal comes before the body is sent, and before a client is told to send it", async () => {
+test("the rejection comes before the body is sent, and before a client is told to send it", async () => {
   await using front = await aFront({ app: { largeBodies: rules() } });
   for (const more of ["", "\r\nExpect: 100-continue"]) {
     await using connection = await RawConnection.open(front);
@@ -68,7 +68,7 @@ test("a body that does not declare its length is judged once it proves to be lar
   assert.equal((await send("guessed", 1, "0\r\n\r\n")).status, 200);
 });
 
-test("large bodies wait for one another, and each holds its place until its request is answered", async () => {
+test("large bodies queue, and each holds its slot until its response", async () => {
   const budget = new BodyBudget({ memory: BodyBudget.memory(), bytes: 1_000_000, waitMs: 60_000 });
   await using front = await aFront({ app: { largeBodies: rules(budget) } });
   const release = budget.takeNow(1_000_000);
@@ -80,7 +80,7 @@ test("large bodies wait for one another, and each holds its place until its requ
   assert.equal(hasResponse, false, "a small one is served meanwhile");
   release?.();
   assert.equal((await waiting).status, 200);
-  // The place is given back with the end of the connection's answer.
+  // The place is given back with the end of the connection's response.
   (await budget.take(1_000_000, () => false))();
 });
 

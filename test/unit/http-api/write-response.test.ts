@@ -4,7 +4,7 @@ import { Redirection, RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { writeError, writeOutcome } from "#http-api/write-response.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 
-test("what the leader wrote goes out as it is", () => {
+test("the leader's response is sent unchanged", () => {
   const relayed = new RelayedResponse({
     status: 418,
     contentType: "text/plain",
@@ -37,14 +37,14 @@ test("a 503 during a leader election has Retry-After", () => {
     assert.deepEqual(writeError(new VaultError(code, "no")).headers, { "Retry-After": "1" });
 });
 
-test("an answer whose status allows no body has none, whoever asked for that status", () => {
+test("a response whose status allows no body has none, whatever set that status", () => {
   const bodyOf = (status: number) =>
     writeOutcome({ operation: "read", response: { data: { a: 1 }, bare: true, status } } as never).body;
   for (const status of [204, 205, 304]) assert.equal(bodyOf(status), undefined);
   for (const status of [200, 299, 503]) assert.notEqual(bodyOf(status), undefined);
 });
 
-test("an answer 204 names a type: the cache of Vault Agent and Vault Proxy passes over the others", () => {
+test("a response 204 names a type: the cache of Vault Agent and Vault Proxy passes over the others", () => {
   const typeOf = (outcome: object) => writeOutcome(outcome as never).contentType;
   assert.equal(typeOf({ operation: "update", warnings: [] }), "application/json");
   assert.equal(typeOf({ operation: "read", warnings: [], response: { status: 204 } }), "application/json");

@@ -87,7 +87,7 @@ runStoreContract({
       await store.close();
     });
 
-    test("who only looks creates no table", async () => {
+    test("read-only access creates no table", async () => {
       const looking = storeIn(server(), { table: "absent", isReadOnly: true });
       await assert.rejects(looking, /table absent does not exist yet/);
       await assert.rejects(ask(server(), "DescribeTable", { TableName: "absent" }), /ResourceNotFound/);
@@ -107,7 +107,7 @@ runStoreContract({
       );
     });
 
-    test("a table of another layout is refused with the right one", async () => {
+    test("a table of another layout is rejected with the right one", async () => {
       await ask(server(), "CreateTable", {
         TableName: "foreign",
         AttributeDefinitions: [{ AttributeName: "id", AttributeType: "S" }],

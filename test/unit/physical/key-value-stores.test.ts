@@ -67,7 +67,7 @@ async function administer({ address }: KeyValueServer, call: string, body: objec
   return (await response.json()) as { readonly token?: string };
 }
 
-test("etcd: a node goes on when somebody changes users or rights", { skip: etcdMissing() }, async (t) => {
+test("etcd: a node continues when users or permissions change", { skip: etcdMissing() }, async (t) => {
   const key = join(mkdtempSync(join(tmpdir(), "etcd-key-")), "key");
   t.after(() => rmSync(dirname(key), { recursive: true }));
   writeFileSync(key, "a secret with which etcd signs its tokens");

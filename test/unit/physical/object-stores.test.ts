@@ -111,7 +111,7 @@ runStoreContract({
       await store.close();
     });
 
-    test("a busy service is asked again; other refusals than of conditions are errors", async () => {
+    test("a busy service is asked again; other rejections than of conditions are errors", async () => {
       const store = await azureStore(server(), "busy");
       server().busy = 2;
       assert.equal(await store.create(LEASE, utf8("a")), true);
@@ -125,7 +125,7 @@ runStoreContract({
   },
 });
 
-test("S3 refuses a write while another one of the same object is under way: it is repeated", async (t) => {
+test("S3 rejects a write while another one of the same object is in progress: it is repeated", async (t) => {
   let conflicts = 0;
   const server = createServer((request, response) => {
     const isConditional = request.headers["if-match"] ?? request.headers["if-none-match"];

@@ -72,7 +72,7 @@ storage "s3" {
     await works(await open(`metadata_endpoint = "${aws.address}"`));
   });
 
-  test("a container's credentials; keys that are refused are fetched again", async () => {
+  test("a container's credentials; keys that are rejected are fetched again", async () => {
     aws.foreignKeys.push(wrong, await moto.assume(MOTO_ROLE));
     const environment = { AWS_CONTAINER_AUTHORIZATION_TOKEN: aws.containerToken };
     await works(

@@ -13,7 +13,7 @@ import { until } from "#test/until.ts";
 import { decide } from "../config/decide.ts";
 
 const VALUE = new Uint8Array(2000).fill(0xa7);
-/** Consul writes by itself too. When that is refused first, it has no leader, and others only wait. */
+/** Consul writes by itself too. When that is rejected first, it has no leader, and others only wait. */
 const FULL_CONSUL = /^(?:full|unreachable)$/;
 
 async function open({ storage, port }: StoreServer): Promise<SharedStore> {
@@ -63,7 +63,7 @@ test("the text of a full disk counts for each store", () => {
   assert.equal(classifyBy({ rejecting: /denied/ })(error), "full");
 });
 
-test("a step of a start is repeated after a lost connection, and not after a refusal", async () => {
+test("a step of a start is repeated after a lost connection, and not after a rejection", async () => {
   const lost = {
     ECONNRESET: "read ECONNRESET",
     PROTOCOL_CONNECTION_LOST: "closed",
@@ -91,7 +91,7 @@ test("a step of a start is repeated after a lost connection, and not after a ref
   );
 });
 
-test("a start waits for a database that takes connections and does not answer yet", async (t) => {
+test("a start waits for a database that takes connections and does not respond yet", async (t) => {
   const reasons: string[] = [];
   // An ErrorResponse (https://www.postgresql.org/docs/current/protocol-message-formats.html).
   const fields = Buffer.from("SFATAL\0C28P01\0Mwrong password\0\0");

@@ -1,4 +1,4 @@
-// `npm run sim:mutants` takes a while; that its bugs still fit the sources is seen at once.
+// `npm run sim -- mutants` takes a while; that its bugs still fit the sources is seen at once.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

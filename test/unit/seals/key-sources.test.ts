@@ -41,7 +41,7 @@ test("a device without an end is not read to its end", { skip: process.platform 
   assert.equal(readFile("/dev/zero").bytes.length, MAX_KEY_FILE_BYTES + 1);
 });
 
-test("what cannot be read says why by its code", () => {
+test("a read error includes its code", () => {
   assert.throws(() => readFile(join(folder, "none")), { code: "ENOENT" });
   assert.throws(() => readFile(folder), { code: "EISDIR" });
 });

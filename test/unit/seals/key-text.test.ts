@@ -41,7 +41,7 @@ const rejected: [string, string | undefined, string][] = [
 ];
 
 for (const [what, text, message] of rejected) {
-  test(`${what} is refused: ${message}`, () => {
+  test(`${what} is rejected: ${message}`, () => {
     assert.throws(
       () => decodeKeyText(text),
       (error) => error instanceof VaultError && error.code === "invalid_request" && error.message === message,

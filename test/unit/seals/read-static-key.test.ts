@@ -78,7 +78,7 @@ const rejected: [string, () => string, string][] = [
 ];
 
 for (const [what, make, reason] of rejected) {
-  test(`${what} is refused: ${reason}`, () => {
+  test(`${what} is rejected: ${reason}`, () => {
     assert.throws(
       () => read(make()),
       (error) => {

@@ -41,7 +41,7 @@ runSealContract(
   "a set of one seal",
 );
 
-test("either of two opens the secret, also while the other is away or gives no answer", async () => {
+test("either of two opens the secret, also while the other is away or gives no response", async () => {
   const [a, b] = [remote("a"), local("b")];
   const set = setOf(a, b);
   assert.equal(set.type, "multiseal");
@@ -63,7 +63,7 @@ test("either of two opens the secret, also while the other is away or gives no a
   assert.deepEqual(bytesOf(await setOf(b).unwrap(blob, "root-key")), utf8(ROOT_KEY), "the other one is gone");
 });
 
-test("the copy of a seal that is away is kept, and made anew when it is back under another key", async () => {
+test("the copy of a seal that is away is kept, and made again when it is back under another key", async () => {
   const [a, b] = [remote("a"), remote("b")];
   const set = setOf(a, b);
   const first = await wrapped(set, rootKey());

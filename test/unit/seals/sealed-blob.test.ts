@@ -12,7 +12,7 @@ test("the bytes are the documented ones: stored blobs of every release must stay
   assert.equal(encodeBlob(header, Uint8Array.fromHex("c0ffee")).toHex(), content + checksum);
 });
 
-test("what was encoded decodes, with empty and large parts", () => {
+test("encoding round-trips, with empty and large parts", () => {
   for (const keyId of ["", "k", "ключ", "x".repeat(256)]) {
     for (const length of [0, 1, 100_000]) {
       const body = new Uint8Array(length).fill(7);

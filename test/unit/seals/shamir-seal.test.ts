@@ -97,7 +97,7 @@ test("the only share of one of one is the key itself, 32 bytes in memory of its 
   assert.deepEqual(share?.reveal().toHex(), KEY.toHex());
 });
 
-test("counts that cannot be are refused before a key is made", () => {
+test("counts that cannot be are rejected before a key is made", () => {
   assert.throws(() => createShamirSeal({ shares: 5, threshold: 1 }), ShamirError);
 });
 

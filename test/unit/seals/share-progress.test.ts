@@ -113,14 +113,14 @@ test("a share that was known is wiped, the one that was kept is not", () => {
   assert.ok(!isWiped(kept));
 });
 
-test("what was handed over is out of reach of a later reset", () => {
+test("a later reset does not affect data already handed over", () => {
   const progress = newProgress();
   const given = progress.enter(Secret.ofText("a"), 1);
   progress.reset();
   assert.ok(given?.every((share) => !isWiped(share)));
 });
 
-test("two people who bring the last share at the same time: one of them gets the whole", () => {
+test("two users who bring the last share at the same time: one of them gets the whole", () => {
   const progress = newProgress();
   progress.enter(Secret.ofText("a"), 2);
   const first = progress.enter(Secret.ofText("b"), 2);

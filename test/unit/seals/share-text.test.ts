@@ -14,7 +14,7 @@ test("a share looks like one of Vault's, both ways", () => {
   });
 });
 
-test("what is shown can be entered, for every count of shares", () => {
+test("displayed shares can be entered, for every share count", () => {
   for (const counts of [
     { shares: 1, threshold: 1 },
     { shares: 5, threshold: 3 },

@@ -79,7 +79,7 @@ const rejected: [string, StaticSealSettings, string][] = [
 ];
 
 for (const [what, settings, message] of rejected) {
-  test(`${what} is refused: ${message}`, () => {
+  test(`${what} is rejected: ${message}`, () => {
     assert.throws(
       () => open(settings),
       (error) => {

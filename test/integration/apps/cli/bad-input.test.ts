@@ -232,7 +232,7 @@ const inputs: readonly BadInput[] = [
   },
 ];
 
-test("row D: bad input ends with one line on stderr and nothing on stdout", async (t) => {
+test("row D: bad input prints one line on stderr and nothing on stdout", async (t) => {
   await writeFile(binary, new Uint8Array([0xff, 0x00]));
   await writeFile(latin1, "# first\n# für alle\n", "latin1");
   await using vault = await FakeVault.start(({ url }) => {

@@ -75,7 +75,7 @@ describe("login -method=oidc", () => {
     await tokenOf(command);
   });
 
-  test("a provider may post its answer, with a token instead of a code", async () => {
+  test("a provider may post its response, with a token instead of a code", async () => {
     const client = { application_type: "native", grant_types: ["implicit"], response_types: ["id_token"] };
     await using provider = await TestProvider.start({ redirectUris: [redirect()], client });
     await configure(provider, { oidc_response_mode: "form_post", oidc_response_types: "id_token" });
@@ -116,7 +116,7 @@ describe("login -method=oidc", () => {
     await tokenOf(command);
   });
 
-  test("what cannot succeed is said at once", async () => {
+  test("a request that cannot succeed fails immediately", async () => {
     await using provider = await TestProvider.start({ redirectUris: [redirect()] });
     await configure(provider);
     const run = (...words: string[]) =>

@@ -1,4 +1,4 @@
-// `debug`: what is in the archive, and what a refusal does to it.
+// `debug`: what is in the archive, and what a rejection does to it.
 import assert from "node:assert/strict";
 import { createReadStream } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
@@ -47,7 +47,7 @@ test("the state of a server lies in one archive, which names what could not be h
   assert.equal(JSON.parse(files["vault-debug/index.json"] ?? "").errors[0].target, "host");
 });
 
-test("the log is followed until the server ends it", async () => {
+test("the log is followed until the server closes the stream", async () => {
   await using vault = await FakeVault.start(({ url }, response) => {
     if (!url.startsWith("/v1/sys/monitor")) return { json: {} };
     response.end("a line\n");

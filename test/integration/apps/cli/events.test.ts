@@ -37,7 +37,7 @@ test("events: when a node is lost, the next one is asked with the last cursor, u
   assert.equal(second.requests[0]?.headers["x-vault-token"], "s.t");
 });
 
-test("events: a node that never answered is an error, and so is a refusal", async () => {
+test("events: a node that never responded is an error, and so is a rejection", async () => {
   await using broken = await FakeVault.start(() => "hang up");
   const run = await runCommand("events subscribe kv*", { environment: { VAULT_ADDR: broken.address } });
   assert.equal(run.code, 2);

@@ -1,4 +1,4 @@
-// Text as people type and save it: the value that they mean arrives, and what cannot be known is said.
+// Text as users type and save it: the value that they mean arrives, and what cannot be known is said.
 import assert from "node:assert/strict";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

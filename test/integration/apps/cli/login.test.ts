@@ -79,7 +79,7 @@ test("a cloud's credentials sign who logs in, and stay here", async () => {
   assert.doesNotMatch(question, /canary/);
 });
 
-test("a method that nobody knows is refused before anything is sent", async () => {
+test("a method that nobody knows is rejected before anything is sent", async () => {
   const run = await logIn(() => ({ json: { auth } }), "login -method=bogus role=x");
   assert.equal(run.code, 1);
   assert.equal(
@@ -89,7 +89,7 @@ test("a method that nobody knows is refused before anything is sent", async () =
   assert.equal(run.requests.length, 0);
 });
 
-test("a refused login is not answered with the advice to log in", async () => {
+test("a rejected login does not advise logging in", async () => {
   const denied: FakeHandler = () => ({ status: 403, json: { errors: ["permission denied"] } });
   const withToken = await logIn(denied, "login s.wrong");
   assert.equal(withToken.code, 2);
@@ -127,7 +127,7 @@ const requirement = {
   mfa_constraints: { one: { any: [{ type: "totp", id: "m1", uses_passcode: true }] } },
 };
 
-test("one second factor is asked for and validated; several are left to the user", async () => {
+test("a single MFA method is prompted for and validated; several are left to the user", async () => {
   const handler: FakeHandler = ({ url }) =>
     url.endsWith("mfa/validate") ? { json: { auth } } : { json: { auth: { mfa_requirement: requirement } } };
   const line = "login -no-store -method=userpass username=b password=p";

@@ -127,7 +127,7 @@ test("a proxy is used for what is not on this machine, one named for us alone fo
   assert.equal(direct.requests.length, 1);
 });
 
-/** How policies refuse. */
+/** How policies reject. */
 const DENIED = "1 error occurred:\n\t* permission denied\n\n";
 const INVALID_TOKEN = "2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n";
 
@@ -169,7 +169,7 @@ test("a failure says what to do next", async () => {
   }
 });
 
-test("what a refusal, a sealed server and a closed door look like", async () => {
+test("the output for a rejection, a sealed server and a refused connection", async () => {
   const responses: Record<string, { status: number; reason: string }> = {
     "/v1/denied": { status: 403, reason: "permission denied" },
     "/v1/sealed": { status: 503, reason: "Vault is sealed" },

@@ -50,7 +50,7 @@ test("init as JSON has the members scripts parse", async () => {
   });
 });
 
-test("init -status tells by its exit code: 0 initialised, 2 not, 1 error", async () => {
+test("init -status tells by its exit code: 0 initialized, 2 not, 1 error", async () => {
   const status =
     (initialized: boolean): FakeHandler =>
     () => ({ json: { initialized } });

@@ -52,7 +52,7 @@ test("values are shown as Go prints them", () => {
   assert.equal(quotedList(undefined), "[]");
 });
 
-test("what could drive a terminal is shown as escapes; line ends and tabs stay", () => {
+test("terminal control characters are escaped; newlines and tabs are kept", () => {
   assert.equal(escapeControls("\x1b[31mred\x1b[0m"), "\\u001b[31mred\\u001b[0m");
   assert.equal(escapeControls("a\nb\tc\rd\x07\x9b\u202e"), "a\nb\tc\\u000dd\\u0007\\u009b\\u202e");
   assert.equal(escapeControls("Grüße 日本 ∞"), "Grüße 日本 ∞");
@@ -91,7 +91,7 @@ test("-format=… also counts behind data, and is not sent as such", async () =>
   assert.deepEqual([run.stderr, vault.requests[0]?.body], ["", '{"c":"d"}']);
 });
 
-test("-field prints the fields of a lease that an answer does not have", async () => {
+test("-field prints the fields of a lease that a response does not have", async () => {
   await using vault = await FakeVault.start(() => ({ json: { data: { a: "b" } } }));
   const environment = { VAULT_ADDR: vault.address };
   const printed = async (field: string) => {

@@ -140,7 +140,7 @@ test("commands send what Vault's routes expect", async (t) => {
   }
 });
 
-test("what a format cannot show is refused before anything is sent", async () => {
+test("output that a format cannot show is rejected before any request", async () => {
   await using vault = await FakeVault.start(() => ({}));
   const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
   for (const line of ["write -format=pretty a b=c", "write -format=raw a b=c", "write -format=xml a b=c"]) {

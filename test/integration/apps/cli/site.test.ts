@@ -40,7 +40,7 @@ test("it shows what the site has, when the other was heard, and what nobody can 
   ]);
 });
 
-test("any other answer than the name of the site changes nothing", async () => {
+test("any reply other than the site's name changes nothing", async () => {
   const run = await failover("", "yes\n");
   assert.equal(run.code, 1);
   assert.match(run.stderr, /does not match: nothing was changed/);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
 import { runCommand } from "#test/run-command.ts";
 
-test("monitor prints the log as it comes, whole characters only, and says when the server ends it", async () => {
+test("monitor streams the log in whole characters, and reports when the server closes it", async () => {
   const line = new TextEncoder().encode("[INFO] größer\n");
   await using vault = await FakeVault.start((_request, response) => {
     response.write(line.subarray(0, 10));
@@ -17,7 +17,7 @@ test("monitor prints the log as it comes, whole characters only, and says when t
   assert.deepEqual([run.code, run.stderr], [2, "the server closed the stream\n"]);
 });
 
-test("autopilot's state has the names that scripts read, and lines for people", async () => {
+test("autopilot's state has the names that scripts read, and lines for users", async () => {
   const server = {
     id: "n1",
     name: "n1",

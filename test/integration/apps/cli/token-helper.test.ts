@@ -59,7 +59,7 @@ test("D9: a token file that others may read is warned about, and used", async (t
   assert.equal(vault.requests[0]?.headers["x-vault-token"], "s.stored");
 });
 
-test("a token with a line end inside is refused before anything is sent", async () => {
+test("a token with a line end inside is rejected before anything is sent", async () => {
   await using vault = await FakeVault.start(() => lookup);
   const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.a\nX-Evil: 1" };
   const run = await runCommand("token lookup", { environment });
@@ -106,7 +106,7 @@ test("an external helper that fails is named, with what it said", async (t) => {
   assert.match(run.stderr, /^the token helper .*helper\.sh get failed: locked\n$/);
 });
 
-test("a helper configuration that is no such thing is refused with its place", async (t) => {
+test("a helper configuration that is no such thing is rejected with its place", async (t) => {
   const home = await aHome(t);
   for (const [text, message] of [
     ["token_helpers = 1", /error parsing config file at .*: line 1, column 1: invalid key "token_helpers"/],

@@ -9,7 +9,7 @@ import { PrintingProcess } from "#test/server/printing-process.ts";
 
 const COFFER = join(import.meta.dirname, "../../../../bin/coffer");
 
-test("Ctrl-C during the start ends all nodes, and none of them is called broken", async (t) => {
+test("Ctrl-C during startup stops all nodes, and reports none as failed", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "coffer-local-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const words = ["local", `-data=${folder}`, `-port=${await freePort(NEIGHBOURS_OF_LOCAL_CLUSTER)}`];

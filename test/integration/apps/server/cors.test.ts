@@ -34,7 +34,7 @@ test("pages of all origins may call, and change a secret partly, where * allows 
   (await root.delete("/v1/sys/config/cors")).expect(204);
 });
 
-test("a page may call from the answer that allows it to the answer that forbids it", async () => {
+test("a page may call from the response that allows it to the response that forbids it", async () => {
   const { root, anybody } = server;
   for (const response of await preflights()) response.expect(405);
   for (let round = 0; round < 5; round++) {

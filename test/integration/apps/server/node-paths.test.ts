@@ -15,7 +15,7 @@ test("requests in flight name who asks for what, on any thread, and never a body
   const { root, anybody } = server;
   (await root.put("/v1/sys/auth/userpass", { type: "userpass" })).expect(204);
   (await root.put("/v1/auth/userpass/users/ann", { password: "correct horse" })).expect(204);
-  // Hashing takes its time, so these are seen under way.
+  // Hashing takes its time, so these are seen in progress.
   const login = () => anybody.put("/v1/auth/userpass/login/ann", { password: "correct horse" });
   let found: [string, Record<string, string>][] = [];
   for (let tries = 0; !found.some(([, { request_method: method }]) => method === "POST"); tries++) {
@@ -63,7 +63,7 @@ test("a logger's level is changed on every thread at once, and comes back", asyn
   assert.equal((await root.get("/v1/sys/loggers")).data.core, "warn");
 });
 
-test("what is wrong about a level is said", async () => {
+test("an invalid level is explained", async () => {
   const { root } = server;
   const told = async (path: string, body: object) =>
     (await root.put(`/v1/sys/${path}`, body)).expect(400).errors;
@@ -75,7 +75,7 @@ test("what is wrong about a level is said", async () => {
   assert.deepEqual((await root.get("/v1/sys/loggers/nope")).expect(200).data, {});
 });
 
-test("a monitor hears what other threads write, at its own level, and ends with the node", async () => {
+test("a monitor receives the logs of other threads at its own level, and closes with the node", async () => {
   // The log itself is at "warn": only the monitor hears of this.
   const monitor = await Monitor.start("/v1/sys/monitor?log_level=debug&log_format=json");
   for (let attempt = 0; attempt < 20; attempt++) server.process.signal("SIGHUP");

@@ -1,4 +1,4 @@
-// Access as an operator sets it up on the page: roles, people and groups, certificates and codes.
+// Access as an operator sets it up on the page: roles, users and groups, certificates and codes.
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { after, test } from "node:test";
@@ -255,7 +255,7 @@ test("a late response does not redirect a user who has left the screen", { skip 
   await page().unroute("**/signing/keys/late");
 });
 
-test("what is gone says so, and shows the way back", { skip }, async () => {
+test("a deleted item says so, and links back", { skip }, async () => {
   await open("access/identity/group/name/gone");
   await shown("identity/group/name/gone does not exist.");
   await page().locator("main").getByRole("link", { name: "Groups" }).click();
@@ -266,7 +266,7 @@ test("what is gone says so, and shows the way back", { skip }, async () => {
   await shown(/^This lease has expired/);
 });
 
-test("what a form proposes follows from the kind of database, and replaces nothing typed", {
+test("a form's suggestions follow the database type, and replace no input", {
   skip,
 }, async () => {
   await put("sys/mounts/database", { type: "database" });
@@ -294,7 +294,7 @@ test("what a form proposes follows from the kind of database, and replaces nothi
   await press("Cancel", connection);
 });
 
-test("people are found by the names that they log in with", { skip }, async () => {
+test("users are found by the names that they log in with", { skip }, async () => {
   await put("sys/auth/office", { type: "userpass" });
   await put("auth/office/users/lou", { password: "correct-horse" });
   const { entity_id } = (await put("auth/office/login/lou", { password: "correct-horse" })).auth;
@@ -317,7 +317,7 @@ test("people are found by the names that they log in with", { skip }, async () =
   assert.deepEqual(names, ["adam @ office", "lou @ office", "max @ office", "zoe @ office"]);
 });
 
-test("somebody who logs in with a password may change it", { skip }, async () => {
+test("a user who logs in with a password may change it", { skip }, async () => {
   const policy = 'path "auth/staff/users/kim/password" { capabilities = ["update"] }';
   await put("sys/policies/acl/own-password", { policy });
   await put("sys/auth/staff", { type: "userpass", config: { listing_visibility: "unauth" } });
@@ -335,7 +335,7 @@ test("somebody who logs in with a password may change it", { skip }, async () =>
   await hers.close();
 });
 
-test("logins are asked for the code of an app, whose key is made on the person's page", {
+test("logins are asked for the code of an app, whose key is made on the user's page", {
   skip,
 }, async () => {
   await put("sys/auth/userpass", { type: "userpass" });

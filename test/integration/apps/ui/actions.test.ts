@@ -191,7 +191,9 @@ test("secrets leave and come as .env and JSON", { skip }, async () => {
   assert.equal((await data("secret/data/copies/one")).data.PORT, "5432");
 });
 
-test("who may not read can write; her session is renewed, her clipboard cleared", { skip }, async () => {
+test("a user without read access can write; the session is renewed and the clipboard cleared", {
+  skip,
+}, async () => {
   const policy = 'path "secret/data/drop/*" { capabilities = ["create", "update"] }';
   await put("sys/policies/acl/drop", { policy });
   const { auth } = await put("auth/token/create", { policies: ["drop"], ttl: "1h" });
@@ -227,7 +229,7 @@ test("who may not read can write; her session is renewed, her clipboard cleared"
   await hers.close();
 });
 
-test("transit encrypts, decrypts, signs and verifies by hand", { skip }, async () => {
+test("transit encrypts, decrypts, signs and verifies manually", { skip }, async () => {
   await put("transit/keys/box", {});
   await put("transit/keys/pen", { type: "ed25519" });
   const byHand = panel("Try this key");

@@ -1,4 +1,4 @@
-// Who did what: on a secret, on a person, and in the whole namespace.
+// Who did what: on a secret, on a user, and in the whole namespace.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,7 +22,7 @@ after(async () => {
 
 const { downloadedBy, fill, open, press, row, shown } = handsOn(page);
 
-test("an administrator finds out who read a secret lately, and what was refused to whom", {
+test("an administrator finds out who read a secret lately, and who was denied what", {
   skip,
 }, async () => {
   const options = { file_path: join(folder, "audit.log") };

@@ -1,4 +1,4 @@
-// People open an application, log in at the web page, and are back in the application.
+// Users open an application, log in at the web UI, and are back in the application.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Page } from "playwright-core";
@@ -61,7 +61,7 @@ async function logIn(page: Page, name: string, keeps = false): Promise<void> {
   await page.getByRole("button", { name: "Log in" }).click();
 }
 
-test("who opens an application logs in here, and is sent back", { skip }, async () => {
+test("a user who opens an application logs in here, and is redirected back", { skip }, async () => {
   await register();
   const page = await server.anotherPage();
   await page.goto(application.address);
@@ -71,7 +71,7 @@ test("who opens an application logs in here, and is sent back", { skip }, async 
   await page.close();
 });
 
-test("an application of a team is opened by its people", { skip }, async () => {
+test("an application of a team is opened by its users", { skip }, async () => {
   await register({}, "team-a/");
   const page = await server.anotherPage();
   await page.goto(application.address);
@@ -80,7 +80,7 @@ test("an application of a team is opened by its people", { skip }, async () => {
   await page.close();
 });
 
-test("who stays logged in is not asked by the next application, unless it wants that", { skip }, async () => {
+test("a logged-in user is not prompted again, unless the application requires it", { skip }, async () => {
   await register();
   const page = await server.anotherPage();
   await page.goto(application.address);
@@ -135,7 +135,7 @@ test("an application is set up by clicking, and lets in whom it should", { skip 
   await page().getByRole("heading", { level: 1, name: "OIDC clients" }).waitFor();
 });
 
-test("the application hears that somebody may not use it", { skip }, async () => {
+test("the application learns that a user is denied", { skip }, async () => {
   await register();
   const page = await server.anotherPage();
   await page.goto(application.address);

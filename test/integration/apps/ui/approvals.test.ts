@@ -1,4 +1,4 @@
-// Somebody is asked what a program may do, and sees who used what.
+// A user approves an application's requests, and sees who used what.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";
@@ -23,7 +23,7 @@ async function tokenFor(name: string, policy: string): Promise<string> {
   return (await put("auth/token/create", { policies: [name], display_name: name })).auth.client_token;
 }
 
-test("a person reads what a program wants to send, and allows it", { skip }, async () => {
+test("a user reads what a program wants to send, and allows it", { skip }, async () => {
   await put("sys/mounts/broker", { type: "broker" });
   await put("secret/data/shop", { data: { token: "real" } });
   const service = { hosts: "shop.example", source: "secret/data/shop", approve: "POST /orders" };

@@ -1,4 +1,4 @@
-// Somebody is refused, asks for access on the spot, and gets it from somebody else.
+// A denied user requests access, and another user grants it.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";
@@ -23,7 +23,7 @@ async function person(name: string, policies: string): Promise<string> {
   return response.expect(200).json.auth.client_token;
 }
 
-test("a refused folder leads to the rule, to a request, and after a colleague's yes to its secrets", {
+test("a rejected folder leads to the rule, to a request, and after a colleague's yes to its secrets", {
   skip,
 }, async () => {
   (await root.put("/v1/sys/auth/userpass", { type: "userpass" })).expect(204);

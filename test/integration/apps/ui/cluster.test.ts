@@ -1,4 +1,4 @@
-// The first day of a cluster of three nodes, and its first bad one, as somebody with a browser lives through them.
+// An operator sets up three nodes in the web UI, and handles their first failure.
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -145,7 +145,7 @@ test("after a load, table and charts show the figures of sys/metrics", { skip },
   // On a busy machine the page would give up answers that the test has read.
   await page.addInitScript("AbortSignal.timeout = () => new AbortController().signal");
   const readings = await readingsOf(page);
-  /** The page may take an answer later than the test. */
+  /** The page may take a response later than the test. */
   const showsReading = (node: ClusterNode, forwarded: number): Promise<true> =>
     until(
       `${node.name} shows its metrics, with ${forwarded} forwarded requests or more`,
@@ -170,7 +170,7 @@ test("after a load, table and charts show the figures of sys/metrics", { skip },
     for (let sent = 0; sent < LOAD; sent++)
       (await cluster.root(node).put("/v1/secret/data/app/load", { data: { sent } })).expect(200);
   }
-  // The charts go on from the last answer when a node does not give one.
+  // The charts go on from the last response when a node does not give one.
   await page.route(METRICS, (route) => route.abort(), { times: 1 });
   await page.clock.setFixedTime(startMs + STEP_MS);
   for (const node of cluster.nodes) {

@@ -50,7 +50,7 @@ test("a colleague's new version is shown before it is replaced", { skip }, async
   assert.deepEqual((await data("secret/data/app/db")).data, { user: "colleague", password: "mine" });
 });
 
-test("whoever changes one value changes no digit of the others", { skip }, async () => {
+test("changing one value changes no digit of the others", { skip }, async () => {
   const others = '"account":12345678901234567890,"rate":1.50,"list":[0.10,{"id":9007199254740993}]';
   const stored = async (path: string): Promise<string> => (await root.get(`/v1/${path}`)).expect(200).text;
   const write = (path: string, body: string): Promise<unknown> =>
@@ -91,7 +91,7 @@ test("whoever changes one value changes no digit of the others", { skip }, async
   await open("secrets/secret/app/db");
 });
 
-test("a save whose answer is lost is sent again, and makes one version", { skip }, async () => {
+test("a save whose response is lost is sent again, and makes one version", { skip }, async () => {
   const path = "**/secret/data/app/db";
   await press("Edit");
   let posts = 0;
@@ -138,7 +138,7 @@ test("the browser's buttons ask before typed text is lost, and then go where the
   await page().getByRole("heading", { level: 1, name: "db" }).waitFor();
 });
 
-test("settings whose answer is lost are sent again", { skip }, async () => {
+test("settings whose response is lost are sent again", { skip }, async () => {
   await put("sys/mounts/transit", { type: "transit" });
   await put("transit/keys/box", {});
   await open("secrets/transit/keys/box");
@@ -315,7 +315,7 @@ test("the focus goes into a form that is opened, and back to its button when it 
   await until("the focus is where it was", async () => (await focused()).startsWith("Destroy") || undefined);
 });
 
-test("what cannot be taken from a file or the clipboard is named", { skip }, async () => {
+test("input that cannot be read from a file or the clipboard is named", { skip }, async () => {
   await put("secret/data/files/two", { data: { user: "app" } });
   await open("secrets/secret/files/two");
   await press("Edit");

@@ -1,4 +1,4 @@
-// The main site is lost at night: somebody with a browser lets the other one take over, at the only node that is left.
+// The primary is lost, and an operator fails over in the web UI of the only remaining node.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { axeFindings } from "#test/browser/axe.ts";
@@ -47,7 +47,7 @@ test("the page shows what is left and what may be missing, asks, and lets the si
   await geneva.end("SIGKILL");
   await press("Show the replication status", offer);
   await shown(/^has entry \d+ of term \d+$/, offer);
-  // Whoever comes now cannot log in.
+  // New logins now fail.
   await page.reload();
   await fill(offer, { "DR operation token": token });
   await press("Show the replication status", offer);

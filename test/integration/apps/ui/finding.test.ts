@@ -1,4 +1,4 @@
-// Finding things among very many, and learning what to ask for where somebody may not look.
+// Finding things among very many, and learning what to ask for where a user may not look.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { Route } from "playwright-core";
@@ -25,7 +25,7 @@ async function pretend(path: string, names: readonly string[]): Promise<void> {
 const numbered = (count: number, name: string): string[] =>
   Array.from({ length: count }, (_, at) => `${name}-${at}`);
 
-test("words of its owner find a secret in a later answer, past a sealed node", { skip }, async () => {
+test("an owner's keywords find a secret in a later response, past a sealed node", { skip }, async () => {
   const names = [...numbered(8000, "service"), "the-last-one"];
   let wasSealed = false;
   await page().route("**/sys/internal/ui/secrets?*after*", (route) => {
@@ -54,7 +54,7 @@ test("words of its owner find a secret in a later answer, past a sealed node", {
   await page().keyboard.press("Escape");
 });
 
-test("what was opened lately is a key away, and leaves no trace in the browser", { skip }, async () => {
+test("recent items are one keystroke away, and leave no trace in the browser", { skip }, async () => {
   for (const name of ["mail", "web"]) {
     await put(`secret/data/app/${name}`, { data: { a: "1" } });
     await open(`secrets/secret/app/${name}`);
@@ -67,7 +67,7 @@ test("what was opened lately is a key away, and leaves no trace in the browser",
   assert.doesNotMatch(await page().evaluate(kept), /mail|web/);
 });
 
-test("screens and actions are found by the words that people and the API have for them, and used by keys", {
+test("screens and actions are found by the words that users and the API have for them, and used by keys", {
   skip,
 }, async () => {
   const choose = async (typed: string, option: string): Promise<void> => {
@@ -218,7 +218,7 @@ test("of long lists the first part is in sight, and what follows them in reach",
   await page().getByRole("link", { name: "team-299" }).waitFor();
 });
 
-test("what follows something that is still loading waits for it, instead of being pushed aside", {
+test("content below a loading section waits instead of shifting", {
   skip,
 }, async () => {
   const policy = "**/sys/policies/acl/default";
@@ -238,7 +238,7 @@ test("what follows something that is still loading waits for it, instead of bein
   await page().unroute(policy);
 });
 
-test("a refusal says what somebody would have to be allowed", { skip }, async () => {
+test("a denial names the missing permission", { skip }, async () => {
   const { json } = (await root.put("/v1/auth/token/create", { policies: ["default"] })).expect(200);
   const hers = await anotherPage();
   await hers.goto(at("policies/"));
@@ -247,7 +247,7 @@ test("a refusal says what somebody would have to be allowed", { skip }, async ()
   await hers.close();
 });
 
-test("somebody who may see one folder finds its secrets by name and by the words of their owners", {
+test("a user who may see one folder finds its secrets by name and by the words of their owners", {
   skip,
 }, async () => {
   for (const path of ["ann/mail", "bob/mail"]) {
@@ -270,7 +270,7 @@ test("somebody who may see one folder finds its secrets by name and by the words
   await hers.close();
 });
 
-test("what could not be read while the node was sealed comes automatically afterwards", {
+test("data that was unavailable while sealed loads automatically afterward", {
   skip,
 }, async () => {
   const list = "**/secret/metadata/later/?*";
@@ -283,7 +283,9 @@ test("what could not be read while the node was sealed comes automatically after
   await page().getByRole("link", { name: "one" }).waitFor();
 });
 
-test("who may not list a folder finds what her policies name, also after a failure", { skip }, async () => {
+test("a user who may not list a folder finds the paths in their policies, also after a failure", {
+  skip,
+}, async () => {
   const policy = 'path "secret/data/team/mail" { capabilities = ["read"] }';
   await put("sys/policies/acl/team", { policy });
   const { auth } = (await root.put("/v1/auth/token/create", { policies: ["team"] })).expect(200).json;
@@ -346,7 +348,7 @@ test("the back button leads back to the same place of a list, and a version has 
   assert.equal(await page().getByLabel("Filter this list").inputValue(), "name-99");
 });
 
-test("a filter does not ask again and again for names that the server refuses", { skip }, async () => {
+test("a filter does not ask again and again for names that the server rejects", { skip }, async () => {
   let rejected = 0;
   await page().route("**/v1/finding/secret/metadata/busy/?*", (route) => {
     const { searchParams } = new URL(route.request().url());

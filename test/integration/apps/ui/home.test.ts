@@ -51,7 +51,7 @@ test("a developer finds her secrets again in another browser, what expires, and 
   await another.close();
 });
 
-test("whoever looks after others sees who was refused and which requests wait, and decides them there", {
+test("an administrator sees denials and pending requests, and decides them there", {
   skip,
 }, async () => {
   await put("sys/mounts/broker", { type: "broker" });

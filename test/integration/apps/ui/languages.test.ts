@@ -42,7 +42,7 @@ test("no sentence was left in English", () => {
   }
 });
 
-/** All texts of people that a description contains; programs use the others. */
+/** All texts of users that a description contains; programs use the others. */
 function textsIn({ about, login, lists = [], setup, forms = {} }: Description): readonly string[] {
   const ofLists = lists.flatMap(({ title, newText, empty }) => [title, newText, empty]);
   const ofGroups = Object.values(forms).flatMap(({ groups }) => groups.map(([title]) => title));
@@ -110,7 +110,7 @@ for (const language of languages) {
   });
 }
 
-test("somebody chooses another language than the browser's, and stays logged in", { skip }, async () => {
+test("a user chooses another language than the browser's, and stays logged in", { skip }, async () => {
   const page = await browser?.newPage({ locale: "en-GB" });
   assert.ok(page);
   page.setDefaultTimeout(WAIT_MS);

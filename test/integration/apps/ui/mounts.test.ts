@@ -1,4 +1,4 @@
-// Mounts get other settings, and only those that somebody has changed.
+// Tuning a mount sends only the changed settings.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";

@@ -1,4 +1,4 @@
-// People of a team with a namespace of its own, and administrators who look after several.
+// Users of a team with a namespace of its own, and administrators who look after several.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Page } from "playwright-core";
@@ -57,7 +57,7 @@ async function endSessionOf(name: string): Promise<void> {
   }
 }
 
-test("somebody logs in in the namespace of their team, and finds its secrets and no others", {
+test("a user logs in in the namespace of their team, and finds its secrets and no others", {
   skip,
 }, async () => {
   const hers = await place.anotherPage();
@@ -70,7 +70,7 @@ test("somebody logs in in the namespace of their team, and finds its secrets and
   await hers.close();
 });
 
-test("a tab stays in its namespace when somebody logs in to another one beside it", { skip }, async () => {
+test("a tab stays in its namespace when a user logs in to another one beside it", { skip }, async () => {
   const tabs = await page().context().browser()?.newContext();
   assert.ok(tabs);
   const [first, second, hers] = [await tabs.newPage(), await tabs.newPage(), await tabs.newPage()];
@@ -106,7 +106,7 @@ test("an address leads a colleague to the same secret", { skip }, async () => {
   await Promise.all([hers.close(), his.close()]);
 });
 
-test("whoever administers a team is offered nothing that concerns the whole cluster", { skip }, async () => {
+test("a namespace administrator is offered no cluster-wide action", { skip }, async () => {
   const his = await place.anotherPage();
   const rejected: string[] = [];
   his.on("response", (response) => {
@@ -120,7 +120,7 @@ test("whoever administers a team is offered nothing that concerns the whole clus
   await open("cluster/ending/", his);
   await shown(/^No certificate expires/, his);
   assert.deepEqual(rejected, []);
-  // His policy is one of Vault, which knows no "scan".
+  // This policy comes from Vault, which has no "scan".
   await open("cluster/leases/", his);
   for (const folder of ["auth/", "staff/", "login/", "adam/"])
     await his.getByRole("link", { name: folder, exact: true }).click();
@@ -128,7 +128,7 @@ test("whoever administers a team is offered nothing that concerns the whole clus
   await his.close();
 });
 
-test("somebody with a login of the root namespace finds her team, and the buttons that she may use there", {
+test("a user with a login of the root namespace finds their team, and the buttons that she may use there", {
   skip,
 }, async () => {
   const hers = await place.anotherPage();

@@ -146,7 +146,7 @@ test("the API explorer hides the values of secrets at first, and loads the descr
   assert.deepEqual(described, ["/v1/secret/?help=1"]);
 });
 
-test("the people who use the cluster are counted", { skip }, async () => {
+test("the users who use the cluster are counted", { skip }, async () => {
   await put("sys/auth/staff", { type: "userpass", config: { listing_visibility: "unauth" } });
   await put("auth/staff/users/kim", { password: "kim-1234" });
   const { auth } = (await root.put("/v1/auth/staff/login/kim", { password: "kim-1234" })).expect(200).json;
@@ -205,7 +205,7 @@ test("a node that will join says so, and not that its leader is away", { skip },
   leader.close();
 });
 
-/** The nodes as somebody with these policies sees them. */
+/** The nodes as a user with these policies sees them. */
 async function openAs(policies: readonly string[]): Promise<Page> {
   const { auth } = (await root.put("/v1/auth/token/create", { policies })).expect(200).json;
   const theirs = await place.anotherPage();
@@ -214,7 +214,7 @@ async function openAs(policies: readonly string[]): Promise<Page> {
   return theirs;
 }
 
-test("who may only save snapshots finds no other button", { skip }, async () => {
+test("a user who may only save snapshots sees no other button", { skip }, async () => {
   const policy = 'path "sys/storage/raft/*" { capabilities = ["read"] }';
   await put("sys/policies/acl/saver", { policy });
   const hers = await openAs(["saver"]);
@@ -224,7 +224,7 @@ test("who may only save snapshots finds no other button", { skip }, async () => 
   await hers.close();
 });
 
-test("whoever does not look after the nodes reads why they are not shown, without an alarm", {
+test("a user without access to the nodes sees why they are hidden, without an alert", {
   skip,
 }, async () => {
   const hers = await openAs(["default"]);

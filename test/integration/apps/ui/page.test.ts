@@ -1,4 +1,4 @@
-// The server's answers for /ui/, and the actions of people with a browser there.
+// The server's responses for /ui/, and the actions of users with a browser there.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { Page } from "playwright-core";
@@ -84,7 +84,7 @@ test("CVE-2021-38554: the token is in no storage, address or history, unless its
   await page.close();
 });
 
-test("a user sees only what is hers, also where she may not list; an ended session loses nothing typed", {
+test("a user sees only their own paths, even without list; an expired session loses no input", {
   skip,
 }, async () => {
   const policy = 'path "secret/data/ann/*" { capabilities = ["create", "read", "update"] }';
@@ -191,7 +191,7 @@ test("a folder of many secrets comes in pages, and its filter looks through all 
 const PEOPLE = "ou=people,dc=example,dc=org";
 const LEE = `dn: uid=lee,${PEOPLE}\nobjectClass: inetOrgPerson\nuid: lee\ncn: lee\nsn: lee\nuserPassword: lee-pw\n`;
 
-test("a user of a directory logs in under Other, and sees what his policies name", {
+test("a user of a directory logs in under Other, and sees what their policies name", {
   skip: skip || slapdMissing(),
 }, async () => {
   await using slapd = await Slapd.start(
@@ -212,7 +212,7 @@ test("a user of a directory logs in under Other, and sees what his policies name
   await page.close();
 });
 
-test("somebody logs in at an OpenID provider, in a window of its own", { skip }, async () => {
+test("a user logs in at an OpenID provider, in a window of its own", { skip }, async () => {
   const callback = `${server.address}/ui/vault/auth/oidc/oidc/callback`;
   await using provider = await TestProvider.start({ redirectUris: [callback] });
   await put("sys/auth/oidc", {
@@ -311,7 +311,7 @@ const SCREENS = [
   ...["cluster/", "cluster/audit/", "cluster/leases/"],
 ];
 
-/** Elements that somebody with a phone would have to scroll sideways. */
+/** Elements that a user with a phone would have to scroll sideways. */
 const TOO_WIDE = `[document.documentElement, ...document.querySelectorAll("main .wide-table, main pre")]
   .filter((one) => one.scrollWidth > one.clientWidth)
   .map((one) => one.className || one.tagName)`;
@@ -343,7 +343,7 @@ test("axe finds nothing on any screen, light or dark, and all of them are as nar
   }
 });
 
-test("no script failed, and the browser refused nothing", { skip }, () => {
+test("no script failed, and the browser rejected nothing", { skip }, () => {
   assert.deepEqual(complaints, []);
 });
 

@@ -1,4 +1,4 @@
-// Policies on the page: written with what is offered, refused at a line, and explained.
+// Policies on the page: written with what is offered, rejected at a line, and explained.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { axeFindings } from "#test/browser/axe.ts";
@@ -39,7 +39,7 @@ test("an error in a policy is marked at its line", { skip }, async () => {
   await page().getByRole("link", { name: "default" }).waitFor();
 });
 
-test("a rule is written with what is offered, and explained for a person", { skip }, async () => {
+test("a rule is written with what is offered, and explained for a user", { skip }, async () => {
   await put("secret/data/shop/mail", { data: { a: "1" } });
   await open("policies/");
   await press("New policy");
@@ -105,7 +105,7 @@ test("a policy that lacks a word of kv version 2 is explained, and another one i
   await press("Cancel", editor);
 });
 
-test("a secret tells who can read it and by which line, and a person's page what they reach", {
+test("a secret tells who can read it and by which line, and a user's page what they reach", {
   skip,
 }, async () => {
   const rule = (path: string, may: string): string =>
@@ -134,7 +134,7 @@ test("a secret tells who can read it and by which line, and a person's page what
   await shown("secret/data/till/*");
 });
 
-test("the policies of a user of GitHub belong to what the person can reach", { skip }, async () => {
+test("the policies of a user of GitHub belong to what the user can reach", { skip }, async () => {
   await put("sys/policies/acl/deployer", { policy: 'path "deploy/*" { capabilities = ["read"] }' });
   await put("sys/auth/github", { type: "github" });
   await put("auth/github/map/users/octocat", { value: "deployer" });

@@ -1,4 +1,4 @@
-// The page protects people: from who passes by, from slips of their own, and from each other's changes.
+// The page protects users: from who passes by, from slips of their own, and from each other's changes.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { Page, Route } from "playwright-core";
@@ -103,7 +103,7 @@ test("a folder's address may lack its last slash", { skip }, async () => {
   await page().getByRole("link", { name: "db" }).waitFor();
 });
 
-test("the rights of somebody who has not logged in yet can be asked for", { skip }, async () => {
+test("the permissions of a user who has not logged in yet can be asked for", { skip }, async () => {
   await put("sys/auth/userpass", { type: "userpass" });
   await put("sys/policies/acl/app", { policy: 'path "secret/data/app/*" { capabilities = ["read"] }' });
   await put("auth/userpass/users/ann", { password: "correct-horse", token_policies: "app" });
@@ -115,7 +115,7 @@ test("the rights of somebody who has not logged in yet can be asked for", { skip
   await shown("Yes: read is allowed at secret/data/app/db.", asked);
 });
 
-test("buttons that somebody may not use are not there", { skip }, async () => {
+test("buttons that a user may not use are not there", { skip }, async () => {
   const policy = `path "secret/*" { capabilities = ["read", "list"] }
     path "secret/delete/*" { capabilities = ["update"] }
     path "sys/mounts/team-*" { capabilities = ["update"] }
@@ -185,7 +185,7 @@ test("lines that are pasted into a list become separate names", { skip }, async 
   assert.deepEqual((await data("auth/token/roles/ci")).disallowed_policies, ["admin", "ops"]);
 });
 
-test("whoever logs in where somebody else was finds nothing of hers", { skip }, async () => {
+test("a new login finds nothing of the previous user", { skip }, async () => {
   const { auth } = await put("auth/token/create", { policies: ["default"], display_name: "guest" });
   const typeCommand = async (): Promise<void> => {
     await page().getByText("Command line").click();
@@ -206,7 +206,7 @@ test("whoever logs in where somebody else was finds nothing of hers", { skip }, 
   assert.equal(await page().getByText("$ write secret/metadata/own").count(), 0);
 });
 
-test("whoever leaves the form of a login is not logged in by it later", { skip }, async () => {
+test("an abandoned login form does not log in later", { skip }, async () => {
   await put("sys/auth/company", { type: "oidc", config: { listing_visibility: "unauth" } });
   const hers = await served.anotherPage();
   await hers.clock.install();
@@ -236,7 +236,7 @@ test("whoever leaves the form of a login is not logged in by it later", { skip }
   await hers.close();
 });
 
-test("what a session may do is not taken from the one before it", { skip }, async () => {
+test("a session does not inherit the previous session's capabilities", { skip }, async () => {
   await put("sys/policies/acl/all", {
     policy: 'path "secret/*" { capabilities = ["read", "list", "update"] }',
   });
@@ -293,7 +293,7 @@ for (const [button, others] of [
       await tab.waitForURL(at(""));
       assert.equal(await tab.evaluate("sessionStorage.getItem('coffer-session')"), null);
     }
-    // Only whoever typed it gets it back.
+    // Only the user who typed it gets it back.
     await third.getByRole("heading", { name: "Your session has expired" }).waitFor();
     assert.equal(await third.getByLabel("Value", { exact: true }).isVisible(), false);
     // A browser brings a closed tab back with its storage.

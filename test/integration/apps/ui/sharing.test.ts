@@ -1,4 +1,4 @@
-// Giving something to somebody who has no account: by a link that works once.
+// Sharing a secret by one-time link with a recipient who has no account.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { axeFindings } from "#test/browser/axe.ts";
@@ -13,7 +13,7 @@ after(() => place[Symbol.asyncDispose]());
 
 const { logIn, panel, press, shown } = handsOn(page);
 
-test("a link shows a secret once, to somebody without an account, and a preview does not use it up", {
+test("a link shows a secret once, to a user without an account, and a preview does not use it up", {
   skip,
 }, async () => {
   (await root.put("/v1/secret/data/app/db", { data: { password: "rosebud" } })).expect(200);

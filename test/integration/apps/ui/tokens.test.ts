@@ -1,4 +1,4 @@
-// Tokens and leases as people think of them: whose, since when, until when.
+// Tokens and leases as users think of them: whose, since when, until when.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { axeFindings } from "#test/browser/axe.ts";
@@ -43,7 +43,7 @@ test("tokens and leases tell whose they are and when they end, and several are r
   await shown(/first \(\S+\)\s+second \(/, page().getByRole("dialog"));
   await agree("Revoke");
   await shown("No name matches.", tokens);
-  // Whoever has no mouse goes on from here.
+  // Keyboard users continue from here.
   await tokens.locator("input[type=search]:focus").waitFor();
   await tokens.getByLabel(/^Filter/).fill("");
   await tokens.getByRole("link", { name: /^ann/ }).click();
@@ -120,7 +120,7 @@ test("when one token cannot be revoked, the list says so, and goes on with no ot
   assert.ok(asked < count, `${asked} were asked for`);
 });
 
-test("who may do everything sees all leases, though the policy of all people has a rule for their folder", {
+test("an administrator sees all leases, although the default policy has a rule for their prefix", {
   skip,
 }, async () => {
   const own = 'path "sys/leases/lookup" { capabilities = ["update"] }';

@@ -1,4 +1,4 @@
-// The short form of `npm run chaos:sites`, which this test runs as people do: it needs a network of its own.
+// The short form of `npm run chaos -- sites`, which this test runs as people do: it needs a network of its own.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";

@@ -79,7 +79,7 @@ test("all records arrive, and what the state stands for", async (t) => {
   for (const [key, value] of records) assert.ok(sameBytes(written.get(key) ?? EMPTY_BYTES, value), key);
 });
 
-test("R19: a state with an altered, a missing or an older record is refused, and so is one of another cluster", async (t) => {
+test("R19: a state with an altered, a missing or an older record is rejected, and so is one of another cluster", async (t) => {
   const altered = aState();
   const victim = altered.get("logical/root/7") ?? new Uint8Array(0);
   altered.set("logical/root/7", victim.with(-1, (victim.at(-1) ?? 0) ^ 1));

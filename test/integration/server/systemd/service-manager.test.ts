@@ -65,7 +65,7 @@ test("a server says when it is ready, reloads and stops, itself and not through 
   await systemd.heard(new RegExp(`^${pid} STOPPING=1$`, "m"));
 });
 
-test("a configuration that is refused ends the reload as well", { skip }, async (t) => {
+test("a rejected configuration also completes the reload", { skip }, async (t) => {
   const systemd = await Systemd.start(t);
   await using server = await ServerProcess.start({ env: { NOTIFY_SOCKET: systemd.path } });
   server.configure("storage {");

@@ -1,5 +1,5 @@
-// A data folder with a known past, copies of it to damage, and a judge who starts a server over a damaged copy: what is
-// damaged must be refused or named, or make no difference. A wrong answer is a violation, whatever else is said.
+// A data directory with a known past, copies of it to damage, and a judge who starts a server over a damaged copy: what is
+// damaged must be rejected or named, or make no difference. A wrong response is a violation, whatever else is said.
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -60,7 +60,7 @@ export class DamagedNode implements Disposable {
     return join(this.#home, state);
   }
 
-  /** @param damage is given a data folder of its own. @throws Error when a wrong answer is given */
+  /** @param damage is given a data directory of its own. @throws Error when a wrong response is given */
   async evaluate(
     state: StateOfFolder,
     damage: (dataDirectory: string) => void | Promise<void>,
@@ -137,7 +137,7 @@ async function writeAll(root: HttpClient, text: string): Promise<void> {
   }
 }
 
-/** @returns keys that answer an error. @throws Error when an answer is wrong */
+/** @returns keys that answer an error. @throws Error when a response is wrong */
 async function lookAtAll(client: HttpClient): Promise<string[]> {
   const damaged: string[] = [];
   const wanted = new Map(Array.from({ length: KEYS }, (_, at) => [damageKey(at), `now ${at}`]));

@@ -35,7 +35,7 @@ export class TokensWriter implements Writer {
     }
   }
 
-  /** @returns false: no answer came */
+  /** @returns false: no response came */
   async #revokeFirst(client: HttpClient): Promise<boolean> {
     const token = this.#alive.shift();
     if (!token) return true;
@@ -91,7 +91,7 @@ async function checkAccessors(client: HttpClient): Promise<string[]> {
   return problems;
 }
 
-/** Undefined: no whole answer came. */
+/** Undefined: no whole response came. */
 async function attempt(response: Promise<HttpResponse>): Promise<HttpResponse | undefined> {
   try {
     return await response;

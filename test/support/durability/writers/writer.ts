@@ -9,8 +9,8 @@ export interface Writer {
   readonly doneUnheard: number;
   /** Makes the mounts and policies that the writer needs before the first round. */
   prepare(client: HttpClient): Promise<void>;
-  /** Writes until the signal, or until no answer comes. @throws when an answer is a refusal */
+  /** Writes until the signal, or until no response comes. @throws when a response is a rejection */
   write(client: HttpClient, stop: AbortSignal): Promise<void>;
-  /** Describes each wrong record; empty when all is well. Accepts writes that were done without an answer. */
+  /** Describes each wrong record; empty when all is well. Accepts writes that were done without a response. */
   check(client: HttpClient): Promise<string[]>;
 }

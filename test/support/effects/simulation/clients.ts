@@ -10,7 +10,7 @@ const VERY_LONG_MS = 900_000;
 const SHORT_RENEWAL_SECONDS = 1500;
 const MAX_RENEWAL_SECONDS = 5000;
 export const ROBOTS = ["robot0", "robot1"] as const;
-/** An account that was there before, and belongs to somebody else. */
+/** An account that was there before, and belongs to another user. */
 export const STRANGER = "stranger";
 
 export interface Broken {

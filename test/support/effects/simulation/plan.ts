@@ -37,7 +37,7 @@ export interface Fault {
   /** The step of the run before which it happens. */
   readonly step: number;
   readonly kind: FaultKind;
-  /** It waits for the next commit after an answer of the server: what was done there is about to be recorded. */
+  /** It waits for the next commit after a response of the server: what was done there is about to be recorded. */
   readonly isAtSettling: boolean;
 }
 

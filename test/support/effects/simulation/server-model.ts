@@ -1,4 +1,4 @@
-// A model of a server with accounts in virtual time. A statement may be slow or get lost; one whose answer never comes may be executed
+// A model of a server with accounts in virtual time. A statement may be slow or get lost; one whose response never comes may be executed
 // late, or twice. Up to a minute later, since machines pause.
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
@@ -39,16 +39,16 @@ export class ServerModel {
   /** Creations whose name was taken, and whose sender knew that before anybody had to look for the account. */
   readonly rejections = new Map<string, number>();
   readonly #checks = new Map<string, number>();
-  /** Accounts that were dropped long after somebody had asked for it: the name may belong to a new lease by then. */
+  /** Accounts dropped long after the request, when the name may belong to a new lease. */
   readonly lateDrops = new Set<string>();
-  /** Accounts of which a statement got no answer: it may have been executed, or may be later. */
+  /** Accounts of which a statement got no response: it may have been executed, or may be later. */
   readonly doubtful = new Set<string>();
   readonly senders = new Set<string>();
   /** Nothing gets lost, and answers come at once. */
   isCalm = false;
   isAway = false;
   isRejecting = false;
-  /** Statements that are sent now get no answer, and are executed as late as can be. */
+  /** Statements that are sent now get no response, and are executed as late as can be. */
   isLosing = false;
   readonly #options: ServerModelOptions;
   #due: Execution[] = [];
@@ -121,7 +121,7 @@ export class ServerModel {
     };
   }
 
-  /** Now and then a role has a further statement, which is refused. */
+  /** Now and then a role has a further statement, which is rejected. */
   #rejectTheRest(): void {
     if (!this.isCalm && this.#options.random.below(25) === 0) {
       throw new RejectedCallError("half done", "the second statement is refused");
@@ -156,7 +156,7 @@ export class ServerModel {
       return response.promise;
     }
     this.doubtful.add(name);
-    // No answer: executed never, late, or twice.
+    // No response: executed never, late, or twice.
     if (fate >= 85) this.#at(nowMs + 1 + random.below(fate < 92 ? 10 : LATEST_MS), () => ignore(execute));
     if (fate >= 97) this.#at(nowMs + 1 + random.below(LATEST_MS), () => ignore(execute));
     return NEVER;

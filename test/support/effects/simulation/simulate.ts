@@ -10,7 +10,7 @@ import { type Broken, Clients, ROBOTS, STRANGER } from "./clients.ts";
 import type { Plan } from "./plan.ts";
 import { World } from "./world.ts";
 
-/** Late statements, quiet times, pauses of a silent server, refusals: all are over by then. */
+/** Late statements, quiet times, pauses of a silent server, rejections: all are over by then. */
 const PEACE_MS = 900_000;
 
 export interface Run {
@@ -84,7 +84,7 @@ function disagreement(world: World, clients: Clients): Broken | undefined {
     // Nobody can know the accounts that were made after a snapshot.
     if (!isKnown && restores.length === 0) return { invariant: "no account without a lease", message: name };
   }
-  // If the answer to a creation was lost, or could not be committed, nobody knows whose the account is.
+  // If the response to a creation was lost, or could not be committed, nobody knows whose the account is.
   const isHeard = server.creations.get(STRANGER) === server.rejections.get(STRANGER);
   const isKnown = isHeard && world.losses === 0;
   if (isKnown && !server.accounts.has(STRANGER))
@@ -99,7 +99,7 @@ function unknownPassword(world: World, clients: Clients): Broken | undefined {
   const isThere = core.store.allKeys(mountKey("root", "app/")).length > 0;
   if (isThere && !mount) return { invariant: "a mount is removed, or serves", message: "app/ does neither" };
   if (!mount) return undefined;
-  // A change may have been under way when its mount was removed, and its statement may come after the first one of the next mount.
+  // A change may have been in progress when its mount was removed, and its statement may come after the first one of the next mount.
   if (clients.hasUnmounted) return undefined;
   for (const [robot, found] of passwordsOf(world)) {
     if (found.next) return { invariant: "every change comes to its end", message: robot };

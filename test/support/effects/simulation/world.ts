@@ -97,7 +97,7 @@ export class World {
     });
   }
 
-  /** Undefined: no answer came while the client waited. */
+  /** Undefined: no response came while the client waited. */
   async request(test: TestRequest, timeoutMs: number): Promise<TestResponse | undefined> {
     const { core } = this;
     const departures = this.#departures;

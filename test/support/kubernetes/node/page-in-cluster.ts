@@ -17,7 +17,7 @@ const ROLE = "vault write auth/kubernetes/role/web token_policies=web";
 const CONFIG = "vault write auth/kubernetes/config kubernetes_host=https://kubernetes.default.svc";
 const BOUND = "bound_service_account_names=web bound_service_account_namespaces=default";
 
-/** What breaks the pod's login, what its agent says then, and what mends it. */
+/** What breaks the pod's login, what its agent says then, and what repairs it. */
 const BROKEN: readonly [breaks: string, says: string, mends: string][] = [
   [`${ROLE} ${BOUND.replace("=default", "=shop")}`, "namespace not authorized", `${ROLE} ${BOUND}`],
   [`${ROLE} ${BOUND.replace("=web", "=api")}`, "service account name not authorized", `${ROLE} ${BOUND}`],
@@ -66,7 +66,7 @@ kubectl label namespace vault pod-security.kubernetes.io/enforce=restricted`);
     return Math.round(performance.now() - startedMs);
   }
 
-  /** Each error that people meet stands in the agent's log, and `kubernetes status` shows it. */
+  /** Each error that users meet stands in the agent's log, and `kubernetes status` shows it. */
   async breakLogins(): Promise<void> {
     for (const [breaks, says, mends] of BROKEN) {
       await this.#run(`${breaks}\nkubectl delete pod -l app=web --grace-period=1 --wait=false`);

@@ -10,7 +10,7 @@ import {
 const NAME = /^(?:([^.]+)\.)?([^.]+)\.([^.]+)\.svc\.cluster\.local$/;
 const [OK, FAILED, NO_SUCH_NAME] = [0, 2, 3];
 const ADDRESS_TYPE = 1;
-/** Also how long clients may keep an answer. Hundreds of pods that start ask for the same name. */
+/** Also how long clients may keep a response. Hundreds of pods that start ask for the same name. */
 const KEPT_MS = 1000;
 
 interface Service {
@@ -71,7 +71,7 @@ export class ServiceNames implements Disposable {
       console.error(`${labels.join(".")}: ${error instanceof Error ? error.message : error}`);
       code = FAILED;
     }
-    // An answer with authority, and for each address a pointer to the question's name, type A, class IN, for a second.
+    // A response with authority, and for each address a pointer to the question's name, type A, class IN, for a second.
     const flags = [0x84 | ((query[2] ?? 0) & 1), 0x80 | code];
     const header = [...query.subarray(0, 2), ...flags, 0, 1, 0, addresses.length, 0, 0, 0, 0];
     const records = addresses.flatMap((one) => [

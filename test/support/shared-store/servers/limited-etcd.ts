@@ -1,4 +1,4 @@
-// etcd with little room: it is full when its database has the size of its quota, and takes no writes until somebody has made room and
+// etcd with little room: it is full when its database has the size of its quota, and takes no writes until a user has made room and
 // disarmed the alarm (https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota).
 import { KeyValueServer } from "../../databases/key-value-stores.ts";
 import type { StoreServer } from "./store-server.ts";
@@ -11,7 +11,7 @@ const LAST = "filler0";
 
 interface EtcdResponse {
   readonly header?: { readonly revision?: string };
-  /** Of a refusal. */
+  /** Of a rejection. */
   readonly code?: number;
   readonly alarms?: readonly object[];
 }

@@ -45,7 +45,7 @@ export class StoreOnTheWay implements AsyncDisposable {
     this.#responses.delayMs = byMs / 2;
   }
 
-  /** The store does what it is asked for some time; then its answers and the connections are lost. */
+  /** The store does what it is asked for some time; then its responses and the connections are lost. */
   async loseResponses(forMs: number): Promise<void> {
     this.#responses.cut();
     await delay(forMs);

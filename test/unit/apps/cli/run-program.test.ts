@@ -8,7 +8,7 @@ import { until } from "#test/until.ts";
 
 const environment = { PATH: process.env.PATH };
 
-test("the exit code is the program's, and that of a shell for one that a signal has ended", async () => {
+test("the exit code is the child's, or follows the shell's convention after a signal", async () => {
   const run = (script: string) => runProgram(["sh", "-c", script], { environment });
   assert.deepEqual([await run("exit 5"), await run("kill -9 $$")], [5, 137]);
   const missing = runProgram(["no-such-program"], { environment });

@@ -131,7 +131,7 @@ for (const [line, reason] of [
   ["kv drop secret/app", { reason: "commandUnknown" }],
   ["read", { reason: "commandPathMissing" }],
 ] as const) {
-  test(`the command line refuses with a reason: ${line}`, () =>
+  test(`the command line rejects with a reason: ${line}`, () =>
     assert.throws(() => commandOf(line, KV_MOUNTS), reason));
 }
 
@@ -192,7 +192,7 @@ path "auth/token/create" { capabilities = ["update"] }`;
   ]);
 });
 
-test("a question about rights may name a secret as the commands do", () => {
+test("a question about permissions may name a secret as the commands do", () => {
   const asked = (path: string, deed: string): string => apiPathOf(path, deed, MOUNTS);
   assert.equal(asked("secret/shop/mail", "read"), "secret/data/shop/mail");
   assert.equal(asked("/v1/secret/shop/", "list"), "secret/metadata/shop/");
@@ -320,14 +320,14 @@ test("an object may be typed as lines, too", () => {
   assert.throws(() => sent("ann"), InputError);
 });
 
-test("a refusal is shown at the field that it names", () => {
+test("a rejection is shown at the field that it names", () => {
   const named = (message: string): string | undefined => fieldNamedBy(message, ROLE_FIELDS)?.name;
   assert.equal(named("max_ttl: it is shorter than ttl"), "max_ttl");
   assert.equal(named("invalid 'ttl' value"), "ttl");
   assert.equal(named("permission denied"), undefined);
 });
 
-test("a page leaves a slow node for one that answers, and not for a dead one", () => {
+test("a page leaves a slow node for one that responds, and not for a dead one", () => {
   const after = (address: string, ...dead: readonly string[]): string =>
     nextAddress(address, ["", "b", "c"], (way) => dead.includes(way));
   assert.deepEqual([after(""), after("c"), after("c", ""), after("b", "c")], ["b", "", "b", ""]);

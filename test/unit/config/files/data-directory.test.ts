@@ -39,12 +39,12 @@ describe("C14: the data directory", () => {
     assert.deepEqual(load(withData(data)).warnings, []);
   });
 
-  test("someone else's directory that everyone may write to is refused where it is no volume", () => {
+  test("someone else's directory that everyone may write to is rejected where it is no volume", () => {
     const data = { kind: "directory", mode: 0o1777, isOwn: false } as const;
     assert.match(rejection(withData(data)), /writable by all users \(mode 1777\); use a subdirectory/);
   });
 
-  test("data of Vault are refused by name, not hidden behind an empty server", () => {
+  test("data of Vault are rejected by name, not hidden behind an empty server", () => {
     const withFiles = (...paths: string[]): FakeFileMap => ({
       ...withData({ kind: "directory", mode: 0o700 }),
       ...Object.fromEntries(paths.map((path) => [path, { content: "x" }])),

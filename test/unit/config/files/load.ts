@@ -25,7 +25,7 @@ export function load(files: FakeFileMap, inputs: Partial<LoadConfigInputs> = {})
   });
 }
 
-/** The one line that refuses the start. */
+/** The one line that rejects the start. */
 export function rejection(files: FakeFileMap, inputs: Partial<LoadConfigInputs> = {}): string {
   const { config, errors } = load(files, inputs);
   assert.equal(config, undefined);

@@ -46,7 +46,7 @@ describe("C3: key files", () => {
     );
   });
 
-  test("refused when missing or unreadable", () => {
+  test("rejected when missing or unreadable", () => {
     const { "/tls/key": _, ...without } = TLS_FILES;
     assert.equal(
       rejection(without),
@@ -78,7 +78,7 @@ function lastBrace(text: string, line: string): string {
 }
 
 describe("C4 and C5: certificates", () => {
-  test("a key of another certificate is refused", () => {
+  test("a key of another certificate is rejected", () => {
     const files = { ...TLS_FILES, "/tls/key": { content: pem("other.key") } };
     assert.equal(
       rejection(files),
@@ -107,12 +107,12 @@ describe("C4 and C5: certificates", () => {
     ]);
   });
 
-  test("a key that TLS does not accept is refused, with the setting to change", () => {
+  test("a key that TLS does not accept is rejected, with the setting to change", () => {
     const files = { "/tls/crt": { content: pem("short.crt") }, "/tls/key": { content: pem("short.key") } };
     assert.match(rejection({ ...TLS_FILES, ...files }), /tls_cert_file: .* fewer than 2048 bits/);
   });
 
-  test("a file without PEM in it is refused", () => {
+  test("a file without PEM in it is rejected", () => {
     assert.match(
       rejection({ ...TLS_FILES, "/tls/crt": { content: "x" } }),
       /tls_cert_file: names a file without a PEM certificate$/,

@@ -53,7 +53,7 @@ test("reads of one program are one line with their number, the newest first, and
   assert.equal(found.beginsMs, NOON - MINUTE);
 });
 
-test("it can be asked for a secret, a folder, a person, a kind and a time", async () => {
+test("it can be asked for a secret, a folder, a user, a kind and a time", async () => {
   const log = aLog([
     { at: NOON - 9 * MINUTE, path: "kv/data/shop/mail" },
     { at: NOON - 8 * MINUTE, path: "kv/metadata/shop/mail", who: "ldap-bob", entity: "e-2" },

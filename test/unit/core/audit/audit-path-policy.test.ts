@@ -66,7 +66,7 @@ test("nothing else is appended to", () => {
   }
 });
 
-test("links, pipes and directories are refused by name", () => {
+test("links, pipes and directories are rejected by name", () => {
   using scratch = new ScratchDirectory();
   fs.writeFileSync(scratch.file("target"), "");
   fs.symlinkSync(scratch.file("target"), scratch.file("link"));
@@ -113,7 +113,7 @@ test("where directories are named, only those will do", () => {
   }
 });
 
-test("what the operating system reads is out of reach", () => {
+test("paths that the operating system reads are off limits", () => {
   for (const path of [
     "/etc/cron.d/audit",
     "/proc/sys/kernel/core_pattern",
@@ -132,7 +132,7 @@ test("hidden files and directories are out of reach: shells and SSH read them", 
   }
 });
 
-test("refusals name the rule and no path", () => {
+test("rejections name the rule and no path", () => {
   using scratch = new ScratchDirectory();
   try {
     rules([scratch.path]).admit(scratch.file("a.log"), "");

@@ -41,7 +41,7 @@ test("two devices, one blocked: requests go on, the log names the device and err
   assert.equal(scratch.entries("bad.log").length, 1);
 });
 
-test("all blocked: every request fails, before its handler and before its answer; then they work again", async () => {
+test("all blocked: every request fails, before its handler and before its response; then they work again", async () => {
   using scratch = new ScratchDirectory();
   const { files, broken } = failingFiles();
   const declared = [declaredFile("a/", scratch.file("a.log")), declaredFile("b/", scratch.file("b.log"))];

@@ -1,4 +1,4 @@
-// Values planted in every place of a request and an answer: none may come out of a hashing device in any form.
+// Values planted in every place of a request and a response: none may come out of a hashing device in any form.
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import { test } from "node:test";
@@ -10,7 +10,7 @@ import { ScratchDirectory } from "./stage/scratch-directory.ts";
 
 const CANARY = "CANARY/7f3e+91ab=c2d4";
 
-test("what clients send and get is in no audit line, in no form; who asked for which path is", async () => {
+test("audit entries name the caller and path, but hold no request or response data in any form", async () => {
   using scratch = new ScratchDirectory();
   const { core } = await auditedCore({ declared: [declaredFile("a/", scratch.file("a.log"))] });
   const value = { text: CANARY, list: [CANARY, [CANARY, { deep: CANARY }]], escaped: `"\n${CANARY}\\` };
@@ -38,7 +38,7 @@ test("what clients send and get is in no audit line, in no form; who asked for w
     assert.ok(paths.has(path), path);
 });
 
-test("a field of a wrong type is refused without its value, and hashed in the log (CVE-2025-4166, CVE-2025-52893)", async () => {
+test("a field of a wrong type is rejected without its value, and hashed in the log (CVE-2025-4166, CVE-2025-52893)", async () => {
   using scratch = new ScratchDirectory();
   const { core } = await auditedCore({ declared: [declaredFile("a/", scratch.file("a.log"))] });
   const wrong: [path: string, body: Record<string, unknown>][] = [
@@ -62,7 +62,7 @@ test("a field of a wrong type is refused without its value, and hashed in the lo
   assert.match(last.request.data.hmac[0], /^hmac-sha256:[0-9a-f]{64}$/);
 });
 
-test("a refused request is written down twice, with who, what and why", async () => {
+test("a rejected request is written down twice, with who, what and why", async () => {
   using scratch = new ScratchDirectory();
   const { core } = await auditedCore({ declared: [declaredFile("a/", scratch.file("a.log"))] });
   const token = await issueToken(core, ["readers"]);
@@ -79,7 +79,7 @@ test("a refused request is written down twice, with who, what and why", async ()
   assertNoLeak(utf8(token), scratch.text("a.log"));
 });
 
-test("with every device blocked nothing runs and nothing is answered, on every path (GHSA-q74w)", async () => {
+test("with every device blocked, no path runs or returns data (GHSA-q74w)", async () => {
   const files = {
     writeSync: (() => {
       throw Object.assign(new Error("write failed"), { code: "ENOSPC" });
@@ -105,7 +105,7 @@ test("with every device blocked nothing runs and nothing is answered, on every p
   assert.deepEqual(core.store.allKeys(), before);
 });
 
-test("an answer that could not be written down does not leave, though its request was (GHSA-q74w)", async () => {
+test("a response that could not be written down does not leave, though its request was (GHSA-q74w)", async () => {
   using scratch = new ScratchDirectory();
   let writes = 0;
   const files = {

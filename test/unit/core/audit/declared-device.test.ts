@@ -15,7 +15,7 @@ test("a block of the configuration file becomes a device", () => {
   });
 });
 
-test("a block that no device could be made of is refused when the file is read", () => {
+test("a block that no device could be made of is rejected when the file is read", () => {
   const wrong = { code: "invalid_request" };
   assert.throws(() => declaredDevice({ ...block, options: new Map() }), wrong);
   assert.throws(() => declaredDevice({ ...block, path: "../x", options: new Map([["path", "/x"]]) }), wrong);

@@ -121,7 +121,7 @@ test("names are plain, and there is an end to them", async () => {
   assert.ok(!fs.existsSync(scratch.file("b.log")));
 });
 
-test("a device that cannot take an entry is not enabled, and the answer says why without a path", async () => {
+test("a device that cannot take an entry is not enabled, and the response says why without a path", async () => {
   using scratch = new ScratchDirectory();
   const writeSync = (() => {
     throw errno("ENOSPC");
@@ -135,7 +135,7 @@ test("a device that cannot take an entry is not enabled, and the answer says why
   assert.deepEqual((await core.get("sys/audit")).data, {});
 });
 
-test("a place that the rules forbid is refused before a byte is written (CVE-2025-6000, CVE-2026-5051)", async () => {
+test("a place that the rules forbid is rejected before a byte is written (CVE-2025-6000, CVE-2026-5051)", async () => {
   using scratch = new ScratchDirectory();
   fs.mkdirSync(scratch.file("data"));
   const { core } = await auditedCore({ forbidden: [scratch.file("data")] });

@@ -84,7 +84,7 @@ const WRONG: [name: string, options: Record<string, string>, type: string, messa
 ];
 
 for (const [name, options, type, message] of WRONG) {
-  test(`refused: ${name}`, () => {
+  test(`rejected: ${name}`, () => {
     assert.throws(
       () => read(options, type),
       (error: Error & { code?: string }) => error.code === "invalid_request" && message.test(error.message),

@@ -17,7 +17,7 @@ test("however few its keys, they are written where wiping reaches all there is o
   assert.ok(first.encode().buffer.byteLength > MAX_HEAP_BYTES);
 });
 
-test("a layout that this program does not know is refused by name", () => {
+test("a layout that this program does not know is rejected by name", () => {
   const encoded = first.encode();
   encoded[0] = 9;
   assert.throws(() => Keyring.decode(encoded), UnknownFormatError);

@@ -65,7 +65,7 @@ for (const [what, body, says] of [
   ["a long header", { allowed_headers: "x".repeat(129) }, /^allowed_headers: .* at most 128 /],
   ["too many headers", { allowed_headers: MANY }, /^allowed_headers: at most 100 entries/],
 ] as const) {
-  test(`${what} is refused with the field's name, and nothing changes`, async () => {
+  test(`${what} is rejected with the field's name, and nothing changes`, async () => {
     const core = await withCors();
     const response = await core.post(PATH, {
       ...("allowed_headers" in body && { allowed_origins: ORIGIN }),
@@ -78,7 +78,7 @@ for (const [what, body, says] of [
   });
 }
 
-test("what is stored is encrypted, known to every thread at once, and kept while the node is sealed", async () => {
+test("stored settings are encrypted, reach every thread immediately, and survive a seal", async () => {
   const core = await withCors();
   const onThread = () => new CurrentSetting(core.anotherThread().thread, corsRecord, CORS_KEY);
   const cors = onThread();

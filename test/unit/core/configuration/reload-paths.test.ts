@@ -16,7 +16,7 @@ for (const [subsystem, status, errors] of [
   ["log_level", 404, ["1 error occurred:\n\t* unsupported path\n\n"]],
   ["", 404, ["1 error occurred:\n\t* unsupported path\n\n"]],
 ] as const) {
-  test(`reloading "${subsystem}" is answered with ${status}, as by Vault's free edition`, async () => {
+  test(`reloading "${subsystem}" returns ${status}, as in Vault Community Edition`, async () => {
     const core = await aCore({ engines: [engine], mounts: [{ path: "sys/", type: "system" }] });
     const response = await core.post(`sys/config/reload${subsystem && "/"}${subsystem}`);
     assert.deepEqual([response.status, response.errors], [status, errors]);

@@ -44,7 +44,7 @@ for (const [what, name, values, says] of [
   ["a value that ends the line", "X-A", ["a\r\nSet-Cookie: CANARY"], /^values: only printable/],
   ["a very long value", "X-A", ["a".repeat(9000)], /^values: .* at most 8192 characters$/],
 ] as const) {
-  test(`${what} is refused`, async () => {
+  test(`${what} is rejected`, async () => {
     const core = await withHeaders();
     const response = await core.post(`${PATH}/${name}`, { values });
     assert.equal(response.status, 400);

@@ -114,7 +114,7 @@ test("tokens that one root token created belong to different users", async () =>
   assert.equal((await stage.approve(await stage.write(auth), await asOtherMember(stage, root))).status, 200);
 });
 
-test("an approver cannot add a second approval with a token that he created", async () => {
+test("an approver cannot add a second approval with a token that they created", async () => {
   const stage = await aControlGroup();
   const held = await stage.write();
   await stage.approve(held, stage.ben);

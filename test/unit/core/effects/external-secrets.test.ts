@@ -84,7 +84,7 @@ test("a server that cannot be reached costs no second try, and leaves nothing", 
   assert.deepEqual(leaseKeys(core), []);
 });
 
-test("revocations wait for a server that is away, and those that it refuses are counted", async () => {
+test("revocations wait for a server that is away, and those that it rejects are counted", async () => {
   const { core, server } = await accountsCore();
   const { lease_id } = (await core.get("app/creds/any")).body;
   core.startLeaderTasks();
@@ -120,7 +120,7 @@ test("revocations wait for a server that is away, and those that it refuses are 
   await stopped(core);
 });
 
-test("an account about which its server never answers holds up no other", async () => {
+test("an account whose server never responds delays no other", async () => {
   const { core, server } = await accountsCore();
   core.startLeaderTasks();
   const leases = [];
@@ -142,7 +142,7 @@ test("an account about which its server never answers holds up no other", async 
   await stopped(core);
 });
 
-test("who waits for a revocation need not wait for the end of a pause once the server is back", async () => {
+test("an awaited revocation skips the backoff once the server is back", async () => {
   const { core, server } = await accountsCore();
   const { lease_id } = (await core.get("app/creds/any")).body;
   core.startLeaderTasks();
@@ -182,7 +182,7 @@ test("a password is changed, and a change that a crash cut short is brought to i
   await stopped(later);
 });
 
-test("an account is let go with a password that somebody knows, or a warning says that it may have another", async () => {
+test("an account is released with a known password, or with a warning that it may differ", async () => {
   const { core, server, restart } = await accountsCore();
   const letGo = (of: TestCore, name: string) => of.request({ method: "DELETE", path: `app/static/${name}` });
   for (const name of ["ann", "ben"]) {
@@ -219,7 +219,7 @@ test("a password that was changed while the clock was wrong by years changes aga
   await stopped(core);
 });
 
-test("a password that is refused in its middle is not forgotten, since it may be in force", async () => {
+test("a password that is rejected in its middle is not forgotten, since it may be in force", async () => {
   const { core, server } = await accountsCore();
   server.accounts.set("robot", "old");
   server.mood = "stumbles";
@@ -233,7 +233,7 @@ test("a password that is refused in its middle is not forgotten, since it may be
   await stopped(core);
 });
 
-test("a password that is refused leaves the one before in force", async () => {
+test("a password that is rejected leaves the one before in force", async () => {
   const { core, server } = await accountsCore();
   server.accounts.set("robot", "old");
   await core.post("app/static/robot");
@@ -247,7 +247,7 @@ test("a password that is refused leaves the one before in force", async () => {
   assert.notEqual(server.accounts.get("robot"), password);
 });
 
-test("a password that is refused at first is forgotten", async () => {
+test("a password that is rejected at first is forgotten", async () => {
   const { core } = await accountsCore();
   const { status, errors } = await core.post("app/static/nobody");
   assert.deepEqual([status, errors], [502, ['account "nobody" does not exist']]);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { accountsCore } from "#test/effects/accounts-core.ts";
 
-test("after a renewal without an answer, the server hears the end of the next one twice", async () => {
+test("after a renewal without a response, the server hears the end of the next one twice", async () => {
   const { core, server } = await accountsCore();
   const { lease_id, data } = (await core.get("app/creds/any")).body;
   core.startLeaderTasks();
@@ -29,7 +29,7 @@ test("after a renewal without an answer, the server hears the end of the next on
   assert.equal(server.statements.length, 5);
 });
 
-test("a server that refuses to hear the end again is asked until it takes it", async () => {
+test("a repeated revocation that the server rejects is retried until it succeeds", async () => {
   const { core, server } = await accountsCore();
   const { lease_id } = (await core.get("app/creds/any")).body;
   core.startLeaderTasks();

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { accountsCore } from "#test/effects/accounts-core.ts";
 
-test("whoever wants another password during a change gets one of his own afterwards, and so does the next one", async () => {
+test("each rotation requested during another one gets its own password afterward", async () => {
   const { core, server } = await accountsCore();
   server.accounts.set("robot", "first");
   const change = async () => (await core.post("app/static/robot")).status;
@@ -16,7 +16,7 @@ test("whoever wants another password during a change gets one of his own afterwa
   assert.equal((await core.get("app/static/robot")).data.password, server.accounts.get("robot"));
 });
 
-test("nobody waits for a change without an answer: it is sent again at once", async () => {
+test("nobody waits for a change without a response: it is sent again at once", async () => {
   const { core, server } = await accountsCore();
   server.accounts.set("robot", "first");
   server.mood = "silent";

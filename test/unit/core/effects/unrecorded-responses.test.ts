@@ -1,4 +1,4 @@
-// Audit devices see the ids of leases. A lease is revoked if none of them has recorded its answer.
+// Audit devices see the ids of leases. A lease is revoked if none of them has recorded its response.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { AuditLog, AuditOutcome } from "#core/model/audit-log.ts";
@@ -24,7 +24,7 @@ async function withAudit(response: (outcome: AuditOutcome) => void) {
   return { core, server };
 }
 
-test("a secret whose answer cannot be recorded is revoked", async () => {
+test("a secret whose response cannot be recorded is revoked", async () => {
   const { core, server } = await withAudit(() => {
     throw new VaultError("audit_failed", "no device works");
   });

@@ -126,7 +126,7 @@ test("a cursor continues behind its event, also among several of one entry", asy
   }
 });
 
-test("who takes nothing is dropped once events are gone, with the cursor of the first that was missed", async () => {
+test("a stalled subscriber is dropped once events are lost, with the cursor of the first missed event", async () => {
   using world = new World();
   const [slow, quick] = [await world.listener(), await world.listener("kv-v2/*")];
   slow.isSlow = true;
@@ -142,7 +142,7 @@ test("who takes nothing is dropped once events are gone, with the cursor of the 
   assert.throws(() => world.feed.follow(slow, { index: 2, skip: 0 }), /the cursor is too old/);
 });
 
-test("a token that ends in between gets nothing more", async () => {
+test("a token that becomes invalid receives no more events", async () => {
   using world = new World();
   const listener = await world.listener();
   world.write("a");

@@ -39,7 +39,7 @@ test("filters select events as go-bexpr would", async () => {
   }
 });
 
-test("a filter that is no expression is refused with the place or the word", async () => {
+test("a filter that is no expression is rejected with the place or the word", async () => {
   for (const [filter, message] of [
     ["a ==", /a field or value is missing/],
     ["a = b", /character at position 3: write == to compare/],
@@ -56,7 +56,7 @@ test("a filter that is no expression is refused with the place or the word", asy
   }
 });
 
-test("a pattern that keeps JavaScript's expressions busy for ever costs nothing", async () => {
+test("a pattern that keeps JavaScript's expressions busy forever costs nothing", async () => {
   const { selects } = await compileFilter("a matches `^(x+x+)+y$`");
   assert.equal(
     selects(() => "x".repeat(5000)),

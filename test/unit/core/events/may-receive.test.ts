@@ -23,7 +23,7 @@ test("policies written for Vault: subscribe and list, with types of events", () 
   assert.deepEqual(heard(`capabilities = ["list", "subscribe"]`), []);
 });
 
-test("who may read hears of changes, unless the policy names types", () => {
+test("read access includes change events, unless the policy names types", () => {
   assert.deepEqual(heard(`capabilities = ["read"]`), ALL);
   assert.deepEqual(heard(`capabilities = ["read", "subscribe"] ${WRITES}`), ["kv-v2/data-write"]);
   assert.deepEqual(heard(`capabilities = ["list", "update"]`), []);
@@ -36,7 +36,7 @@ test("a deny counts, and so does all that a policy demands of a read", () => {
   assert.deepEqual(heard(`capabilities = ["read"] required_parameters = ["version"]`), []);
 });
 
-test("rights for a path count in their own namespace and below, not for the same path elsewhere", () => {
+test("permissions for a path count in their own namespace and below, not for the same path elsewhere", () => {
   const rules =
     'path "secret/*" { capabilities = ["read"] } path "team/secret/*" { capabilities = ["read"] }';
   const heardBy = (own: string): string[] => {

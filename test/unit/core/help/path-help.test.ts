@@ -71,7 +71,7 @@ test("secret parameters are marked, open paths and sudo too", async () => {
   assert.deepEqual(password["x-vault-displayAttrs"], { sensitive: true });
 });
 
-test("what does not exist has no help", async () => {
+test("an unknown path has no help", async () => {
   const core = await withEngines();
   assert.deepEqual((await help(core, "nowhere/x")).errors, [
     'no handler for route "nowhere/x". route entry not found.',

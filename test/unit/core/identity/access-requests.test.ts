@@ -1,4 +1,4 @@
-// Somebody asks for what he may not do, somebody else grants it, and it ends by itself.
+// A user requests access, another user grants it, and it expires.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -89,7 +89,7 @@ test("a token in use gets what was granted at once, and loses it with its end, o
   assert.deepEqual([after.data.state, after.data.note], ["ended", "until tonight"]);
 });
 
-test("who may not read it himself cannot grant it, unless he may write policies", async () => {
+test("a grant requires the access itself, or permission to write policies", async () => {
   const { ask, decide, reads } = await aCompany();
   const id = await ask("dora");
   const rejected = await decide("paul", id);
@@ -99,7 +99,7 @@ test("who may not read it himself cannot grant it, unless he may write policies"
   assert.equal(await reads("dora"), 200);
 });
 
-test("the right ends when its giver loses it, and comes back with him", async () => {
+test("a grant is suspended while its grantor lacks the permission", async () => {
   const { core, ask, decide, entityOf, reads, setPolicies } = await aCompany();
   await done(decide("mona", await ask("dora")));
   await setPolicies("mona", []);
@@ -110,7 +110,7 @@ test("the right ends when its giver loses it, and comes back with him", async ()
   assert.equal(await reads("dora"), 403);
 });
 
-test("nobody decides about his own requests, nor gives on what he was lent", async () => {
+test("users cannot decide their own requests, or pass on granted access", async () => {
   const { core, as, ask, decide, reads } = await aCompany();
   const own = await ask("paul");
   assert.match((await decide("paul", own)).errors.join(), /cannot decide their own/);
@@ -127,7 +127,7 @@ test("nobody decides about his own requests, nor gives on what he was lent", asy
   assert.match(response.errors.join(), /cannot decide their own/);
 });
 
-test("what was granted can be taken back, and given back", async () => {
+test("a grant can be revoked or returned", async () => {
   const { core, as, ask, decide, reads } = await aCompany();
   const id = await ask("dora");
   await done(decide("mona", id));
@@ -141,7 +141,7 @@ test("what was granted can be taken back, and given back", async () => {
   assert.equal((await core.list("identity/access/own", as("dora"))).status, 404);
 });
 
-test("a grant adds to what somebody has, but what a policy denies stays denied", async () => {
+test("a grant adds access, but does not override a deny", async () => {
   const { core, as, ask, decide, reads } = await aCompany();
   await done(decide("mona", await ask("barry")));
   assert.equal(await reads("barry"), 403);
@@ -150,7 +150,7 @@ test("a grant adds to what somebody has, but what a policy denies stays denied",
   assert.equal((await core.delete(SECRET, as("mona"))).status, 204);
 });
 
-test("a policy is given for hours or for good, and so is membership in a group", async () => {
+test("a policy is given for hours or permanently, and so is membership in a group", async () => {
   const { core, ask, decide, reads } = await aCompany();
   await done(core.post("identity/group", { name: "accountants", policies: ["finance"] }));
   const id = await ask("dora");
@@ -207,7 +207,7 @@ test("a denied grant of a group does not name the group's policies", async () =>
   assert.match(errors.join(), /requires all policies of the group,/);
 });
 
-test("somebody asks in a namespace below his own, and gets the right there alone", async () => {
+test("a request in a child namespace grants access only there", async () => {
   const { core, as } = await aCompany();
   const inTeam = (method: "GET" | "POST", path: string, token: string, body = {}) =>
     core.request({ method, path, token, body, namespace: "team" });
@@ -234,7 +234,7 @@ test("a few requests wait for each person, and the same one waits once", async (
   assert.equal((await core.list("identity/access/request", as("dora"))).status, 403);
 });
 
-test("whoever has the policy default may ask, and who is no person or is denied may not", async () => {
+test("the default policy allows requests, except without an entity or with a deny", async () => {
   const { core, as } = await aCompany();
   const ask = (token: string | null) => core.post("identity/access/own", { paths: SECRET }, token);
   assert.equal((await ask(as("sid"))).status, 403);
@@ -248,7 +248,7 @@ test("whoever has the policy default may ask, and who is no person or is denied 
   assert.equal((await ask(bare.auth.client_token)).status, 403);
 });
 
-test("texts that could mislead those who decide are refused", async () => {
+test("texts that could mislead those who decide are rejected", async () => {
   const { core, as } = await aCompany();
   const wrong = [
     {},

@@ -1,4 +1,4 @@
-// People find their own secrets on the first screen, in whichever browser, and nobody else does.
+// Users find their own secrets on the first screen, in whichever browser, and nobody else does.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { bookmarksPath } from "#core/identity/bookmarks-path.ts";
@@ -30,7 +30,7 @@ test("each person has pins of her own, which a later login finds again", async (
   assert.deepEqual((await core.get(PATH, bob)).data, { pinned: [], recent: [] });
 });
 
-test("a token without a person keeps none, and nobody fills the storage with them", async () => {
+test("a token without a user keeps none, and nobody fills the storage with them", async () => {
   const core = await coreWithPage();
   for (const response of [await core.get(PATH), await core.post(PATH, { pinned: ["secret/a"] })]) {
     assert.equal(response.status, 400);

@@ -40,7 +40,7 @@ const REJECTED: [string, object, RegExp][] = [
   ["a name with a newline", { name: "a\nb" }, /^name contains a control character$/],
 ];
 for (const [what, body, message] of REJECTED) {
-  test(`an entity with ${what} is refused`, async () => {
+  test(`an entity with ${what} is rejected`, async () => {
     const core = await identityCore({});
     await core.post("identity/entity", { name: "taken" });
     const { data } = await core.post("identity/entity", { name: "own" });

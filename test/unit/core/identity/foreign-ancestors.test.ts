@@ -24,7 +24,7 @@ for (const type of ["service", "batch"]) {
     assert.deepEqual(statuses, [200, 403, 200]);
   });
 
-  test(`what a ${type} token delegated stops when its parent's user is deleted`, async () => {
+  test(`a ${type} token's delegations stop when its parent's user is deleted`, async () => {
     const { core, child } = await withChild(type);
     await done(
       core.post(

@@ -34,7 +34,7 @@ test("root that a record of another server brought along is given to nobody", ()
   assert.deepEqual(unitedPolicies(["root", "app"], { direct: [], inherited: [] }), ["app"]);
 });
 
-test("who changes a group with the modify_index that they have read replaces nobody's change", async () => {
+test("a group update with modify_index overwrites no concurrent change", async () => {
   const core = await identityCore({});
   const make = async (name: string) => (await core.post("identity/entity", { name })).data.id as string;
   const [ada, bob] = [await make("ada"), await make("bob")];
@@ -49,7 +49,7 @@ test("who changes a group with the modify_index that they have read replaces nob
   assert.equal((await core.post("identity/group", { name: "team", cas: 0 })).status, 400);
 });
 
-test("who may write groups of some names changes no other by its id", async () => {
+test("permission for some group names does not reach other groups by ID", async () => {
   const policies = { developer: { "identity/group/name/dev-*": ["create", "update"] } } as const;
   const core = await identityCore({ ada: { policies: ["developer"] } }, { policies });
   const { auth } = await login(core, "ada");
@@ -155,7 +155,7 @@ for (const [what, end] of ENDS) {
   });
 }
 
-test("who is known at two mounts is in no group that only the other one has reported", async () => {
+test("a user with aliases at two mounts gets no group that only the other mount reported", async () => {
   const core = await identityCore({ ada: { groups: ["ops"] }, ann: {} }, { policies: POLICIES });
   const canonical_id = await makeGroup(core, { name: "operators", type: "external", policies: "reader" });
   const write = (mount: string) =>
@@ -185,7 +185,7 @@ const REJECTED: [string, object, RegExp][] = [
   ["root", { policies: "ROOT" }, /^policies cannot contain root$/],
 ];
 for (const [what, body, message] of REJECTED) {
-  test(`a group with ${what} is refused`, async () => {
+  test(`a group with ${what} is rejected`, async () => {
     const core = await identityCore({});
     const { status, errors } = await core.post("identity/group", { ...body });
     assert.equal(status, 400);

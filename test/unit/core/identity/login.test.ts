@@ -71,7 +71,7 @@ test("another request thread sees the change at once", async () => {
   assert.equal((await other.get(path, auth.client_token)).status, 200);
 });
 
-test("a disabled entity cannot log in and its tokens are refused; enabled again they go on", async () => {
+test("a disabled entity cannot log in and its tokens are rejected; enabled again they go on", async () => {
   const core = await identityCore({ ada: {} }, { policies: { default: READS } });
   const { auth } = await login(core, "ada");
   const path = `identity/entity/id/${auth.entity_id}`;
@@ -82,7 +82,7 @@ test("a disabled entity cannot log in and its tokens are refused; enabled again 
   assert.equal((await core.get(path, auth.client_token)).status, 200);
 });
 
-test("tokens of a deleted entity are refused, and the next login makes a new one", async () => {
+test("tokens of a deleted entity are rejected, and the next login makes a new one", async () => {
   const core = await identityCore({ ada: {} }, { policies: { default: READS } });
   const { auth } = await login(core, "ada");
   const path = `identity/entity/id/${auth.entity_id}`;

@@ -1,4 +1,4 @@
-// People log in to applications: `openid-client` is the application, as it is in many real ones.
+// Users log in to applications: `openid-client` is the application, as it is in many real ones.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as relyingParty from "openid-client";
@@ -73,7 +73,7 @@ function application(
   });
 }
 
-/** What the page in the browser does with an address to which an application sends people. */
+/** What the page in the browser does with an address to which an application sends users. */
 async function authorize(core: TestCore, address: URL, { token }: Person): Promise<URL> {
   const path = address.pathname.replace("/ui/vault/", "");
   const asked = Object.fromEntries(address.searchParams);
@@ -114,7 +114,7 @@ for (const [how, authentication] of [
   ["in the header", relyingParty.ClientSecretBasic],
   ["in the form", relyingParty.ClientSecretPost],
 ] as const) {
-  test(`somebody logs in to an application that sends its secret ${how}`, async () => {
+  test(`a user logs in to an application that sends its secret ${how}`, async () => {
     const { core, ada } = await people();
     const client = await newClient(core);
     const app = await application(core, client, authentication(client.client_secret));
@@ -135,7 +135,7 @@ for (const algorithm of ["ES384", "EdDSA"]) {
   });
 }
 
-test("scopes tell an application about the person, in its token and in userinfo", async () => {
+test("scopes tell an application about the user, in its token and in userinfo", async () => {
   const { core, ada } = await people();
   await core.post("identity/group", { name: "ops", member_entity_ids: ada.id });
   const template =
@@ -153,7 +153,7 @@ test("scopes tell an application about the person, in its token and in userinfo"
   assert.deepEqual(told, { sub: ada.id, email: "ada@x.example", groups: ["ops"] });
 });
 
-/** The answer of the authorization endpoint to a request that is right but for `wrong`. */
+/** The response of the authorization endpoint to a request that is right but for `wrong`. */
 async function asked(core: TestCore, client: Client, { token }: Person, wrong: object = {}) {
   const body = {
     client_id: client.client_id,
@@ -166,7 +166,7 @@ async function asked(core: TestCore, client: Client, { token }: Person, wrong: o
   return (await core.post("identity/oidc/provider/default/authorize", body, token)).body;
 }
 
-test("only people whom an assignment names log in, themselves or by a group above theirs", async () => {
+test("only users whom an assignment names log in, themselves or by a group above theirs", async () => {
   const { core, ada, bob } = await people();
   const inner = (await core.post("identity/group", { name: "inner", member_entity_ids: bob.id })).data.id;
   const outer = (await core.post("identity/group", { name: "outer", member_group_ids: inner })).data.id;
@@ -192,7 +192,7 @@ for (const [wrong, error] of [
   [{ code_challenge: "a".repeat(43), code_challenge_method: "S512" }, "invalid_request"],
   [{ max_age: 0 }, "invalid_request"],
 ] as const) {
-  test(`authorize answers ${error} to ${JSON.stringify(wrong).slice(0, 50)}`, async () => {
+  test(`authorize returns ${error} for ${JSON.stringify(wrong).slice(0, 50)}`, async () => {
     const { core, ada } = await people();
     const response = await asked(core, await newClient(core), ada, wrong);
     assert.deepEqual([response.error, response.state, response.code], [error, "s", undefined]);
@@ -289,7 +289,7 @@ test("an access token reads claims and nothing else, while its owner may use the
   assert.equal((await userinfo()).status, 401);
 });
 
-test("what is in use stays, and what is built in stays as it is", async () => {
+test("objects in use cannot be deleted, and built-in ones cannot be changed", async () => {
   const { core } = await people();
   await core.post("identity/oidc/assignment/staff", {});
   await core.post("identity/oidc/scope/profile", { template: '{"a": 1}' });
@@ -306,7 +306,7 @@ test("what is in use stays, and what is built in stays as it is", async () => {
   assert.match(shorter.errors[0] ?? "", /id_token_ttl greater than 3600 seconds$/);
 });
 
-test("an address that a browser would run as a program is refused", async () => {
+test("an address that a browser would run as a program is rejected", async () => {
   const { core } = await people();
   for (const uri of ["javascript:alert(1)", "data:text/html,x", "app.example"]) {
     assert.equal((await core.post("identity/oidc/client/x", { redirect_uris: uri })).status, 400, uri);

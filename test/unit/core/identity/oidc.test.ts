@@ -120,7 +120,7 @@ test("programs may keep the published keys until the next one signs", async () =
   assert.equal(headers["Cache-Control"], "max-age=600");
 });
 
-test("a token without an entity, a foreign client and a key in use are refused", async () => {
+test("a token without an entity, a foreign client and a key in use are rejected", async () => {
   const { core, token } = await withRole({ allowed_client_ids: "other" });
   assert.match((await core.get("identity/oidc/token/r", token)).errors[0] ?? "", /allowed client ID/);
   await core.post("identity/oidc/key/k", { allowed_client_ids: "shop" });
@@ -134,7 +134,7 @@ for (const template of [
   "[1]",
   '{"a": "{{identity.entity.name}}"}',
 ]) {
-  test(`the template ${template} is refused`, async () => {
+  test(`the template ${template} is rejected`, async () => {
     const { core } = await withRole();
     assert.equal((await core.post("identity/oidc/role/x", { key: "k", template })).status, 400);
   });

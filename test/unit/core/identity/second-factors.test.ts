@@ -168,7 +168,7 @@ test("members of a group need a code wherever they log in, others do not", async
   assert.match((await login(core, "ben")).auth.client_token, /^hvs\./);
 });
 
-test("what a namespace demands is demanded in all below it, with the person's app of their own namespace", async () => {
+test("a namespace's enforcement applies to its descendants, with the authenticator of the user's namespace", async () => {
   const { core, methodId } = await aStage(() => ({ auth_method_types: "open" }));
   const inTeam = (path: string, body: object, token?: null) =>
     core.request({ method: "POST", path, body: { ...body }, namespace: "team/a", token });
@@ -196,7 +196,7 @@ const MISSPELT = {
   identity_entity_ids: "nobody",
 };
 for (const [field, value] of Object.entries(MISSPELT)) {
-  test(`a rule whose ${field} name nothing is refused, since nobody would be asked for a code`, async () => {
+  test(`a rule whose ${field} name nothing is rejected, since nobody would be asked for a code`, async () => {
     const { core, methodId } = await aStage();
     const path = "identity/mfa/login-enforcement/staff";
     const before = (await core.get(path)).data;
@@ -227,7 +227,7 @@ test("a method that an enforcement names stays, and each may be read and listed"
   assert.equal((await core.delete(`identity/mfa/method/totp/${methodId}`)).status, 204);
 });
 
-test("a wrong code is refused, also where the answer is to be wrapped", async () => {
+test("a wrong code is rejected, also where the response is to be wrapped", async () => {
   const { core, methodId } = await aStage();
   const headers = { "x-vault-mfa": "app:000000" };
   const request = { method: "POST", path: "auth/staff/login/ada", token: null, headers } as const;

@@ -1,4 +1,4 @@
-// Logins that people confirm on their phones: Duo, Okta and PingID check what they are sent.
+// Logins that users confirm on their phones: Duo, Okta and PingID check what they are sent.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MfaServices } from "#core/identity/mfa/services/factor-services.ts";
@@ -58,7 +58,7 @@ async function withDuo(duo: FakeDuo, more: object = {}): Promise<Stage> {
   return guardedBy("duo", address, { ...keys, push_info: "from=Coffer&domain=example.com", ...more });
 }
 
-test("Duo: somebody confirms the login on the phone", async () => {
+test("Duo: a user confirms the login on the phone", async () => {
   await using duo = await FakeDuo.start();
   const { logIn } = await withDuo(duo);
   const { status, auth, errors } = await logIn();
@@ -85,7 +85,7 @@ test("Duo: a passcode in place of the notification", async () => {
   assert.equal((await logIn(duo.passcode)).status, 200);
 });
 
-test("Duo: whoever refuses, or is not enrolled, does not get in; whom Duo lets pass does", async () => {
+test("Duo: a user who declines or is not enrolled is denied; a user whom Duo exempts logs in", async () => {
   await using duo = await FakeDuo.start();
   const { logIn } = await withDuo(duo);
   duo.phone = ["deny"];
@@ -113,7 +113,7 @@ function withOkta(okta: FakeOkta, more: object = {}): Promise<Stage> {
 }
 const ADA = { login: "ada@example.com", email: "ada@home.example", password: "" };
 
-test("Okta: the server asks until the person has answered, and once for each login", async () => {
+test("Okta: the server polls until the user responds, with one prompt per login", async () => {
   await using okta = await FakeOkta.start([{ ...ADA, phone: ["WAITING", "WAITING", "SUCCESS"] }]);
   const { core } = await withOkta(okta);
   const headers = { "x-vault-mfa": "phone" };
@@ -124,7 +124,7 @@ test("Okta: the server asks until the person has answered, and once for each log
   assert.equal(okta.questions, 3);
 });
 
-test("Okta: a refusal, no app, and nobody by that name", async () => {
+test("Okta: a rejection, no app, and nobody by that name", async () => {
   await using okta = await FakeOkta.start([{ ...ADA, phone: ["REJECTED"] }]);
   const { core, methodId, logIn } = await withOkta(okta);
   assert.match((await logIn()).errors[0] ?? "", /not confirmed \(REJECTED\)/);
@@ -146,7 +146,7 @@ test("Okta: a read returns primary_email", async () => {
   assert.equal(data.primary_email, true);
 });
 
-test("PingID: only an answer that is signed with the customer's key counts", async () => {
+test("PingID: only a response that is signed with the customer's key counts", async () => {
   await using pingid = await FakePingid.start();
   const file = Buffer.from(pingid.settingsFile).toString("base64");
   const { logIn } = await guardedBy("pingid", pingid.address, { settings_file_base64: file });

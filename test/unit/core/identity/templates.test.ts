@@ -1,4 +1,4 @@
-// Policies that name the caller: each reaches his own paths and nobody else's.
+// Templated policies give each caller only their own paths.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { writePolicy } from "#core/policies/policy-store.ts";

@@ -103,7 +103,7 @@ test("a mount that waits for another server keeps no other from its duty", async
   await core.stopLeaderTasks();
 });
 
-test("who does not lead does nothing, and a step that meets another's write runs again", async () => {
+test("only the leader runs steps, and a step that conflicts with a write runs again", async () => {
   const { engine, steps } = counter();
   const core = await withData(engine, ["a/"]);
   const endMs = core.clock.monotonicMs() + 3 * ROUND_MS;

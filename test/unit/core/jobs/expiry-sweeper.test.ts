@@ -14,7 +14,7 @@ const withPolicies = async (): Promise<TestCore> => {
 const expiring = (core: TestCore) => core.store.allKeys("expiry/").length;
 const tokens = (core: TestCore) => core.store.allKeys("token/").length;
 
-test("CL-0.10.2a: tokens that ended while everything was down are refused at once and gone soon", async () => {
+test("CL-0.10.2a: tokens that expired during a full outage are rejected immediately and deleted soon", async () => {
   const core = await withPolicies();
   const records = core.store.allKeys("token").length;
   const token = await childOf(core, { policies: ["tok"], ttl: "5s" });
@@ -29,7 +29,7 @@ test("CL-0.10.2a: tokens that ended while everything was down are refused at onc
   await later.stopLeaderTasks();
 });
 
-test("a token is ended when its time has come, not before", async () => {
+test("a token is revoked when it expires, not before", async () => {
   const core = await withPolicies();
   core.startLeaderTasks();
   await childOf(core, { policies: ["tok"], ttl: "60s" });
@@ -75,7 +75,7 @@ test("a thousand that end together go in few proposals", async () => {
   await core.stopLeaderTasks();
 });
 
-test("an index key whose token is gone or ends at another time is taken away, whatever stands in the index", async () => {
+test("an index key is removed if its token is gone or expires at another time, whatever the index holds", async () => {
   const core = await withPolicies();
   const token = await childOf(core, { policies: ["tok"], ttl: "1h" });
   const name = core.thread.idHasher.nameOf(utf8(token));
@@ -113,7 +113,7 @@ test("a record that cannot be read does not keep others alive", async () => {
   await core.stopLeaderTasks();
 });
 
-test("a large tree that ends becomes a job", async () => {
+test("revoking a large expired tree becomes a job", async () => {
   const core = await withPolicies();
   const records = core.store.allKeys("token").length;
   const root = await childOf(core, { policies: ["tok"], ttl: "10s" });
@@ -125,7 +125,7 @@ test("a large tree that ends becomes a job", async () => {
   await core.stopLeaderTasks();
 });
 
-test("a deposed leader's sweeper ends nothing, and goes on when it leads again", async () => {
+test("a deposed leader's sweeper revokes nothing, and resumes when it leads again", async () => {
   const core = await withPolicies();
   await childOf(core, { policies: ["tok"], ttl: "10s" });
   core.clock.advanceSeconds(10);

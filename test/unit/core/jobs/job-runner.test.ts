@@ -47,7 +47,7 @@ function begin(core: TestCore, id: string, kind: string, left: number): Promise<
 
 const steps = (core: TestCore, name: string) => core.store.allKeys(`logical/root/${name}/`).length;
 
-test("a job runs to its end, and whoever waits is told", async () => {
+test("a job runs to completion, and notifies its waiters", async () => {
   const core = await aCore();
   const runner = runnerOf(core, [countdown("count") as JobKind]);
   runner.start();
@@ -106,7 +106,7 @@ test("a job that fails is tried again, ever more seldom, and holds up no other",
   await runner.stop();
 });
 
-test("a job that has failed for long is not tried every half minute for ever", async () => {
+test("a job that has failed for long is not tried every half minute forever", async () => {
   const core = await aCore();
   let tries = 0;
   const failing = countdown("failing", () => {
@@ -270,7 +270,7 @@ test("a deposed leader's runner advances nothing", async () => {
   await runner.stop();
 });
 
-test("leadership that comes and goes faster than a step ends with one runner at work", async () => {
+test("leadership that flaps within one step leaves one runner active", async () => {
   const core = await aCore();
   let tries = 0;
   const runner = runnerOf(core, [countdown("count", () => tries++) as JobKind]);

@@ -1,4 +1,4 @@
-// Durable jobs of engines: recorded by a request, done by whoever leads, gone with their mount.
+// Durable jobs of engines: a request records them, the leader runs them, and an unmount deletes them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MountJobs } from "#core/jobs/mount-jobs.ts";
@@ -57,7 +57,7 @@ test("the next leader does what was begun, once, and then it may begin again", a
   assert.equal((await next.get("counting/count")).data.count, 2 * STEPS);
 });
 
-test("a job ends with its mount, and waits while the mount serves nobody", async () => {
+test("a job is deleted with its mount, and waits while the mount is unavailable", async () => {
   const { thread } = await withCounting();
   const entry = thread.mounts.at("root", "counting/");
   const state = { namespace: "root", accessor: "counting_1", name: "count", state: {} };

@@ -11,7 +11,7 @@ const indexesOf = (core: TestCore) =>
     core.store.allKeys(area).filter((key) => key.includes("app/")),
   );
 
-test("a secret comes with a lease that is found, listed, renewed up to the maximum, and ends the secret", async () => {
+test("a secret's lease can be looked up, listed and renewed up to the maximum, and revokes the secret", async () => {
   const core = await withLeases();
   await core.post("app/roles/r", { ttl: 100, max_ttl: 300 });
   const { body } = await core.get("app/notes/r");

@@ -16,8 +16,7 @@ for (const [occasion, path, status] of [
   ["its settings change", "app/config", 204],
   ["an operator asks for it", "sys/leases/tidy", 202],
 ] as const) {
-  test(`what a server has refused to revoke is tried again at once when ${occasion}`, () =>
-    triedAgain(path, status));
+  test(`a rejected revocation is retried immediately when ${occasion}`, () => triedAgain(path, status));
 }
 
 async function triedAgain(path: string, status: number): Promise<void> {
@@ -73,7 +72,7 @@ for (const [kind, path, stuck] of [
   ["an account", "app/creds/any", "permission denied to change accounts"],
   ["a secret of the store", "app/notes/any", "TypeError"],
 ] as const) {
-  test(`${kind} that cannot be removed with its mount is listed from the first refusal, and tried ever more rarely`, async () => {
+  test(`${kind} that cannot be removed with its mount is listed from the first rejection, and tried ever more rarely`, async () => {
     let tries = 0;
     const { core, server } = await accountsCore({ keepsNotes: () => ++tries > 0 });
     const { lease_id } = (await core.get(path)).body;

@@ -29,7 +29,7 @@ test("the lease that a path names is revoked, whatever the body names", async ()
   assert.deepEqual([await isGood(core, tokens[0]), await isGood(core, tokens[1])], [false, true]);
 });
 
-test("what cannot be done is refused in Vault's words", async () => {
+test("invalid requests are rejected with Vault's messages", async () => {
   const { core, login } = await leaseCore();
   await login("staff", "ada");
   const [name] = (await core.list("sys/leases/lookup/auth/staff/login/ada")).data.keys as [string];
@@ -45,7 +45,7 @@ test("what cannot be done is refused in Vault's words", async () => {
   for (const [{ status, errors }, says] of rejections) assert.deepEqual([status, errors], [400, [says]]);
 });
 
-test("a revocation is answered when it is done, unless the client does not want to wait", async () => {
+test("a revocation returns when it is done, unless the client declines to wait", async () => {
   const { core } = await leaseCore();
   const gone = { lease_id: "a/b" };
   assert.equal((await core.post("sys/leases/revoke", gone)).status, 204);

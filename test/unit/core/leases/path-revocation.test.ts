@@ -41,7 +41,7 @@ test("revoking a login path ignores the case of the name, but not of the mount",
   await core.stopLeaderTasks();
 });
 
-test("without sync it answers at once; a kill in the middle does not end it, and later tokens stay", async () => {
+test("without sync it returns immediately; it survives a kill, and spares later tokens", async () => {
   const { core, login } = await leaseCore();
   const tokens = await Promise.all(Array.from({ length: 250 }, () => login("staff", "ada")));
   const { status, body } = await core.post("sys/revoke-prefix/auth/staff/login", { sync: false });

@@ -28,7 +28,7 @@ async function passes(core: TestCore, seconds: number): Promise<void> {
   await core.node.turns.during(core.clock.pause(3000));
 }
 
-test("who has renewed an account since the snapshot keeps it, and can renew it again", async () => {
+test("an account renewed since the snapshot is kept, and can be renewed again", async () => {
   const { core, server, token, lease_id } = await restoredAfter(2000);
   assert.equal(server.accounts.size, 1);
   assert.equal((await core.post("auth/token/renew-self", {}, token)).status, 200);
@@ -40,7 +40,7 @@ test("who has renewed an account since the snapshot keeps it, and can renew it a
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
-test("what nobody renews after the restore ends by itself", async () => {
+test("a lease that is not renewed after the restore expires", async () => {
   const { core, server, token } = await restoredAfter(2000);
   await passes(core, 590);
   assert.equal(server.accounts.size, 1);
@@ -57,7 +57,7 @@ test("an expired lease whose engine denies its renewal is revoked", async () => 
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
-test("a lease whose maximum has passed cannot have been renewed, and ends", async () => {
+test("a lease past its maximum TTL cannot have been renewed, and expires", async () => {
   const { core, server } = await restoredAfter(2 * HOUR);
   assert.equal(server.accounts.size, 0);
   await core.node.turns.during(core.stopLeaderTasks());

@@ -14,11 +14,11 @@ function ruleOf(
   return lockoutRuleOf({ type, config: { ...DEFAULT_MOUNT_CONFIG, userLockout } }, { userpass: method });
 }
 
-test("five failures in a quarter of an hour lock for another, unless somebody says otherwise", () => {
+test("by default, five failures in 15 minutes lock a user for 15 minutes", () => {
   assert.deepEqual(ruleOf(undefined), { threshold: 5, durationMs: 900_000, counterResetMs: 900_000 });
 });
 
-test("what the mount sets wins, the rest is the server's", () => {
+test("the mount's settings override the server's", () => {
   assert.deepEqual(ruleOf({ ...unset, threshold: 3 }), { ...standard, threshold: 3 });
   assert.deepEqual(ruleOf({ ...unset, durationSeconds: 60 }), { ...standard, durationMs: 60_000 });
   assert.deepEqual(ruleOf({ ...unset, counterResetSeconds: 60 }), { ...standard, counterResetMs: 60_000 });

@@ -33,7 +33,7 @@ class ClockedFailures extends LoginFailures {
   }
 }
 
-test("the fifth failure locks, and is answered like those before", () => {
+test("the fifth failure locks, and gets the same response as the others", () => {
   const failures = new ClockedFailures();
   assert.equal(failures.fail("bob", 4), false);
   assert.equal(failures.failed({ ...userOf("bob"), rule }), "locks");
@@ -58,7 +58,7 @@ test("a lock holds for its time, is not made longer by more failures, and leaves
   assert.equal(failures.fail("bob", 4), false);
 });
 
-test("the count begins anew after the time without a failure, and each failure starts that time again", () => {
+test("the count begins again after the time without a failure, and each failure starts that time again", () => {
   const failures = new ClockedFailures();
   failures.fail("bob", 3);
   failures.at(15 * MINUTE - 1).fail("bob");
@@ -110,7 +110,7 @@ test("very long names are counted like others and take little memory", () => {
   assert.ok((failures.locked()[0]?.names[0]?.length ?? 0) < 200);
 });
 
-test("memory is bounded, and ended failures make room first", () => {
+test("memory is bounded, and expired failures are evicted first", () => {
   const failures = new ClockedFailures(100);
   for (let name = 0; name < 1000; name++) failures.at(name).fail(`n${name}`);
   assert.equal(failures.size, 100);
@@ -118,7 +118,7 @@ test("memory is bounded, and ended failures make room first", () => {
   assert.equal(failures.size, 1);
 });
 
-test("whoever fills the table with other names takes no failure off a name", () => {
+test("filling the table with other names does not reset a name's failures", () => {
   for (let guesses = 1; guesses <= 4; guesses++) {
     const failures = new ClockedFailures(100);
     failures.fail("victim", guesses);

@@ -15,7 +15,7 @@ interface Busy {
   runs: number;
 }
 
-/** Somebody else writes during the first run of each login. */
+/** A concurrent write conflicts with the first attempt of each login. */
 const busyMethod = (busy: Busy) =>
   defineEngine<null>({
     type: "userpass",

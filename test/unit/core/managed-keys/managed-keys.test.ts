@@ -1,4 +1,4 @@
-// What a managed key asks of its token; the answers come from keys in this process.
+// What a managed key asks of its token; the responses come from keys in this process.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { managedKeyPaths } from "#core/managed-keys/managed-key-paths.ts";
@@ -88,7 +88,7 @@ test("a slot is rejected as a JSON number that would be rounded", () => {
   ]);
 });
 
-test("settings that no token understands are refused", () => {
+test("settings that no token understands are rejected", () => {
   for (const [settings, reason] of [
     [{ mechanism: "0x1087" }, /mechanism must be one of 0x0001, 0x0009, 0x000d, 0x1041/],
     [{ key_bits: 1024 }, /key_bits must be/],

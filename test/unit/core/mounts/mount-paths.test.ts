@@ -31,7 +31,7 @@ test("an auth method is seen at sys/mounts/auth/… as at sys/auth/…: Go's cli
   assert.deepEqual(seen.data, (await core.get("sys/auth/people")).data);
 });
 
-test("a mount that is not there is refused in the words by which Terraform drops it from its state", async () => {
+test("a mount that is not there is rejected in the words by which Terraform drops it from its state", async () => {
   const { core } = await mountsCore();
   for (const [path, rejection] of [
     ["sys/mounts/none", "No secret engine mount at none/"],
@@ -44,7 +44,7 @@ test("a mount that is not there is refused in the words by which Terraform drops
   }
 });
 
-test("kv under its former name keeps that name: Terraform would mount it anew each time, and its secrets would be lost", async () => {
+test("kv under its former name keeps that name: Terraform would mount it again each time, and its secrets would be lost", async () => {
   const { core } = await mountsCore();
   assert.equal((await core.post("sys/mounts/old", { type: "generic" })).status, 204);
   assert.equal((await core.get("sys/mounts/old")).data.type, "generic");
@@ -54,7 +54,7 @@ test("kv under its former name keeps that name: Terraform would mount it anew ea
   assert.deepEqual(versioned.errors, ['secrets engine "generic" does not allow setting a version']);
 });
 
-test("what Vault has and Coffer has not is refused by name", async () => {
+test("Vault features that Coffer lacks are rejected by name", async () => {
   const { core } = await mountsCore();
   for (const [path, type, hint] of [
     ["auth", "kerberos", ": register HashiCorp's vault-plugin-auth-kerberos first (vault plugin register)"],
@@ -94,7 +94,7 @@ test("mounts are made side by side, unless one would lie below the other", async
     assert.equal(await conflict(taken), true, `${taken}`);
 });
 
-test("who disables a mount whose data cannot be deleted now is told where the reason will be", async () => {
+test("disabling a mount whose data cannot be deleted yet says where to find the reason", async () => {
   const { core } = await mountsCore();
   const { warnings } = await core.delete("sys/mounts/kv");
   assert.match(warnings.join(), /still being deleted.* logged on the active node/);

@@ -10,7 +10,7 @@ for (const [path, type] of [
   ["sys/mounts/new", "kv"],
   ["sys/auth/new", "userpass"],
 ] as const) {
-  test(`${path} refuses a default TTL above the maximum that will apply`, async () => {
+  test(`${path} rejects a default TTL above the maximum that will apply`, async () => {
     const { core } = await mountsCore();
     const enable = async (config: object) => (await core.post(path, { type, config })).errors;
     assert.deepEqual(await enable({ default_lease_ttl: "99999h" }), [ABOVE_SYSTEM]);
@@ -19,7 +19,7 @@ for (const [path, type] of [
   });
 }
 
-test("a tune refuses a maximum below the default, whichever of them it changes", async () => {
+test("a tune rejects a maximum below the default, whichever of them it changes", async () => {
   const { core } = await mountsCore();
   const tune = async (settings: object) => (await core.post("sys/mounts/kv/tune", { ...settings })).errors;
   assert.deepEqual(await tune({ default_lease_ttl: "2h", max_lease_ttl: "3h" }), []);

@@ -48,7 +48,7 @@ test("nobody logs in while the old tokens end", async () => {
   assert.equal((await logIn(core, "folk")).status, 200);
 });
 
-test("a login that races the move is refused, or its token ends with the others", async () => {
+test("a login that races the move is rejected, or its token is revoked with the others", async () => {
   const { core, finishJobs } = await mountsCore();
   await core.post("auth/people/users/ann", PASSWORD);
   const logins = Array.from({ length: 20 }, () => logIn(core, "people"));
@@ -85,14 +85,14 @@ test("an auth mount that moves again before it has arrived opens where it went l
   assert.equal((await logIn(core, "crowd")).status, 200);
 });
 
-test("a secrets engine has moved when the answer comes", async () => {
+test("a secrets engine has moved when the response comes", async () => {
   const { core } = await mountsCore();
   await core.post("kv/a", { x: 1 });
   assert.equal(await statusOf(core, await move(core, "kv", "moved")), "success");
   assert.deepEqual((await core.get("moved/a")).data, { x: 1 });
 });
 
-test("the status of a move can be read for a day, and of one that goes on until it ends", async () => {
+test("a move's status is readable for a day, or for as long as it runs", async () => {
   const { core, finishJobs } = await mountsCore();
   const done = await move(core, "kv", "moved");
   const slow = await move(core, "auth/people", "auth/folk");
@@ -118,7 +118,7 @@ for (const to of ["kv", "kv/below", "auth/people", "auth/people/below"]) {
   });
 }
 
-test("a mount does not move up to where its neighbour lies below", async () => {
+test("a mount does not move up to where its neighbor lies below", async () => {
   const { core } = await mountsCore();
   await core.post("sys/mounts/team/a", { type: "kv" });
   await core.post("sys/mounts/team/b", { type: "kv" });

@@ -9,7 +9,7 @@ import type { TestCore } from "#test/core-harness/test-core.ts";
 
 const data = ({ store }: TestCore, { uuid }: MountEntry) => store.allKeys(`logical/root/${uuid}/`).length;
 
-/** A mount that somebody has removed. */
+/** A removed mount. */
 async function removed(core: TestCore): Promise<MountEntry> {
   const { mounts, removal, transactor } = core.thread;
   const entry = mounts.at("root", "kv/") ?? assert.fail("there is no mount");
@@ -55,7 +55,7 @@ test("only one brings a mount back at a time, and its data stay until the mount 
   await core.stopLeaderTasks();
 });
 
-test("what a killed leader has brought back half is deleted by the next one, and then it can be repeated", async () => {
+test("the next leader deletes a killed leader's partial recovery, which can then be repeated", async () => {
   const first = await kv();
   const entry = await removed(first);
   await beginReturn(first, entry);

@@ -74,7 +74,7 @@ test("secrets that nobody has changed for long are found, too", async () => {
   assert.deepEqual(Object.keys(mounts["team-1/"].changes), ["app/web", "top"]);
 });
 
-test("answers have a limit, and the next one goes on where the last one ended", async () => {
+test("responses are paginated, and each continues where the last stopped", async () => {
   const core = await manyMounts();
   const found: string[] = [];
   let responses = 0;
@@ -126,7 +126,7 @@ test("the user who wrote a destroyed version is not reported as having destroyed
   assert.equal(data.mounts["team-1/"].changes["app/db"].by, null);
 });
 
-test("who has changed a secret lately is told to those who may read its metadata", async () => {
+test("a secret's last author is shown to callers who may read its metadata", async () => {
   const core = await manyMounts();
   const since = new Date(core.clock.wallMs() + 1000).toISOString();
   core.clock.advanceSeconds(5);

@@ -1,4 +1,4 @@
-// Engines and namespaces whose accounts cannot be removed from another server: nothing waits for ever, and the answers name the way out.
+// Engines and namespaces whose accounts cannot be removed from another server: nothing waits forever, and the responses name the way out.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TestCore } from "#test/core-harness/test-core.ts";
@@ -72,7 +72,7 @@ test("a namespace that waits for an account says so, and its deletion can be for
   await isGone(core);
 });
 
-test("the first answer of a deletion already names what a server has refused before", async () => {
+test("the first response of a deletion already names what a server has rejected before", async () => {
   const { core, server } = await accountsCore();
   for (const name of ["shop", "bank"]) {
     await core.post(`sys/namespaces/${name}`);
@@ -90,7 +90,7 @@ test("the first answer of a deletion already names what a server has refused bef
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
-test("who asks for leases of a namespace from above is told where they are", async () => {
+test("a request from an ancestor for a namespace's leases is told where they are", async () => {
   const { core } = await accountsCore();
   for (const name of ["shop", "shop/tills"]) await core.post(`sys/namespaces/${name}`);
   await core.post("shop/tills/sys/mounts/app", { type: "accounts" });

@@ -24,7 +24,7 @@ test("userpass is told when to lock its users out", async () => {
   assert.equal((await core.get("sys/auth/people/tune")).data.user_lockout_threshold, 3);
 });
 
-test("misspelt settings are refused, within objects too", async () => {
+test("misspelt settings are rejected, within objects too", async () => {
   const { core } = await mountsCore();
   const lockout = { user_lockout_config: { lockout_treshold: "2" } };
   const rejected = [

@@ -1,4 +1,4 @@
-// Compares the matcher with a slow reference implementation. `npm run policy-oracle` runs a million cases.
+// Compares the matcher with a slow reference implementation. `npm run compare -- policies` runs a million cases.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compare, disagrees } from "#test/policy-oracle/compare.ts";

@@ -99,7 +99,7 @@ test("a limit that is changed or made again counts from 0, and one that is writt
   assert.equal(await responded(core, "kv/a"), 2);
 });
 
-test("a refused client hears when to come back, and an admitted one what is left, if that is wanted", async () => {
+test("a rejected client hears when to come back, and an admitted one what is left, if that is wanted", async () => {
   const core = await withQuotas();
   await core.post(`${LIMITS}/kv`, { rate: 1, interval: 60, path: "kv/" });
   assert.deepEqual((await core.get("kv/a")).headers, {});
@@ -136,7 +136,7 @@ test("a limit for everybody counts all addresses together", async () => {
   }
 });
 
-test("a limit for entities counts people, wherever they are, and others by a rate of their own", async () => {
+test("a limit for entities counts users, wherever they are, and others by a rate of their own", async () => {
   const core = await withQuotas();
   const mount_accessor = core.thread.mounts.at("root", "auth/userpass/")?.accessor;
   const { data } = await core.post("identity/entity", { name: "ann" });
@@ -157,7 +157,7 @@ test("a limit for entities counts people, wherever they are, and others by a rat
   assert.equal(await responded(core, "kv/a", "10.0.0.2"), 2);
 });
 
-test("a limit follows its mount, and ends with it", async () => {
+test("a quota follows its mount, and is deleted with it", async () => {
   const core = await withQuotas();
   const { mounts, transactor } = core.thread;
   await core.post(`${LIMITS}/kv`, { rate: 3, interval: 60, path: "kv/b*" });
@@ -216,7 +216,7 @@ test("a login that does not name its role does not avoid the role's limit", asyn
   assert.deepEqual(statuses, [400, 400, 400, 429]);
 });
 
-test("refused requests are audited only if that is wanted", async () => {
+test("rejected requests are audited only if that is wanted", async () => {
   const rejections: string[] = [];
   const request: AuditLog["request"] = (_subject, { error }) => {
     if (error) rejections.push(String(error));
@@ -260,7 +260,7 @@ for (const [what, body, says] of [
   ["no heirs of the server", { rate: 1, inheritable: false }, /^all global quotas must be inheritable/],
   ["a block without end", { rate: 1, block_interval: "1000h" }, /^block_interval: expected 0 to 2592000/],
 ] as const) {
-  test(`a limit with ${what} is refused`, async () => {
+  test(`a limit with ${what} is rejected`, async () => {
     const core = await withQuotas();
     await core.post(`${LIMITS}/first`, { rate: 1000, path: "kv" });
     const { status, errors } = await core.post(`${LIMITS}/second`, body);

@@ -13,7 +13,7 @@ const aPath = (pattern: string, runsOn?: ServingNode) =>
     operations: { read: reads(() => undefined) },
   });
 
-test("a node answers itself where the path says so, and leaves all others to the leader", () => {
+test("a node serves node-local paths, and forwards all others to the leader", () => {
   const system = systemEngine([
     aPath("health", "asked"),
     aPath("mounts"),

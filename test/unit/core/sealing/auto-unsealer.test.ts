@@ -32,7 +32,7 @@ test("a peer that is away is waited for: told when it begins and once a minute, 
   assert.equal(guarded.said(/the node was unsealed automatically/), 1);
 });
 
-test("a node that has nothing to unseal waits in silence, until it is initialised or has joined", async () => {
+test("a node that has nothing to unseal waits in silence, until it is initialized or has joined", async () => {
   const guarded = await GuardedNode.fresh();
   await using unsealing = begin(guarded);
   await guarded.node.turns.during(unsealing.first);
@@ -41,7 +41,7 @@ test("a node that has nothing to unseal waits in silence, until it is initialise
   assert.deepEqual(guarded.node.logger.messages("warn"), []);
 });
 
-test("sealed by hand afterwards, it stays sealed", async () => {
+test("sealed manually afterwards, it stays sealed", async () => {
   const guarded = await GuardedNode.initialised();
   await using unsealing = begin(guarded);
   await guarded.until("it is unsealed", () => !unsealing.sealManager.isSealed);
@@ -50,7 +50,7 @@ test("sealed by hand afterwards, it stays sealed", async () => {
   assert.equal(unsealing.sealManager.isSealed, true);
 });
 
-test("unsealed by somebody else while it waits for its peer, and then sealed by hand, it stays sealed", async () => {
+test("a node that is unsealed otherwise while awaiting its peer, then sealed manually, stays sealed", async () => {
   const guarded = await GuardedNode.initialised();
   guarded.peer.isDown = true;
   await using unsealing = begin(guarded);

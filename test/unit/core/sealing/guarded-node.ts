@@ -1,4 +1,4 @@
-// A node that was initialised under a seal far away, and is sealed: for tests of those who look after the seal. Time is
+// A node that was initialized under a seal far away, and is sealed: for tests of those who look after the seal. Time is
 // the test's.
 import { initialize } from "#core/sealing/initialize.ts";
 import { SealManager } from "#core/sealing/seal-manager.ts";
@@ -31,7 +31,7 @@ export class GuardedNode {
     return guarded;
   }
 
-  /** Not initialised yet. */
+  /** Not initialized yet. */
   static async fresh(): Promise<GuardedNode> {
     return new GuardedNode(await TestNode.initialised());
   }
@@ -72,7 +72,7 @@ export class GuardedNode {
     return new SealManager({ ...this.dependencies, seal, migration, quiesce });
   }
 
-  /** With this seal or, without one, by people with shares. */
+  /** With this seal or, without one, by users with shares. */
   sealManagerFor(seal: Seal | undefined, migration: SealMigration): SealManager {
     return new SealManager({ ...this.dependencies, seal, migration, quiesce: async () => {} });
   }

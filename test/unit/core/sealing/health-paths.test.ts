@@ -60,7 +60,7 @@ test("a server with its data in memory is alone, and leads nobody", async () => 
   assert.deepEqual([await leads("inmem"), await leads("raft")].flat(), [false, false, true, true]);
 });
 
-test("a status is whatever a probe wants for a state, if it is one that an answer can have", async () => {
+test("a status is whatever a probe wants for a state, if it is one that a response can have", async () => {
   const sealed = aNode({ isSealed: () => true, cluster: () => undefined });
   for (const wanted of [200, 299, 503, 599]) {
     assert.equal((await read(sealed, "health", `sealedcode=${wanted}`)).status, wanted);
@@ -76,7 +76,7 @@ test("a status is whatever a probe wants for a state, if it is one that an answe
   }
 });
 
-test("a node that waits for the unseal keys of the cluster it joins is initialised and sealed, whoever asks", async () => {
+test("a joining node that awaits unseal keys reports initialized and sealed to every caller", async () => {
   const joining = aNode({
     isSealed: () => true,
     sealConfig: () => undefined,
@@ -125,7 +125,7 @@ test("a standby that cannot reach the active node is not well, whatever a probe 
   assert.equal(await statusOf(STANDBY, "standbycode=200"), 200);
 });
 
-test("a node that was never initialised says so", async () => {
+test("a node that was never initialized says so", async () => {
   const fresh = aNode({ isSealed: () => true, sealConfig: () => undefined, cluster: () => undefined });
   assert.equal((await read(fresh, "health")).status, 501);
   assert.deepEqual((await read(fresh, "init")).data, { initialized: false });

@@ -96,7 +96,7 @@ test("the limit of the cipher holds though rotation is switched off", async () =
   assert.equal(await termOf(core), 2);
 });
 
-test("a leader that begins anew counts on from what the one before may have done", async () => {
+test("a leader that begins again counts on from what the one before may have done", async () => {
   const first = await leading();
   first.counter.beginTerm(1, 5_000_000);
   await look(first);

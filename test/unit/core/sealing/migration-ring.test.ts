@@ -1,4 +1,4 @@
-// The root key moves through every kind of seal and back to shares, by the keys that people had from the beginning.
+// The root key moves through every kind of seal and back to shares, by the keys that users had from the beginning.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

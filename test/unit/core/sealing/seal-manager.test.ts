@@ -10,7 +10,7 @@ import { FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
 import { until } from "#test/until.ts";
 import { GuardedNode } from "./guarded-node.ts";
 
-test("who enters the last key while threads still let go of the old ones waits, and gets a node with keys", async () => {
+test("the last unseal key waits until threads have released the old keys, and then unseals", async () => {
   const guarded = await GuardedNode.initialised();
   const letGo = Promise.withResolvers<void>();
   const sealManager = guarded.sealManager(undefined, undefined, () => letGo.promise);
@@ -40,7 +40,7 @@ class SlowSeal extends FakeRemoteSeal {
   }
 }
 
-test("a seal that answers only after the node was sealed again does not unseal it", async () => {
+test("a seal that responds only after the node was sealed again does not unseal it", async () => {
   const guarded = await GuardedNode.initialised();
   const { status, keys, turns } = guarded.node;
   const seal = new SlowSeal(guarded.peer);

@@ -17,7 +17,7 @@ import { GuardedNode } from "./guarded-node.ts";
 const typeOf = ({ node }: GuardedNode) =>
   sealConfigRecord.decode(node.disk.store.get(SEAL_CONFIG_KEY)?.value ?? new Uint8Array(0)).type;
 
-/** A node whose configuration wants people with shares, and whose root key lies under the seal far away. */
+/** A node whose configuration wants users with shares, and whose root key lies under the seal far away. */
 async function onItsWayToShares() {
   const guarded = await GuardedNode.initialised();
   const migration = guarded.migration(undefined, guarded.seal);

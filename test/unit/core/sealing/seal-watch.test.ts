@@ -94,7 +94,7 @@ test("a health check that fails during a shutdown is not logged", async () => {
   assert.equal(guarded.said(/the seal is not available/), 0);
 });
 
-test("once the peer's key is rotated, the leader wraps the root key anew: under the new key it opens", async () => {
+test("once the peer's key is rotated, the leader wraps the root key again: under the new key it opens", async () => {
   await using stage = await watched();
   const { guarded, watch } = stage;
   await stage.looks(1);
@@ -143,7 +143,7 @@ test("the seal is lost: another one that is added wraps the root key, and unseal
   assert.equal(await unsealsByAdded(), undefined);
 });
 
-test("the peer was set up anew with another key: the root key is wrapped by that one", async () => {
+test("the peer was set up again with another key: the root key is wrapped by that one", async () => {
   await using stage = await watched();
   const { guarded } = stage;
   await stage.looks(1);
@@ -254,7 +254,7 @@ test("a restored root key keeps the copies of other sites until the next periodi
   assert.equal(copiesIn(wrapped(guarded)).length, 1);
 });
 
-test("it ends at once, in the middle of a wait", async () => {
+test("it stops immediately, even during a wait", async () => {
   const { guarded, watch, looks } = await watched();
   await looks(1);
   const nowMs = guarded.node.clock.monotonicMs();

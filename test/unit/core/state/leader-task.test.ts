@@ -37,7 +37,7 @@ test("it is done at once, then at its interval, and no more when leadership is l
   assert.equal(turns(), 2);
 });
 
-test("what fails is told and tried again; that the node is sealed is no failure", async () => {
+test("failures are logged and retried; a sealed node is not a failure", async () => {
   const { clock, logger, task, settle, turns } = aTask((turn) => {
     if (turn === 1) throw new Error("full");
     if (turn === 2) throw new VaultError("sealed", "Vault is sealed");

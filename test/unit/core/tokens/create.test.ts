@@ -70,7 +70,7 @@ const REJECTED: [string, object, string][] = [
   ["an alias", { entity_alias: "x" }, "'entity_alias' is only allowed in combination with token role"],
 ];
 
-test("what is refused, and how", async () => {
+test("invalid requests and their errors", async () => {
   const core = await withPolicies();
   for (const [what, body, error] of REJECTED) {
     const { status, errors } = await create(core, { policies: ["a"], ...body });
@@ -78,7 +78,7 @@ test("what is refused, and how", async () => {
   }
 });
 
-test("T13: durations that are none, or longer than any, are refused by their field's name, never repeated", async () => {
+test("T13: durations that are none, or longer than any, are rejected by their field's name, never repeated", async () => {
   const core = await withPolicies();
   for (const ttl of ["xyz", "9e99h", "2562048h", "1d2h"]) {
     for (const field of ["ttl", "period", "explicit_max_ttl"]) {
@@ -206,7 +206,7 @@ test("tokens of limited use and batch tokens beget nothing", async () => {
   assert.deepEqual((await create(core, {}, batch)).errors, ["batch tokens cannot create more tokens"]);
 });
 
-test("a root token that ends makes no root token without end", async () => {
+test("an expiring root token cannot create one that never expires", async () => {
   const core = await withPolicies();
   const ending = await childOf(core, { policies: ["root"], ttl: "1h" });
   assert.deepEqual((await create(core, {}, ending)).errors, [

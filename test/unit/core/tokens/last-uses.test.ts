@@ -49,7 +49,7 @@ test("a thousand uses are one write, five minutes after the first", async () => 
   uses.close();
 });
 
-test("a standby's earlier use changes nothing, and tokens that have ended are left out", async () => {
+test("a standby's earlier use changes nothing, and expired tokens are omitted", async () => {
   const { core, uses, name, lastUse } = await noted();
   const post = (uses: object) =>
     core.request({ method: "POST", path: `sys/${LAST_USES}`, body: { uses }, token: null, isFromNode: true });

@@ -65,7 +65,7 @@ test("a root token without end, which has no lease that was issued or could be r
   assert.ok(!("renewable" in data) && !("issue_time" in data));
 });
 
-test("the last second of a token is shown as one, since 0 would be for ever", async () => {
+test("the last second of a token is shown as one, since 0 would be forever", async () => {
   const core = await withPolicies();
   const token = await childOf(core, { policies: ["tok"], ttl: "5s" });
   core.clock.advanceMs(4500);
@@ -74,7 +74,7 @@ test("the last second of a token is shown as one, since 0 would be for ever", as
   assert.equal((await core.get("auth/token/lookup-self", token)).status, 403);
 });
 
-test("T1-T8: what is no token of ours is refused alike", async () => {
+test("T1-T8: what is no token of ours is rejected alike", async () => {
   const core = await withPolicies();
   const other = await withPolicies();
   const revoked = await childOf(core, { policies: ["tok"] });
@@ -154,7 +154,7 @@ test("a batch token is shown in whole seconds and has no accessor", async () => 
   assert.deepEqual((await core.post("auth/token/lookup", { token })).data, data);
 });
 
-test("a batch token ends with its parent, and does not come back with another of the same id", async () => {
+test("a batch token is revoked with its parent, and a new parent with the same ID does not revive it", async () => {
   const core = await withPolicies();
   const parent = await childOf(core, { policies: ["tok"], id: "mine" });
   const token = await childOf(core, { type: "batch" }, parent);

@@ -79,7 +79,7 @@ test("batch tokens end with their namespace, also when another gets its name", a
   }
 });
 
-test("nobody gets around the lock of a namespace by asking about his token without naming it", async () => {
+test("a token request that omits its namespace does not bypass the namespace's lock", async () => {
   const core = await twoTeams();
   const { client_token: token } = (await core.post("red/auth/token/create", { policies: ["all"] })).auth;
   await changeNamespace(core, "red/", { unlockKeyHash: "some" });
@@ -89,7 +89,7 @@ test("nobody gets around the lock of a namespace by asking about his token witho
   }
 });
 
-test("who knows a token of another team can do nothing with it from his own", async () => {
+test("another namespace's token cannot be managed from the caller's namespace", async () => {
   const core = await twoTeams();
   const tokenAt = async (at: string) =>
     (await core.post(`${at}auth/token/create`, { policies: ["all"], ttl: "1h" })).auth.client_token;

@@ -32,7 +32,7 @@ test("renewing gives what is asked, or what was granted last", async () => {
   }
 });
 
-test("the answer is the token's own, and a lookup tells of the renewal", async () => {
+test("the response is the token's own, and a lookup tells of the renewal", async () => {
   const core = await withPolicies();
   const token = await childOf(core, { policies: ["a"], ttl: "1h", meta: { x: "1" } });
   const { accessor } = await lookup(core, token);
@@ -56,7 +56,7 @@ test("by accessor, without telling the id; and by the token itself", async () =>
   assert.deepEqual([self.auth.client_token, self.auth.lease_duration], [token, 300]);
 });
 
-test("what cannot be renewed", async () => {
+test("tokens that cannot be renewed", async () => {
   const core = await withPolicies();
   const fixed = await childOf(core, { policies: ["a"], renewable: false, ttl: "1h" });
   const batch = await childOf(core, { policies: ["tok"], type: "batch" });
@@ -78,7 +78,7 @@ test("what cannot be renewed", async () => {
   assert.equal((await renew(core, fixed, { increment: "-10m" })).status, 400);
 });
 
-test("an explicit maximum counts from the issue, and ends renewals", async () => {
+test("an explicit maximum counts from issuance, and limits renewals", async () => {
   const core = await withPolicies();
   const token = await childOf(core, { policies: ["a"], ttl: "30m", explicit_max_ttl: "1h" });
   core.clock.advanceSeconds(1500);
@@ -92,7 +92,7 @@ test("an explicit maximum counts from the issue, and ends renewals", async () =>
   assert.deepEqual([late.status, late.errors], [400, ["past the max TTL, cannot renew"]]);
 });
 
-test("CVE-2021-32923: no renewal within the last second lives for ever", async () => {
+test("CVE-2021-32923: no renewal within the last second lives forever", async () => {
   const core = await withPolicies();
   for (let left = 1; left <= 1000; left += 37) {
     const token = await childOf(core, { policies: ["a"], ttl: "5s", explicit_max_ttl: "5s" });
@@ -106,7 +106,7 @@ test("CVE-2021-32923: no renewal within the last second lives for ever", async (
   }
 });
 
-test("a periodic token is renewed for ever, for its period whatever is asked", async () => {
+test("a periodic token is renewed forever, for its period whatever is asked", async () => {
   const core = await withPolicies();
   const token = await childOf(core, { policies: ["a"], period: "24h" });
   for (let day = 0; day < 60; day++) {

@@ -7,7 +7,7 @@ import { childOf } from "./stage/child-of.ts";
 import { isGood, revoke, revokeCore, tokenRecords } from "./stage/revoke-core.ts";
 import { aTree, wideTree } from "./stage/token-trees.ts";
 
-test("a large tree is shut at once and goes as a job; the answer waits for it", async () => {
+test("a large tree is shut at once and goes as a job; the response waits for it", async () => {
   const core = await revokeCore();
   const before = tokenRecords(core);
   const { root, all } = await wideTree(core, 250);
@@ -32,7 +32,7 @@ test("a chain of a thousand goes too", async () => {
   await core.stopLeaderTasks();
 });
 
-test("when the tree outlives the answer's patience, the answer says that it goes on", async () => {
+test("when the tree outlives the response's patience, the response says that it goes on", async () => {
   const core = await revokeCore();
   const { root } = await wideTree(core, 250);
   const { status, warnings } = await revoke(core, root);

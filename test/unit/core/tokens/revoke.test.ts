@@ -40,7 +40,7 @@ test("by itself and by accessor", async () => {
   assert.equal((await core.get("auth/token/lookup-self", other)).status, 403);
 });
 
-test("what is missing is named", async () => {
+test("a missing field is named", async () => {
   const core = await revokeCore();
   const cases: [string, object, string][] = [
     ["revoke", {}, "missing token ID"],

@@ -35,7 +35,7 @@ test("a role's life", async () => {
   assert.equal((await core.get("auth/token/roles/r")).status, 404);
 });
 
-test("what is given changes, the rest stays, and nothing can be taken back too", async () => {
+test("given fields change, omitted fields stay, and a field can be cleared", async () => {
   const core = await roleCore();
   const everything = {
     allowed_policies: ["a", "B"],
@@ -118,7 +118,7 @@ const REJECTED: [object, RegExp][] = [
   [{ allowed_policies: [" ROOT"] }, /^cannot assign policy "root"$/],
 ];
 
-test("what a role cannot say", async () => {
+test("invalid role settings", async () => {
   const core = await roleCore();
   for (const [body, error] of REJECTED) {
     const { status, errors } = await putRole(core, "r", body);

@@ -21,7 +21,7 @@ const tidied = async (core: TestCore): Promise<void> => {
   await core.stopLeaderTasks();
 };
 
-test("tidy answers at once, and is one job however often it is asked for", async () => {
+test("tidy returns immediately, and repeated requests share one job", async () => {
   const core = await revokeCore();
   const first = await core.post("auth/token/tidy");
   assert.deepEqual([first.status, first.warnings], [202, [STARTED]]);

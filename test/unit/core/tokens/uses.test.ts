@@ -101,7 +101,7 @@ test("a write that conflicts is tried again without another use", async () => {
   assert.equal((await self(core, token)).data.num_uses, 1);
 });
 
-test("if the last request does not come back, the sweeper ends the token", async () => {
+test("if the last request never finishes, the sweeper revokes the token", async () => {
   let core = await withPolicies();
   const token = await childOf(core, { policies: ["tok"], num_uses: 1, period: "24h" });
   core.consensus.intercept((proposal) => {

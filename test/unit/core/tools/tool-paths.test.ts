@@ -39,7 +39,7 @@ for (const [what, body] of Object.entries({
   "an empty name of a hash": { input: "", algorithm: "" },
   "an unknown format": { input: "", format: "binary" },
 })) {
-  test(`hashing with ${what} is refused`, async () => {
+  test(`hashing with ${what} is rejected`, async () => {
     const { status, data } = await (await withTools()).post("sys/tools/hash", body);
     assert.deepEqual([status, data], [400, undefined]);
   });
@@ -62,7 +62,7 @@ test("random bytes come in the number, form and from the source that was asked f
   assert.deepEqual(warnings, ["no seal/entropy augmentation available, using platform entropy source"]);
 });
 
-test("no two answers are the same", async () => {
+test("no two responses are the same", async () => {
   const core = await withTools();
   const seen = new Set<string>();
   for (let at = 0; at < 200; at++) seen.add((await core.post("sys/tools/random/16")).data?.random_bytes);
@@ -84,7 +84,7 @@ for (const [path, body] of [
   ["/elsewhere", {}],
   ["/platform/x", {}],
 ] as const) {
-  test(`X8: random${path} with ${JSON.stringify(body)} is refused`, async () => {
+  test(`X8: random${path} with ${JSON.stringify(body)} is rejected`, async () => {
     const { status, data } = await (await withTools()).post(`sys/tools/random${path}`, body);
     assert.deepEqual([status, data], [400, undefined]);
   });

@@ -8,7 +8,7 @@ import { wrapped, wrappingCore } from "./wrapping-core.ts";
 
 const INVALID = [400, ["wrapping token is not valid or does not exist"]];
 
-test("a wrapped answer shows where and when it was made, and is given out once", async () => {
+test("a wrapped response shows where and when it was made, and is given out once", async () => {
   const core = await wrappingCore();
   const { body } = await core.request({ method: "GET", path: "kv/a", wrapTtlSeconds: 60 });
   const { wrap_info: wrap, ...rest } = body;
@@ -20,7 +20,7 @@ test("a wrapped answer shows where and when it was made, and is given out once",
   assert.deepEqual([again.status, again.errors], INVALID);
 });
 
-test("T14: of a hundred requests that unwrap at once on two threads, one gets the answer", async () => {
+test("T14: of a hundred requests that unwrap at once on two threads, one gets the response", async () => {
   const core = await wrappingCore();
   const { token } = await wrapped(core);
   const threads = [core, core.anotherThread()];
@@ -52,7 +52,7 @@ test("a wrapped login keeps its token from the one who carries it", async () => 
   assert.equal((await core.post("auth/token/lookup", { token: opened.auth.client_token })).status, 200);
 });
 
-test("a lookup tells who wrapped an answer, also after somebody else has wrapped it anew", async () => {
+test("a lookup names who wrapped a response, even after another caller rewraps it", async () => {
   const core = await wrappingCore();
   const { auth } = await core.post("auth/staff/login/ada", {}, null);
   core.policies.set("default", { "kv/a": ["read"], "sys/wrapping/unwrap": ["update"] });
@@ -65,7 +65,7 @@ test("a lookup tells who wrapped an answer, also after somebody else has wrapped
   assert.equal(wrapped_by, "staff-ada");
 });
 
-test("a wrapping token is good for nothing else, and ends unread with its time", async () => {
+test("a wrapping token allows nothing else, and expires if unread", async () => {
   const core = await wrappingCore();
   const [spent, late] = [await wrapped(core), await wrapped(core)];
   assert.equal((await core.get("kv/a", spent.token)).status, 403);
@@ -74,7 +74,7 @@ test("a wrapping token is good for nothing else, and ends unread with its time",
   assert.deepEqual((await core.post("sys/wrapping/unwrap", { token: late.token })).errors, INVALID[1]);
 });
 
-test("a lookup needs no token and takes nothing; a rewrap keeps path and time and ends the old token", async () => {
+test("a lookup needs no token and consumes nothing; a rewrap keeps path and TTL and revokes the old token", async () => {
   const core = await wrappingCore();
   const { token, creation_time } = await wrapped(core, 90);
   const seen = await core.post("sys/wrapping/lookup", { token }, null);
@@ -99,7 +99,7 @@ test("data of the caller's own are wrapped only when the request says for how lo
   assert.deepEqual((await core.post("sys/wrapping/unwrap", { token })).data, own.body);
 });
 
-test("refusals, empty answers and help are not wrapped", async () => {
+test("rejections, empty responses and help are not wrapped", async () => {
   const core = await wrappingCore();
   const ask = (method: "GET" | "POST" | "DELETE" | "LIST", path: string, body = {}) =>
     core.request({ method, path, body, wrapTtlSeconds: 60 });
@@ -120,7 +120,7 @@ test("refusals, empty answers and help are not wrapped", async () => {
   );
 });
 
-test("what is known of a deleted secret is wrapped, and keeps its status", async () => {
+test("a deleted secret's metadata is wrapped, and keeps its status", async () => {
   const core = await wrappingCore();
   await core.post("kv2/data/a", { data: { pass: "s3cret" } });
   await core.delete("kv2/data/a");
@@ -152,7 +152,7 @@ test("in the form of a JWT the token is signed with the published key, and unwra
   assert.deepEqual((await core.post("sys/wrapping/unwrap", {}, token)).data, { pass: "s3cret" });
 });
 
-test("a wrapped answer outlives a restart", async () => {
+test("a wrapped response outlives a restart", async () => {
   const core = await wrappingCore();
   const { token } = await wrapped(core);
   const { data } = await core.get("cubbyhole/response", token);

@@ -54,7 +54,7 @@ test("revoking a role's prefix covers leases that spell the role in another case
   await stopped(alicloud);
 });
 
-test("a user has his policies, and nothing is left of him after his lease", async () => {
+test("a user has the role's policies, and is fully deleted with the lease", async () => {
   const alicloud = await core();
   alicloud.startLeaderTasks();
   const role = { remote_policies: [READ], inline_policies: JSON.stringify(INLINE), ttl: "1h" };

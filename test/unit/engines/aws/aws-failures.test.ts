@@ -119,7 +119,7 @@ test("a user is not left behind when AWS is away after the first call", async ()
   await stopped(core);
 });
 
-test("a user whose lease ends before all of IAM knows him is deleted when it does", async () => {
+test("a user revoked before IAM has propagated it is deleted afterward", async () => {
   const cloud = new FailingAws();
   const core = await started(cloud, "2s");
   assert.equal((await core.get("aws/creds/web")).status, 200);
@@ -140,7 +140,7 @@ test("a key that IAM lists although it is gone saves no user", async () => {
   await stopped(core);
 });
 
-test("a user is made although IAM hears of him a little late", async () => {
+test("a user is created although IAM propagates it late", async () => {
   const cloud = new FailingAws();
   const core = await started(cloud);
   cloud.isLate = true;

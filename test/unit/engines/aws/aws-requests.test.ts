@@ -90,7 +90,7 @@ test("a tag without a value is sent as one", async () => {
   assert.equal(created?.has("Path"), false);
 });
 
-test("an endpoint that is no address of a web server is refused by its name", async () => {
+test("an endpoint that is no address of a web server is rejected by its name", async () => {
   const core = await aCore({ engines: [awsEngine], mounts: [{ path: "aws/", type: "aws" }] });
   for (const endpoint of ["ftp://iam.example.org", "iam example org"]) {
     const { status, errors } = await core.post("aws/config/root", { iam_endpoint: endpoint });

@@ -1,4 +1,4 @@
-// Users, sessions and access keys, with moto as an AWS that checks signatures and rights.
+// Users, sessions and access keys, with moto as an AWS that checks signatures and permissions.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
@@ -152,7 +152,7 @@ describe("aws", { skip: motoMissing() }, () => {
     }
   });
 
-  test("the engine's own key is replaced, and the old one ends a little later", async () => {
+  test("the engine's key is rotated, and the old one is deleted shortly afterward", async () => {
     await moto.iam("CreateUser", { UserName: "engine" });
     await moto.iam("AttachUserPolicy", { UserName: "engine", PolicyArn: ALL });
     const first = await moto.newKey("engine");
@@ -206,7 +206,7 @@ describe("aws", { skip: motoMissing() }, () => {
     await stopped(core);
   });
 
-  test("a static role of nobody is refused, and nothing is left of it", async () => {
+  test("a static role of nobody is rejected, and nothing is left of it", async () => {
     const core = await awsCore(moto);
     const { errors } = await core.post("aws/static-roles/x", { username: "nobody", rotation_period: "1h" });
     assert.match(errors[0] ?? "", /NoSuchEntity/);

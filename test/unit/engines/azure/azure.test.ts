@@ -178,7 +178,7 @@ test("no credentials live longer than their role and Azure allow", async () => {
   await stopped(core);
 });
 
-test("what is revoked before all of Azure knows it ends when it does", async () => {
+test("a credential revoked before Azure has propagated it is deleted afterward", async () => {
   const { core, directory } = await configured();
   core.startLeaderTasks();
   await core.post("azure/roles/app", { application_object_id: "own" });
@@ -203,7 +203,7 @@ test("what is revoked before all of Azure knows it ends when it does", async () 
   await stopped(core);
 });
 
-test("what Azure does not know is refused when a role is written", async () => {
+test("a role that names an unknown Azure object is rejected", async () => {
   const { core } = await configured();
   const rejections: Record<string, Record<string, unknown>> = {
     "no role found": { azure_roles: [{ role_name: "None", scope: "/subscriptions/sub" }] },
@@ -220,7 +220,7 @@ test("what Azure does not know is refused when a role is written", async () => {
   assert.equal((await core.get("azure/creds/wrong")).status, 400);
 });
 
-test("the engine's own secret is replaced, and the one that was given ends", async () => {
+test("the engine's secret is rotated, and the original is deleted", async () => {
   const { core, directory } = await configured();
   const own = directory.applications.get("own");
   core.startLeaderTasks();

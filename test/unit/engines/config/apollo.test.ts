@@ -62,7 +62,7 @@ test("a signed client gets its settings, and 304 until they change", async () =>
   assert.equal((await ask(core, `configs/${PLACE}`, { query: { releaseKey } })).status, 200);
 });
 
-test("who signs nothing, or with another secret, or at another time, gets nothing", async () => {
+test("a request that is unsigned, or signed with another secret or time, gets nothing", async () => {
   const core = await aShopWithKey();
   await release(core, PLACE, { timeout: 30 });
   for (const asking of [{ secret: "" }, { secret: "another" }, { skewMs: -61_000 }, { skewMs: 61_000 }]) {
@@ -192,7 +192,7 @@ test("a poll without news waits for all that the namespace inherits, and for its
   ]);
 });
 
-test("a poll that names no namespace is refused", async () => {
+test("a poll that names no namespace is rejected", async () => {
   const core = await aShopWithKey();
   for (const notifications of ["", "[]", "{}", "[1]", "[null]", '[{"namespaceName":1}]', "x"]) {
     const query = { appId: "shop", cluster: "default", notifications };

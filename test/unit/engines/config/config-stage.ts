@@ -51,7 +51,7 @@ export async function read(core: TestCore, place: string, query: Readonly<Record
   return (await core.request({ method: "GET", path: `config/data/${place}`, query })).data?.data;
 }
 
-/** A token with these rights below the mount and elsewhere. */
+/** A token with these permissions below the mount and elsewhere. */
 export async function tokenFor(core: TestCore, ...policies: readonly string[]): Promise<string> {
   const { auth } = await core.post("auth/token/create", { policies, no_default_policy: true });
   return auth.client_token;

@@ -1,4 +1,4 @@
-// Clients of an application have the policies that somebody gave them. Who writes applications gives no more than they have.
+// An application's clients get its policies. Its author cannot grant more than their own access.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";

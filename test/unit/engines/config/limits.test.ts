@@ -4,7 +4,7 @@ import { aShop, succeed } from "./config-stage.ts";
 
 const PLACE = "shop/default/application";
 
-test("what is too much is refused by the name of the field and the limit", async () => {
+test("oversized input is rejected with its field and limit", async () => {
   const core = await aShop();
   const many = Object.fromEntries(Array.from({ length: 10_001 }, (_, at) => [`item${at}`, ""]));
   const cases: [string, object, string][] = [
@@ -39,7 +39,7 @@ test("a namespace of 10,000 items and 512 KiB is written, released and read", as
   assert.deepEqual(data.data, items);
 });
 
-test("text that its format does not allow is refused with the place of the mistake", async () => {
+test("text that its format does not allow is rejected with the place of the mistake", async () => {
   const core = await aShop();
   const cases: [string, string, RegExp][] = [
     ["a.json", '{\n  "a" "secret"\n}', /^content: not valid JSON at line 2, column 7$/],

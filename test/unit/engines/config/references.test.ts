@@ -34,7 +34,7 @@ test("references become fields of secrets of both versions of kv", async () => {
   assert.equal((await read(core, PLACE, { resolve: "false" })).password, REFERENCE);
 });
 
-test("a reader without rights to a secret is told which reference it is, and no value", async () => {
+test("a reader without permissions to a secret is told which reference it is, and no value", async () => {
   const core = await aShopWithSecret({ policies: { shop: { "config/data/shop/*": ["read"] } } });
   await release(core, PLACE, { plain: "visible", password: REFERENCE });
   const { status, errors, data } = await core.get(`config/data/${PLACE}`, await tokenFor(core, "shop"));
@@ -56,7 +56,7 @@ test("a reference that leads nowhere is named", async () => {
   }
 });
 
-test("settings that refer to one another end with a refusal", async () => {
+test("settings that refer to one another end with a rejection", async () => {
   const core = await aShopWithSecret();
   await release(core, PLACE, { self: `\${secret:config/data/${PLACE}#data}` });
   const { status, errors } = await core.get(`config/data/${PLACE}`);
@@ -90,7 +90,7 @@ test("the key of the settings changes when a secret behind them does", async () 
   assert.notEqual(await key(), before);
 });
 
-test("what a read would make anew is no secret to refer to", async () => {
+test("a dynamic secret cannot be referenced", async () => {
   const core = await aShopWithSecret();
   await release(core, PLACE, { token: "${secret:auth/token/lookup-self#id}" });
   const { status, errors } = await core.get(`config/data/${PLACE}`);

@@ -123,14 +123,14 @@ test("an empty list of instances does not release to all", async () => {
   assert.equal(await read(core, PLACE), undefined);
 });
 
-test("a change for another revision of the draft is refused", async () => {
+test("a change for another revision of the draft is rejected", async () => {
   const core = await aShop();
   await succeed(core, `items/${PLACE}/a`, { value: "1", cas: 0 });
   const { status, errors } = await core.post(`config/items/${PLACE}/b`, { value: "2", cas: 0 });
   assert.deepEqual([status, errors], [400, ["cas: the draft is at revision 1: another user has changed it"]]);
 });
 
-test("a deleted namespace leaves nothing behind, and a new one of its name begins anew", async () => {
+test("a deleted namespace leaves nothing behind, and a new one of its name begins again", async () => {
   const core = await aShop();
   for (const value of ["one", "two"]) await release(core, PLACE, { value });
   const content = () => core.store.allKeys("logical/").filter((key) => key.includes("/content/"));

@@ -19,7 +19,7 @@ async function configured(): Promise<TestCore> {
   return core;
 }
 
-test("a token has its role's rights until its lease ends", async () => {
+test("a token has its role's permissions until its lease expires", async () => {
   const core = await configured();
   const role = {
     consul_policies: "reader",
@@ -53,7 +53,7 @@ test("settings that are not given stay, however the address was written", async 
   await stopped(core);
 });
 
-test("rights that Consul does not know are named, and leave no token behind", async () => {
+test("permissions that Consul does not know are named, and leave no token behind", async () => {
   const core = await configured();
   for (const [role, said] of [
     [{ consul_policies: "none" }, /returned 500: No such ACL policy with name "none"$/],
@@ -67,7 +67,7 @@ test("rights that Consul does not know are named, and leave no token behind", as
   await stopped(core);
 });
 
-test("a token whose creation got no answer is deleted", async () => {
+test("a token whose creation got no response is deleted", async () => {
   const core = await configured();
   await core.post("consul/roles/web", { consul_policies: "reader" });
   server.losesResponse = true;

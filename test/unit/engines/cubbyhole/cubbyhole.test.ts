@@ -39,7 +39,7 @@ test("names are listed folder by folder and deleted one by one", async () => {
   assert.deepEqual((await core.list("cubbyhole")).data.keys, ["d/"]);
 });
 
-test("what a token kept goes with the token", async () => {
+test("a token's data is deleted with the token", async () => {
   const core = await withCubbyholes();
   const token = await aToken(core);
   await core.post("cubbyhole/a", { x: 1 }, token);

@@ -1,4 +1,4 @@
-// Role sets, static and impersonated accounts, with a fake that verifies signatures and refuses policies that are out of date.
+// Role sets, static and impersonated accounts, with a fake that verifies signatures and rejects policies that are out of date.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EgressError, type EgressExchangeRequest } from "#sdk/logical/egress.ts";
@@ -33,7 +33,7 @@ test("a role set has an account with its roles, gives tokens of it, and leaves n
   await asTimePasses(core, 1, () => !iam.accounts.has(first.service_account_email));
   assert.deepEqual(iam.rolesOf(first.service_account_email), {});
 
-  // While the old account ends, another change is refused with 503, which clients send again.
+  // While the old account ends, another change is rejected with 503, which clients send again.
   await asTimePasses(core, 0, async () => (await core.delete("gcp/roleset/web")).status === 204);
   assert.deepEqual([...iam.accounts], [COFFER, ROBOT]);
   assert.equal((await core.get("gcp/roleset/web")).status, 404);
@@ -108,7 +108,7 @@ test("a key of an account that exists lives as long as its lease", async () => {
   await stopped(core);
 });
 
-test("a key that is revoked before all of Google Cloud knows it ends when it does", async () => {
+test("a key revoked before Google Cloud has propagated it is deleted afterward", async () => {
   const core = await configured();
   core.startLeaderTasks();
   const account = { service_account_email: ROBOT, secret_type: "service_account_key" };
@@ -124,7 +124,7 @@ test("a key that is revoked before all of Google Cloud knows it ends when it doe
   await stopped(core);
 });
 
-test("a role set whose account was deleted by hand can be deleted too", async () => {
+test("a role set whose account was deleted manually can be deleted too", async () => {
   const core = await configured();
   const roleset = { project: "web", bindings: PUBLISHER, secret_type: "service_account_key" };
   assert.equal((await slowly(core, "gcp/roleset/web", roleset)).status, 204);
@@ -133,7 +133,7 @@ test("a role set whose account was deleted by hand can be deleted too", async ()
   assert.equal(status, 204, errors.join());
 });
 
-test("a role set whose making was broken off by an outage is made when that ends", async () => {
+test("a role set whose creation an outage interrupted is completed afterward", async () => {
   const way = standIn(ORIGINS, iam.address);
   let isAway = false;
   const exchange = async (request: EgressExchangeRequest) => {
@@ -158,7 +158,7 @@ test("a role set whose making was broken off by an outage is made when that ends
   await stopped(core);
 });
 
-test("a scope that there is none of is refused at once", async () => {
+test("a scope that there is none of is rejected at once", async () => {
   const core = await configured();
   const account = { service_account_email: ROBOT, token_scopes: "nonsense" };
   assert.equal((await core.post("gcp/static-account/robot", account)).status, 204);
@@ -223,7 +223,7 @@ test("identity tokens take the place of the key, and a key that of identity toke
   assert.equal((await core.post("gcp/config", { credentials, identity_token_audience: "" })).status, 204);
 });
 
-test("what cannot be is refused with its reason", async () => {
+test("invalid input is rejected with the reason", async () => {
   const core = await configured();
   const rejections: [path: string, sent: Record<string, unknown>, reason: RegExp][] = [
     ["roleset/a", { project: "web", token_scopes: SCOPE }, /bindings are required/],
@@ -254,7 +254,7 @@ test("what cannot be is refused with its reason", async () => {
   assert.equal((await core.get("gcp/roleset/a")).status, 404);
 });
 
-test("the engine's own key is replaced, though the account may not look up itself, and the one that was given ends", async () => {
+test("the engine's key is rotated and the original deleted, although the account may not look itself up", async () => {
   const core = await configured();
   core.startLeaderTasks();
   const [given] = [...iam.keys].filter(([, { account }]) => account === COFFER).at(-1) ?? [];

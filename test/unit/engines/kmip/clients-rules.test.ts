@@ -67,7 +67,7 @@ test("Locate honours Offset Items in every version: Percona's client pages until
   assert.equal(new Set(pages.flat()).size, 3);
 });
 
-test("an answer to 1.0 has no field of a later version, and one connection may mix versions", async () => {
+test("a response to 1.0 has no field of a later version, and one connection may mix versions", async () => {
   const client = await aClient();
   const key = await aKey(client);
   await ask(client, "activate", [id(key)], 0);
@@ -171,7 +171,7 @@ test("in a batch, the object of Create, Register or a Locate with one hit is tha
   assert.ok(registered !== undefined && registered === read);
 });
 
-test("the halves of a key pair have no attributes in their Key Value: Veeam refuses those", async () => {
+test("the halves of a key pair have no attributes in their Key Value: Veeam rejects those", async () => {
   const client = await aClient();
   const made = await ask(client, "createKeyPair", [
     item.structure("commonTemplateAttribute", number("Cryptographic Length", 2048)),

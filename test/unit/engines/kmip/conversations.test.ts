@@ -45,7 +45,7 @@ for (const name of CLIENTS) {
     for (const { title, request, response } of recorded(name)) {
       const received = decodeItem(await send(client, translated(request, given)));
       const results = findAll(received, "batchItem");
-      // Also what other servers have refused.
+      // Also what other servers have rejected.
       for (const result of results)
         assert.equal(numberOf(result, "resultStatus"), 0, `${title}: ${textOf(result, "resultMessage")}`);
       assert.equal(results.length, readRequest(request).operations.length, title);

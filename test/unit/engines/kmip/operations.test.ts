@@ -165,7 +165,7 @@ test("a key whose uses its client limits does not encrypt, since nobody counts t
   await assert.rejects(ask(client, "encrypt", content), /Usage Limits/);
 });
 
-test("what was encrypted opens with its tag alone, in the versions that have a field for it and before", async () => {
+test("ciphertext decrypts only with its tag, in versions with and without a tag field", async () => {
   const client = await aClient();
   const key = await aKey(client);
   await ask(client, "activate", [id(key)]);

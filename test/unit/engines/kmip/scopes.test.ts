@@ -21,7 +21,7 @@ test("roles of a scope share its keys and differ in what they may do; other scop
   assert.equal((await ask(stranger, "locate", [])).items.length, 0);
 });
 
-test("rights are added and taken away one by one, or all at once", async () => {
+test("permissions are added and taken away one by one, or all at once", async () => {
   const core = await aKmipCore();
   const role = "kmip/scope/storage/role/r";
   const rights = async (change: Record<string, unknown>) => {
@@ -58,7 +58,7 @@ test("rights are added and taken away one by one, or all at once", async () => {
   assert.equal((await core.post(role, { operation_none: true, operation_get: true })).status, 400);
 });
 
-test("a revoked certificate lets nobody in any more, whoever else knows its number", async () => {
+test("a revoked certificate is denied, even if its serial number is known elsewhere", async () => {
   const client = await aClient();
   const { core } = client;
   const [serial] = (await done(core.list(`${ROLE}/credential`))).keys ?? [];

@@ -55,7 +55,7 @@ test("a wildcard over one room of version 2 opens no other", async () => {
   assert.equal((await core.post("secret/delete/a", { versions: [1] }, token)).status, 204);
 });
 
-test("CVE-2025-4166, CVE-2025-52893: a value that is refused is in no answer and no log line", async () => {
+test("CVE-2025-4166, CVE-2025-52893: a value that is rejected is in no response and no log line", async () => {
   const core = await withKv();
   const bodies = [
     { data: "canary-1" },
@@ -89,7 +89,7 @@ test("J9: numbers that no double holds come back as they were, after a patch too
   assert.ok(text.includes('{"n":9007199254740993,"e":1e400,"z":-0,"f":0.1000,"more":1}'), text);
 });
 
-test("J7: members called like those of every object change no rights and no other object", async () => {
+test("J7: members called like those of every object change no permissions and no other object", async () => {
   const core = await withKv();
   const data = JSON.parse(
     '{"__proto__":{"policies":["root"],"isRoot":true},"constructor":{"prototype":{"x":1}}}',

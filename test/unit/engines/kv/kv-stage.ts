@@ -11,7 +11,7 @@ export function withKv(more: CoreOptions = {}): Promise<TestCore> {
   return aCore({ engines: [kvEngine], mounts, ...more });
 }
 
-/** Seconds after the start of the clock, in the format of answers. */
+/** Seconds after the start of the clock, in the format of responses. */
 export function at(seconds: number): string {
   return new Date(START_MS + seconds * 1000).toISOString().replace(".000Z", "Z");
 }

@@ -42,7 +42,7 @@ test("values come back as the bytes that went in, whatever their members are cal
     assert.ok(text.includes(`${JSON.stringify(name)}:{ "n": 9007199254740993, "n": 1e400 }`), text);
 });
 
-// The member of the secret that sets a lease duration, and the lease duration of the answer.
+// The member of the secret that sets a lease duration, and the lease duration of the response.
 const leases: [object, number][] = [
   [{ ttl: "30m" }, 1800],
   [{ lease: "10s" }, 10],
@@ -116,7 +116,7 @@ test("paths that another engine gives a meaning are secrets like others", async 
   }
 });
 
-test("options that kv does not have are refused", () => {
+test("options that kv does not have are rejected", () => {
   for (const version of ["3", "0", "v2", "02"])
     assert.match(kvEngine.checkOptions?.({ version }) ?? "", /"1" or "2"/);
   for (const options of [{}, { version: "1" }, { version: "2" }]) {

@@ -20,7 +20,7 @@ test("a secret is written and read back with what is known of it", async () => {
   assert.equal(read.body.lease_duration, 0);
 });
 
-test("what was never written is not found", async () => {
+test("a secret that was never written is not found", async () => {
   const core = await withKv();
   const { status, body } = await core.get("secret/data/nope");
   assert.deepEqual([status, body], [404, { errors: [] }]);
@@ -88,7 +88,7 @@ function expectedObject(field: string): string {
 }
 
 for (const [what, body, message] of rejectedWrites) {
-  test(`a write with ${what} is refused and writes nothing`, async () => {
+  test(`a write with ${what} is rejected and writes nothing`, async () => {
     const core = await withKv();
     const { status, errors } = await core.post("secret/data/a", body as never);
     assert.deepEqual([status, errors], [400, [message]]);
@@ -142,7 +142,7 @@ for (const where of ["secret/config", "secret/metadata/a"]) {
   });
 }
 
-test("a deleted version answers 404 with what is known of it, and can be undeleted", async () => {
+test("a deleted version returns 404 with what is known of it, and can be undeleted", async () => {
   const core = await withKv();
   await core.post("secret/data/a", { data: { x: 1 } });
   core.clock.advanceSeconds(1);
@@ -177,7 +177,7 @@ test("versions are deleted by number; those that are not there are passed over",
   }
 });
 
-test("a destroyed version is gone for good and its bytes are in no record", async () => {
+test("a destroyed version is gone permanently and its bytes are in no record", async () => {
   const core = await withKv();
   for (const x of ["first", "second"]) await core.post("secret/data/a", { data: { x } });
   for (const asked of [1, 2]) {

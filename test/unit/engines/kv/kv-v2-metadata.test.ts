@@ -208,7 +208,7 @@ const rejected: [string, unknown, RegExp][] = [
   ["a list for the map", ["a=b"], /expected an object/],
 ];
 for (const [what, custom_metadata, reason] of rejected) {
-  test(`custom metadata with ${what} is refused`, async () => {
+  test(`custom metadata with ${what} is rejected`, async () => {
     const core = await withKv();
     const { status, errors } = await core.post("secret/metadata/a", { custom_metadata });
     assert.equal(status, 400);
@@ -218,7 +218,7 @@ for (const [what, custom_metadata, reason] of rejected) {
   });
 }
 
-test("a number of versions that cannot be kept is refused by its limit", async () => {
+test("a number of versions that cannot be kept is rejected by its limit", async () => {
   const core = await withKv();
   for (const max_versions of [-1, 4097, 2 ** 32]) {
     for (const path of ["secret/config", "secret/metadata/a"]) {
@@ -236,7 +236,7 @@ const badSettings: [string, object, string][] = [
   ["delete_version_after", { delete_version_after: "-1s" }, "cannot provide negative value"],
 ];
 for (const [field, body, reason] of badSettings) {
-  test(`a key's ${field} of ${JSON.stringify(body)} is refused by name`, async () => {
+  test(`a key's ${field} of ${JSON.stringify(body)} is rejected by name`, async () => {
     const core = await withKv();
     const message = `Field validation failed: error converting input for field "${field}": ${reason}`;
     assert.deepEqual((await core.post("secret/metadata/a", body as never)).errors, [message]);
@@ -290,7 +290,7 @@ test("a key is told that it cannot lift what its mount requires", async () => {
   assert.equal(lifted.status, 204);
 });
 
-test("deleting metadata removes every record of the key, and numbering starts anew", async () => {
+test("deleting metadata removes every record of the key, and numbering starts again", async () => {
   const core = await withKv();
   for (const x of [1, 2, 3]) await core.post("secret/data/a", { data: { x, pad: "p".repeat(x * 3000) } });
   assert.equal((await core.delete("secret/metadata/a")).status, 204);

@@ -79,7 +79,7 @@ test("the roots of version 2's paths name no secret", async () => {
   assert.deepEqual(core.store.allKeys("logical/"), []);
 });
 
-test("who lists data/ learns that names are elsewhere", async () => {
+test("listing data/ says where the names are", async () => {
   const core = await withKv();
   for (const path of ["secret/data", "secret/data/a"]) {
     const { status, warnings } = await core.list(path);
@@ -88,7 +88,7 @@ test("who lists data/ learns that names are elsewhere", async () => {
   }
 });
 
-test("operations that a path does not have are refused", async () => {
+test("operations that a path does not have are rejected", async () => {
   const core = await withKv();
   for (const path of ["secret/delete/a", "secret/undelete/a", "secret/destroy/a"]) {
     assert.equal((await core.get(path)).status, 405);

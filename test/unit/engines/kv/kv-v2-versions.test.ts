@@ -19,7 +19,7 @@ async function keptVersions(core: TestCore): Promise<number[]> {
   return numbers;
 }
 
-test("ten versions are kept, and the oldest goes for good", async () => {
+test("ten versions are kept, and the oldest goes permanently", async () => {
   const core = await withKv();
   await writeTimes(core, 11);
   assert.deepEqual(await keptVersions(core), [2, 3, 4, 5, 6, 7, 8, 9, 10, 11]);

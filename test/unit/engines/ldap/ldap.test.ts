@@ -1,4 +1,4 @@
-// Accounts of a real directory: made on demand, with passwords that change by themselves, and lent.
+// Accounts in a real directory: dynamic, rotated and checked out.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { ldapSecretsEngine } from "#engines/ldap/ldap-secrets-engine.ts";
@@ -60,7 +60,7 @@ describe("ldap", { skip: slapdMissing() }, () => {
     return core;
   }
 
-  test("an account logs in with its password until its lease ends", async () => {
+  test("an account logs in with its password until its lease expires", async () => {
     const core = await configured();
     assert.equal((await core.post("ldap/role/team/web", { ...ROLE, default_ttl: "1h" })).status, 204);
     const { body } = await core.get("ldap/creds/team/web");
@@ -73,9 +73,9 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await stopped(core);
   });
 
-  test("an account ends with its lease, whatever the directory says of its groups", async () => {
+  test("an account is deleted with its lease, whatever the directory says of its groups", async () => {
     const core = await configured();
-    // Somebody has taken it out of the group before, and a group may not lose its last member.
+    // It was already removed from the group, and a group may not lose its last member.
     for (const member of [DN, `uid=robot,${PEOPLE}`]) {
       const leave = `dn: cn=crew,${PEOPLE}\nchangetype: modify\ndelete: member\nmember: ${member}\n\n`;
       await core.post("ldap/role/crew", { ...ROLE, deletion_ldif: leave + ROLE.deletion_ldif });
@@ -88,7 +88,7 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await stopped(core);
   });
 
-  test("an account ends with its lease, although its role makes accounts elsewhere by now", async () => {
+  test("an account is deleted with its lease, although its role now creates accounts elsewhere", async () => {
     const core = await configured();
     await core.post("ldap/role/nomad", ROLE);
     const { body } = await core.get("ldap/creds/nomad");
@@ -118,7 +118,7 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await stopped(core);
   });
 
-  test("what a directory has changed without an answer is known all the same", async () => {
+  test("a change that the directory made without responding is still detected", async () => {
     await using way = await LossyWay.to(slapd.url);
     for (const ways of [[way.url], [way.url, slapd.url]]) {
       const core = await configured(ways);
@@ -137,7 +137,7 @@ describe("ldap", { skip: slapdMissing() }, () => {
     }
   });
 
-  test("who may change the address does not get the stored password sent there", async () => {
+  test("changing the address does not send the stored password there", async () => {
     const core = await configured();
     for (const changes of [{ url: `ldap://127.0.0.2,${slapd.url}` }, { rotation_url: "ldap://127.0.0.3" }]) {
       const { errors } = await core.post("ldap/config", changes);
@@ -244,7 +244,7 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await stopped(core);
   });
 
-  test("a library lends each account to one borrower, whose password ends with the loan", async () => {
+  test("a library lends each account to one borrower, and rotates its password at check-in", async () => {
     const core = await configured();
     const library = { service_account_names: ["shared1", "shared2"], ttl: "1h", max_ttl: "2h" };
     assert.equal((await core.post("ldap/library/ops", library)).status, 204);
@@ -351,7 +351,7 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await stopped(core);
   });
 
-  test("only the borrower returns an account, or whoever may manage the library", async () => {
+  test("only the borrower or a library manager checks an account in", async () => {
     const core = await configured();
     await core.post("ldap/library/own", { service_account_names: "shared1" });
     await core.post("ldap/library/own/check-out");

@@ -13,7 +13,7 @@ function read(ldif: string): unknown {
   );
 }
 
-test("entries have folded lines, comments, bytes in base64, and Windows' ends of lines", () => {
+test("entries may have folded lines, comments, base64 and Windows line endings", () => {
   const ldif = [
     "version: 1",
     "# a person",
@@ -60,7 +60,7 @@ test("changes of an entry are steps, the last one with its hyphen or without", (
   }
 });
 
-test("what cannot be done is refused with its line, and without its value", () => {
+test("an invalid entry is rejected with its line, and without its value", () => {
   for (const [ldif, message] of [
     ["", "there is no entry"],
     ["cn: secret", "line 1: missing 'dn:'"],

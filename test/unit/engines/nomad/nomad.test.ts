@@ -19,7 +19,7 @@ async function configured(): Promise<TestCore> {
   return core;
 }
 
-test("a token has its role's rights until its lease ends", async () => {
+test("a token has its role's permissions until its lease expires", async () => {
   const core = await configured();
   await core.post("nomad/config/lease", { ttl: "1h", max_ttl: "2h" });
   const name = "a-role-whose-name-is-longer-than-that-of-a-token-may-be-in-old-versions";
@@ -38,7 +38,7 @@ test("a token has its role's rights until its lease ends", async () => {
   await stopped(core);
 });
 
-test("a list of tokens that ends in its middle is no empty one: the token stays until it is deleted", async () => {
+test("a truncated token list does not count as empty: the token stays until it is deleted", async () => {
   const core = await configured();
   await core.post("nomad/role/web", { policies: "reader" });
   const { body } = await core.get("nomad/creds/web");
@@ -51,7 +51,7 @@ test("a list of tokens that ends in its middle is no empty one: the token stays 
   await stopped(core);
 });
 
-test("a token whose creation got no answer is deleted", async () => {
+test("a token whose creation got no response is deleted", async () => {
   const core = await configured();
   await core.post("nomad/role/web", { policies: "reader" });
   server.losesResponse = true;

@@ -23,7 +23,7 @@ async function connected({ url }: RabbitMq, config: object = {}): Promise<TestCo
   return core;
 }
 
-test("a user may do what his role says, and ends with his lease", { skip }, async () => {
+test("a user has the role's permissions, and is deleted with the lease", { skip }, async () => {
   assert.ok(server);
   const core = await connected(server);
   core.startLeaderTasks();
@@ -54,7 +54,7 @@ test("a user may do what his role says, and ends with his lease", { skip }, asyn
   await stopped(core);
 });
 
-test("a user without his rights is taken back", { skip }, async () => {
+test("a user whose permissions cannot be set is deleted", { skip }, async () => {
   assert.ok(server);
   const core = await connected(server);
   await core.post("rabbitmq/roles/lost", { vhosts: { none: RIGHTS } });
@@ -64,7 +64,7 @@ test("a user without his rights is taken back", { skip }, async () => {
   assert.deepEqual(await server.users(), ["guest"]);
 });
 
-test("a template that names somebody else changes nothing about him", { skip }, async () => {
+test("a template that names an existing user does not change that user", { skip }, async () => {
   assert.ok(server);
   const core = await connected(server, { username_template: "guest" });
   await core.post("rabbitmq/roles/web", { tags: "monitoring" });
@@ -87,7 +87,7 @@ test("settings with which nobody gets in are not stored", { skip }, async () => 
   assert.match((await core.get("rabbitmq/creds/web")).errors[0] ?? "", /config\/connection is missing/);
 });
 
-test("a right that is misspelt is refused, since it would be none", async () => {
+test("a right that is misspelt is rejected, since it would be none", async () => {
   const core = await engineCore(rabbitmqEngine);
   const { errors } = await core.post("rabbitmq/roles/web", { vhosts: { "/": { wirte: ".*" } } });
   assert.deepEqual(errors, ['vhosts: "wirte" is not one of configure, write, read']);

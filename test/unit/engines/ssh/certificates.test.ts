@@ -126,7 +126,7 @@ test("a role that names only a default user signs for that user alone", async ()
   assert.match(other.errors[0] ?? "", /bob.* is not allowed by the role/);
 });
 
-test("a key copied from a terminal may have its line breaks; two keys are refused", async () => {
+test("a key copied from a terminal may have its line breaks; two keys are rejected", async () => {
   const core = await withRole();
   const public_key = USER_KEY.replaceAll(/(.{30})/g, "$1\r\n");
   const { data } = await core.post("ssh/sign/web", { public_key });
@@ -144,7 +144,7 @@ test("the users of a role may come from a file with one name on each line", asyn
   assert.match((await sign("root")).errors.join(), /allowed_users = \[ann, ben\]/);
 });
 
-test("refusals name the parameter and the role's rule", async () => {
+test("rejections name the parameter and the role's rule", async () => {
   const core = await withRole({ max_ttl: "2h", allowed_critical_options: "force-command" });
   for (const [body, expected] of [
     [{ public_key: "" }, /missing public_key/],

@@ -19,7 +19,7 @@ const ROLE = {
   default_extensions_template: true,
 };
 
-/** Signs as somebody whose entity has this metadata. */
+/** Signs as a user whose entity has this metadata. */
 async function signer(metadata: object, more: object = {}) {
   const users = { ada: {} };
   const core = await identityCore(users, {
@@ -35,7 +35,7 @@ async function signer(metadata: object, more: object = {}) {
     core.post("ssh/sign/own", { public_key: USER_KEY, ...body } as never, auth.client_token);
 }
 
-test("people get certificates for their own users", { skip: sshKeygen.skip }, async () => {
+test("users get certificates for their own users", { skip: sshKeygen.skip }, async () => {
   const sign = await signer({ login: "ada" });
   const { data } = await sign();
   assert.match(await describeCertificate(data.signed_key), /Principals: \s+ada\s+Critical/);

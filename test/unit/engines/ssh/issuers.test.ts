@@ -117,7 +117,7 @@ test("a key that is imported again is the same issuer, and names are unique", as
   assert.equal((await core.list("ssh/issuers")).data.keys.length, 1);
 });
 
-test("a public key of another private key is refused", async () => {
+test("a public key of another private key is rejected", async () => {
   const core = await withSsh();
   const { errors } = await core.post("ssh/config/ca", { private_key: ISSUER_SECRET, public_key: USER_KEY });
   assert.deepEqual(errors, ["public_key does not belong to private_key"]);

@@ -36,7 +36,7 @@ test("the helper sees that it reaches the server", async () => {
   assert.deepEqual((await verify(core, "verify-echo-request")).data, { message: "verify-echo-response" });
 });
 
-test("refusals name the role's rule", async () => {
+test("rejections name the role's rule", async () => {
   const core = await withPasswords();
   for (const [body, expected] of [
     [{}, /missing ip/],
@@ -61,7 +61,7 @@ test("lookup finds the roles of an address, and those of every address", async (
   assert.equal((await core.get("ssh/config/zeroaddress")).status, 404);
 });
 
-test("a password ends with the mount's default TTL", async () => {
+test("a password expires after the mount's default TTL", async () => {
   const core = await withPasswords();
   const { data, body } = await core.post("ssh/creds/hosts", { ip: "10.1.2.3" });
   core.clock.advanceSeconds((body as { lease_duration: number }).lease_duration);

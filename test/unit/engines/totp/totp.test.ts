@@ -159,7 +159,7 @@ test("keys are accepted as services print them", async () => {
   }
 });
 
-test("refusals name the parameter and its rule", async () => {
+test("rejections name the parameter and its rule", async () => {
   const core = await withTotp();
   const generate = { generate: true, issuer: "Example", account_name: "me" };
   for (const [body, expected] of [

@@ -53,7 +53,7 @@ test("a node that does not lead rotates nothing; the next leader does it at once
   await next.stopLeaderTasks();
 });
 
-test("hundreds of keys that are due rotate one proposal each; a rotation by hand starts the period anew", async () => {
+test("hundreds of keys that are due rotate one proposal each; a rotation manually starts the period again", async () => {
   const core = await withTransit();
   const names = Array.from({ length: 150 }, (_, at) => `k${String(at).padStart(3, "0")}`);
   for (const name of names) await made(core, name, { auto_rotate_period: "1h" });

@@ -1,4 +1,4 @@
-// Bad inputs (X…): each is refused with 400 and a message that tells an attacker nothing, and the server keeps
+// Bad inputs (X…): each is rejected with 400 and a message that tells an attacker nothing, and the server keeps
 // running.
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -62,7 +62,7 @@ function damaged(good: string): Record<string, unknown> {
 }
 
 for (const type of [...SYMMETRIC, "rsa-2048"]) {
-  test(`X1: every bad ciphertext of ${type} gets one answer, for itself, in a batch and when rewrapped`, async () => {
+  test(`X1: every bad ciphertext of ${type} gets one response, for itself, in a batch and when rewrapped`, async () => {
     const core = await withKey({ type });
     await core.post("transit/keys/k/rotate");
     const good = await encrypted(core, "a message of some length");
@@ -94,7 +94,7 @@ test("X1: any change of any byte of a ciphertext is noticed", async () => {
   }
 });
 
-test("X2: a version below the minimum is refused, until the minimum is lowered again", async () => {
+test("X2: a version below the minimum is rejected, until the minimum is lowered again", async () => {
   const core = await withKey();
   const old = await encrypted(core, "old");
   await core.post("transit/keys/k/rotate");
@@ -118,7 +118,7 @@ test("X3: no caller chooses a nonce", async () => {
   assert.deepEqual(await rejection(core, "encrypt/k", { plaintext: b64("m"), nonce }), rejected);
 });
 
-test("X4: a derived key without a context is refused, and so is an empty one", async () => {
+test("X4: a derived key without a context is rejected, and so is an empty one", async () => {
   const core = await withKey({ derived: true });
   const ciphertext = await encrypted(core, "m", { context: b64("c") });
   for (const more of [{}, { context: "" }, { context: null }]) {
@@ -184,7 +184,7 @@ test("X7: a batch of 100,000 is worked through, and others are served meanwhile"
   assert.ok(served > 50, `${served} requests were served meanwhile`);
 });
 
-test("X8: random bytes have a limit, which the refusal names", async () => {
+test("X8: random bytes have a limit, which the rejection names", async () => {
   const core = await withTransit();
   for (const bytes of [2 ** 31, 2 ** 40, 0, -1]) {
     const { status, errors } = await rejection(core, "random", { bytes });

@@ -139,7 +139,7 @@ test("rotated keys read all their versions, rewrap to the newest and encrypt und
   assert.equal((await core.post("transit/keys/k/config", { min_decryption_version: 10 })).status, 400);
 });
 
-test("what is encrypted on one thread is decrypted on another, and after a restart", async () => {
+test("ciphertext from one thread decrypts on another, and after a restart", async () => {
   const core = await withKey();
   const other = core.anotherThread();
   assert.equal(await decrypted(other, await encrypted(core, "m")), "m");
@@ -180,7 +180,7 @@ test("a key is made by its first use, for callers who may create, unless that is
   assert.equal((await core.get("transit/keys/more")).status, 404);
 });
 
-test("who may update but not create makes no key by encrypting; who may do both does", async () => {
+test("encrypting creates a key only if the caller has both create and update", async () => {
   const policies = {
     uses: { "transit/encrypt/*": ["update"] },
     makes: { "transit/encrypt/*": ["create", "update"] },
@@ -195,7 +195,7 @@ test("who may update but not create makes no key by encrypting; who may do both 
   assert.equal((await core.post("transit/encrypt/k", body, user)).status, 200);
 });
 
-test("a batch answers item by item, and its status says whether all, some or none failed", async () => {
+test("a batch has a result per item, and its status says whether all, some or none failed", async () => {
   const core = await withKey();
   const good = await encrypted(core, "m");
   const items = [
@@ -260,7 +260,7 @@ test("RSA by PKCS #1 v1.5, for programs that know no other padding", async () =>
   const item = { plaintext: b64("in a batch"), ...asked };
   const { data } = await core.post("transit/encrypt/k", { batch_input: [item] });
   assert.equal(await decrypted(core, data.batch_results[0].ciphertext, asked), "in a batch");
-  // With bad padding there is no error, by which an attacker could learn: the answer is random.
+  // With bad padding there is no error, by which an attacker could learn: the response is random.
   assert.notEqual(await decrypted(core, await encrypted(core, "secret"), asked), "secret");
   const errorOf = async (text: object) => (await core.post("transit/encrypt/k", text as never)).errors.join();
   assert.match(await errorOf({ plaintext: b64("a"), padding_scheme: "x" }), /unknown padding scheme: x/);

@@ -117,7 +117,7 @@ test("a caught error, a log line or a shown key never holds key material", async
   }
 });
 
-/** All answers about a key, except exports and backups. */
+/** All responses about a key, except exports and backups. */
 async function everyQuietResponse(core: TestCore, name: string): Promise<string> {
   const responses: unknown[] = [await core.get(`transit/keys/${name}`), await core.list("transit/keys")];
   const body = { plaintext: "%", input: "%", ciphertext: "%", signature: "%", hmac: "%" };

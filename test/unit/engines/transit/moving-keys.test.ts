@@ -90,7 +90,7 @@ for (const [name, oaepHash] of Object.entries(OAEP_HASHES)) {
   });
 }
 
-test("all that is wrong with a wrapped key gets one answer", async () => {
+test("every invalid wrapped key gets the same response", async () => {
   const core = await withTransit();
   const good = Buffer.from(await wrapped(core, randomBytes(32)), "base64");
   const flipped = (at: number) => Buffer.from(good.map((byte, index) => (index === at ? byte ^ 1 : byte)));
@@ -113,7 +113,7 @@ test("all that is wrong with a wrapped key gets one answer", async () => {
   assert.equal((await core.get("transit/keys/k")).status, 404);
 });
 
-test("a key of the wrong type, size or curve is refused", async () => {
+test("a key of the wrong type, size or curve is rejected", async () => {
   const core = await withTransit();
   for (const [type, key] of [
     ["aes256-gcm96", randomBytes(31)],
@@ -207,7 +207,7 @@ test("OpenBao's numbers of types are told from Vault's: theirs of xchacha20 is t
   assert.equal(await typeOf({ type: 10, key_size: 32 }), "hmac");
 });
 
-test("a backup that was tampered with is refused, without a word of what is in it", async () => {
+test("a backup that was tampered with is rejected, without a word of what is in it", async () => {
   const core = await withKey({ exportable: true, allow_plaintext_backup: true });
   const { data } = await core.get("transit/backup/k");
   const json = JSON.parse(Buffer.from(data?.backup, "base64").toString());

@@ -123,7 +123,7 @@ test("Ed25519 signs as RFC 8032 says; a derived key has a key pair for each cont
   assert.deepEqual(other.data, { valid: false });
 });
 
-test("Ed25519 refuses the variants that sign a digest or a context", async () => {
+test("Ed25519 rejects the variants that sign a digest or a context", async () => {
   const core = await withTransit();
   await made(core, "k", { type: "ed25519" });
   const signature = await signed(core, "k", { input });

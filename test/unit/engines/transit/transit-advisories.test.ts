@@ -89,7 +89,7 @@ test("CVE-2023-4680: thousands of encryptions of one message never share a nonce
   assert.equal(nonces.size, 5000);
 });
 
-test("CVE-2026-55776: no key type with any set of options ends in a fault of the server", async () => {
+test("CVE-2026-55776: no key type with any set of options causes an internal error", async () => {
   const core = await withTransit();
   const options = ["derived", "convergent_encryption", "exportable", "allow_plaintext_backup"];
   const quick = ALL_TYPES.filter((type) => !/rsa-[34]/.test(type));

@@ -15,7 +15,7 @@ export async function withKey(settings: object = {}, more: CoreOptions = {}): Pr
   return core;
 }
 
-/** Makes a key and fails when that is refused. */
+/** Makes a key and fails when that is rejected. */
 export async function made(core: TestCore, name: string, settings: object = {}): Promise<void> {
   const { status, errors } = await core.post(`transit/keys/${name}`, settings as never);
   if (status !== 200) throw new Error(`no key ${name}: ${errors.join()}`);

@@ -83,7 +83,7 @@ for (const [fault, isRepeatable, attempts] of [
   ["throttled", false, 3],
 ] as const) {
   const kind = isRepeatable ? "may be sent twice" : "must not be executed twice";
-  test(`a call that ${kind} is sent ${attempts} times when the service answers: ${fault}`, async () => {
+  test(`a call that ${kind} is sent ${attempts} times when the service responds: ${fault}`, async () => {
     aws.fault = fault;
     const context = cloudContext();
     const account = new CloudAccount(

@@ -7,7 +7,7 @@ import { EgressError } from "#sdk/logical/egress.ts";
 
 const rejection = (status: number) => new ServiceRejection("the machine", { status, code: "", said: "" });
 
-test("a machine that cannot answer now is asked again later, one that refuses is not", async () => {
+test("a machine that cannot respond now is asked again later, one that rejects is not", async () => {
   const failures = [
     [new EgressError("unreachable", "no route"), EgressError],
     [rejection(503), EgressError],

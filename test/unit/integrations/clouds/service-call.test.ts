@@ -46,7 +46,7 @@ test("a service that needs more time than a client waits is not asked in vain", 
   assert.equal((await called({ status: 429, headers: { "retry-after": "120" } })).calls, 1);
 });
 
-test("a service with another clock is asked again when it refuses, and not when it may have done it", async () => {
+test("a service with another clock is asked again when it rejects, and not when it may have done it", async () => {
   const headers = { date: new Date(NOW_MS + 600_000).toUTCString() };
   assert.equal((await called({ status: 403, headers })).calls, 2);
   assert.equal((await called({ status: 500, headers })).calls, 1);

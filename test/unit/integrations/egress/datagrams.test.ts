@@ -8,7 +8,7 @@ import { EgressError } from "#sdk/logical/egress.ts";
 
 const question = { message: new Uint8Array(20), timeoutMs: 5000, isResponse: () => true };
 
-test("a network without a way to the server is the answer, and no error of the process", async (t) => {
+test("a network without a way to the server is the response, and no error of the process", async (t) => {
   // As Node has it: the callback gets the error, and there is no other event.
   t.mock.method(Socket.prototype, "connect", (...[, , told]: unknown[]) =>
     process.nextTick(told as (error: Error) => void, new Error("connect ENETUNREACH 2001:db8::1:1812")),
@@ -22,7 +22,7 @@ test("a network without a way to the server is the answer, and no error of the p
   });
 });
 
-test("a name with several addresses: the first that answers counts", async () => {
+test("a name with several addresses: the first that responds counts", async () => {
   const server = createSocket("udp4");
   server.on("message", (_, { address, port }) => server.send("yes", port, address));
   const silent = createSocket("udp4");

@@ -45,7 +45,7 @@ const failsAs = (failure: TokenFailure, message: RegExp) => (error: unknown) => 
   return true;
 };
 
-test("a module that hangs is killed at the deadline, with those who wait behind it, and begins anew", async () => {
+test("a module that hangs is killed at the deadline, with those who wait behind it, and begins again", async () => {
   const { find, notes } = standIn({ responseMs: 100 });
   assert.deepEqual(await find("any"), []);
   const waiting = [find("hangs"), find("any")];
@@ -79,7 +79,7 @@ test("a wrong PIN is sent once, whatever is tried again, in a new process too", 
   await assert.rejects(find("any", "wrong"), rejected);
   assert.deepEqual(notes("logins"), ["wrong"]);
   assert.deepEqual(await find("any"), []);
-  // Whoever has no right PIN gets nothing from the session that another has opened.
+  // A caller with a wrong PIN cannot use another caller's session.
   await assert.rejects(find("any", "guess"), rejected);
   assert.deepEqual(await find("any"), []);
   assert.deepEqual(notes("logins"), ["wrong", "right", "guess", "right"]);
@@ -96,7 +96,7 @@ test("a module gets the vendor's variables, but neither the server's nor its mal
   assert.doesNotMatch(environment, /VAULT_TOKEN|LD_PRELOAD/);
 });
 
-test("an idle module's process ends, and begins again", async () => {
+test("an idle module's process exits, and restarts", async () => {
   const { find, notes } = standIn({ idleMs: 1 });
   await find("any");
   const [pid = ""] = notes("starts");

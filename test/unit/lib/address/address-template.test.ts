@@ -65,7 +65,7 @@ describe("a template finds", () => {
   }
 });
 
-describe("a template is refused that", () => {
+describe("a template is rejected that", () => {
   const cases: readonly (readonly [string, RegExp])[] = [
     ["{{ GetPrivateIP", /not closed/],
     ["{{ }}", /empty step/],

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { isLoopbackHost, overlap, parseHostPort } from "#lib/address/host-port.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 
-test("what is read is written the same", () => {
+test("decoding and encoding round-trip", () => {
   for (const text of [
     "127.0.0.1:8200",
     "[::1]:8200",
@@ -24,7 +24,7 @@ test("a missing port is taken from the caller, if it has one", () => {
   assert.equal(typeof parseHostPort("node1"), "string");
 });
 
-test("nonsense is refused with a reason", () => {
+test("nonsense is rejected with a reason", () => {
   const nonsense = [
     "::1",
     "::1:8200",

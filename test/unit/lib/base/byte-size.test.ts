@@ -39,7 +39,7 @@ const rejected: [string | number, string][] = [
   ["1".repeat(10_000), "syntax"],
 ];
 for (const [value, fault] of rejected) {
-  test(`${JSON.stringify(value).slice(0, 30)} is refused: ${fault}`, () => {
+  test(`${JSON.stringify(value).slice(0, 30)} is rejected: ${fault}`, () => {
     assert.equal(parseByteSize(value), fault);
     assert.ok(describeByteSizeFault(fault as "syntax").length > 5);
   });

@@ -23,7 +23,7 @@ test("it holds what a Map holds, in the same order, however much came and went",
   assert.deepEqual([map.size, map.entries()], [0, []]);
 });
 
-test("what is gone does not wait for a full collection", () => {
+test("removed entries do not wait for a full garbage collection", () => {
   const map = new ChurnMap<number, number[]>();
   const fill = (from: number, to: number): void => {
     for (let at = from; at < to; at++) {

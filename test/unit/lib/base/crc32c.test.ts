@@ -36,7 +36,7 @@ test("every length, start and alignment agrees with the bitwise definition", () 
   }
 });
 
-test("a range outside the bytes is refused, not read as zeros", () => {
+test("a range outside the bytes is rejected, not read as zeros", () => {
   assert.throws(() => crc32c(new Uint8Array(8), 0, 9), RangeError);
   assert.throws(() => crc32c(new Uint8Array(8), -1, 4), RangeError);
 });

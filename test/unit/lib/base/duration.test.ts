@@ -83,7 +83,7 @@ describe("a duration in seconds", () => {
     [`${"1h".repeat(100_000)}`, "syntax"],
   ];
   for (const [value, fault] of rejected) {
-    test(`${JSON.stringify(value).slice(0, 40)} is refused: ${fault}`, () => {
+    test(`${JSON.stringify(value).slice(0, 40)} is rejected: ${fault}`, () => {
       assert.equal(parseDurationSeconds(value), fault);
       assert.equal(parseDurationMs(value), fault);
     });
@@ -104,7 +104,7 @@ test("every fault can be told without the value", () => {
 });
 
 describe("a duration is shown as Go shows it", () => {
-  // Taken from Go's time package's documentation and behaviour.
+  // Taken from Go's time package's documentation and behavior.
   const shown: [milliseconds: number, long: string, short: string][] = [
     [0, "0s", "0s"],
     [0.000001, "1ns", "1ns"],
@@ -130,7 +130,7 @@ describe("a duration is shown as Go shows it", () => {
     });
   }
 
-  test("what is shown reads back as it was", () => {
+  test("formatted values parse back unchanged", () => {
     for (let ms = 1; ms < 1e12; ms = ms * 3 + 1) {
       assert.equal(parseDurationMs(formatDuration(ms)), ms);
       assert.equal(parseDurationMs(formatDurationShort(ms)), ms);

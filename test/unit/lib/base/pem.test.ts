@@ -18,7 +18,7 @@ const certificate = sample("node.crt");
 const key = sample("node.key");
 const both = certificate + key;
 
-/** The same two blocks as people save them. */
+/** The same two blocks as users save them. */
 const savedForms: Record<string, string | Uint8Array> = {
   "joined without a line end between them": certificate.trimEnd() + key,
   "with Windows line ends": both.replaceAll("\n", "\r\n"),
@@ -60,7 +60,7 @@ test("encrypted keys keep the lines that say how", () => {
   assert.equal(inspectCertificatePair({ ...pair, passphrase: utf8("horse") }), "mismatch");
 });
 
-test("what is no PEM, or not whole, is named", () => {
+test("invalid or truncated PEM is named", () => {
   assert.equal(pemFault("junk"), "contains no PEM block");
   assert.equal(pemFault(certificate + key.slice(0, -40)), "contains a corrupt PEM block, number 2 of 2");
   assert.equal(pemFault(certificate.replace("MII", "M*I")), "contains a corrupt PEM block, number 1 of 1");
@@ -72,7 +72,7 @@ test("a text without a readable block stays as it is, so that OpenSSL does not t
   assert.equal(cleanPem(utf8("junk")), "junk");
 });
 
-test("where one key or certificate is asked for, two are refused", () => {
+test("where one key or certificate is asked for, two are rejected", () => {
   assert.throws(() => AsymmetricKey.ofSecretPem(key + sample("other.key")), TypeError);
   assert.throws(() => AsymmetricKey.ofPublicPem(both), TypeError);
   assert.ok(AsymmetricKey.ofSecretPem(both).isPrivate);
@@ -87,7 +87,7 @@ test("all public keys of a text count, and no private one", () => {
   assert.equal(readPublicKeys(`${first}${second?.slice(0, -40)}`), undefined);
 });
 
-test("a certificate is found among its issuers, and two of equal rank are refused", async () => {
+test("a certificate is found among its issuers, and two of equal rank are rejected", async () => {
   const root = await TestAuthority.root();
   const below = await root.intermediate("CN=below");
   const [ann, ben] = await Promise.all(["CN=ann", "CN=ben"].map((subject) => below.issue({ subject })));

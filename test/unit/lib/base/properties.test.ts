@@ -37,7 +37,7 @@ test("comments belong to the item below them", () => {
   assert.deepEqual([first?.comment, second?.comment], ["seconds\nat most 60", ""]);
 });
 
-test("what is written is read again", () => {
+test("encoding and decoding round-trip", () => {
   const values = { "a b": " x", "#c": "=:#", "d=e:f": "1\\2\n3\t4\r\f", g: "", ü: "ü " };
   assert.deepEqual(valuesIn(writeProperties(values)), values);
 });

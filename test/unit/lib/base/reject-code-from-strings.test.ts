@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 
-/** In a process of its own: it is for good. @returns what `expression` gives there, as JSON */
+/** In a process of its own: it is permanently. @returns what `expression` gives there, as JSON */
 function afterRejection(expression: string): unknown {
   const script = `import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
     rejectCodeFromStrings();

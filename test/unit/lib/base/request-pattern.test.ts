@@ -22,7 +22,7 @@ describe("rules for requests to a web API", () => {
     assert.ok(allowsRequest({ methods: [], paths: [] }, asks("DELETE", "/any/thing")));
   });
 
-  it("refuse all else", () => {
+  it("reject all else", () => {
     assert.ok(!allowsRequest(rules, asks("DELETE", "/user")));
     for (const path of ["/users", "/user/keys", "/repos/a/b/issues", "/search", "/User"])
       assert.ok(!allowsRequest(rules, asks("GET", path)), path);
@@ -40,7 +40,7 @@ describe("rules for requests to a web API", () => {
     assert.ok(allowsRequest(rules, asks("GET", "/search/@scope%2fname")), "as npm sends it");
   });
 
-  it("ask a person when any server may read the path as named", () => {
+  it("ask a user when any server may read the path as named", () => {
     const approve = ["POST /repos/*/merges", "/keys"];
     for (const path of [
       "/repos/a/merges",

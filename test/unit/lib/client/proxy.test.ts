@@ -51,7 +51,7 @@ test("this machine is reached directly, unless the proxy is for every request", 
   assert.equal(proxyFor(parseServerAddress("unix:///run/vault.sock"), { http: proxy }), undefined);
 });
 
-test("each scheme has its proxy; an address without a scheme is http, one that cannot be used is refused", () => {
+test("each scheme has its proxy; an address without a scheme is http, one that cannot be used is rejected", () => {
   const secure = parseServerAddress("https://vault.example");
   assert.equal(proxyFor(secure, { http: proxy }), undefined);
   assert.equal(proxyFor(secure, { https: "proxy.example:3128" }), proxy);

@@ -13,7 +13,7 @@ test("a standby's redirect to the leader is followed to the same path", () => {
   assert.equal(redirection?.target, target);
 });
 
-test("answers that are no redirects are left alone", () => {
+test("responses that are not redirects are unchanged", () => {
   assert.equal(ask(undefined), undefined);
   assert.equal(ask(`https://node1:8200${target}`, 200), undefined);
   assert.equal(ask(`https://node1:8200${target}`, 304), undefined);
@@ -24,7 +24,7 @@ test("on the same host the path may change", () => {
   assert.equal(ask("https://node2:8200/v1/other")?.target, "/v1/other");
 });
 
-test("https to http, another path on another host, and other schemes are refused", () => {
+test("https to http, another path on another host, and other schemes are rejected", () => {
   assert.throws(() => ask(`http://node1:8200${target}`), /protocol downgrade/);
   assert.throws(() => ask("https://evil:8200/v1/secret/data/a"), /another path on another host/);
   assert.throws(() => ask("//evil/v1/x"), /rejected/);

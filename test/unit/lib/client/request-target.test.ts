@@ -26,6 +26,6 @@ test("a query is appended and encoded", () => {
   );
 });
 
-test("half a surrogate pair in a path is refused", () => {
+test("half a surrogate pair in a path is rejected", () => {
   assert.throws(() => requestTarget("", "a\ud800"), TypeError);
 });

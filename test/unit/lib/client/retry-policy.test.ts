@@ -25,7 +25,7 @@ test("a write is sent again only when it was certainly not executed", () => {
   assert.ok(waitBeforeRetry(read, noResponse(false), 0) !== undefined);
 });
 
-test("429 is a request to wait only when it says how long; a standby's health is an answer", () => {
+test("429 is a request to wait only when it says how long; a standby's health is a response", () => {
   assert.equal(waitBeforeRetry(read, responded(429), 0), undefined);
   assert.equal(waitBeforeRetry(write, responded(429, "2"), 0), 2000);
 });

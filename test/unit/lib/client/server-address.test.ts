@@ -31,7 +31,7 @@ test("a unix socket is plain HTTP to localhost", () => {
   assert.equal(originOf(address), "http://localhost");
 });
 
-test("what is no address is refused with what to write instead, and no password is repeated", () => {
+test("an invalid address is rejected with the right syntax, without repeating a password", () => {
   const rejected: [string, RegExp][] = [
     ["127.0.0.1:8200", /write it as https:\/\/host:port/],
     ["", /is not an address/],

@@ -47,7 +47,7 @@ test("a read carries token, namespace and the mark of official clients, and retu
   assert.equal(request?.headers["x-vault-mfa"], "m1:1, m2:2");
 });
 
-test("a bare body, as sys/health answers, is the data", async () => {
+test("a bare body, as from sys/health, is the data", async () => {
   await using vault = await FakeVault.start(() => ({ json: { initialized: true, version: "1.21.4" } }));
   using client = clientOf(vault);
   assert.deepEqual((await client.read("sys/health"))?.data, { initialized: true, version: "1.21.4" });
@@ -60,7 +60,7 @@ test("without a token no token header is sent", async () => {
   assert.equal(vault.requests[0]?.headers["x-vault-token"], undefined);
 });
 
-test("a token that no header can hold is refused without being repeated", async () => {
+test("a token that no header can hold is rejected without being repeated", async () => {
   await using vault = await FakeVault.start(() => ({ json: {} }));
   for (const token of ["s.a\r\nX-Evil: 1", "hvs.…"]) {
     using client = clientOf(vault, { token: Secret.ofText(token) });
@@ -101,7 +101,7 @@ test("big numbers travel both ways unchanged", async () => {
   assert.equal(vault.requests[1]?.body, '{"n":9007199254740993,"f":1.50}');
 });
 
-test("a bare 404 is nothing; a 404 with data or warnings is an answer; a 404 with a reason is an error", async () => {
+test("a bare 404 is nothing; a 404 with data or warnings is a response; a 404 with a reason is an error", async () => {
   const responses: Record<string, unknown> = {
     "/v1/bare": { errors: [] },
     "/v1/deleted": { data: { data: null, metadata: { version: 3 } } },
@@ -116,7 +116,7 @@ test("a bare 404 is nothing; a 404 with data or warnings is an answer; a 404 wit
   await assert.rejects(client.read("nomount"), ApiError);
 });
 
-test("a refusal is an ApiError with the server's words, and never shows the token", async () => {
+test("a rejection is an ApiError with the server's words, and never shows the token", async () => {
   await using vault = await FakeVault.start(() => ({ status: 403, json: { errors: ["permission denied"] } }));
   using client = clientOf(vault);
   await assert.rejects(client.write("a", {}), (error: unknown) => {
@@ -139,7 +139,7 @@ test("a proxy's page is kept as the raw body", async () => {
   });
 });
 
-test("an answer that should be JSON and is not is a TransportError", async () => {
+test("a response that should be JSON and is not is a TransportError", async () => {
   await using vault = await FakeVault.start(() => ({ text: "hello" }));
   using client = clientOf(vault);
   await assert.rejects(client.read("a"), { code: "BAD_ANSWER" });
@@ -191,12 +191,12 @@ test("a connection that breaks under a write is reported as an unknown outcome, 
 });
 
 test("after a refused connection nothing was sent", async () => {
-  // Nobody listens there. A port that was free a moment ago may be somebody else's by now.
+  // Nothing listens there. A port that was free a moment ago may be in use by now.
   using client = new VaultClient({ address: "http://127.0.0.1:1", retries: 0 });
   await assert.rejects(client.write("a", {}), { code: "ECONNREFUSED", delivery: "not-sent" });
 });
 
-test("the time limit covers an answer that never comes and one that never ends", async () => {
+test("the time limit covers a response that never comes and one that never ends", async () => {
   await using silent = await FakeVault.start(() => undefined);
   using client = clientOf(silent, { timeoutMs: 50 });
   await assert.rejects(client.read("a"), {
@@ -211,7 +211,7 @@ test("the time limit covers an answer that never comes and one that never ends",
   await assert.rejects(other.read("a"), { code: "TIMEOUT" });
 });
 
-test("a refusal that asks for a longer wait than the time limit is reported as it is", async () => {
+test("a rejection that asks for a longer wait than the time limit is reported as it is", async () => {
   const body = () => Readable.from([Buffer.from('{"errors":["sealed"]}')]);
   const transport = {
     send: async () => ({ status: 503, headers: { "retry-after": "30" }, body: body() }),
@@ -221,7 +221,7 @@ test("a refusal that asks for a longer wait than the time limit is reported as i
   await assert.rejects(client.write("a", {}), { name: "ApiError", errors: ["sealed"] });
 });
 
-test("an answer larger than the limit is refused, and the error names the limit", async () => {
+test("a response larger than the limit is rejected, and the error names the limit", async () => {
   await using vault = await FakeVault.start(() => ({ text: " ".repeat(2000) }));
   using client = clientOf(vault, { maxResponseBytes: 1000 });
   await assert.rejects(client.read("a"), /limit of 1000 bytes/);
@@ -264,7 +264,7 @@ test("redirects can be turned off", async () => {
   assert.equal((await client.call({ method: "GET", path: "a" })).status, 307);
 });
 
-test("an upload is opened anew for the node a redirect names", async () => {
+test("an upload is opened again for the node a redirect names", async () => {
   await using leader = await FakeVault.start(() => ({}));
   await using standby = await FakeVault.start(({ url }) => ({
     status: 307,

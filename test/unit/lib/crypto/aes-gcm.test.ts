@@ -129,7 +129,7 @@ for (const vector of vectors) {
   });
 }
 
-test("what was sealed opens, at every length around a block and with both key sizes", () => {
+test("ciphertext decrypts at every length around a block, with both key sizes", () => {
   for (const keyBytes of [16, 32]) {
     const key = randomBytes(keyBytes);
     for (let length = 0; length <= 50; length++) {
@@ -165,7 +165,7 @@ test("another key, other associated data, a cut or a longer message do not open"
   assert.equal(open(key, concatBytes(sealed, new Uint8Array(1)), utf8("data")), undefined);
 });
 
-// Node by itself takes a tag of four bytes, which an attacker guesses in 2^32 tries.
+// By default Node accepts a four-byte tag, which an attacker guesses in 2^32 tries.
 test("the tag is always sixteen bytes: a message that ends in a shortened tag does not open (CVE-2023-2197)", () => {
   const key = randomBytes(32);
   const sealed = seal(key, utf8("payload"), utf8("data"));
@@ -174,7 +174,7 @@ test("the tag is always sixteen bytes: a message that ends in a shortened tag do
   }
 });
 
-test("keys of other sizes are refused by a message without the key", () => {
+test("keys of other sizes are rejected by a message without the key", () => {
   for (const length of [0, 1, 15, 17, 24, 31, 33, 64]) {
     const key = new Uint8Array(length).fill(0x61);
     assert.throws(() => seal(key, utf8("x"), utf8("y")), { name: "RangeError", message: /16 or 32 bytes/ });

@@ -24,7 +24,7 @@ for (const [password, hash] of vectors) {
   });
 }
 
-test("what bcrypt would cut off in silence is refused: over 72 bytes, and zero bytes", () => {
+test("input that bcrypt would silently truncate is rejected: over 72 bytes, and zero bytes", () => {
   const [, hash = ""] = vectors.find(([password]) => password.length === 72) ?? [];
   assert.equal(isRight("x".repeat(72), hash), true);
   assert.equal(isRight("x".repeat(73), hash), false);

@@ -32,7 +32,7 @@ test("an encrypted key opens with its passphrase only", () => {
   assert.equal(inspect(undefined), "key encrypted");
 });
 
-test("what does not fit is named", () => {
+test("a mismatch is named", () => {
   const inspect = (certificate: Uint8Array, keyPem: Uint8Array): unknown =>
     inspectCertificatePair({ certificatePem: certificate, keyPem, passphrase: undefined });
   assert.equal(inspect(certificatePem, pem("other.key")), "mismatch");

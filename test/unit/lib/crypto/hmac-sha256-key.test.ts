@@ -28,6 +28,6 @@ test("a reusable key agrees with the plain function for every length, as text an
   }
 });
 
-test("a reusable key refuses keys longer than a block, which it would have to hash first", () => {
+test("a reusable key rejects keys longer than a block, which it would have to hash first", () => {
   assert.throws(() => new HmacSha256Key(new Uint8Array(65)), RangeError);
 });

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { generateKey } from "openpgp";
 import { PgpKey, PgpKeyError } from "#lib/crypto/pgp-key.ts";
 
-test("a ring of several people is refused: a share would go to the first of them", async () => {
+test("a ring of several users is rejected: a share would go to the first of them", async () => {
   const people = await Promise.all(
     ["Ann", "Bob"].map((name) => generateKey({ userIDs: [{ name }], format: "object" })),
   );

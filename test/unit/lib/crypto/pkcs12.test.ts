@@ -44,7 +44,7 @@ describe("a PKCS #12 file", () => {
     assert.throws(() => createSecureContext({ pfx, passphrase: "other" }), /mac verify failure/);
   });
 
-  test("that is none is refused, and one that asks for years of work", () => {
+  test("that is none is rejected, and one that asks for years of work", () => {
     for (const text of ["", "0", "0\x80", "no file"])
       assert.throws(() => readKeyStore(Buffer.from(text), ""));
     const file = Buffer.from(writeKeyStore({ key: undefined, certificates: [made.der] }, "a"));

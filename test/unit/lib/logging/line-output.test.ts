@@ -1,4 +1,4 @@
-// Whoever reads the log, such as a container's engine, may be slower than the program for a moment, or stop.
+// The log's reader, such as a container engine, may fall behind or stop.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

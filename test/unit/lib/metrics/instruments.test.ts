@@ -13,7 +13,7 @@ test("any time between a microsecond and twelve days falls into a bucket whose m
   }
 });
 
-test("what is outside the scale counts in the first or the last bucket", () => {
+test("values outside the scale count in the first or last bucket", () => {
   for (const ms of [0, -1, 1e-9]) assert.equal(bucketOf(ms), 0);
   for (const ms of [1e300, Number.POSITIVE_INFINITY]) assert.equal(bucketOf(ms), BUCKETS - 1);
 });

@@ -42,7 +42,7 @@ function fetcherWithLog(): { fetcher: VaultFetcher; log: string[] } {
 
 const read = (path: string, query = ""): VaultDependency => ({ kind: "read", path, query });
 
-describe("what a template needs of Vault", () => {
+describe("a template's dependencies on Vault", () => {
   test("is read where the version of the engine keeps it, and the engine is asked for once", async () => {
     const { fetcher, log } = fetcherWithLog();
     const response = await fetcher.fetch(read("app/a b/c", "version=2"));
@@ -59,7 +59,7 @@ describe("what a template needs of Vault", () => {
     assert.equal(log.filter((line) => line.startsWith("GET sys/")).length, 1);
   });
 
-  test("is refused with the reason and the status", async () => {
+  test("is rejected with the reason and the status", async () => {
     const { fetcher } = fetcherWithLog();
     await fetcher.fetch(read("app/a b/c", "version=2"));
     const expected = {
@@ -75,7 +75,7 @@ describe("what a template needs of Vault", () => {
     await assert.rejects(fetcher.fetch(read("app/gone")), gone);
   });
 
-  test("is refused where a write finds no path, since nothing was made", async () => {
+  test("is rejected where a write finds no path, since nothing was made", async () => {
     const dependency: VaultDependency = { kind: "write", path: "pki/isue/web", data: { common_name: "a" } };
     const expected = { message: /^vault\.write\(pki\/isue\/web -> .*no handler for route \(status 404\)$/ };
     await assert.rejects(fetcherWithLog().fetcher.fetch(dependency), expected);

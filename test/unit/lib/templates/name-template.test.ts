@@ -36,7 +36,7 @@ test("D1: what looks like a template in a name stays as it is", () => {
   assert.equal(new NameTemplate("{{.DisplayName}}").render(facts, NOW_MS), facts.DisplayName);
 });
 
-test("D2: a name without an end is refused", () => {
+test("D2: a name without an end is rejected", () => {
   for (const text of [
     '{{printf "%9000d" 1}}',
     "{{random 5000}}",
@@ -46,7 +46,7 @@ test("D2: a name without an end is refused", () => {
   }
 });
 
-test("what a template cannot do is said with its place", () => {
+test("a template error names its position", () => {
   assert.throws(() => new NameTemplate("{{env `HOME`}}"), /function "env" not defined/);
   assert.throws(() => render("{{.Password}}"), /Password/);
   assert.throws(() => render("{{random 0}}"), /random takes a length from 1 to 1024/);

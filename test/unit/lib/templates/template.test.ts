@@ -92,7 +92,7 @@ describe("a folder as one map", () => {
     );
   });
 
-  test("refuses two values of one name in a .env file", () => {
+  test("rejects two values of one name in a .env file", () => {
     assert.throws(
       () => renderText('{{ sprig_dict "a-b" 1 "a_b" 2 | toDotenv }}'),
       /two values have the name "A_B"/,
@@ -141,7 +141,7 @@ describe("a template that would not end", () => {
     ["opens parentheses", `{{ ${"(".repeat(100_000)} }}`, /expression depth/],
   ];
   for (const [what, text, reason] of rejected) {
-    test(`is ended when it ${what}`, () => {
+    test(`is stopped when it ${what}`, () => {
       assert.throws(
         () => renderText(text, { limits: { steps: 200_000, outputBytes: 1_000_000 } }),
         (error: Error) => error instanceof TemplateError && reason.test(error.message),

@@ -22,7 +22,7 @@ test("records of a Vault's plugin are taken over as they are, in changes of a bo
   assert.equal(changes, 3);
 });
 
-test("a lease keeps the answer and the plugin's own data, which it is told when it ends", () => {
+test("a lease keeps the response and the plugin's internal data, which the plugin gets at revocation", () => {
   const lease = pluginImport.lease?.(
     "creds",
     {},

@@ -33,12 +33,12 @@ for (const [what, given, data, expected] of [
     ["invalid_request", "broken"],
   ],
 ] as const) {
-  test(`refused: ${what}`, () => {
+  test(`rejected: ${what}`, () => {
     const rejection = rejectionOf(given, data);
     assert.deepEqual([rejection?.code, rejection?.message], expected);
   });
 }
 
-test("data with a member named error beside others is no refusal", () => {
+test("data with a member named error beside others is no rejection", () => {
   assert.equal(rejectionOf(respond(undefined, true), { error: "x", text: "y" }), undefined);
 });

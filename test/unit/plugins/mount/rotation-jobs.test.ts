@@ -87,7 +87,7 @@ for (const [what, wanted, reason] of [
   ["no path", { path: "" }, /requires the path/],
   ["a policy", { policy: "often" }, /rotation policy "often" does not exist/],
 ] as const) {
-  test(`refused: ${what}`, async () => {
+  test(`rejected: ${what}`, async () => {
     await assert.rejects(plugin().jobs.register({ ...WANTED, ...wanted }), reason);
   });
 }

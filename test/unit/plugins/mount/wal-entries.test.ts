@@ -33,7 +33,7 @@ test("nor of one whose lease is being committed; later it does, since the commit
   assert.equal(notes.isUnlisted("wal/a"), false);
 });
 
-test("a note whose request nobody knows stays unlisted until all requests of its time have ended", () => {
+test("a note of an unknown request stays unlisted until all concurrent requests have finished", () => {
   const notes = new WalEntries();
   notes.begin("one");
   notes.begin("two");

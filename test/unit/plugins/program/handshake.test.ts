@@ -16,7 +16,7 @@ for (const [line, reason] of [
   [`1|5|tcp|127.0.0.1:1|grpc|${CERTIFICATE}`, /it listens on tcp/],
   ["1|5|unix|/tmp/p|grpc", /it did not send a certificate/],
 ] as const) {
-  test(`refused: ${line.slice(0, 30)}`, () => {
+  test(`rejected: ${line.slice(0, 30)}`, () => {
     assert.throws(() => parseHandshake(line, "backend"), reason);
   });
 }

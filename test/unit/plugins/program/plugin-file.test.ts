@@ -42,18 +42,18 @@ for (const [command, reason] of [
   ["open", /"open": all users can write to it/],
   ["escape", /"escape": it is a link to a file outside the plugin directory/],
 ] as const) {
-  test(`refused: ${command}`, async () => {
+  test(`rejected: ${command}`, async () => {
     await assert.rejects(openPluginFile({ directory }, { command, sha256 }), reason);
   });
 }
 
-test("refused: another program under the registered name, with both hashes", async () => {
+test("rejected: another program under the registered name, with both hashes", async () => {
   const wrong = "00".repeat(32);
   const reason = new RegExp(`checksums did not match: its SHA-256 is ${sha256}, but ${wrong} is registered`);
   await assert.rejects(openPluginFile({ directory }, { command: "fits", sha256: wrong }), reason);
 });
 
-test("refused: a plugin directory that is not there", async () => {
+test("rejected: a plugin directory that is not there", async () => {
   const absent = join(root, "absent");
   await assert.rejects(
     openPluginFile({ directory: absent }, { command: "fits", sha256 }),

@@ -1,4 +1,4 @@
-// A program that is no plugin: the refusal shows what it printed, and so what it could see.
+// A program that is no plugin: the rejection shows what it printed, and so what it could see.
 import assert from "node:assert/strict";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -24,7 +24,7 @@ test("a file must be executable for those users, not only for its owner", () => 
   assert.equal(new PluginUsers(ada).mayExecute(file), true);
 });
 
-test("the server's rights are read from the kernel's masks", () => {
+test("the server's permissions are read from the kernel's masks", () => {
   assert.deepEqual(missingCapabilities("Name:\tnode\nCapEff:\t000001ffffffffff\n"), []);
   assert.deepEqual(missingCapabilities("CapEff:\t00000000000000c3\n"), ["CAP_KILL"]);
   assert.equal(missingCapabilities("CapEff:\t0000000000000000\n").length, 5);

@@ -15,7 +15,7 @@ test("a full-length prefix is shown as the address alone", () => {
   ]);
 });
 
-test("what is no address is refused by its field, not repeated", () => {
+test("an invalid address is rejected by field name, and not repeated", () => {
   for (const cidr of [
     "zz",
     "10.0.0.0/33",

@@ -108,7 +108,7 @@ test("no key is made for a client that has left while it waited", async () => {
   assert.deepEqual(works.started, [0]);
 });
 
-test("who finds the queue full is told so at once; work that fails fails alone and gives its place back", async () => {
+test("a full queue rejects immediately; failed work fails alone and frees its slot", async () => {
   const queue = new KeyWorkQueue(KeyWorkQueue.slotsFor(1));
   const works = new Works();
   const accepted = Array.from({ length: 512 }, (_, at) => queue.use(works.make(at)));

@@ -5,7 +5,7 @@ import type { Request } from "#sdk/logical/request.ts";
 
 const requestWith = (parameters: Request["parameters"], id = "one") => ({ id, parameters }) as Request;
 
-test("the second run of a request gets the answer of the first, other requests ask for themselves", async () => {
+test("the second run of a request gets the response of the first, other requests ask for themselves", async () => {
   const asked = new OncePerRequest();
   let questions = 0;
   const ask = async () => ++questions;
@@ -15,7 +15,7 @@ test("the second run of a request gets the answer of the first, other requests a
   assert.equal(await asked.run(requestWith(new Map()), ask), 2);
 });
 
-test("settings that have changed between the runs make the answer stale", async () => {
+test("settings that have changed between the runs make the response stale", async () => {
   const asked = new OncePerRequest();
   const request = requestWith(new Map());
   assert.equal(await asked.run(request, async () => "of a", "a"), "of a");

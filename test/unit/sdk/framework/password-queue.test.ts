@@ -70,7 +70,7 @@ test("hashes are made one at a time, in the order of asking", async () => {
   assert.equal(scheme.most, 1);
 });
 
-test("who finds the queue full is told so at once; later there is room again", async () => {
+test("a full queue rejects immediately, and accepts work again later", async () => {
   const { queue, scheme } = aQueue(2);
   const waiting = [queue.hash(password("a")), queue.hash(password("b"))];
   await assert.rejects(queue.hash(password("c")), (error) => {
@@ -177,7 +177,7 @@ async function waitingFor(slots: SharedSlots): Promise<{ isTaken: () => boolean;
   return { isTaken: () => isTaken, taking };
 }
 
-test("slots are given in the order of asking, whoever asks", async () => {
+test("slots are granted in request order, regardless of the caller", async () => {
   const memory = SharedSlots.forSlots(2);
   const [one, other] = [new SharedSlots(memory), new SharedSlots(memory)];
   const order: string[] = [];

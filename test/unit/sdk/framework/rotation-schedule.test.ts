@@ -46,7 +46,7 @@ for (const [sent, reason] of [
   [{ rotation_schedule: "0 3 * * * *" }, /^could not parse rotation_schedule: expected five/],
   [{ rotation_schedule: "0 3 30 2 *" }, /^could not parse rotation_schedule: it never matches$/],
 ] as const) {
-  test(`refused: ${JSON.stringify(sent)}`, () => {
+  test(`rejected: ${JSON.stringify(sent)}`, () => {
     assert.throws(() => withRotationFields(NO_ROTATION, sent), { message: reason });
   });
 }

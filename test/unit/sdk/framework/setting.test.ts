@@ -36,14 +36,14 @@ test("an old name is good as long as today's is not sent", () => {
   assert.deepEqual(settings.after(settings.first, { teams: ["old"], groups: [] }).inGroups, []);
 });
 
-test("an answer has the names and the order of the fields", () => {
+test("a response has the names and the order of the fields", () => {
   const shown = settings.describe({ ...settings.first, place: "here" });
   const response = { groups: null, default_ttl: 60, note: 0, place: "here", kind: "person" };
   assert.equal(JSON.stringify(shown), JSON.stringify(response));
   assert.ok(!("place" in settings.describe(settings.first)), "empty ones may be left out");
 });
 
-test("what has one value here takes no other", () => {
+test("a field with one supported value rejects others", () => {
   assert.throws(() => settings.after(settings.first, { kind: "machine" }), /there are no others/);
   assert.deepEqual(settings.after(settings.first, { kind: "person" }), settings.first);
 });

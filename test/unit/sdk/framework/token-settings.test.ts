@@ -11,14 +11,14 @@ import {
 
 const standard = DEFAULT_ROLE_TOKEN_SETTINGS;
 
-test("what is given changes, the rest stays", () => {
+test("given fields change, and omitted fields stay", () => {
   const once = withTokenFields(standard, { token_ttl: 60, token_policies: ["B", "a", "b"] });
   assert.deepEqual(once, { ...standard, ttlSeconds: 60, policies: ["a", "b"] });
   assert.deepEqual(withTokenFields(once, { token_ttl: 0 }), { ...once, ttlSeconds: 0 });
   assert.deepEqual(withTokenFields(once, {}), once);
 });
 
-test("a change that does not go with what was there is refused", () => {
+test("a change that does not go with what was there is rejected", () => {
   const batch = withTokenFields(standard, { token_type: "batch" });
   assert.throws(() => withTokenFields(batch, { token_period: 60 }), VaultError);
   const short = withTokenFields(standard, { token_max_ttl: 60 });

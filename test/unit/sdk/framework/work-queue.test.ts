@@ -31,7 +31,7 @@ for (const [what, overloadMs, order] of [
   });
 }
 
-test("clients that come back again and again keep nobody waiting for ever", async () => {
+test("clients that come back again and again keep nobody waiting forever", async () => {
   const { run } = aQueue(-1);
   const served = Array.from({ length: 8 }, () => 0);
   let left = 200;

@@ -86,7 +86,7 @@ test("GHSA-mjch: a name cannot lead out of its namespace or hide an escape", () 
   }
 });
 
-test("what Vault allows in a name stays allowed", () => {
+test("characters that Vault allows in a name stay allowed", () => {
   for (const name of ["a b", "team/dev", "-a", ".a", "a.", "a:b", "a@b", "üx", "政策", "a,b", "a*b"]) {
     assert.equal(normalizePolicyName(name), name);
   }

@@ -91,7 +91,7 @@ test("a pod's role (RRSA) and an instance's, and what either says when it gives 
   assert.match(await reasonOf(openSeal(cloud, {})), /there are no credentials/);
 });
 
-test("what passes is tried again, and what stays is named", async () => {
+test("transient errors are retried, and permanent ones are named", async () => {
   for (const fault of ["throttled", "internal", "hang up"] as const) {
     cloud.fault = fault;
     cloud.faults = 2;

@@ -160,7 +160,7 @@ test("an instance's role and a container's: asked at the address that the settin
   assert.match(await reasonOf(openSeal(aws, { container: { url, token: undefined } })), /returned 403/);
 });
 
-test("in a container that the answer for a session does not reach, the instance's role is had without one", async () => {
+test("in a container that the response for a session does not reach, the instance's role is had without one", async () => {
   aws.instanceRole = "node-role";
   aws.isBehindBridge = true;
   const seal = openSeal(aws, { metadataAddress: aws.address });
@@ -184,7 +184,7 @@ test("every region is asked in the domain of its partition", () => {
   }
 });
 
-test("what passes is tried again, and what stays is named", async () => {
+test("transient errors are retried, and permanent ones are named", async () => {
   const seal = openSeal();
   for (const fault of ["throttled", "internal", "hang up"] as const) {
     aws.fault = fault;
@@ -205,7 +205,7 @@ test("what passes is tried again, and what stays is named", async () => {
   await seal.close();
 });
 
-test("a clock that is wrong by an hour is noticed by the service's, and keys are replaced when they are refused", async () => {
+test("a clock that is wrong by an hour is noticed by the service's, and keys are replaced when they are rejected", async () => {
   aws.skewMs = 3600_000;
   const seal = openSeal();
   await assertWorks(seal);

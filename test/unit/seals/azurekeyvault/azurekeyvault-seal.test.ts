@@ -72,7 +72,7 @@ runSealContract({
   keyBytes: [utf8(CLIENT_SECRET), ...azure.keys.values()],
 });
 
-test("a pod's token and the machine's identity stand for a secret; what refuses is named", async () => {
+test("a pod's token and the machine's identity stand for a secret; what rejects is named", async () => {
   const federatedTokenFile = join(folder, "token");
   writeFileSync(federatedTokenFile, "token-of-the-pod\n");
   assert.equal(await reasonOf(openSeal(azure, { federatedTokenFile })), "healthy");
@@ -113,7 +113,7 @@ test("App Service, Container Apps and Azure Arc give the identity that they have
   writeFileSync(azure.arcKey.path, azure.arcKey.content);
   const arc = { identity: { ...at, header: undefined } };
   assert.equal(await reasonOf(openSeal(azure, arc)), "healthy");
-  // An answer must not have other files sent.
+  // A response must not have other files sent.
   for (const path of ["/etc/hostname", join(folder, "token"), `${folder}/../proof.key`]) {
     azure.arcKey = { path, content: "" };
     assert.match(await reasonOf(openSeal(azure, arc)), /names no key in /);

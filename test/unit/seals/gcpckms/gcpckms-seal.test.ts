@@ -63,7 +63,7 @@ runSealContract({
   keyBytes: [...gcp.versions],
 });
 
-test("the machine's identity stands for a key file; what refuses is named", async () => {
+test("the machine's identity stands for a key file; what rejects is named", async () => {
   assert.equal(await reasonOf(openSeal(gcp, { metadataAddress: gcp.address })), "healthy");
   assert.match(await reasonOf(openSeal(gcp, {})), /there are no credentials for Google Cloud/);
   const wrong = join(folder, "wrong.json");
@@ -83,7 +83,7 @@ test("the machine's identity stands for a key file; what refuses is named", asyn
   gcp.fault = undefined;
 });
 
-test("who is known to another provider, or has logged in with Google's tools, needs no key file", async () => {
+test("a federated identity or a gcloud login needs no key file", async () => {
   const path = join(folder, "credentials.json");
   const subject = join(folder, "subject");
   const format = { type: "json", subject_token_field_name: "value" };

@@ -139,7 +139,7 @@ function testWithTokens(): void {
     assert.match(JSON.stringify(await seal.checkHealth()), /may not support rsa_oaep_hash/);
   });
 
-  test("a missing key is made only if that is wanted, and a refused PIN is told", async () => {
+  test("a missing key is made only if that is wanted, and a rejected PIN is told", async () => {
     const reasonOf = async (changes: Partial<Pkcs11Settings>) => {
       const health = await open(changes).checkHealth();
       return health.healthy ? "" : health.reason;

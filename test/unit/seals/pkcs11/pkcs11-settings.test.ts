@@ -1,4 +1,4 @@
-// Every key and variable of Vault's and OpenBao's blocks has its effect, or is refused by name.
+// Every key and variable of Vault's and OpenBao's blocks has its effect, or is rejected by name.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readSealsOfText } from "#config/seal-text.ts";
@@ -67,7 +67,7 @@ test("a slot can use all 64 bits", () => {
     assert.equal(read({ ...LEAST, slot }).settings?.token.slot, "2305843009213693953");
 });
 
-test("what cannot be used is named", () => {
+test("unusable input is named", () => {
   const without = (key: keyof typeof LEAST) => ({ ...LEAST, [key]: "" });
   for (const [keys, reason] of [
     [{ ...LEAST, lib: "softhsm" }, /lib: must be the absolute path/],

@@ -1,4 +1,4 @@
-// Tokens give a seal access to its peer: they are renewed, replaced and read anew, on a clock that the test moves.
+// Tokens give a seal access to its peer: they are renewed, replaced and read again, on a clock that the test moves.
 import assert from "node:assert/strict";
 import { mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +21,7 @@ after(() => rmSync(folder, { recursive: true }));
 const value = (text: string): SecretLocation => ({ kind: "value", secret: Secret.ofText(text) });
 const file = (name: string, text: string): SecretLocation & { path: string } => {
   const path = join(folder, name);
-  // Renamed over the old one, as whoever renders files does.
+  // Renamed over the old file, as template renderers do.
   writeFileSync(`${path}.new`, text, { mode: 0o600 });
   renameSync(`${path}.new`, path);
   return { kind: "file", path };
@@ -115,7 +115,7 @@ test("renewing is left to others where that is configured", async () => {
   assert.equal(stage.peer.renewals, 0);
 });
 
-test("a token that ends and cannot be renewed is warned of, with what it has left", async () => {
+test("an expiring token that cannot be renewed causes a warning with its remaining TTL", async () => {
   await using stage = await Stage.open({ method: "token", token: value("ending-token") });
   stage.peer.tokens.set("ending-token", { ttl: 60, renewable: false });
   await stage.encrypt();
@@ -126,7 +126,7 @@ test("a token that ends and cannot be renewed is warned of, with what it has lef
   );
 });
 
-test("a token file that changes is read anew, without a call that fails in between", async () => {
+test("a token file that changes is read again, without a call that fails in between", async () => {
   await using stage = await Stage.open({ method: "token", token: file("token", "first-token\n") });
   stage.peer.tokens.set("first-token", { ttl: 0, renewable: false });
   stage.peer.tokens.set("second-token", { ttl: 0, renewable: false });
@@ -137,7 +137,7 @@ test("a token file that changes is read anew, without a call that fails in betwe
   await stage.encrypt();
 });
 
-test("a token file that is out of reach for a while is read anew when it is there again", async () => {
+test("a token file that is out of reach for a while is read again when it is there again", async () => {
   const place = file("away", "first-token");
   await using stage = await Stage.open({ method: "token", token: place });
   stage.peer.tokens.set("second-token", { ttl: 0, renewable: false });
@@ -149,7 +149,7 @@ test("a token file that is out of reach for a while is read anew when it is ther
   await stage.encrypt();
 });
 
-test("a token that the peer refuses is read from its file once more before the call fails", async () => {
+test("a token that the peer rejects is read from its file once more before the call fails", async () => {
   await using stage = await Stage.open({ method: "token", token: file("replaced", "old-token") });
   stage.peer.tokens.set("old-token", { ttl: 0, renewable: false });
   await stage.encrypt();
@@ -263,7 +263,7 @@ test("renewals that fail are tried again, warned of, and show nothing secret", a
   assert.ok(!JSON.stringify(stage.logger.lines).includes("canary"));
 });
 
-test("a peer that is away for long is no flood of lines, and a token that has ended meanwhile is said to need another", async () => {
+test("a long peer outage does not flood the log, and a token that expired meanwhile is reported", async () => {
   await using stage = await Stage.open({ method: "token", token: value("away") });
   stage.peer.tokens.set("away", { ttl: 40, renewable: true });
   await stage.encrypt();

@@ -129,7 +129,7 @@ test("a peer that decrypts to something else is found out by the blob itself", a
   await seal.close();
 });
 
-test("a peer that never answers, or never ends, is given up after the time limit", {
+test("a peer that never responds, or never finishes, times out", {
   timeout: 20_000,
 }, async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });

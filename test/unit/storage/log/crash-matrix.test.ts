@@ -1,4 +1,4 @@
-// The short form of `npm run crash-matrix`, and the proof that it would find what it looks for.
+// The short form of `npm run sim -- crash-matrix`, and the proof that it would find what it looks for.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type CrashCounts, CrashViolation, runCrashMatrix } from "#test/crash-matrix/crash-matrix.ts";

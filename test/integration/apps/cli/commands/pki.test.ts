@@ -109,7 +109,7 @@ test("a mount that could not be checked is no finding", async () => {
   assert.equal((await run("pki health-check -health-config=/none.json pki")).code, 1);
 });
 
-test("a health check goes on after a revocation list that the server refuses", async () => {
+test("a health check goes on after a revocation list that the server rejects", async () => {
   for (const common_name of ["a.example.org", "b.example.org"]) {
     const { serial_number } = await done(core.post("pki/issue/wide", { common_name }));
     await done(core.post("pki/revoke", { serial_number }));

@@ -102,7 +102,7 @@ test("the variables of Vault's command line say how to connect", async () => {
   );
 });
 
-test("a one-time password is entered by sshpass, and ends with the connection", async () => {
+test("sshpass enters a one-time password, which is revoked when the connection closes", async () => {
   const { code, stderr } = await run("ssh -mode=otp -role=otp ann@127.0.0.1");
   assert.equal(code, 7, stderr);
   const [, password = ""] = /sshpass (\S+) -e ssh .*-o Port=22 /.exec(readFileSync(seen, "utf8")) ?? [];
@@ -110,7 +110,7 @@ test("a one-time password is entered by sshpass, and ends with the connection", 
   assert.match(revoked.join(), /^\{"lease_id":"ssh\/creds\/otp\/[^"]+"\}$/);
 });
 
-test("what would be sent is printed, and refusals say what is missing", async () => {
+test("the request is printed, and errors name what is missing", async () => {
   const shown = await run("ssh -role=web -no-exec -field=signed_key ann@127.0.0.1");
   assert.match(shown.stdout, /^ssh-ed25519-cert-v01@openssh\.com /);
   assert.match((await run("ssh ann@127.0.0.1")).stderr, /role is missing/);

@@ -154,7 +154,7 @@ test("an account of a database stays the pod's own at each look", { skip: postgr
   (await root.put("/v1/sys/leases/revoke-prefix/database/creds/reader")).expect(204);
 });
 
-test("a refusal names what to change, and no secret", async () => {
+test("a rejection names what to change, and no secret", async () => {
   const closed = await freePort();
   const one = "- { objectName: a, secretPath: kv/data/web/db, secretKey: password }";
   const cases: [string, Readonly<Record<string, string>>, status, RegExp][] = [
@@ -182,7 +182,7 @@ test("a refusal names what to change, and no secret", async () => {
   assert.doesNotMatch(provider.output, /second|eyJ/);
 });
 
-test("a mounted file follows the secret's events, and the pod's token ends with the pod", async () => {
+test("a mounted file follows the secret's events, and the pod's token is revoked with the pod", async () => {
   const volume = mkdtempSync(join(folder, "pod-"));
   const objects = "- { objectName: token, secretPath: kv/data/web/live, secretKey: token }";
   const write = (token: string) => server.root.put("/v1/kv/data/web/live", { data: { token } });
@@ -202,7 +202,7 @@ test("a mounted file follows the secret's events, and the pod's token ends with 
   await until("an old folder", () => statSync(volume).mtimeMs === 0 || undefined);
 });
 
-test("accounts survive a restart of the provider, and those of pods that ended meanwhile are revoked", {
+test("accounts survive a provider restart, and those of pods deleted meanwhile are revoked", {
   skip: postgresqlMissing() || (!existsSync(MEMORY) && `there is no ${MEMORY}`),
 }, async () => {
   await using database = await Postgresql.start();

@@ -124,7 +124,7 @@ test("a change that crosses the driver's own look arrives", async () => {
   await shows("second");
 });
 
-test("a volume that cannot be looked at for a moment keeps its login, one that is gone ends it", async () => {
+test("a briefly unreadable volume keeps its token, and a removed volume revokes it", async () => {
   const secrets = secretsOfPods();
   secrets.hasEvents = true;
   await using stage = new Stage(tmpdir(), await FakeVault.start(responding(secrets)));
@@ -158,7 +158,7 @@ test("a provider that cannot save its logins serves on", { skip: !existsSync(MEM
   });
 });
 
-test("a pod whose token from the driver has ended logs in with a new one", async () => {
+test("a pod whose token from the driver has expired logs in with a new one", async () => {
   await using api = await FakeResources.start();
   const sent: string[] = [];
   await using vault = await FakeVault.start(({ body }) => {
@@ -171,7 +171,7 @@ test("a pod whose token from the driver has ended logs in with a new one", async
   assert.deepEqual(sent, ["token"]);
 });
 
-test("a server that does not answer keeps no provider from starting", {
+test("the provider starts even if the server does not respond", {
   skip: !existsSync(MEMORY),
 }, async () => {
   let isSilent = false;

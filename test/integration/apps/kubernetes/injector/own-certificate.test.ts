@@ -42,7 +42,7 @@ function isTrusted(port: number, ca: string): Promise<boolean> {
   });
 }
 
-test("replicas put their certificates into the webhook's bundle, and back when somebody empties it", async () => {
+test("replicas add their certificates to the webhook's bundle, and restore them if it is emptied", async () => {
   await using api = await startApi();
   const ports = [await freePort(), await freePort()];
   const lines: Parameters<typeof recordingLogger>[0] = [];
@@ -84,7 +84,7 @@ test("replicas put their certificates into the webhook's bundle, and back when s
   );
 });
 
-test("Helm 4 stays the only manager of the webhook, or it would refuse the next upgrade", async () => {
+test("Helm 4 stays the only manager of the webhook, or it would reject the next upgrade", async () => {
   await using api = await startApi();
   const helm = { manager: "helm", operation: "Apply" };
   api.objects.set(PATH, {
@@ -115,7 +115,7 @@ test("a certificate is renewed after 20 days, and served once the API knows it",
   await assert.rejects(own.current(now + 42 * DAY_MS), /403: no patch for you/);
 });
 
-test("certificates that have ended leave the bundle, and it never grows beyond sixteen", async () => {
+test("expired certificates leave the bundle, which never exceeds sixteen", async () => {
   const made = await Promise.all(
     Array.from({ length: 18 }, () =>
       makeSelfSignedCertificate({ names: [HOST], addresses: [], validDays: 5 }),

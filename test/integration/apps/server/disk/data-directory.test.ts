@@ -36,7 +36,7 @@ test("one that is too open is closed", () => {
   assert.equal(statSync(path).mode & 0o777, 0o700);
 });
 
-test("what the system refuses is said in one sentence that names the path", () => {
+test("a file system error is one sentence that names the path", () => {
   writeFileSync(join(folder, "file"), "");
   assert.throws(
     () => prepareDataDirectory(configOf(join(folder, "file", "data")), undefined),
@@ -51,7 +51,7 @@ test("a file system that takes no directories is named, too", { skip: process.pl
   );
 });
 
-test("what a killed server kept in memory is deleted by the next one, and what others use is not", {
+test("a server deletes a killed server's in-memory data, but not data in use", {
   skip: process.platform !== "linux" && "/proc shows where a process keeps its state",
 }, async () => {
   await using killed = await ServerProcess.start({ dev: [] });

@@ -117,7 +117,7 @@ test("no name is described that a node with all of this never shows", async () =
   assert.deepEqual(missing, [], "use it in useIt() above, or name it in ofOthers");
 });
 
-test("what was done is what is shown, whichever threads did it", async () => {
+test("metrics include the work of all threads", async () => {
   const shown = await scrapedUntil(isCounted);
   const secret = { mount_point: "secret/" };
   assert.equal(shown.value("coffer_mount_requests_total", { ...secret, operation: "read", code: "2xx" }), 7);
@@ -143,7 +143,7 @@ test("what was done is what is shown, whichever threads did it", async () => {
   assert.equal(cluster, (await server.anybody.get("/v1/sys/health")).json.cluster_name);
 });
 
-test("tokens that end are counted as ended, and leave the gauges", async () => {
+test("expired tokens are counted, and leave the gauges", async () => {
   const shown = await scrapedUntil((now) => now.value("coffer_expired_total", { kind: "token" }) === 1);
   assert.equal(shown.value("vault_expire_revoke_count"), 1);
   await scrapedUntil((now) => now.value("vault_token_count", { namespace: "root" }) === 3);
@@ -171,7 +171,7 @@ test("promtool takes it, and finds fault with Vault's names alone", { skip: prom
   }
 });
 
-test("the answer's form is chosen as Vault chooses it", async () => {
+test("the response's form is chosen as Vault chooses it", async () => {
   const { root } = server;
   const plain = (await root.get("/v1/sys/metrics")).expect(200);
   assert.equal(plain.headers["content-type"], "application/json");

@@ -29,7 +29,7 @@ function aRegistration(
   });
 }
 
-test("a Consul that does not answer holds up no node that stops", async () => {
+test("an unresponsive Consul does not delay shutdown", async () => {
   const asked = Promise.withResolvers<void>();
   const silent = createServer(() => asked.resolve());
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));

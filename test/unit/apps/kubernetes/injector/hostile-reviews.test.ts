@@ -66,7 +66,7 @@ test("the message names the annotation and what to write there", async () => {
   assert.equal(({} as { polluted?: number }).polluted, undefined);
 });
 
-test("what is no review gets a status that says so, and the next one is answered", async () => {
+test("an invalid review gets an error status, and the next one is served", async () => {
   const statuses: [string | Uint8Array, number, RegExp][] = [
     ["{", 400, /^error decoding admission request: the body is not valid JSON\n$/],
     ["[]", 400, /the review is not an object/],
@@ -84,7 +84,7 @@ test("what is no review gets a status that says so, and the next one is answered
   assert.deepEqual(JSON.parse(response.text).response, { uid: "1", allowed: true });
 });
 
-test("probes and Prometheus are answered, and nothing else", async () => {
+test("only probes and Prometheus are served", async () => {
   assert.equal((await injector.get("/health/ready")).status, 204);
   await injector.review(reviewOf({ "agent-inject": "true", role: "web", "agent-pre-populate-only": "true" }));
   const { text } = await injector.get("/metrics");
@@ -152,7 +152,7 @@ test("wrong settings end the start, with flag and variable", () => {
   assert.equal(readFlags(["-revoke-on-shutdown", "2>&1"], {}).texts["revoke-on-shutdown"], "true");
 });
 
-test("what an annotation names in vain is a warning, with the nearest annotation that is known", async () => {
+test("an unknown annotation causes a warning that names the closest known one", async () => {
   const annotations = {
     role: "web",
     "agent-inject": "true",

@@ -106,7 +106,7 @@ function comparable(object: Pod, operations: readonly Operation[]): Pod {
   pod.spec.volumes = pod.spec.volumes?.map(renamed).sort(by(({ name }) => name));
   for (const container of containers) {
     container.volumeMounts = container.volumeMounts?.map(renamed).sort(by(({ mountPath }) => mountPath));
-    // The original gives agents none, and restricted namespaces refuse them.
+    // The original gives agents none, and restricted namespaces reject them.
     if (container.name.startsWith("vault-agent")) delete container.securityContext?.seccompProfile;
     container.env = container.env?.map(readable).sort(by(({ name }) => name));
     for (const amounts of Object.values(container.resources ?? {})) {

@@ -136,7 +136,7 @@ test("a namespace that is deleted takes back what it has sent, although its stor
   assert.ok(vault.requests.some(({ method, url }) => method === "DELETE" && url === "/v1/kv/metadata/sent"));
 });
 
-test("what has the finalizer of the operator before this one can be deleted", async () => {
+test("a resource with the previous operator's finalizer can be deleted", async () => {
   await using stage = await OperatorStage.start();
   const hashicorp = "/apis/secrets.hashicorp.com/v1beta1/namespaces/shop";
   const store = "secretstore.externalsecrets.io/finalizer";

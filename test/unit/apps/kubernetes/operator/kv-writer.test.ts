@@ -1,4 +1,4 @@
-// What a PushSecret writes into kv engines of both versions, whose answers a map in memory gives.
+// What a PushSecret writes into kv engines of both versions, whose responses a map in memory gives.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KvWriter } from "#apps/kubernetes/operator/push/kv-writer.ts";
@@ -65,7 +65,7 @@ test("a whole Secret in one field is JSON text", async () => {
   assert.deepEqual(written.at(-1), ["kv/data/all", { data: { env: '{"all":"{\\"a\\":1}","user":"web"}' } }]);
 });
 
-test("a secret of somebody else stays, and a value that is no object needs a property", async () => {
+test("a secret with another owner stays, and a value that is not an object needs a property", async () => {
   const stored = new Map<string, JsonObject>([
     ["kv/data/theirs", { data: { a: "b" }, metadata: { version: 1 } }],
   ]);

@@ -28,21 +28,21 @@ describe("the leader lease", { concurrency: true }, () => {
     api.put(LEASE, { spec });
     api.calls.length = 0;
     await lost;
-    // The renewal that is refused, and the question who has it.
+    // The renewal that is rejected, and the question who has it.
     assert.deepEqual(
       api.calls.map(({ method }) => method),
       ["PUT", "GET"],
     );
   });
 
-  test("is no longer relied on before it ends, although the API answers late, and again once it is renewed", async () => {
+  test("is distrusted before it expires even if the API responds late, and trusted again after a renewal", async () => {
     await using api = await FakeResources.start();
     const election = electionAt(api);
     const stop = new AbortController();
     assert.ok(await election.acquire(stop.signal));
     const renewedMs = performance.now();
     let calls = 0;
-    // The first call has no answer, the next one has it just before its time limit, and the renewal has none.
+    // The first call has no response, the next one has it just before its time limit, and the renewal has none.
     api.fault = async () => {
       if (++calls !== 2) return "hang";
       await new Promise((resolve) => setTimeout(resolve, 4800).unref());

@@ -1,4 +1,4 @@
-// Templates of kubernetes-external-secrets: as people have them, and as somebody could misuse them.
+// Templates of kubernetes-external-secrets: as users have them, and as a user could misuse them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ScriptEngine } from "#apps/kubernetes/operator/legacy/script-engine.ts";
@@ -39,7 +39,7 @@ test("a script reaches nothing of the operator", async () => {
   assert.equal(await render(escaping), "undefined");
 });
 
-test("a script that never ends, or takes all memory, ends soon", async () => {
+test("a script that loops forever or exhausts memory is soon stopped", async () => {
   await assert.rejects(render("<% for (;;) {} %>"), /takes longer than 1000 ms/);
   const greedy = "<% const all = []; for (;;) all.push('x'.repeat(1e6) + all.length) %>";
   await assert.rejects(render(greedy), /too much memory|fails/);

@@ -92,7 +92,7 @@ test("a secret that is added to a folder arrives", async () => {
   await until("the second", () => names().length === 2 || undefined, 10_000);
 });
 
-test("servers that do not answer do not delay the resources of others", async () => {
+test("servers that do not respond do not delay the resources of others", async () => {
   await using stage = await OperatorStage.start();
   await using silent = await FakeVault.start(() => undefined);
   stage.addStore("silent", silent.address, { tokenSecretRef: { name: "login", key: "password" } });
@@ -103,7 +103,7 @@ test("servers that do not answer do not delay the resources of others", async ()
   await stage.shows("db", "second", 15_000);
 });
 
-test("kinds that the API does not show, for missing rights or a broken webhook, do not hold up the others", async () => {
+test("kinds that the API does not show, for missing permissions or a broken webhook, do not hold up the others", async () => {
   await using stage = await OperatorStage.start();
   const { cluster } = stage;
   stage.operator[Symbol.dispose]();
@@ -148,7 +148,7 @@ test("a change arrives after a time in which another operator might have worked,
   assert.equal(stage.secrets.logins, logins, "it logged in again");
 });
 
-test("what was read before the lease became unsure is written later, and not read again", async () => {
+test("data read before the lease became uncertain is written later, without another read", async () => {
   await using stage = await OperatorStage.start();
   const { cluster, secrets, vault } = stage;
   const reads = () => vault.requests.filter(({ url }) => url === "/v1/kv/data/db").length;
@@ -167,7 +167,7 @@ test("what was read before the lease became unsure is written later, and not rea
   assert.equal(reads(), before + 1);
 });
 
-test("what was done is not done again when its status could not be written", async () => {
+test("work is not repeated when its status could not be written", async () => {
   await using stage = await OperatorStage.start();
   const { cluster, secrets, vault } = stage;
   const status = `${RESOURCES}/made/status`;
@@ -181,7 +181,7 @@ test("what was done is not done again when its status could not be written", asy
   assert.equal(vault.requests.filter(({ url }) => url === "/v1/kv/data/made").length, 1);
 });
 
-test("an operator that has to stop ends what it has begun, and then does nothing more", async () => {
+test("a stopping operator finishes its current work, and starts no more", async () => {
   await using stage = await OperatorStage.start();
   const { cluster, secrets, operator } = stage;
   const generators = "/apis/generators.external-secrets.io/v1alpha1/namespaces/shop/vaultdynamicsecrets";

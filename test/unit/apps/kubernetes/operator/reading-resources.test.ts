@@ -1,4 +1,4 @@
-// How the operator reads what people wrote: without a cluster.
+// How the operator reads what users wrote: without a cluster.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { hashicorpAccess, withGlobalAuth } from "#apps/kubernetes/operator/access/hashicorp-access.ts";
@@ -40,7 +40,7 @@ const SECRET = {
   whole: { data: { user: "web", password: "p4ss", port: 5432 }, metadata: { version: 3 } },
 };
 
-test("without a transformation a Secret has all fields, and the whole answer", () => {
+test("without a transformation a Secret has all fields, and the whole response", () => {
   const data = transformed(callFor({}), SECRET);
   assert.deepEqual([...data.keys()].sort(), ["_raw", "password", "port", "user"]);
   assert.equal(text(data.get("port")), "5432");
@@ -117,7 +117,7 @@ test("a long list has each value once, at once", () => {
   assert.equal(text(renderData(mixed, "{}", { name: "mixed" })), "6");
 });
 
-test("a template that computes for hours is ended, and the next one works", () => {
+test("a template that would run for hours is stopped, and the next one works", () => {
   const text = `{{ $a := repeat 10000000 "a" }}{{ range until 100000 }}{{ $b := $a | sha256sum }}{{ end }}`;
   const secretFor = (template: string) =>
     transformed(callFor({ transformation: { templates: { a: { text: template } } } }), SECRET);
@@ -241,7 +241,7 @@ test("a VaultAuth says more than the VaultAuthGlobal that it names, which fills 
   assert.deepEqual([union.params, union.headers], [{ a: "1", b: "2", c: "3" }, { x: "y" }]);
 });
 
-test("a pattern that would take for ever is matched at once", () => {
+test("a pattern that would take forever is matched at once", () => {
   assert.equal(matchesPattern("^(a+)+$", `${"a".repeat(5000)}b`), false);
   assert.equal(replacePattern("web/db", "^(\\w+)/(.*)$", "$2-$1"), "db-web");
   assert.throws(() => matchesPattern("(", "a"), /"\(" is not a valid regular expression/);

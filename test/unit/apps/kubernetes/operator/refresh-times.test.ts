@@ -1,4 +1,4 @@
-// When a resource is read again, with the times that people write into it.
+// When a resource is read again, with the times that users write into it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readDynamicSecret } from "#apps/kubernetes/operator/sources/dynamic-secret.ts";
@@ -44,7 +44,7 @@ test("a rotated password is read again when it is due, or after refreshAfter if 
   assert.equal(await resyncAfterMs(readDynamicSecret, { refreshAfter: "48h" }, account), HOUR_MS);
 });
 
-test("an expiryOffset that is longer than the validity does not replace the certificate for ever", async () => {
+test("an expiryOffset that is longer than the validity does not replace the certificate forever", async () => {
   const expiration = Math.floor(Date.now() / 1000) + 3600;
   const dueMs = (expiryOffset: string) => resyncAfterMs(readCertificate, { expiryOffset }, { expiration });
   const minutes = async (offset: string) => Math.round(((await dueMs(offset)) ?? 0) / 60_000);

@@ -20,7 +20,7 @@ function watchOf({ client }: FakeResources) {
 
 const FOLDER = "/api/v1/namespaces/shop/secrets";
 
-test("an API that ends each watch at once is asked less and less often", async () => {
+test("watches that the API closes immediately are retried with backoff", async () => {
   await using api = await FakeResources.start();
   const watchedAtMs: number[] = [];
   api.fault = ({ query }) => {
@@ -36,7 +36,7 @@ test("an API that ends each watch at once is asked less and less often", async (
   assert.ok(fifth - first > 1000, `${fifth - first} ms`);
 });
 
-test("objects that are too large for one answer come in smaller pages", async () => {
+test("objects that are too large for one response come in smaller pages", async () => {
   await using api = await FakeResources.start();
   const note = "x".repeat(150_000);
   for (let at = 0; at < 45; at++)

@@ -27,7 +27,7 @@ const sources = {
   legacy: legacySettings({}),
 };
 
-test("whoever uses a resource of the whole cluster logs in as his own namespace", async () => {
+test("a cluster-scoped resource logs in as the namespace that uses it", async () => {
   const keys: string[] = [];
   for (const namespace of ["team-a", "team-b"]) {
     for (const kind of ["ClusterGenerator", "ClusterSecretStore"]) {

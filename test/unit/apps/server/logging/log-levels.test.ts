@@ -50,7 +50,7 @@ test("more loggers than there is room for, and names too long, go by the level o
   assert.equal(here.all().size, 512);
 });
 
-test("what monitors want is the lowest of their levels, and ends with them", () => {
+test("the lowest level of all monitors applies until they close", () => {
   const [here, there] = twoThreads();
   const ofDebug = here.monitor("debug");
   const ofWarn = there.monitor("warn");

@@ -1,4 +1,4 @@
-// Whoever writes a file there may have the server run it (CVE-2025-6000).
+// Anyone who writes a file there may have the server run it (CVE-2025-6000).
 import assert from "node:assert/strict";
 import fs, { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";

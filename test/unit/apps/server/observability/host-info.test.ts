@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { hostInfo } from "#apps/server/observability/host-info.ts";
 
 test("the machine is shown with the keys that Vault's clients read", async () => {
-  // biome-ignore lint/suspicious/noExplicitAny: an answer of JSON
+  // biome-ignore lint/suspicious/noExplicitAny: a response of JSON
   const info: any = await hostInfo(["/"], Date.UTC(2026, 10, 24));
   assert.deepEqual(Object.keys(info).sort(), ["cpu", "cpu_times", "disk", "host", "memory", "timestamp"]);
   assert.equal(info.timestamp, "2026-11-24T00:00:00Z");
@@ -16,7 +16,7 @@ test("the machine is shown with the keys that Vault's clients read", async () =>
 });
 
 test("clients with strict types find all that Vault tells of the host, its disks and its memory, in its spelling", async () => {
-  // biome-ignore lint/suspicious/noExplicitAny: an answer of JSON
+  // biome-ignore lint/suspicious/noExplicitAny: a response of JSON
   const { disk, host, memory }: any = await hostInfo(["/"], Date.UTC(2026, 10, 24));
   assert.match(disk[0].fstype, process.platform === "linux" ? /^\w+/ : /^$/);
   for (const name of ["hostid", "virtualizationSystem", "virtualizationRole"]) {

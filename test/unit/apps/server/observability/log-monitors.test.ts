@@ -47,7 +47,7 @@ test("a client that goes away is forgotten, and lines are no longer made for it"
   assert.deepEqual([monitors.count, levels.monitors], [0, 0]);
 });
 
-test("more clients than a thread serves are refused", () => {
+test("more clients than a thread serves are rejected", () => {
   const { monitors } = room();
   for (let at = 0; at < 16; at++) monitors.open("info", "standard");
   assert.throws(

@@ -78,7 +78,7 @@ test("a change is said once, and nothing but the change", async (t) => {
   ]);
 });
 
-test("while the API refuses, the newest state is kept for when it does not, and the log says why", async (t) => {
+test("while the API rejects, the newest state is kept for when it does not, and the log says why", async (t) => {
   await using api = await FakeKubernetesApi.start({});
   let state = STANDBY;
   const { logger } = registered(t, api, () => state);
@@ -161,7 +161,7 @@ test("a node that stops while it is being labelled corrects its own label, and n
   assert.equal(api.others.get("coffer-1")?.metadata.labels?.["vault-active"], "true");
 });
 
-test("an API that never answers holds up no stop, and the log says so", async () => {
+test("an unresponsive API does not delay shutdown, and is logged", async () => {
   const logger = new RecordingLogger();
   const never = () => new Promise<never>(() => {});
   const registration = new KubernetesRegistration({

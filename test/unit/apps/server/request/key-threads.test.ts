@@ -4,7 +4,7 @@ import { KeyThreads } from "#apps/server/request/key-threads.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 
-test("a key thread makes RSA keys of the size asked for, and starts again after it was ended", async () => {
+test("a key thread generates RSA keys of the requested size, and restarts after it was stopped", async () => {
   const link = new KeyThreads();
   try {
     for (const bits of [2048, 3072]) {
@@ -28,7 +28,7 @@ test("a key thread checks imported hashes of passwords", async () => {
   }
 });
 
-test("a size that OpenSSL refuses fails alone", async () => {
+test("a size that OpenSSL rejects fails alone", async () => {
   const link = new KeyThreads();
   try {
     await assert.rejects(link.generate(3));

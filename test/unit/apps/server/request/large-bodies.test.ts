@@ -59,7 +59,7 @@ function aLeader(options: Partial<LargeBodiesOptions> = {}) {
   return { as, bodies, rejected, tokens, ask: async (token?: string) => bodies.admit(as(token)) };
 }
 
-test("who may not write is refused and recorded before the body is read, and so is who is unknown", async () => {
+test("an unauthorized or unknown caller is denied and audited before the body is read", async () => {
   const { ask, rejected, bodies } = aLeader();
   for (const token of [undefined, "guessed", "reader"]) {
     await assert.rejects(ask(token), { code: "permission_denied" });
@@ -77,7 +77,7 @@ test("a path that stores the body takes no more than an entry may have, others w
   await assert.rejects(aLeader({ findRoute: () => STORING }).ask("reader"), { code: "permission_denied" });
 });
 
-test("what anybody may ask takes a MiB, and no room of those who have a token", async () => {
+test("unauthenticated requests may use one MiB, and none of the budget of authenticated ones", async () => {
   const { ask, bodies } = aLeader({ findRoute: () => OPEN });
   const { limit, budget } = await ask();
   assert.deepEqual(limit, { bytes: 1024 * KIB });

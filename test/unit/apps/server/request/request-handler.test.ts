@@ -9,7 +9,7 @@ import type { VaultError } from "#lib/base/vault-error.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
-test("a request that finds the node sealed is answered so, even if the node is unsealed at that moment", async () => {
+test("a request that finds the node sealed reports that, even during an unseal", async () => {
   let looks = 0;
   // Another thread unseals it after the first look.
   const barrier = { isSealed: true };

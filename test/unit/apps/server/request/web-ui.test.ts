@@ -1,4 +1,4 @@
-// Which nodes the web page may ask, and which of them may get a token.
+// Which nodes the web UI may ask, and which of them may get a token.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { UiNodes, WebUi } from "#apps/server/request/web-ui.ts";

@@ -127,7 +127,7 @@ test("a log that was moved or removed without a signal is noticed within a secon
   device.close();
 });
 
-test("a log that was removed is made anew within 50 ms, folder and all, and that is told", () => {
+test("a log that was removed is made again within 50 ms, folder and all, and that is told", () => {
   using scratch = new ScratchDirectory();
   const told: string[] = [];
   const path = scratch.file("logs/a.log");

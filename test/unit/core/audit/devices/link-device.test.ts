@@ -89,7 +89,7 @@ test("each line is a datagram of its own over udp", async () => {
   server.close();
 });
 
-test("a server that was started anew gets the next lines", async () => {
+test("a server that was started again gets the next lines", async () => {
   const first = new Collector();
   const address = await first.listen(await freePort());
   const device = deviceOf({ address }, realTime, () => Number.POSITIVE_INFINITY);

@@ -36,7 +36,7 @@ test("a reader that stops reading is given five seconds, and no timer stays behi
   assert.equal(scheduler.timers, 0);
 });
 
-test("what waits for a reader is bounded", async () => {
+test("the queue for a reader is bounded", async () => {
   const sink = new MemorySink();
   const device = new StreamDevice(sink, new ManualScheduler());
   sink.hold();

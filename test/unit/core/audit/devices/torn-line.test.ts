@@ -28,7 +28,7 @@ test("a line that a full disk has cut becomes a whole one, and the next begins o
   device.close();
 });
 
-test("what another thread has appended behind a cut line begins on its own line too, wherever it was cut", () => {
+test("an entry that another thread appends after a truncated line starts a new line, wherever the cut was", () => {
   for (let cut = 1; cut < ENTRY.length; cut++) {
     using scratch = new ScratchDirectory();
     const other = fileDevice(scratch.file("a.log"));
@@ -80,7 +80,7 @@ test("for every place where a disk can fill up, all lines can be read and none i
   }
 });
 
-test("a cut line that cannot be repaired in place is ended before the next", () => {
+test("a truncated line that cannot be repaired in place is terminated before the next", () => {
   using scratch = new ScratchDirectory();
   const disk = smallDisk(10);
   const openSync = ((path: string, flags: number, mode?: number) => {
@@ -97,7 +97,7 @@ test("a cut line that cannot be repaired in place is ended before the next", () 
   device.close();
 });
 
-test("a line that a power loss has cut is ended when the file is opened again", () => {
+test("a line truncated by a power loss is terminated when the file is reopened", () => {
   using scratch = new ScratchDirectory();
   fs.writeFileSync(scratch.file("a.log"), ENTRY + ENTRY.slice(0, 30));
   const device = fileDevice(scratch.file("a.log"));

@@ -52,7 +52,7 @@ test("a request's entry has exactly these members", () => {
   assert.deepEqual(Object.keys(entry.request), Object.keys(REQUEST), "in Vault's order");
 });
 
-test("a response's entry repeats the request and adds what is answered", () => {
+test("a response's entry repeats the request and adds the response", () => {
   const value = new RawJson(utf8('{"password":"p","n":1.50}'));
   const response = { data: { data: value, metadata: { created_time: TIME, deletion_time: "", version: 1 } } };
   const result = anResponse({
@@ -159,7 +159,7 @@ test("accessors may stay readable; tokens and data may not, but for log_raw", ()
   assert.deepEqual(raw.response.data, { id: "x", accessor: "y" });
 });
 
-test("what a mount exempts is clear in its own direction only", () => {
+test("a mount's exempt keys are plaintext only in their own direction", () => {
   const parameters = new Map([
     ["asked", new RawJson(utf8('"a"'))],
     ["told", new RawJson(utf8('"b"'))],

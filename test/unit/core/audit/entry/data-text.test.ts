@@ -88,7 +88,7 @@ test("an exempt name exempts texts and lists of texts right below it, at any dep
   assert.deepEqual(JSON.parse(hashed({ v: escapedName }, "open")), { v: { open: "a", o: hashOf("b") } });
 });
 
-test("after an exempt list its neighbours are hashed again", () => {
+test("after an exempt list its neighbors are hashed again", () => {
   const json = raw('{"open":[["a"],{"x":"b"},"c"],"next":"d","open":"e"}');
   assert.equal(
     hashed({ v: json }, "open"),
@@ -110,7 +110,7 @@ test("bytes and secrets that have no place in JSON are hashed as bytes (CVE-2025
   });
 });
 
-test("what JSON has no word for is null", () => {
+test("values that JSON cannot represent are null", () => {
   const stray = { a: Number.NaN, b: Number.POSITIVE_INFINITY, c: [() => 1] } as unknown as JsonObject;
   assert.deepEqual(JSON.parse(hashed(stray)), { a: null, b: null, c: [null] });
   assert.equal(

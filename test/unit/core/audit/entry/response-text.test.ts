@@ -6,7 +6,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { aStrangersSubject, aSubject } from "../stage/a-subject.ts";
 import { anResponse, hash, MOUNT, made, minted } from "../stage/made-entry.ts";
 
-test("an answer without a body leaves the mount alone in the response", () => {
+test("a response without a body leaves the mount alone in the response", () => {
   assert.deepEqual(made("response", aSubject(), { response: anResponse() }).response, MOUNT);
 });
 
@@ -30,7 +30,7 @@ test("a token that was minted stands in the response; a login's is also who aske
   assert.deepEqual(login.auth, auth);
 });
 
-test("a refusal says so in a fixed phrase, with its code and its reason; its message is hashed", () => {
+test("a rejection says so in a fixed phrase, with its code and its reason; its message is hashed", () => {
   const denied = new VaultError("permission_denied", "denied to CANARY", {
     cause: "no read on secret/data/app",
   });
@@ -72,7 +72,7 @@ test("no error's message, cause, data or warning is in clear, whatever its code 
   });
 });
 
-test("raw bodies are hashed as bytes, streams pass by, headers of answers are hashed (CVE-2025-62513)", () => {
+test("raw bodies are hashed as bytes, streams pass by, headers of responses are hashed (CVE-2025-62513)", () => {
   const raw = { contentType: "text/plain", body: utf8("CANARY bytes") };
   const handlerResponse = { raw, status: 201, headers: { etag: "CANARY" } };
   const { response } = made("response", aSubject(), { response: anResponse({ response: handlerResponse }) });
@@ -90,7 +90,7 @@ test("raw bodies are hashed as bytes, streams pass by, headers of answers are ha
   assert.deepEqual(passed.response.data, { http_content_type: hash("x"), http_status_code: 200 });
 });
 
-test("elided, lists are their lengths; other answers stay", () => {
+test("elided lists become their lengths; other responses are unchanged", () => {
   const response = { data: { keys: ["a", "b/"], key_info: { a: { x: "1" }, "b/": {} }, more: "m" } };
   const list = anResponse({ response, operation: "list" });
   const read = anResponse({ response, operation: "read" });

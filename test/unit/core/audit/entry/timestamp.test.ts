@@ -27,7 +27,7 @@ const OTHERS = [
   "2020-01-02t03:04:05z",
 ];
 
-test("what Go would write as RFC 3339 is a time, and nothing else is", () => {
+test("only text that Go would write as RFC 3339 is a time", () => {
   for (const text of TIMES) {
     assert.ok(isTimestamp(text), text);
     assert.ok(isTimestampBytes(utf8(text)), text);

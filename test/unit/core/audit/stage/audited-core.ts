@@ -42,7 +42,7 @@ export interface AuditedCore {
 const boxFields = { name: text("Name."), value: json("Anything."), rest: text("") };
 const SHOWN_HEADERS = { "x-shown": "a header" };
 
-/** Stores JSON by name and gives it back; `broken` breaks, `denied` refuses with what it was given. */
+/** Stores JSON by name and gives it back; `broken` breaks, `denied` rejects with what it was given. */
 const box = defineEngine<null>({
   type: "box",
   kind: "secret",

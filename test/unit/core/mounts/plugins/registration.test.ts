@@ -102,7 +102,7 @@ test("only a registered version can be pinned", async () => {
   assert.deepEqual(errors, [expected]);
 });
 
-test("a program that does not fit is refused when it is registered, and not kept", async () => {
+test("a program that does not fit is rejected when it is registered, and not kept", async () => {
   const core = await aServer({
     isEnabled: true,
     check: async () => throwInvalid("checksums did not match"),
@@ -124,7 +124,7 @@ for (const [body, error] of [
   [{ ...program, env: ["A=1", "secret"] }, /^env: expected NAME=value in entry 2$/],
   [{ ...program, oci_image: "image" }, /^plugins do not run in containers/],
 ] as const) {
-  test(`refused: ${error.source}`, async () => {
+  test(`rejected: ${error.source}`, async () => {
     const core = await aServer();
     const { status, errors } = await core.post("sys/plugins/catalog/secret/a", body);
     assert.equal(status, 400);

@@ -46,7 +46,7 @@ for (const [what, path, body, status] of [
   ["a plugin's mounts by type", "secret/notes", {}, 200],
   ["a plugin's mounts of any type", "unknown/notes", {}, 200],
 ] as const) {
-  test(`${what}: opened anew, without what the engine remembered`, async () => {
+  test(`${what}: opened again, without what the engine remembered`, async () => {
     const core = await aServer();
     assert.equal(await opened(core, "notes"), 1);
     assert.equal(await opened(core, "notes"), 1);
@@ -69,7 +69,7 @@ test("a reload of many mounts reaches each of them in several commits", async ()
   assert.ok(Math.max(...versions()) > before + 1);
 });
 
-test("what is not named is left alone", async () => {
+test("omitted settings are unchanged", async () => {
   const core = await aServer();
   assert.equal(await opened(core, "auth/people"), 1);
   await core.post("sys/plugins/reload/backend", { plugin: "notes" });
@@ -83,7 +83,7 @@ for (const [body, error] of [
   [{ mounts: ["notes", "gone"] }, 'cannot fetch mount entry on "gone"'],
   [{ plugin: "notes", scope: "local" }, "reload scope must be omitted or 'global'"],
 ] as const) {
-  test(`refused: ${error}`, async () => {
+  test(`rejected: ${error}`, async () => {
     const core = await aServer();
     const { status, errors } = await core.post("sys/plugins/reload/backend", body);
     assert.deepEqual([status, errors], [400, [error]]);

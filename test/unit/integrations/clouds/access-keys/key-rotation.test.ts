@@ -162,7 +162,7 @@ async function live(seed: number): Promise<void> {
     for (;;) {
       try {
         const changed = await changeKeys(cloud, { ring: stored, wish }, timeOf(cloud));
-        // The program was lost before it stored the answer.
+        // The program was lost before it stored the response.
         if (random.below(8) === 0) continue;
         stored = changed;
         const step = nextStep(stored, OVERLAP_MS);

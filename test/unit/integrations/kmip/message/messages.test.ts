@@ -35,7 +35,7 @@ function rebuilt({ tag, type, value, items }: Item): Item {
 }
 
 for (const [client, expected] of Object.entries(CLIENTS)) {
-  test(`what ${client} sends is understood, and each byte of the conversation can be written again`, () => {
+  test(`requests of ${client} decode, and the conversation re-encodes byte for byte`, () => {
     const messages = recorded(client);
     const operations = messages.map(({ request }) => readRequest(request).operations);
     assert.deepEqual(
@@ -53,7 +53,7 @@ test("a client of KMIP 2.0 is told which versions there are", () => {
     assert.throws(() => readRequest(request), /supports KMIP 1.0 to 1.4/);
 });
 
-test("a response is read as it was written, and a refusal keeps its reason", () => {
+test("a response is read as it was written, and a rejection keeps its reason", () => {
   const request = readRequest(writeRequest(2, OPERATION.get, [item.text("uniqueIdentifier", "a")]));
   const content = [item.text("uniqueIdentifier", "a")];
   assert.equal(textOf(readResponse(writeResponse(request, [{ content }], 0)), "uniqueIdentifier"), "a");
@@ -82,7 +82,7 @@ const MALFORMED: readonly [string, Uint8Array, RegExp][] = [
   ["no header", encodeItem(item.structure("requestMessage")), /missing Request Header/],
 ];
 
-test("malformed messages are refused, each with its reason", () => {
+test("malformed messages are rejected, each with its reason", () => {
   for (const [title, bytes, reason] of MALFORMED)
     assert.throws(
       () => readRequest(bytes),

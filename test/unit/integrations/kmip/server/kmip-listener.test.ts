@@ -47,7 +47,7 @@ async function start(
   return { to, rejections, listener };
 }
 
-test("messages in pieces, and several in one piece, are answered in order on one connection", async (t) => {
+test("split and coalesced messages are served in order on one connection", async (t) => {
   const { to } = await start(t);
   using connection = await KmipConnection.open(to);
   const second = writeRequest(0, OPERATION.discoverVersions, []);
@@ -74,7 +74,7 @@ test("sessions of TLS 1.2 can be resumed, with the client's certificate: Veeam d
   assert.deepEqual(names, ["true", "true", "true"]);
 });
 
-test("a client without a certificate of its CA is refused, and the reason is told to the server's log", async (t) => {
+test("a client without a certificate of its CA is rejected, and the reason is told to the server's log", async (t) => {
   const { to, rejections } = await start(t);
   const stranger = await makeSelfSignedCertificate({ names: ["x"], addresses: [] });
   for (const identity of [{}, { cert: stranger.certificatePem, key: stranger.keyPem }]) {
@@ -85,7 +85,7 @@ test("a client without a certificate of its CA is refused, and the reason is tol
   assert.deepEqual(rejections, ["ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE", "DEPTH_ZERO_SELF_SIGNED_CERT"]);
 });
 
-test("a message that is too long is refused in words, and ends the connection", async (t) => {
+test("an oversized message is rejected with a reason, and closes the connection", async (t) => {
   const { to } = await start(t, { messageBytes: 100 });
   using connection = await KmipConnection.open(to);
   const response = decodeItem(await connection.ask(QUERY.subarray(0, 8)));
@@ -93,7 +93,7 @@ test("a message that is too long is refused in words, and ends the connection", 
   await once(connection.socket, "close");
 });
 
-test("who is slow with a message, or silent, does not keep a connection", async (t) => {
+test("a slow or silent client loses its connection", async (t) => {
   const { to } = await start(t, { messageMs: 30, idleMs: 60 });
   using slow = await KmipConnection.open(to);
   slow.socket.write(QUERY.subarray(0, 12));
@@ -101,14 +101,14 @@ test("who is slow with a message, or silent, does not keep a connection", async 
   await Promise.all([slow, silent].map(({ socket }) => once(socket, "close")));
 });
 
-test("more connections than there may be are ended at once", async (t) => {
+test("connections beyond the limit are closed immediately", async (t) => {
   const { to } = await start(t, { connections: 1 });
   using first = await KmipConnection.open(to);
   await assert.rejects(KmipConnection.open(to));
   await first.ask(QUERY);
 });
 
-test("a listener that closes answers what it was asked, and takes nothing more", async (t) => {
+test("a closing listener drains its requests, and accepts no more", async (t) => {
   const asked = Promise.withResolvers<void>();
   const free = Promise.withResolvers<void>();
   const { to, listener } = await start(t, {}, async (message) => {

@@ -68,7 +68,7 @@ test("after -- everything is an argument; - is one anyway", () => {
   assert.deepEqual(parse("-").args, ["-"]);
 });
 
-test("what cannot be read is refused in one line that says how to write it", () => {
+test("invalid input is rejected in one line that shows the syntax", () => {
   const rejected: [string, RegExp][] = [
     ["-unknown", /^flag provided but not defined: -unknown \(-help lists the flags;/],
     ["-cuont=1", /^flag provided but not defined: -cuont \(did you mean -count\?\)$/],
@@ -90,7 +90,7 @@ test("-help anywhere among the flags asks for help", () => {
     assert.equal(parse(line).wantsHelp, true, line);
 });
 
-test("a program that takes only flags refuses other words", () => {
+test("a program that takes only flags rejects other words", () => {
   assert.equal(parseOnlyFlags(flags, ["-force=true"]).values.force, true);
   assert.throws(() => parseOnlyFlags(flags, ["-force", "x"]), { message: '"x" is not a flag' });
 });

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: HCL's own placeholders, as text
-// Random HCL and JSON documents that Go's parser accepts, from a seed, in every style people write them.
+// Random HCL and JSON documents that Go's parser accepts, from a seed, in every style users write them.
 
 export class Dice {
   #state: number;
@@ -68,7 +68,7 @@ export function generateHcl(seed: number): string {
 function items(dice: Dice, depth: number, count: number): string {
   let text = "";
   for (let i = 0; i < count; i++) {
-    // Argument names carry a number: given twice they are refused. Block names come again on purpose.
+    // Argument names carry a number: given twice they are rejected. Block names come again on purpose.
     text +=
       dice.chance(55) || depth === 0
         ? `${quoteMaybe(dice, `arg${i}`)}${gap(dice)}=${gap(dice)}${value(dice, depth)}`

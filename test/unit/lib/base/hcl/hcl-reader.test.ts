@@ -28,7 +28,7 @@ describe("typed questions", () => {
     }
   });
 
-  test("an integer is exact or refused", () => {
+  test("an integer is exact or rejected", () => {
     assert.equal(reader("a = 017").integer("a"), 15);
     assert.equal(reader('a = "-12"').integer("a"), -12);
     assert.equal(reader("a = 1e3").integer("a"), 1000);
@@ -44,7 +44,7 @@ describe("typed questions", () => {
     assert.throws(() => reader('a = "x"').texts("a"), { reason: "must be a list" });
   });
 
-  test("what is not there, and JSON's null, are undefined", () => {
+  test("missing values and JSON null are undefined", () => {
     assert.equal(reader("").text("a"), undefined);
     assert.equal(reader('{"a": null}').flag("a"), undefined);
     assert.deepEqual(reader('{"a": null}').blocks("a"), []);
@@ -93,7 +93,7 @@ describe("blocks", () => {
     assert.deepEqual(inner?.labels, ["X-A"]);
   });
 
-  test("a missing label and a value that is no block are refused where they stand", () => {
+  test("a missing label and a value that is no block are rejected where they stand", () => {
     assert.throws(() => reader('\nlistener { address = "x" }').blocks("listener", 1), {
       line: 2,
       column: 1,
@@ -115,7 +115,7 @@ describe("blocks", () => {
   });
 });
 
-test("what nobody asked about is told, in order, with its place", () => {
+test("unread keys are reported in order, with their positions", () => {
   const object = reader('a = 1\ntypo = 2\nb { x = 1 }\n"odd key" {}\ntypo2 "x" {}');
   object.integer("a");
   object.blocks("b");

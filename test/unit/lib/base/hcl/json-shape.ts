@@ -1,5 +1,5 @@
 // The plain JSON that Go's decoder makes of HCL 1: every object a list element, repeated blocks one list. This file
-// computes the oracle's answer from our tree.
+// computes the oracle's response from our tree.
 import type { HclItem, HclObject, HclValue } from "#lib/base/hcl/ast.ts";
 
 export type JsonShape = null | boolean | number | string | JsonShape[] | { [name: string]: JsonShape };

@@ -49,7 +49,7 @@ describe("agreement with Go's HCL 1", () => {
     });
   }
 
-  test("a text that Go's parser refuses is refused, when one character of a good one is lost", () => {
+  test("a text that Go's parser rejects is rejected, when one character of a good one is lost", () => {
     let rejectedByBoth = 0;
     for (let seed = 1; seed <= RUNS; seed++) {
       const whole = generateHcl(seed);
@@ -76,8 +76,8 @@ function isAccepted(text: string): boolean {
   }
 }
 
-describe("what differs from Go's HCL 1, on purpose", () => {
-  test("an argument given twice is refused (as Vault 1.21's own fork does)", () => {
+describe("deliberate differences from Go's HCL 1", () => {
+  test("an argument given twice is rejected (as Vault 1.21's own fork does)", () => {
     assert.deepEqual(oracleShape("a = 1\na = 2"), { a: 2 });
     assert.throws(() => parseHcl("a = 1\na = 2"), { kind: "duplicate" });
     assert.deepEqual(oracleShape('{"a": 1, "a": 2}'), { a: 2 });
@@ -91,19 +91,19 @@ describe("what differs from Go's HCL 1, on purpose", () => {
     }
   });
 
-  test("empty places in a list, and lists in a list without commas, are refused", () => {
+  test("empty places in a list, and lists in a list without commas, are rejected", () => {
     for (const text of ["a = [1,,2]", "a = [[1][2]]"]) {
       assert.ok(oracleShape(text) !== undefined);
       assert.throws(() => parseHcl(text), { kind: "syntax" });
     }
   });
 
-  test("a number that runs into a word is refused: a forgotten quote, not a second argument", () => {
+  test("a number that runs into a word is rejected: a forgotten quote, not a second argument", () => {
     assert.deepEqual(oracleShape("a = 1b = 2"), { a: 1, b: 2 });
     assert.throws(() => parseHcl("a = 1b = 2"), /in quotes/);
   });
 
-  test("byte escapes beyond ASCII and halves of surrogate pairs are refused, since text is text", () => {
+  test("byte escapes beyond ASCII and halves of surrogate pairs are rejected, since text is text", () => {
     assert.throws(() => parseHcl('a = "\\x80"'), /does not name a character/);
     assert.throws(() => parseHcl('a = "\\377"'), /does not name a character/);
     assert.throws(() => parseHcl('a = "\\ud800"'), /does not name a character/);
@@ -111,7 +111,7 @@ describe("what differs from Go's HCL 1, on purpose", () => {
     assert.deepEqual(ours('{"a": "\\ud83d\\ude00\\/"}'), { a: "😀/" });
   });
 
-  test("an argument and a block of one name may stand together; whoever reads them decides", () => {
+  test("an argument and a block may share a name; the reader decides", () => {
     assert.equal(oracleShape("x { y = 1 }\nx = 5"), undefined);
     assert.equal(parseHcl("x { y = 1 }\nx = 5").items.length, 2);
   });

@@ -7,13 +7,13 @@ interface GoHcl {
 
 const goHcl = createRequire(import.meta.url)("js-hcl-parser") as GoHcl;
 
-/** The JSON shape of `text`, or `undefined` when Go refuses it. */
+/** The JSON shape of `text`, or `undefined` when Go rejects it. */
 export function oracleShape(text: string): unknown {
   const response = ask(text);
   return response.startsWith("unable to parse") ? undefined : JSON.parse(response);
 }
 
-/** Whether Go's parser refuses `text`; what only its decoder cannot put into maps does not count. */
+/** Whether Go's parser rejects `text`; what only its decoder cannot put into maps does not count. */
 export function oracleRejectsSyntax(text: string): boolean {
   return /^unable to parse JSON: (At )?\d+:\d+: (?!.*(slice type|string keys))/s.test(ask(text));
 }

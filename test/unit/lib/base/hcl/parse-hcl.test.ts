@@ -16,7 +16,7 @@ function rejection(text: string): HclError {
   throw new Error(`accepted: ${text.slice(0, 80)}`);
 }
 
-describe("every refusal names its place", () => {
+describe("every rejection names its place", () => {
   const cases: [text: string, place: string, reason: RegExp][] = [
     ["a = 1\nb = ", "2:5", /a value is expected/],
     ['path "x" {\n  capabilities = ["read"]\n', "3:1", /{ of line 1 is not closed/],
@@ -84,7 +84,7 @@ describe("every refusal names its place", () => {
     });
   });
 
-  test("no refusal repeats a value of the text", () => {
+  test("no rejection repeats a value of the text", () => {
     const canary = "hvs.CANARY";
     for (const text of [
       `token = "${canary}`,
@@ -97,7 +97,7 @@ describe("every refusal names its place", () => {
   });
 });
 
-describe("what is accepted", () => {
+describe("accepted input", () => {
   test("${…} is text, in strings and heredocs (nothing is evaluated)", () => {
     const text = 'a = "x${secret("y")}z"\nb = <<E\n${env}\nE\n';
     assert.deepEqual({ ...jsonShape(parseHcl(text)) }, { a: 'x${secret("y")}z', b: "${env}\n" });
@@ -128,7 +128,7 @@ describe("what is accepted", () => {
   });
 });
 
-describe("bombs are refused before they cost anything", () => {
+describe("bombs are rejected before they cost anything", () => {
   const bombs: [name: string, text: () => string, kind: string][] = [
     ["a text over the length limit", () => `a = "${"x".repeat(2 ** 21)}"`, "limit"],
     ["100,000 nested blocks", () => "a {".repeat(100_000), "limit"],

@@ -24,7 +24,7 @@ const rejected: [string, Uint8Array[], ShamirProblem][] = [
 ];
 
 for (const [what, shares, problem] of rejected) {
-  test(`${what}: refused as ${problem}, and no byte is told`, () => {
+  test(`${what}: rejected as ${problem}, and no byte is told`, () => {
     const before = shares.map((each) => each.slice());
     assert.throws(
       () => combineShares(shares),

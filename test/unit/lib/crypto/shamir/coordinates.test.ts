@@ -32,7 +32,7 @@ test("every coordinate is equally likely in every place", () => {
   }
 });
 
-test("a source that is stuck ends the process instead of looping for ever", () => {
+test("a stuck source stops the process instead of looping forever", () => {
   assert.throws(
     () => drawCoordinates(2, { bytes: (length) => new Uint8Array(length).fill(255) }),
     InvariantError,

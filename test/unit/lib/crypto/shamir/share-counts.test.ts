@@ -19,7 +19,7 @@ const rejected: [number, number, string][] = [
 ];
 
 for (const [shares, threshold, message] of rejected) {
-  test(`${threshold} of ${shares} is refused: ${message}`, () => {
+  test(`${threshold} of ${shares} is rejected: ${message}`, () => {
     assert.throws(
       () => checkShareCounts({ shares, threshold }),
       (error) =>

@@ -83,7 +83,7 @@ test("splitting leaves the secret as it was", () => {
   assert.ok(secret.every((byte) => byte === 0x5c));
 });
 
-test("an empty secret is refused", () => {
+test("an empty secret is rejected", () => {
   assert.throws(
     () => splitSecret(new Uint8Array(0), { shares: 5, threshold: 3 }),
     (error) => error instanceof ShamirError && error.problem === "empty-secret",
@@ -112,7 +112,7 @@ test("the random coefficients are wiped", () => {
   for (const row of random.given) assert.ok(row.every((byte) => byte === 0));
 });
 
-test("a random source that gives too little ends the process", () => {
+test("a random source that returns too few bytes stops the process", () => {
   const short: Random = { bytes: (length) => new Uint8Array(length === 1 ? 1 : length - 1) };
   assert.throws(() => splitSecret(new Uint8Array(32), { shares: 2, threshold: 2 }, short), InvariantError);
 });

@@ -106,7 +106,7 @@ test("a wildcard does not stand for names that are excluded", () => {
   assert.equal(allowsNames(certificate("ca9.pem"), certificate("leaf.pem")), true);
 });
 
-test("what is no name of a host or mailbox is within no domain", () => {
+test("an invalid host name or mailbox is within no domain", () => {
   makeAuthority(10, "permitted;DNS:example.com,permitted;email:example.com");
   for (const name of ["DNS:.example.com", "DNS:a..example.com", "email:ann@other.test@example.com"]) {
     issue(10, "/CN=a", name);

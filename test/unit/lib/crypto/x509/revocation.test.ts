@@ -62,7 +62,7 @@ test("a revocation list is read as it was signed", async () => {
   assert.equal(readRevocationList(name), undefined);
 });
 
-test("a question about a certificate is answered with its status", async () => {
+test("a request about a certificate returns its status", async () => {
   const issuer = { name, publicKey };
   const asked = readOcspRequest(writeOcspRequest(issuer, Uint8Array.of(0, 0x99, 2)));
   const [id] = asked?.certificates ?? [];

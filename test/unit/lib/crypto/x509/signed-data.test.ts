@@ -28,7 +28,7 @@ test("SHA-1 is good for old keys of DSA alone, and a message needs its content",
   assert.equal(read("detached"), undefined);
 });
 
-test("a message with any changed byte is refused, whatever it is cut to", () => {
+test("a message with any changed byte is rejected, whatever it is cut to", () => {
   const whole = Uint8Array.fromBase64(messages.rsa);
   const at = Buffer.from(whole).indexOf("accountId");
   const changed = whole.with(at, 0x62);

@@ -112,7 +112,7 @@ test("names are read as they were written", () => {
   for (const text of ["", "1.2.3", "fe80::1%eth0", "g::"]) assert.equal(addressBytes(text), undefined);
 });
 
-test("what is no object identifier, PEM or request is refused", () => {
+test("an invalid object identifier, PEM or request is rejected", () => {
   for (const text of ["", "1", "3.1", "1.40.1", "1..2", "1.2.a", `1.2.${"9".repeat(400)}`]) {
     assert.throws(() => objectId(text), RangeError);
   }

@@ -61,7 +61,7 @@ const rejections: [string, string, string][] = [
   ["a text from JSON", `decode_json('{"a":["b"]}').a[0]`, "b"],
 ];
 for (const [what, expression, rejection] of rejections) {
-  test(`a program refuses with ${what}`, async () => {
+  test(`a program rejects with ${what}`, async () => {
     assert.deepEqual(await verdict(expression, [], { weight: 7 }), { rejection });
   });
 }
@@ -78,7 +78,7 @@ const faults: [string, string, [string, string][], RegExp][] = [
   ["the name of a variable", "a", [["a-b", "1"]], /variables\[0\] must have a name/],
 ];
 for (const [what, expression, variables, reason] of faults) {
-  test(`a program that is wrong in ${what} is refused by name`, async () => {
+  test(`a program that is wrong in ${what} is rejected by name`, async () => {
     await assert.rejects(verdict(expression, variables), reason);
   });
 }

@@ -66,7 +66,7 @@ const fields: [path: string, field: string, body: (one: Issued) => object][] = [
 ];
 
 for (const [path, field, body] of fields) {
-  test(`${path} takes ${field} as people save it`, async () => {
+  test(`${path} takes ${field} as users save it`, async () => {
     const core = await aCore({
       engines: [certEngine, jwtEngine, kubernetesEngine, ldapEngine, databaseEngine, pkiEngine, sshEngine],
       mounts: [

@@ -30,7 +30,7 @@ async function initBy(servers: readonly FakeVault[], line = "operator init -cons
   return await runCommand(line, { environment });
 }
 
-test("the only server that is registered in Consul gets initialised", async () => {
+test("the only server that is registered in Consul gets initialized", async () => {
   await using server = await startServer(false);
   const run = await initBy([server], "operator init -consul-auto -format=json");
   assert.equal(run.code, 0, run.stderr);
@@ -42,7 +42,7 @@ test("the only server that is registered in Consul gets initialised", async () =
   );
 });
 
-test("of several servers the user chooses; one that is initialised is named alone", async () => {
+test("of several servers the user chooses; one that is initialized is named alone", async () => {
   await using first = await startServer(false);
   await using second = await startServer(false);
   await using initialized = await startServer(true);

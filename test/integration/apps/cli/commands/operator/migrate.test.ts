@@ -9,7 +9,7 @@ import { runCommand } from "#test/run-command.ts";
 const folder = mkdtempSync(join(tmpdir(), "coffer-migrate-file-"));
 after(() => rmSync(folder, { recursive: true }));
 
-test("a file that is missing or wrong ends with 1, and each of its problems is named", async () => {
+test("a file that is missing or wrong exits with 1, and each of its problems is named", async () => {
   const file = join(folder, "migrate.hcl");
   const problemsOf = async (text: string): Promise<string> => {
     writeFileSync(file, text);
@@ -32,7 +32,7 @@ test("a file that is missing or wrong ends with 1, and each of its problems is n
   );
 });
 
-test("a storage that has no data ends with 2", async () => {
+test("a storage that has no data exits with 2", async () => {
   const file = join(folder, "empty.hcl");
   const block = (name: string) => `storage_${name} "raft" {\n  path = "${join(folder, name)}"\n}\n`;
   writeFileSync(file, block("source") + block("destination"));

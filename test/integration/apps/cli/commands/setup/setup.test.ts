@@ -91,7 +91,7 @@ function installedBy(script: string): string {
   return execFileSync("sh", [script], { env: { PATH }, encoding: "utf8" });
 }
 
-test("whoever says no at the end has no files", async () => {
+test("declining the last prompt writes no files", async () => {
   const run = await runCommand(["setup", join(folder, "c")], {
     responses: ["a.example.com", "", "", "", "n"],
   });
@@ -114,7 +114,7 @@ for (const [machine, reason] of Object.entries({
   'a"; rm -r /': /is not a host name or IP address/,
   "a.example.com -machine=a.example.com": /a\.example\.com is specified twice/,
 })) {
-  test(`refused: ${machine}`, async () => {
+  test(`rejected: ${machine}`, async () => {
     const [first = "", second] = machine.split(/ (?=-machine)/);
     const words = ["setup", `-machine=${first}`, ...(second ? [second] : []), "-yes", join(folder, "c")];
     const run = await runCommand(words);

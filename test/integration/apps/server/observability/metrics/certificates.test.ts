@@ -44,7 +44,7 @@ test("the next end is that of a certificate which is neither revoked nor over", 
   assert.equal((await endsOf(core))[NEXT], 1);
 });
 
-test("issuers and their revocation lists have ends too", async () => {
+test("issuers and their CRLs report expiry times too", async () => {
   const ends = await endsOf(await withRole());
   assert.equal(ends["coffer.pki_issuer_end_time_seconds pki/"], 3650);
   assert.ok([2, 3].includes(ends["coffer.pki_crl_next_update_time_seconds pki/"] ?? 0));

@@ -1,4 +1,4 @@
-// The unseal keys of the old server, in the files that people have of them.
+// The unseal keys of the old server, in the files that users have of them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { keysInFile } from "#apps/cli/commands/import/import.ts";
@@ -11,7 +11,7 @@ const INIT = {
   root_token: "hvs.x",
 };
 
-test("every format of operator init, the answer of sys/init, and plain lines have the same keys", async () => {
+test("every format of operator init, the response of sys/init, and plain lines have the same keys", async () => {
   for (const text of [
     KEYS.join("\n"),
     JSON.stringify(INIT),
@@ -24,7 +24,7 @@ test("every format of operator init, the answer of sys/init, and plain lines hav
   assert.deepEqual(await keysInFile(printed), [`Unseal Key 1: ${KEYS[0]}`, `Unseal Key 2: ${KEYS[1]}`]);
 });
 
-test("who has recovery keys learns that the seal is needed", async () => {
+test("with recovery keys, the error says that the seal is needed", async () => {
   for (const text of [
     JSON.stringify({ unseal_keys_b64: [], recovery_keys_b64: KEYS }),
     `Recovery Key 1: ${KEYS[0]}\n\nInitial Root Token: hvs.x\n`,

@@ -1,4 +1,4 @@
-// The addresses that auto_join finds in the answers of a Kubernetes API.
+// The addresses that auto_join finds in the responses of a Kubernetes API.
 import assert from "node:assert/strict";
 import { after, beforeEach, test } from "node:test";
 import { findMembers } from "#apps/server/main/cluster/join-targets.ts";
@@ -25,7 +25,7 @@ test("pods are named by their addresses, or by their hosts'", async () => {
   assert.deepEqual(await find("host_network=true"), ["https://10.0.0.7:8200"]);
 });
 
-test("what keeps it from finding any is said", async () => {
+test("the reason for finding none is reported", async () => {
   await assert.rejects(find(), /auto_join found no ready pod/);
   api.rejection = { status: 403, message: "pods is forbidden: cannot list resource" };
   await assert.rejects(find(), /the Kubernetes API responded with 403: pods is forbidden/);

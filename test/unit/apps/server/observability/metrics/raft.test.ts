@@ -43,7 +43,7 @@ test("a leader's entries are timed from its log to their commit, turn by turn", 
   assert.deepEqual(timer("raft.commitTime"), [{ labels: {}, count: 4, sum: 3 * 5 + 3 }]);
 });
 
-test("what a lost leadership left uncommitted is never timed", () => {
+test("entries left uncommitted by a lost leadership are never timed", () => {
   const { meters, timer } = measured();
   meters.roleChanged(leading);
   meters.appended(3, 3);
@@ -61,7 +61,7 @@ test("a member that needs the whole state is counted by its leader", () => {
   assert.equal(counter("logshipper.streamWALs.missing_guard"), 1);
 });
 
-test("a peer's answer ends the oldest append that it covers; a rejection ends it unmeasured", () => {
+test("a peer's response completes the oldest append that it covers; a rejection discards it unmeasured", () => {
   const { meters, timer, pass } = measured();
   meters.roleChanged(leading);
   meters.received(2, batch());

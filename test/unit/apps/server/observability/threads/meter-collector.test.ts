@@ -40,7 +40,7 @@ test("a thread that is late is shown with its former figures, and asked once at 
   assert.equal(collector.lateReadings, 2);
 });
 
-test("a thread that never answered is left out; one that fails keeps its former figures", async () => {
+test("a thread that never responded is left out; one that fails keeps its former figures", async () => {
   const collector = new MeterCollector({ timeout: () => new Promise((resolve) => setImmediate(resolve)) });
   let fails = false;
   collector.add({ name: "silent", read: () => new Promise(() => {}) });

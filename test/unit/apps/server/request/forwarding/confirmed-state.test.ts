@@ -15,7 +15,7 @@ function aState(limitMs: number) {
   return { world, state };
 }
 
-test("outdated answers begin after an election's time without a leader, and end at the limit", async () => {
+test("stale reads begin after an election timeout without a leader, and stop at the limit", async () => {
   const { world, state } = aState(600_000);
   await state.ask();
   world.isLinked = false;

@@ -39,7 +39,7 @@ test("the leader is asked for the ticket under which this node's data are saved"
   assert.ok(!(result instanceof RelayedResponse) && result.response?.raw?.body === archive);
 });
 
-test("what the leader refuses is refused in its words, and nothing is saved", async () => {
+test("the leader's rejection is passed on, and nothing is saved", async () => {
   const rejection = relayed(403, { errors: ["permission denied"] });
   const save = () => Promise.reject(new Error("nobody may save"));
   assert.equal(await saveLocalSnapshot(request, { forward: async () => rejection, save }), rejection);

@@ -48,7 +48,7 @@ test("a read is served once the leader has confirmed the state, and never before
   assert.equal(await alone.respond(aRead()), undefined);
 });
 
-test("what follows from the state alone is refused here, all else by the leader", async () => {
+test("a rejection that depends only on state is local; the leader decides all others", async () => {
   await assert.rejects(async () => rejecting("invalid_request").respond(aRead()), {
     code: "invalid_request",
   });
@@ -56,7 +56,7 @@ test("what follows from the state alone is refused here, all else by the leader"
     assert.equal(await rejecting(code).respond(aRead()), undefined, code);
 });
 
-test("a fault of this node is logged, and the leader answers", async () => {
+test("a fault of this node is logged, and the leader responds", async () => {
   const failures: unknown[] = [];
   const fault = new Error("a table is damaged");
   const standby = aStandby({ serve: () => Promise.reject(fault), failed: (error) => failures.push(error) });
@@ -64,7 +64,7 @@ test("a fault of this node is logged, and the leader answers", async () => {
   assert.deepEqual(failures, [fault]);
 });
 
-test("an answer is dropped when a snapshot has replaced the state meanwhile", async () => {
+test("a response is dropped when a snapshot has replaced the state meanwhile", async () => {
   let generation = 1;
   const standby = aStandby({
     generation: () => generation,
@@ -93,7 +93,7 @@ test("after a read that waited in vain the next ones do not wait, for a while", 
   assert.equal(asked, 2);
 });
 
-test("clients that ask for the leader, or want their answer wrapped, get it from there", async () => {
+test("clients that ask for the leader, or want their response wrapped, get it from there", async () => {
   const standby = aStandby();
   assert.equal(await standby.respond(aRead()), RESPONSE);
   assert.equal(await standby.respond(aRead({ wrapTtlSeconds: 60 })), undefined);
@@ -102,7 +102,7 @@ test("clients that ask for the leader, or want their answer wrapped, get it from
   assert.equal(await aStandby({ isReady: () => false }).respond(aRead()), undefined);
 });
 
-test("at a site that is cut off, answers say how old they are; what needs the leader waits for it", async () => {
+test("at a disconnected site, responses report their age; requests that need the leader wait", async () => {
   const cut = aStandby({ isReady: () => false, gate: () => false, staleMs: () => 61_001 });
   assert.deepEqual((await cut.respond(aRead()))?.headers, { Age: "62" });
   assert.equal(await cut.respond(aRead({ wrapTtlSeconds: 60 })), undefined);

@@ -34,7 +34,7 @@ test("some requests are run, one at a time, and a failed one is nobody's busines
   end();
 });
 
-test("what may take long is left to the leader: meanwhile the standby would serve nobody", async () => {
+test("slow requests go to the leader, because they would block the standby", async () => {
   const begun: Request[] = [];
   const warmUp = new StandbyWarmUp({
     clock: { monotonicMs: () => 0 },
