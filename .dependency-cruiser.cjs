@@ -37,7 +37,7 @@ const packageImporters = {
 const nodeImporters = {
   crypto: "lib/crypto",
   worker_threads: "apps/server|storage|raft/node",
-  child_process: "apps/local|apps/chaos|apps/cli|apps/agent|plugins/program|integrations/pkcs11",
+  child_process: "apps/local|apps/chaos|apps/cli|apps/agent|lib/process",
   ffi: "integrations/systemd|apps/server/(main|syslog)|integrations/pkcs11/module",
 };
 const layersOfModules = ["engines", "auth", "integrations/clouds", "seals", "core"];

@@ -1,6 +1,6 @@
 // Runs a PKCS#11 module in a child process that starts on demand, exits when idle, and is killed if it hangs.
-import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { type ChildProcess, spawnNode } from "#lib/process/spawn-child.ts";
 import {
   type HsmRequest,
   LibraryError,
@@ -105,7 +105,7 @@ export class TokenModule {
       ([name, value = ""]) => !NOT_INHERITED.test(name) && !FOR_SERVERS.test(value),
     );
     const args = [...SERVED_BY, fileURLToPath(this.#options.program), this.#library];
-    const child = spawn(process.execPath, args, {
+    const child = spawnNode(args, {
       env: Object.fromEntries(environment),
       stdio: ["ignore", "ignore", "ignore", "ipc"],
       serialization: "advanced",

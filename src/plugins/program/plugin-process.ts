@@ -1,10 +1,10 @@
 // A plugin's process, which may serve several mounts.
-import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { type ChildProcess, spawnProgram } from "#lib/process/spawn-child.ts";
 import { EmptySchema, MultiplexingSupportResponseSchema, StdioDataSchema } from "#proto/plugin_pb.js";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { Broker } from "./broker.ts";
@@ -33,8 +33,8 @@ const START_MS = 60_000;
 const CALL_MS = 10_000;
 const END_MS = 2000;
 const CERTIFICATE_DAYS = 3650;
-/** File descriptor of the program in the child process. */
-const PROGRAM_DESCRIPTOR = 3;
+/** The child gets the verified file as its standard input, which the plugin protocol does not use. */
+const PROGRAM_DESCRIPTOR = 0;
 
 interface Parts {
   readonly child: ChildProcess;
@@ -115,10 +115,10 @@ export async function startPlugin(program: PluginProgram, options: StartOptions)
     const home = user && (user.home ?? path);
     const env = environmentOf({ ...program, ...certificate, folder: path, home }, process.env);
     const [command = "", ...args] = await commandOf(folder, file, program);
-    child = spawn(command, [...args, ...program.args], {
+    child = spawnProgram(command, [...args, ...program.args], {
       env,
       cwd: "/",
-      stdio: ["ignore", "pipe", "pipe", file.fd],
+      stdio: [file.fd, "pipe", "pipe"],
     });
     const exited = exitOf(child).then(async (how) => {
       await remove();
