@@ -33,6 +33,8 @@ export interface ServerParts {
   readonly dataDirectory: string;
   readonly memory: SharedMemory;
   readonly disk: DiskWatch;
+  /** `undefined`: the data directory is temporary. */
+  readonly directoryWatch: Disposable | undefined;
   readonly threads: NodeThreads;
   readonly observability: MainObservability;
   readonly cluster: NodeCluster;
@@ -107,6 +109,7 @@ export class RunningServer {
    */
   async stop(deadlineMs: number, whileMember?: () => Promise<void>): Promise<void> {
     const { joining, cluster, threads, memory, seal, observability, disk } = this.#parts;
+    this.#parts.directoryWatch?.[Symbol.dispose]();
     this.#parts.selfInit?.close();
     joining.close();
     await cluster.membership.transferLeadership();

@@ -17,6 +17,7 @@ import type { ReplaceableStore } from "#storage/replaceable-store.ts";
 import { logTimeNow } from "#storage/shared/log-time.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 import { DiskWatch } from "../disk/disk-watch.ts";
+import { watchForEmptying } from "../disk/emptied-directory.ts";
 import { readStartTls } from "../listener-certificates/served-listener.ts";
 import { MeteredSealManager } from "../observability/metrics/seal.ts";
 import {
@@ -80,7 +81,8 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
     const selfInit = createSelfInit(options, opened, { ...created, targets });
     const parts = { dataDirectory, memory, disk, threads, observability, selfInit, ...created };
     const { seal, sealManager, joining, cluster } = parts;
-    const server = new RunningServer(parts, config.kmsLibraries);
+    const directoryWatch = config.storage.path ? watchForEmptying(dataDirectory, fail) : undefined;
+    const server = new RunningServer({ ...parts, directoryWatch }, config.kmsLibraries);
     await threads.serve({
       methods: mainMethods(parts, {
         loginFailures,
