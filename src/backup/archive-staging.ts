@@ -1,6 +1,5 @@
 // Replicates an archive's state through the log, in pieces that are not read until the switch. A new restore
 // supersedes an earlier one, whose remaining pieces are rejected.
-import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { SEAL_CONFIG_KEY } from "#core/state/seal-keys.ts";
 import { concatBytes, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -11,23 +10,19 @@ import { isArchived } from "#storage/key-areas.ts";
 import type { Write } from "#storage/kv-store.ts";
 import { requireOwnMeta } from "#storage/snapshot/archive-format.ts";
 import { ContentReader } from "#storage/snapshot/content-reader.ts";
-import { type ReadArchive, readArchive } from "#storage/snapshot/read-archive.ts";
+import { type ArchiveVisitor, type ReadArchive, readArchive } from "#storage/snapshot/read-archive.ts";
 import {
   CLAIM_KEY,
   MIGRATED_KEY,
   type OtherData,
   pieceKey,
-  piecesPrefix,
   switchWrite,
 } from "#storage/snapshot/restore-progress.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
-import { type ProposalNeeds, proposeConfirmed } from "./propose-confirmed.ts";
+import { proposeConfirmed } from "./propose-confirmed.ts";
+import { deleteClaim, deletePieces, lockClaim, type PieceNeeds } from "./staged-pieces.ts";
 
-type Needs = ProposalNeeds & {
-  readonly store: CoreResources["store"];
-  readonly status: Pick<CoreResources["status"], "get">;
-  readonly maxEntryBytes: number;
-};
+type Needs = PieceNeeds & { readonly maxEntryBytes: number };
 
 /** A few milliseconds of work for the consensus thread. With 1 MiB, heartbeats were half a second late. */
 const MAX_PIECE_BYTES = 256 * 1024;
@@ -35,7 +30,6 @@ const MAX_PIECE_BYTES = 256 * 1024;
 const AROUND_PIECE_BYTES = 512;
 /** Number of pending pieces: enough to keep the log busy. */
 const WINDOW = 4;
-const CLEARED_AT_ONCE = 64;
 const DISK_CHECK_MS = 100;
 
 export class ArchiveStaging {
@@ -43,7 +37,8 @@ export class ArchiveStaging {
   readonly #epoch: number;
   readonly #pieceBytes: number;
   readonly #claim = encodeHex(secureRandom.bytes(8));
-  #checks: readonly Check[] = [];
+  #claimVersion: number | undefined;
+  #lock: Disposable | undefined;
   #parts: Uint8Array[] = [];
   #held = 0;
   #pieces = 0;
@@ -56,11 +51,15 @@ export class ArchiveStaging {
     this.#pieceBytes = Math.min(MAX_PIECE_BYTES, needs.maxEntryBytes) - AROUND_PIECE_BYTES;
   }
 
+  /** The caller must call `discard` unless `putInPlace` succeeds. @throws VaultError */
   static async begin(needs: Needs): Promise<ArchiveStaging> {
     const staging = new ArchiveStaging(needs);
-    const version = await staging.#propose([{ key: CLAIM_KEY, value: utf8(staging.#claim) }]);
-    staging.#checks = [{ key: CLAIM_KEY, version }];
-    await staging.#clear();
+    const value = utf8(staging.#claim);
+    using lock = new DisposableStack();
+    lock.use(await lockClaim(value));
+    staging.#claimVersion = await staging.#propose([{ key: CLAIM_KEY, value }]);
+    await deletePieces(needs, staging.#claimVersion);
+    staging.#lock = lock.move();
     return staging;
   }
 
@@ -96,12 +95,15 @@ export class ArchiveStaging {
     const migrated = this.#needs.store.get(MIGRATED_KEY);
     const kept = migrated ? [{ key: MIGRATED_KEY, value: migrated.value }] : [];
     await this.#propose([switchWrite(this.#claim, others), ...kept, ...writes], checks);
+    this.#lock?.[Symbol.dispose]();
   }
 
-  /** Deletes the pieces. If this node cannot write any more, the next restore deletes them. */
+  /** Deletes the pieces. If this node cannot write now, the leader deletes them later. */
   async discard(): Promise<void> {
+    using _lock = this.#lock;
     await this.#awaitPending(0);
-    if (this.#space !== "none") await this.#clear().catch(() => {});
+    const claim = { value: utf8(this.#claim), version: this.#claimVersion ?? 0 };
+    await deleteClaim(this.#needs, claim).catch(() => {});
   }
 
   async #send(): Promise<void> {
@@ -140,17 +142,11 @@ export class ArchiveStaging {
     );
   }
 
-  async #clear(): Promise<void> {
-    for (;;) {
-      const keys = await this.#needs.store.keys({ prefix: piecesPrefix(), limit: CLEARED_AT_ONCE });
-      if (keys.length === 0) return;
-      await this.#propose(keys.map((key) => ({ key, value: undefined })));
-    }
-  }
-
   /** @returns the version of the writes. @throws VaultError */
   #propose(writes: readonly Write[], more: readonly Check[] = []): Promise<number> {
-    return proposeConfirmed(this.#needs, { epoch: this.#epoch, checks: [...this.#checks, ...more], writes });
+    const version = this.#claimVersion;
+    const checks = version === undefined ? more : [{ key: CLAIM_KEY, version }, ...more];
+    return proposeConfirmed(this.#needs, { epoch: this.#epoch, checks, writes });
   }
 }
 
@@ -158,11 +154,13 @@ export class ArchiveStaging {
 export async function stage(
   archive: AsyncIterable<Uint8Array>,
   staging: Pick<ArchiveStaging, "add">,
+  size?: ArchiveVisitor["size"],
 ): Promise<ReadArchive & { readonly sealConfig: Uint8Array | undefined }> {
   let sealConfig: Uint8Array | undefined;
   const content = new ContentReader();
   const read = await readArchive(archive, {
     meta: requireOwnMeta,
+    size,
     state: async (part) => {
       for (const { key, value } of content.take(part)) {
         if (!isArchived(key)) throw new ArchiveError("state.bin does not contain the data of a cluster");

@@ -7,13 +7,10 @@ import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import { nextTicket, proveRestoredMembers, wasIssued } from "#cluster/membership/restore-ticket.ts";
 import type { EffectsOwner } from "#core/effects/effects-owner.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
-import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
 import { keptSeal, NO_KEPT_SEAL } from "#core/sealing/kept-seal.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
-import { SECOND_STATE_LEAVES_BYTES } from "#storage/level/second-state.ts";
 import { hasCorruptTable } from "#storage/level/table-damage.ts";
 import { isSealOfSums, sealSums } from "#storage/snapshot/archive-sums.ts";
 import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
@@ -21,6 +18,7 @@ import { writeArchive } from "#storage/snapshot/write-archive.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
 import { ArchiveSource, DamagedStateError } from "./archive-source.ts";
 import { ArchiveStaging, stage } from "./archive-staging.ts";
+import { requireSpaceToStage, requireSpaceToSwitch } from "./restore-space.ts";
 
 export interface SnapshotServiceOptions {
   readonly data: {
@@ -116,10 +114,7 @@ export class SnapshotService implements SnapshotPort {
     }
   }
 
-  async restore(
-    archive: AsyncIterable<Uint8Array>,
-    { isForced, authorizeAgain }: RestoreOptions,
-  ): Promise<void> {
+  async restore(archive: AsyncIterable<Uint8Array>, options: RestoreOptions): Promise<void> {
     const { data, thread, verifier, membership } = this.#options;
     // Older members cannot read this archive version, and would keep records that they do not know.
     requireUpgraded(membership.withoutImports());
@@ -134,33 +129,16 @@ export class SnapshotService implements SnapshotPort {
         "not restored: this node's data is damaged: replace the node, or restore to a new cluster",
       );
     const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes: data.maxEntryBytes });
-    const owner = this.#options.effectsOwner();
-    let id: string | undefined;
-    let seal = NO_KEPT_SEAL;
     try {
-      const { sums, sealedSums = "", stateBytes, sealConfig: archivedConfig } = await stage(archive, staging);
-      const isArchivedKey = (key: Uint8Array): boolean => isSealOfSums(key, sums, sealedSums);
-      const hasOwnKey = thread.barrier.withRootKey(isArchivedKey);
-      if (!isForced && !hasOwnKey) throw ofOtherKeys();
-      await this.#requireRoom(stateBytes);
-      await staging.flush();
-      const sites = verifier.genuine.map(({ site }) => site);
-      if (archivedConfig)
-        seal = await keptSeal({ ...thread, isArchivedKey, archivedConfig, sites, isForced });
-      authorizeAgain();
-      id = hasOwnKey ? owner.originalDataId() : undefined;
-      if (id === undefined) requireHoldSupport(membership.withoutHolds());
+      await this.#stageAndSwitch(archive, staging, options);
     } catch (error) {
       await staging.discard();
       throw error instanceof ArchiveError ? rejectionOf(error) : error;
     }
-    // The ID is stored with the switch, because another leader may complete the restore.
-    const replacedId = id === undefined ? [] : [{ key: REPLACED_ID_KEY, value: utf8(id) }];
-    await staging.putInPlace("replaced", seal.checks, [...replacedId, ...seal.writes]);
-    thread.logger.warn("restored a snapshot: all data was replaced", { forced: isForced });
+    thread.logger.warn("restored a snapshot: all data was replaced", { forced: options.isForced });
     if (thread.barrier.isSealed) return;
     try {
-      await proveRestoredMembers(thread, owner);
+      await proveRestoredMembers(thread, this.#options.effectsOwner());
     } catch (error) {
       // A new root key often causes an election. The data is replaced, so the client must not be told to
       // retry.
@@ -171,16 +149,29 @@ export class SnapshotService implements SnapshotPort {
     }
   }
 
-  /** Once the switch is logged, every node needs the new state. Assumes disks of similar size. */
-  async #requireRoom(stateBytes: number): Promise<void> {
-    const free = await freeBytesAt(this.#options.data.dataDirectory);
-    const missing = stateBytes + SECOND_STATE_LEAVES_BYTES - free;
-    if (missing <= 0) return;
-    const mib = Math.ceil(missing / (1024 * 1024));
-    throw new VaultError(
-      "disk_full",
-      `not restored: ${nameOfDisk(this.#options.data)} needs ${mib} MiB more free space`,
-    );
+  async #stageAndSwitch(
+    archive: AsyncIterable<Uint8Array>,
+    staging: ArchiveStaging,
+    { isForced, authorizeAgain }: RestoreOptions,
+  ): Promise<void> {
+    const { data, thread, verifier, membership, effectsOwner } = this.#options;
+    const staged = await stage(archive, staging, (bytes) => requireSpaceToStage(data, bytes));
+    const { sums, sealedSums = "", stateBytes, sealConfig: archivedConfig } = staged;
+    const isArchivedKey = (key: Uint8Array): boolean => isSealOfSums(key, sums, sealedSums);
+    const hasOwnKey = thread.barrier.withRootKey(isArchivedKey);
+    if (!isForced && !hasOwnKey) throw ofOtherKeys();
+    await requireSpaceToSwitch(data, stateBytes, "restored");
+    await staging.flush();
+    const sites = verifier.genuine.map(({ site }) => site);
+    const seal = archivedConfig
+      ? await keptSeal({ ...thread, isArchivedKey, archivedConfig, sites, isForced })
+      : NO_KEPT_SEAL;
+    authorizeAgain();
+    const id = hasOwnKey ? effectsOwner().originalDataId() : undefined;
+    if (id === undefined) requireHoldSupport(membership.withoutHolds());
+    // The ID is stored with the switch, because another leader may complete the restore.
+    const replacedId = id === undefined ? [] : [{ key: REPLACED_ID_KEY, value: utf8(id) }];
+    await staging.putInPlace("replaced", seal.checks, [...replacedId, ...seal.writes]);
   }
 }
 

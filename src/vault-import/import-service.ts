@@ -2,6 +2,7 @@
 // `finish` commits it atomically on all nodes. A failure before that leaves the cluster unchanged.
 import { mkdir } from "node:fs/promises";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
+import { requireSpaceToSwitch } from "#backup/restore-space.ts";
 import { StagedCore } from "#backup/staging/staged-core.ts";
 import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
@@ -255,8 +256,7 @@ export class ImportService {
         // If the commit may have succeeded, the next import needs the entries.
         if (!(error instanceof VaultError && error.code === "outcome_unknown")) await undo.keep?.();
         // First, so that a full disk has room for the other deletions.
-        await this.#plans.discard(id);
-        await undo.distribute?.();
+        await this.#plans.discard(id).finally(undo.distribute);
         throw this.#rejectionOf(error, origin);
       }
       if (undo.keep) await this.#kept.removeOthers(id);
@@ -284,15 +284,17 @@ export class ImportService {
     const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes });
     undo.distribute = () => staging.discard();
     await staging.add(encodeContentHeader(thread.logTimeMs()));
-    let records = 0;
+    let [records, bytes] = [0, 0];
     for await (const page of staged.rawPages("")) {
       records += page.length;
       const content = encodeContentRecords(page);
+      bytes += content.length;
       await staging.add(content);
       progress.advance(content.length);
     }
     await staging.add(encodeContentEnd(records));
     await staging.flush();
+    await requireSpaceToSwitch(this.#options, bytes, "imported");
     progress.begin("replacing", 0);
     await guard((checks) => staging.putInPlace("kept", checks));
   }

@@ -18,6 +18,18 @@ export async function inTurn<T>(name: string, work: () => Promise<T>): Promise<T
   });
 }
 
+/** Holds a lock until it is disposed. The name must be unique, so that nothing competes for it. */
+export function holdLock(name: string): Promise<Disposable> {
+  return new Promise((held) => {
+    void locks.request(name, () => new Promise<void>((release) => held({ [Symbol.dispose]: release })));
+  });
+}
+
+/** Whether any thread of this process holds the lock. */
+export function isLockHeld(name: string): Promise<boolean> {
+  return locks.request(name, { ifAvailable: true }, (lock) => lock === null);
+}
+
 /** Node 26 can grant an exclusive lock to two threads that request it at the same moment. */
 async function alone<T>(name: string, work: () => Promise<T>): Promise<T> {
   const cells = shareTurns();

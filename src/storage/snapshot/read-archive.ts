@@ -18,6 +18,8 @@ export type ReadArchive = Readonly<Awaited<ReturnType<typeof readArchive>>>;
 export interface ArchiveVisitor {
   /** Called before anything else is read. May throw to reject the archive. */
   readonly meta?: (text: string) => void;
+  /** Called before the state is read, with its declared size. May throw to reject the archive. */
+  readonly size?: ((stateBytes: number) => MaybePromise<void>) | undefined;
   /** The next part of the state, not verified yet. */
   readonly state?: (chunk: Uint8Array) => MaybePromise<void>;
 }
@@ -33,6 +35,7 @@ export async function readArchive(compressed: AsyncIterable<Uint8Array>, visitor
   let stateBytes = 0;
   for await (const entry of tarEntries(unpacked(compressed))) {
     requireExpectedEntry(entry, hashes);
+    if (entry.name === STATE) await visitor.size?.(entry.size);
     const take = entry.name === STATE ? visitor.state : undefined;
     const { hash, text } = await readEntry(entry, take);
     hashes.set(entry.name, hash);

@@ -10,6 +10,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
+import { fakeFreeBytes } from "#test/fake-free-bytes.ts";
 import { inChunks, storedRecord } from "#test/snapshot-archive.ts";
 import { archive as validArchive } from "#test/snapshot-schedules.ts";
 
@@ -80,7 +81,7 @@ test("a restore discards its data if the caller loses access while it is replica
 
 function aService(thread: object, noteRestore = (): void => {}): SnapshotService {
   return new SnapshotService({
-    data: { dataDirectory: tmpdir() } as never,
+    data: { dataDirectory: tmpdir(), record: { nodeId: "n1" } } as never,
     thread: thread as never,
     effectsOwner: () => ({ originalDataId: () => "data", noteRestore }) as never,
     peers: {} as never,
@@ -88,6 +89,30 @@ function aService(thread: object, noteRestore = (): void => {}): SnapshotService
     membership: UPGRADED,
   });
 }
+
+test("a restore discards its data if the switch is rejected", async (t) => {
+  const discard = t.mock.fn(async () => {});
+  const putInPlace = () => Promise.reject(new VaultError("not_executed", "the seal has changed"));
+  t.mock.method(ArchiveStaging, "begin", async () => ({
+    add: async () => {},
+    flush: async () => {},
+    putInPlace,
+    discard,
+  }));
+  await assert.rejects(aService({ barrier }).restore(inChunks(validArchive), FORCED), /the seal has changed/);
+  assert.equal(discard.mock.callCount(), 1);
+});
+
+test("a snapshot that cannot fit is rejected before any of it is staged", async (t) => {
+  const add = t.mock.fn(async () => {});
+  t.mock.method(ArchiveStaging, "begin", async () => ({ add, discard: async () => {} }));
+  using _disk = fakeFreeBytes(() => 1024 * 1024);
+  await assert.rejects(
+    aService({ barrier }).restore(inChunks(validArchive), FORCED),
+    /needs 12 MiB more free space/,
+  );
+  assert.equal(add.mock.callCount(), 0);
+});
 
 test("a save completes a pending restore first, so that a copy gets its hold", async (t) => {
   const { node, thread } = await aCore();

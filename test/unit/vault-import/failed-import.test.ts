@@ -9,6 +9,7 @@ import type { Outcome, Proposal } from "#storage/consensus.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { CLAIM_KEY } from "#storage/snapshot/restore-progress.ts";
 import { ELEMENT_BYTES, encodeStored } from "#storage/state/stored-value.ts";
+import { fakeFreeBytes } from "#test/fake-free-bytes.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 import { ImportService, type ImportServiceOptions } from "#vault-import/import-service.ts";
 import { PlanDirectories } from "#vault-import/plan-directories.ts";
@@ -84,13 +85,20 @@ test("a full disk gets back what a failed import has taken", async (t) => {
 
 test("the files go before the entries of the log, for whose deletion a full disk has no room", async (t) => {
   const filesAtDeletion: number[] = [];
-  let proposals = 0;
   const { service, files } = await aPlan(t, ({ writes }) => {
     if (writes.every(({ value }) => value === undefined)) filesAtDeletion.push(files().length);
-    return (++proposals === 1 ? { kind: "committed", version: 1 } : { kind: "not-leader" }) as Outcome;
+    return (
+      writes[0]?.key === CLAIM_KEY ? { kind: "committed", version: 1 } : { kind: "not-leader" }
+    ) as Outcome;
   });
   await assert.rejects(service.finish(ID, {}, staysAuthorized), /no longer the leader/);
   assert.deepEqual([filesAtDeletion.at(-1), files()], [0, []]);
+});
+
+test("an import is rejected before its switch if the new state cannot fit", async (t) => {
+  const { service } = await aPlan(t, () => ({ kind: "committed", version: 1 }));
+  using _disk = fakeFreeBytes(() => 1024 * 1024);
+  await assert.rejects(service.finish(ID, {}, staysAuthorized), /not imported: .* needs 12 MiB more/);
 });
 
 test("an import stops when another node becomes the active one", async (t) => {

@@ -43,7 +43,7 @@ export class DiskWatch {
   #level: DiskSpaceLevel = "ample";
   /** At the last check. */
   #freeBytes = 0;
-  #derivedAtFreeBytes = Number.NEGATIVE_INFINITY;
+  #derivedAtRoomBytes = Number.NEGATIVE_INFINITY;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
   /** False when the file could not grow although there seemed to be space, as with a quota. */
@@ -94,7 +94,7 @@ export class DiskWatch {
   async #check(mayGrow: boolean): Promise<number> {
     const { dataDirectory, holdsFile, status } = this.#options;
     const [freeBytes, heldBytes] = await Promise.all([freeBytesAt(dataDirectory), this.#reserve.size()]);
-    await this.#deriveReserve(freeBytes);
+    await this.#deriveReserve(freeBytes + heldBytes);
     const limits = { reserveBytes: this.#reserveBytes, holdsFile };
     const isShrinking = freeBytes < this.#freeBytes - STEADY_BYTES;
     this.#freeBytes = freeBytes;
@@ -112,13 +112,14 @@ export class DiskWatch {
     return isGrowing && this.#canGrow ? SOONEST_MS : this.#pauseMs(freeBytes);
   }
 
-  /** Not while the disk is full or nothing is written, since it has to check every file of the state. */
-  async #deriveReserve(freeBytes: number): Promise<void> {
+  /** Skipped while nothing is written, since it has to check the files of the state. */
+  async #deriveReserve(roomBytes: number): Promise<void> {
     const { dataDirectory, reserveBytes } = this.#options;
-    const isSteady = Math.abs(freeBytes - this.#derivedAtFreeBytes) < STEADY_BYTES;
-    if (this.#level !== "ample" || isSteady) return;
-    this.#reserveBytes = reserveBytes ?? (await reserveFor(dataDirectory));
-    this.#derivedAtFreeBytes = freeBytes;
+    if (Math.abs(roomBytes - this.#derivedAtRoomBytes) < STEADY_BYTES) return;
+    const derived = reserveBytes ?? (await reserveFor(dataDirectory));
+    // On a full disk it only shrinks: a compaction's temporary tables must not block deletes.
+    this.#reserveBytes = this.#level === "ample" ? derived : Math.min(derived, this.#reserveBytes);
+    this.#derivedAtRoomBytes = roomBytes;
   }
 
   async #resize(from: number, to: number): Promise<void> {

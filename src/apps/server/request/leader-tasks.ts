@@ -1,4 +1,5 @@
 // The leader's background tasks: jobs, expiration, engine tasks, external calls, autopilot and maintenance.
+import { deleteAbandonedPieces } from "#backup/staged-pieces.ts";
 import type { Autopilot } from "#cluster/membership/autopilot/autopilot.ts";
 import { restoreCompletionTask } from "#cluster/membership/restore-ticket.ts";
 import type { AuditBroker } from "#core/audit/audit-broker.ts";
@@ -111,6 +112,9 @@ function maintenance(
   return [
     every(CHECK_INTERVAL_MS, "rotating the barrier key", (isFirst) => rotation.check(isFirst)),
     restoreCompletionTask({ ...thread, logger }, effectServices.effectsOwner),
+    every(5 * SECOND_MS, "deleting an unfinished restore", () =>
+      deleteAbandonedPieces({ ...thread, logger }),
+    ),
     every(MINUTE_MS, "adding the identity mount", async () => {
       await transactor.run(addIdentityMount);
     }),

@@ -23,7 +23,11 @@ function start(path: string, args: string[], env: Record<string, string> = {}): 
 /** The state files in a child's listing of its descriptors. A flush opens more files during the spawn. */
 async function stateFilesOf(startChild: () => ChildProcess): Promise<string[]> {
   using directory = mkdtempDisposableSync(join(tmpdir(), "coffer-spawn-"));
-  await using store = await LevelStore.open({ directory: directory.path, cacheBytes: 1024, mustExist: false });
+  await using store = await LevelStore.open({
+    directory: directory.path,
+    cacheBytes: 1024,
+    mustExist: false,
+  });
   await store.write([{ key: "key", value: new Uint8Array(1_000_000) }]);
   const [, listing] = await Promise.all([store.flush(), outputOf(startChild())]);
   assert.match(listing, / 1 -> /);
@@ -39,13 +43,17 @@ test("a program inherits no state file", onLinux, async () => {
 });
 
 test("a Node process inherits no state file", onLinux, async () => {
-  const list = 'child_process.execFileSync("/bin/ls", ["-l", "/proc/" + process.pid + "/fd/"], { stdio: "inherit" })';
+  const list =
+    'child_process.execFileSync("/bin/ls", ["-l", "/proc/" + process.pid + "/fd/"], { stdio: "inherit" })';
   assert.deepEqual(await stateFilesOf(() => spawnNode(["--eval", list], { env: {} })), []);
 });
 
 test("the environment reaches the program unchanged, and does not affect the launcher", async () => {
   const env = { NODE_OPTIONS: "--require=/missing", "a.b": "c=d ü" };
-  assert.equal(await outputOf(start("/usr/bin/env", [], env)), "NODE_OPTIONS=--require=/missing\na.b=c=d ü\n");
+  assert.equal(
+    await outputOf(start("/usr/bin/env", [], env)),
+    "NODE_OPTIONS=--require=/missing\na.b=c=d ü\n",
+  );
 });
 
 test("a program has the child's process ID and its own arguments", async () => {

@@ -1,0 +1,15 @@
+import fs from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
+import { mock } from "node:test";
+
+/** Makes every disk report this much free space to this thread, until disposed. */
+export function fakeFreeBytes(freeBytes: () => number): Disposable {
+  const statfs = mock.method(fs, "statfs", async () => ({ blocks: 1, bsize: 1, bavail: freeBytes() }));
+  syncBuiltinESMExports();
+  return {
+    [Symbol.dispose]: () => {
+      statfs.mock.restore();
+      syncBuiltinESMExports();
+    },
+  };
+}
