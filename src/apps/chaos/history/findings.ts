@@ -7,6 +7,7 @@ const CHECKS = {
   revocation: "A revoked token works on no node",
   configuration: "A configuration change is visible on every node",
   events: "Event subscribers miss nothing without being told",
+  deletion: "Deleted secrets stay deleted, and lists are current",
 } as const;
 
 export type CheckName = keyof typeof CHECKS;

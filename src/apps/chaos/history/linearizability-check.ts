@@ -11,7 +11,7 @@ type RegisterCall = Call & { readonly operation: Operation };
 const MAX_EXPLAINED = 60;
 
 export function checkLinearizability(calls: readonly Call[], findings: Findings): void {
-  const onRegisters = calls.filter((call): call is RegisterCall => call.operation !== undefined);
+  const onRegisters = calls.flatMap(perRegister);
   let violations = 0;
   for (const [key, group] of Map.groupBy(onRegisters, ({ operation }) => operation.key)) {
     const { check } = group[0] as RegisterCall;
@@ -20,10 +20,20 @@ export function checkLinearizability(calls: readonly Call[], findings: Findings)
       findings.errors.push(`the history of ${key} has too many unknown outcomes to check`);
       continue;
     }
-    findings.count(check, group.filter(({ outcome }) => outcome === "completed").length);
+    findings.count(check, group.filter(isCounted).length);
     if (verdict === "linearizable") continue;
     findings.violate(check, `${key}: ${++violations > MAX_EXPLAINED ? verdict : explain(group)}`);
   }
+}
+
+function perRegister(call: Call): RegisterCall[] {
+  const operations = call.operation ? [call.operation] : (call.listed ?? []);
+  return operations.map((operation) => ({ ...call, operation }));
+}
+
+/** A list counts as one request, with its first register. */
+function isCounted({ outcome, operation, listed }: RegisterCall): boolean {
+  return outcome === "completed" && (listed === undefined || listed[0] === operation);
 }
 
 function explain(calls: readonly RegisterCall[]): string {

@@ -19,6 +19,8 @@ export interface Call {
   readonly reason: string;
   /** The read or write of a register that the result implies, if any. */
   readonly operation: Operation | undefined;
+  /** The reads that the result of a list implies. */
+  readonly listed?: readonly Operation[] | undefined;
 }
 
 export class RunHistory {

@@ -1,5 +1,6 @@
 // Concurrent clients. Each sends one step at a time to its own address, and never repeats a request.
 import { SeededRandom } from "#lib/base/seeded-random.ts";
+import type { Operation } from "../history/operation.ts";
 import { type Call, placeOf, type RunHistory } from "../history/run-history.ts";
 import type { Requester, Result } from "../requester.ts";
 import { type Effect, type Load, type Step, UnexpectedResponse } from "./step.ts";
@@ -53,9 +54,11 @@ export class Clients {
     const { result, effect } = settle(step, received, placeOf(start));
     const { outcome, status, reason } = result;
     const knownAt = outcome === "completed" ? endedAt : Number.POSITIVE_INFINITY;
-    const operation = effect && { ...effect, client, begunAt, endedAt: knownAt };
+    const timed = (one: Effect): Operation => ({ ...one, client, begunAt, endedAt: knownAt });
+    const operation = effect && timed(effect);
+    const listed = outcome === "completed" ? step.listed?.(result).map(timed) : undefined;
     const tookMs = history.nowMs - start.atMs;
-    const call = { ...start, tookMs, begunAt, endedAt, outcome, status, reason, operation };
+    const call = { ...start, tookMs, begunAt, endedAt, outcome, status, reason, operation, listed };
     history.calls.push(call);
     return call;
   }

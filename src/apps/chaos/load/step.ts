@@ -15,6 +15,8 @@ export interface Step {
   readonly intendedEffect?: Effect;
   /** Called with a completed result. @returns what it proves. @throws UnexpectedResponse */
   readonly settle: (result: Result, place: string) => Effect | undefined;
+  /** For a list that `settle` has accepted: one read for each register that it covers. */
+  readonly listed?: (result: Result) => readonly Effect[];
   /** Called instead of `settle` for every other outcome, and after `settle` has thrown. */
   readonly fail?: (result: Result, place: string) => void;
   /** Sent to all addresses concurrently, as soon as this step has completed. */

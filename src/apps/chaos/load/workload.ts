@@ -6,6 +6,7 @@ import { every } from "../pause.ts";
 import type { Requester } from "../requester.ts";
 import type { Space } from "../scratch/scratch-kind.ts";
 import { Clients } from "./clients.ts";
+import { DeleteLoad } from "./delete-load.ts";
 import { KvLoad } from "./kv-load.ts";
 import { LoginRole } from "./login-role.ts";
 import { PolicyLoad } from "./policy-load.ts";
@@ -54,6 +55,7 @@ export class Workload {
     this.#tokenRole = new LoginRole(mount, "tokens");
     this.#loads = [
       new KvLoad(context),
+      new DeleteLoad(context),
       new RoleLoad(context),
       new TokenLoad(context, this.#tokenRole, isIsolated),
       new SingleUseLoad(context, new LoginRole(mount, "single-use")),

@@ -28,7 +28,7 @@ const MOUNT_RULES: readonly Rule[] = [
     ["update", "delete", "sudo"],
     { type: ["approle"], description: [], user_lockout_config: [] },
   ],
-  [ANY, ["create", "read", "update", "list"]],
+  [ANY, ["create", "read", "update", "delete", "list"]],
   [
     `auth/${ANY}`,
     ["create", "read", "update"],
