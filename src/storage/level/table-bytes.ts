@@ -36,6 +36,11 @@ export class VarintReader {
     }
   }
 
+  take(bytes: number): Uint8Array {
+    this.skip(bytes);
+    return this.#bytes.subarray(this.#at - bytes, this.#at);
+  }
+
   skip(length: number): void {
     this.#at += length;
   }

@@ -66,6 +66,11 @@ export interface KeyVersion {
 
 /** The versions in an undamaged table, including deletions: by key, newest first. */
 export function* versionsIn(table: Uint8Array): Generator<KeyVersion> {
+  for (const [key] of recordsIn(table)) yield keyVersionOf(key);
+}
+
+/** The internal keys of an undamaged table, with values that share its memory. */
+export function* recordsIn(table: Uint8Array): Generator<readonly [key: string, value: Uint8Array]> {
   const footer = new VarintReader(table, table.length - FOOTER_BYTES);
   blockAt(footer); // the index of filters
   const index = blockAt(footer);
@@ -74,8 +79,7 @@ export function* versionsIn(table: Uint8Array): Generator<KeyVersion> {
     for (let key = ""; !entries.isAtEnd; ) {
       const [sharedBytes, ownBytes, valueBytes] = [entries.integer(), entries.integer(), entries.integer()];
       key = key.slice(0, sharedBytes) + entries.text(ownBytes);
-      entries.skip(valueBytes);
-      yield keyVersionOf(key);
+      yield [key, entries.take(valueBytes)];
     }
   }
 }

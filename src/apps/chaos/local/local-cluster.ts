@@ -110,6 +110,10 @@ export class LocalCluster implements AsyncDisposable {
     if (node.isRunning) throw new ChaosError(`${node.name} still runs ${RECOVERY_MS / 1000} s after SIGTERM`);
   }
 
+  runsPreviousRelease(node: LocalServer): boolean {
+    return this.#options.previousRelease !== undefined && node === this.nodes[0];
+  }
+
   dataDirectory(node: LocalServer): string {
     return join(this.#options.directory, node.name);
   }

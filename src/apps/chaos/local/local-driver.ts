@@ -78,7 +78,7 @@ async function runRound(
     const victim = candidates.splice(at, 1)[0] as LocalServer;
     using records = new DisposableStack();
     const say = (what: string): void => void records.use(context.begin(name, what));
-    await faults[name]?.run({ cluster, random, victim, say, wait });
+    await faults[name]?.run({ cluster, random, victim, say, wait, interrupted: context.interrupted });
   };
   const results = await Promise.allSettled(round.map(inject));
   cluster.network.heal();

@@ -7,6 +7,7 @@ import { canLimitFileSize, diskFaults } from "./faults/disk-faults.ts";
 import type { Fault, Faults } from "./faults/fault.ts";
 import { networkFaults } from "./faults/network-faults.ts";
 import { processFaults } from "./faults/process-faults.ts";
+import { stateFaults } from "./faults/state-faults.ts";
 import { LocalCluster } from "./local-cluster.ts";
 import { localDriver } from "./local-driver.ts";
 import { WorkDirectory } from "./work-directory.ts";
@@ -78,7 +79,13 @@ export async function startLocalTarget(options: LocalOptions): Promise<Target> {
 }
 
 function select({ faultNames, dependencies }: LocalOptions): [string, Fault][] {
-  const all: Faults = { ...processFaults, ...networkFaults, ...diskFaults, ...dependencies.faults };
+  const all: Faults = {
+    ...processFaults,
+    ...networkFaults,
+    ...diskFaults,
+    ...stateFaults,
+    ...dependencies.faults,
+  };
   const unknown = faultNames.find((name) => !Object.hasOwn(all, name));
   if (unknown !== undefined)
     throw new UsageError(`-fault: expected ${Object.keys(all).join(", ")}, not ${JSON.stringify(unknown)}`);
@@ -92,7 +99,8 @@ function canPartition(): boolean {
 function obstacleTo({ needs }: Fault, cluster: LocalCluster, options: LocalOptions): string | undefined {
   if (needs === "proxies" && !canPartition()) return "needs Linux";
   if (needs === "previous release" && options.previousRelease === undefined) return "needs -previous-release";
-  if (needs !== "small disks") return undefined;
+  if (needs !== "small disks" && needs !== "raft storage") return undefined;
   if (options.dependencies.storage !== undefined) return "the nodes have no disks";
+  if (needs === "raft storage") return undefined;
   return cluster.disks.areMounted || canLimitFileSize() ? undefined : "needs Linux, and root or prlimit";
 }

@@ -10,6 +10,7 @@ export interface FaultContext {
   readonly victim: LocalServer;
   /** Describes the fault for the report, when it starts. */
   readonly say: (what: string) => void;
+  readonly interrupted: AbortSignal;
   /** Returns early on Ctrl-C. */
   readonly wait: (ms: number) => Promise<void>;
 }
@@ -22,7 +23,7 @@ export interface Fault {
   readonly isAlone?: boolean;
   /** What it acts on, if that exists only once. Two such faults never overlap. */
   readonly target?: string;
-  readonly needs?: "proxies" | "small disks" | "previous release";
+  readonly needs?: "proxies" | "small disks" | "raft storage" | "previous release";
   /** All nodes stay up and connected, so every request must get a response. */
   readonly keepsNodesUp?: boolean;
   readonly run: (context: FaultContext) => Promise<void>;

@@ -1,0 +1,81 @@
+// Corrupts the LevelDB tables of one node at a time, and waits until it has repaired itself.
+import { existsSync, readFileSync } from "node:fs";
+import { ChaosError } from "../../chaos-error.ts";
+import { corruptTables, type Region } from "./corrupt-tables.ts";
+import type { FaultContext, Faults } from "./fault.ts";
+
+const REPAIR_MS = 120_000;
+const POLL_MS = 200;
+const DETECTED = "the state is damaged";
+const REPAIRS = /^coffer_state_repairs_total(?:\{.*\})? (\d+)/m;
+
+/** Stopped nodes come first, because a new node may have no table until it shuts down. */
+async function corruptInTurn(context: FaultContext): Promise<void> {
+  const { cluster, victim, say, interrupted } = context;
+  say("the state of each node is corrupted in turn, first while it is stopped and then while it runs");
+  for (const condition of ["stopped", "running"] as const) {
+    const leader = (await cluster.leader()) ?? victim;
+    for (const node of new Set([leader, ...cluster.nodes])) {
+      if (interrupted.aborted || cluster.runsPreviousRelease(node)) continue;
+      await corrupt({ ...context, victim: node }, condition);
+      await cluster.healthy();
+    }
+  }
+}
+
+async function corrupt(context: FaultContext, condition: "stopped" | "running"): Promise<void> {
+  const { cluster, victim, random } = context;
+  const damage = (region: Region): string[] => corruptTables(cluster.dataDirectory(victim), region, random);
+  const detections = (): number => readFileSync(victim.node.logPath, "utf8").split(DETECTED).length;
+  let repairs: number | undefined = 0;
+  if (condition === "stopped") await cluster.terminate(victim);
+  else
+    await waitUntil(context, "report its metrics", async () => {
+      repairs = await repairsOf(context);
+      return repairs !== undefined;
+    });
+  const earlier = detections();
+  let tables = damage(condition === "stopped" ? "anywhere" : "values");
+  await cluster.start(victim);
+  await waitUntil(context, "notice that its state is damaged", async () => {
+    if (detections() > earlier) return true;
+    // A compaction drops the damage, or copies it under a valid checksum.
+    if (!tables.some((path) => existsSync(path))) tables = damage("values");
+    return false;
+  });
+  await waitUntil(
+    context,
+    "repair its state",
+    async () => ((await repairsOf(context)) ?? 0) > (repairs ?? 0),
+  );
+}
+
+/** @returns `undefined` while the node does not serve */
+async function repairsOf({ cluster, victim }: FaultContext): Promise<number | undefined> {
+  const request = { method: "GET", path: "sys/metrics", query: [["format", "prometheus"]] } as const;
+  const response = await cluster
+    .root(victim)
+    .call(request)
+    .catch(() => undefined);
+  return response && Number(REPAIRS.exec(new TextDecoder().decode(response.bytes))?.[1] ?? 0);
+}
+
+/** @throws ChaosError if the node exits or takes too long */
+async function waitUntil(
+  { victim, wait, interrupted }: FaultContext,
+  what: string,
+  isDone: () => Promise<boolean>,
+): Promise<void> {
+  const deadlineMs = performance.now() + REPAIR_MS;
+  while (!interrupted.aborted && !(await isDone())) {
+    if (!victim.isRunning)
+      throw new ChaosError(`${victim.name} exited before it could ${what}: ${victim.lastLogLine()}`);
+    if (performance.now() > deadlineMs)
+      throw new ChaosError(`${victim.name} did not ${what} within ${REPAIR_MS / 1000} s`);
+    await wait(POLL_MS);
+  }
+}
+
+export const stateFaults = {
+  "corrupt-state": { run: corruptInTurn, isAlone: true, needs: "raft storage" },
+} satisfies Faults;
