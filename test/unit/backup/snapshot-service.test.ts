@@ -15,6 +15,7 @@ import { inChunks, storedRecord } from "#test/snapshot-archive.ts";
 import { archive as validArchive } from "#test/snapshot-schedules.ts";
 
 const barrier = { isSealed: false, withRootKey: () => false };
+const peers = { state: { directory: tmpdir() } } as never;
 const UPGRADED = { withoutImports: () => [], withoutHolds: () => [] };
 const FORCED = { isForced: true, authorizeAgain: () => {} };
 
@@ -24,7 +25,7 @@ test("nothing is restored while a member could not apply it: it would end, or ke
     data: {} as never,
     thread: {} as never,
     effectsOwner: () => ({}) as never,
-    peers: {} as never,
+    peers,
     verifier: { forgeries: 0, genuine: [] },
     membership: { ...UPGRADED, withoutImports: () => ["node2", "node3"] },
   });
@@ -46,7 +47,7 @@ test("a restore succeeds if the leader changes after the data was replaced", asy
     data: { dataDirectory: tmpdir() } as never,
     thread: { barrier, transactor: { run }, logger: { warn: () => {} } } as never,
     effectsOwner: () => ({ originalDataId: () => undefined }) as never,
-    peers: {} as never,
+    peers,
     verifier: { forgeries: 0, genuine: [] },
     membership: UPGRADED,
   });
@@ -67,7 +68,7 @@ test("a restore discards its data if the caller loses access while it is replica
     data: { dataDirectory: tmpdir() } as never,
     thread: { barrier } as never,
     effectsOwner: () => ({}) as never,
-    peers: {} as never,
+    peers,
     verifier: { forgeries: 0, genuine: [] },
     membership: UPGRADED,
   });
@@ -84,7 +85,7 @@ function aService(thread: object, noteRestore = (): void => {}): SnapshotService
     data: { dataDirectory: tmpdir(), record: { nodeId: "n1" } } as never,
     thread: thread as never,
     effectsOwner: () => ({ originalDataId: () => "data", noteRestore }) as never,
-    peers: {} as never,
+    peers,
     verifier: { forgeries: 0, genuine: [] },
     membership: UPGRADED,
   });
@@ -157,7 +158,7 @@ for (const [snapshot, hasOwnKey, dataId, outcome] of [
       data: { dataDirectory: tmpdir() } as never,
       thread: thread as never,
       effectsOwner: () => ({ originalDataId: () => dataId }) as never,
-      peers: {} as never,
+      peers,
       verifier: { forgeries: 0, genuine: [] },
       membership: { ...UPGRADED, withoutHolds: () => ["node2"] },
     }).restore(inChunks(validArchive), FORCED);
