@@ -139,7 +139,9 @@ async function openNode({ terminal }: Call<FlagSet>, directory: string): Promise
 
 /** Files written by another user could not be read by the server. */
 function requireOwner(directory: string): void {
-  const { uid } = statSync(directory);
+  // The directory can be the root of a volume, which root owns on Kubernetes.
+  const file = join(directory, "node.json");
+  const { uid } = statSync(existsSync(file) ? file : directory);
   if (process.getuid !== undefined && process.getuid() !== uid) {
     throw new Error(`belongs to user ${uid}: run this command as that user`);
   }
