@@ -63,7 +63,7 @@ export interface OrderedLog {
   setReluctant(isReluctant: boolean): void;
 
   /** The request threads cannot serve requests, so another node should lead. */
-  setRequestsStalled(isStalled: boolean): void;
+  setRequestsStalled(isStalled: boolean, reason?: string): void;
 
   readonly checkpoints: LogCheckpoints;
 }
@@ -104,6 +104,8 @@ export interface LogRole {
   readonly term: number;
   /** 0: none known. */
   readonly leader: number;
+  /** Why the previous leader's term ended. */
+  readonly reason?: string;
 }
 
 export type AppendOutcome =

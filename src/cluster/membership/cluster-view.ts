@@ -1,6 +1,7 @@
 // The members of the cluster as this node sees them. The consensus thread collects it for the other threads.
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { MemberContact } from "#raft/grpc/peer-protocol.ts";
+import type { MemberRoute } from "./network/member-dialer.ts";
 import type { ClusterIds } from "./node-file.ts";
 
 /** A member: its record, and what it reported to this node. */
@@ -36,6 +37,8 @@ export interface ClusterView {
   /** `undefined` while this node belongs to no cluster. */
   readonly ids: ClusterIds | undefined;
   readonly members: readonly MemberView[];
+  /** Where the consensus thread has reached members that have a host name. */
+  readonly routes?: readonly MemberRoute[];
 }
 
 export interface MemberProgress {

@@ -12,6 +12,7 @@ import { type Member, memberKey, memberRecord } from "./member.ts";
 import type { ClusterAddresses } from "./network/addresses.ts";
 import { openCredentials } from "./network/node-credentials.ts";
 import { type OwnFacts, PeerNetwork, type PeerNetworkOptions } from "./network/peer-network.ts";
+import { RouteFile } from "./network/route-file.ts";
 import type { ClusterIds, Halt, NodeRecord } from "./node-file.ts";
 
 /** A removed leader keeps leading for this long, until the other members know of its removal. */
@@ -29,6 +30,7 @@ export interface MemberTrackerOptions
     | "unreachable"
     | "removed"
     | "duplicate"
+    | "slackMs"
     | "clock"
     | "logger"
   > {
@@ -65,31 +67,30 @@ export class MemberTracker {
   #isChangeDue = false;
 
   constructor(options: MemberTrackerOptions) {
-    const { record, credentials, received, lost, unreachable, clock, random, logger } = options;
+    const { record, credentials } = options;
+    const routeFile = new RouteFile(options.dataDirectory);
     this.#options = options;
     this.#cluster = record.cluster;
     this.#pins = [credentials.pin];
     this.#isRemoved = record.isRemoved === true;
     this.#announced = this.#condition;
     this.network = new PeerNetwork({
+      ...options,
       self: record.incarnation,
       address: options.addresses.listen,
-      credentials,
       cluster: () => this.#cluster,
       earlierFailovers: record.earlierFailovers,
       facts: () => this.#ownFacts(),
       nameOf: (peer) => this.nameOf(peer),
-      received,
-      lost,
-      unreachable,
       greeted: (_peer, theirs) => options.greeted(theirs),
       learned: (peer, facts) => this.#learned(peer, facts),
       recordOf: (incarnation) => this.#recordOf(incarnation),
       removed: () => this.#toldOfRemoval(),
-      duplicate: options.duplicate,
-      clock,
-      random,
-      logger,
+      storedRoutes: routeFile.read(),
+      routesChanged: (routes) => {
+        void routeFile.write(routes);
+        this.#announceChange();
+      },
     });
     this.#former = this.#watchFormerMembers();
     if (record.halt?.kind === "follows") this.network.setSuperseded(true);
@@ -232,7 +233,7 @@ export class MemberTracker {
   get view(): ClusterView {
     const members = [...this.network.table.members.values()].map((member) => this.#viewOf(member));
     members.sort((a, b) => (a.nodeId < b.nodeId ? -1 : 1));
-    return { ids: this.#cluster, members };
+    return { ids: this.#cluster, members, routes: this.network.dialer.routes };
   }
 
   progressOf(incarnation: number, match: number): MemberProgress {

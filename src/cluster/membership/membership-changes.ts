@@ -35,7 +35,7 @@ export class MembershipChanges {
     origin?: WriteOrigin,
   ): Promise<void> {
     const { store, barrier, cache, clock, logTimeMs, pause, status } = this.#thread;
-    const deadlineMs = clock.monotonicMs() + MAX_WAIT_MS;
+    const deadlineMs = clock.monotonicMs() + MAX_WAIT_MS + status.get("slackMs");
     for (;;) {
       cache.refresh();
       const writtenBy = status.get("otherSites") === 1 ? origin : undefined;

@@ -4,6 +4,8 @@ import type { NodeStatus } from "#storage/shared/node-status.ts";
 import type { ConsensusCaller } from "./consensus-methods.ts";
 
 const MAX_WAIT_MS = 2000;
+/** A shutdown must still fit into the supervisor's grace period. */
+const MAX_SLACK_MS = 6000;
 const POLL_MS = 5;
 
 /**
@@ -11,12 +13,13 @@ const POLL_MS = 5;
  * @param to Raft ID of the next leader. Default: any eligible member
  */
 export async function transferLeadership(
-  status: Pick<NodeStatus, "role">,
+  status: Pick<NodeStatus, "role" | "get">,
   consensus: ConsensusCaller,
   to?: number,
 ): Promise<void> {
   if (status.role !== "leader" || !(await consensus.call("transferLeadership", { to }))) return;
-  for (let waitedMs = 0; status.role === "leader" && waitedMs < MAX_WAIT_MS; waitedMs += POLL_MS) {
+  const maxWaitMs = MAX_WAIT_MS + Math.min(status.get("slackMs"), MAX_SLACK_MS);
+  for (let waitedMs = 0; status.role === "leader" && waitedMs < maxWaitMs; waitedMs += POLL_MS) {
     await delay(POLL_MS);
   }
 }

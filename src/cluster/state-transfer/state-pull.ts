@@ -21,6 +21,10 @@ export interface StatePullOptions {
   readonly target: DialTarget;
   readonly question: StateRequest;
   readonly dial: DialOptions;
+  /** Default: `dialPinned`. */
+  readonly connect?: typeof dialPinned;
+  /** Added to the timeout for each part. */
+  readonly slackMs?: number;
   readonly sink: StateSink;
   readonly signal: AbortSignal;
 }
@@ -46,8 +50,9 @@ export async function pullState(options: StatePullOptions): Promise<Snapshot> {
   return snapshot;
 }
 
-async function* partsOf({ target, question, dial, signal }: StatePullOptions): AsyncIterable<ReceivedPart> {
-  const socket = await dialPinned(target, dial);
+async function* partsOf(options: StatePullOptions): AsyncIterable<ReceivedPart> {
+  const { target, question, dial, signal, connect = dialPinned, slackMs = 0 } = options;
+  const socket = await connect(target, dial);
   const parts: ReceivedPart[] = [];
   let failure: Error | undefined;
   let isOver = false;
@@ -83,7 +88,7 @@ async function* partsOf({ target, question, dial, signal }: StatePullOptions): A
       else if (isOver) return;
       else {
         call.resume();
-        await woken((resolve) => {
+        await woken(SILENCE_MS + slackMs, (resolve) => {
           wake = resolve;
         });
       }
@@ -94,9 +99,9 @@ async function* partsOf({ target, question, dial, signal }: StatePullOptions): A
   }
 }
 
-function woken(register: (resolve: () => void) => void): Promise<void> {
+function woken(timeoutMs: number, register: (resolve: () => void) => void): Promise<void> {
   return new Promise((resolve, reject) => {
-    const late = setTimeout(() => reject(new StatePartError("the sender stopped sending")), SILENCE_MS);
+    const late = setTimeout(() => reject(new StatePartError("the sender stopped sending")), timeoutMs);
     register(() => {
       clearTimeout(late);
       resolve();

@@ -1,5 +1,7 @@
 // Fetches a whole state from another member into a new directory, which consensus then installs.
+import type { MemberDialer } from "#cluster/membership/network/member-dialer.ts";
 import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
+import { dialTimeouts } from "#cluster/membership/network/pinned-dial.ts";
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
 import { parseMemberAddress } from "#lib/address/host-port.ts";
 import type { Clock } from "#lib/base/clock.ts";
@@ -20,18 +22,22 @@ export interface PulledState {
   readonly snapshot: Snapshot;
 }
 
-const DIAL_MS = 3000;
+/** Each failed transfer lengthens the timeouts of the next. */
+const SLACK_STEP_MS = 15_000;
+const MAX_SLACK_MS = 105_000;
 
 export interface StatePullsOptions {
   /** @returns the path of a directory that does not exist yet */
   readonly newDirectory: () => string;
   readonly credentials: () => NodeCredentials;
+  readonly dialer: MemberDialer;
   readonly clock: Clock;
 }
 
 export class StatePulls {
   readonly #options: StatePullsOptions;
   #current: AbortController | undefined;
+  #slackMs = 0;
 
   constructor(options: StatePullsOptions) {
     this.#options = options;
@@ -49,7 +55,9 @@ export class StatePulls {
   async pull({ from, atLeast, ids }: SnapshotRequest): Promise<PulledState | undefined> {
     const address = parseMemberAddress(from.forwardingAddr);
     if (address === undefined) return undefined;
-    const { newDirectory, credentials, clock } = this.#options;
+    const { newDirectory, credentials, dialer, clock } = this.#options;
+    const slackMs = this.#slackMs;
+    this.#slackMs = Math.min(2 * slackMs + SLACK_STEP_MS, MAX_SLACK_MS);
     const directory = newDirectory();
     const aborts = new AbortController();
     this.#current = aborts;
@@ -57,11 +65,14 @@ export class StatePulls {
       pullState({
         target: { ...address, pins: from.pins },
         question: { atLeast, ...ids },
-        dial: { credentials: credentials(), timeoutMs: DIAL_MS, wallMs: clock.wallMs() },
+        dial: { credentials: credentials(), ...dialTimeouts(slackMs), wallMs: clock.wallMs() },
+        connect: (target, options) => dialer.dial(from.incarnation, target, options),
+        slackMs,
         sink,
         signal: aborts.signal,
       }),
     );
+    this.#slackMs = 0;
     return { directory, snapshot };
   }
 }

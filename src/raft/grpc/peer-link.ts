@@ -98,6 +98,8 @@ export interface PeerLinkOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly random: (bound: number) => number;
   readonly limits: LinkLimits;
+  /** Added to timeouts while the cluster is slow. */
+  readonly slackMs: () => number;
 }
 
 interface Connection {
@@ -122,11 +124,14 @@ export class PeerLink {
   /** Whether the last event reported the link as up. */
   #isSaidToBeUp = false;
   #timer: NodeJS.Timeout | undefined;
+  /** Doubles after each greeting that timed out. */
+  #helloMs: number;
   #isDialling = false;
   #isClosed = false;
 
   constructor(options: PeerLinkOptions) {
     this.#options = options;
+    this.#helloMs = options.limits.helloMs;
     this.#backOff = new BackOff(options.random);
     this.#dial();
   }
@@ -156,8 +161,9 @@ export class PeerLink {
 
   /** The peer is known to be running: skips the backoff. */
   hurry(): void {
-    if (this.#connection !== undefined || this.#isDialling || this.#isClosed) return;
+    if (this.#connection !== undefined || this.#isClosed) return;
     this.#backOff.reset();
+    if (this.#isDialling) return;
     clearTimeout(this.#timer);
     this.#dial();
   }
@@ -255,6 +261,7 @@ export class PeerLink {
     if (connection.isUp) return;
     connection.isUp = true;
     connection.process = hello.process;
+    this.#helloMs = this.#options.limits.helloMs;
     this.#backOff.reset();
     clearTimeout(this.#timer);
     if (connection === this.#successor) {
@@ -280,12 +287,14 @@ export class PeerLink {
 
   /** A stall of this process looks like a silent peer, so pending responses are read before closing. */
   #watch(connection: Connection): void {
-    const { clock, limits, events } = this.#options;
+    const { clock, limits, events, slackMs } = this.#options;
     const silentMs = clock.monotonicMs() - connection.heardAtMs;
-    if (silentMs > (connection.isUp ? limits.silenceMs : limits.helloMs)) {
+    if (silentMs > (connection.isUp ? limits.silenceMs : this.#helloMs) + slackMs()) {
       setImmediate(() => {
         const isStillSilent = clock.monotonicMs() - connection.heardAtMs >= silentMs;
-        if (isStillSilent) connection.session.destroy();
+        if (!isStillSilent) return;
+        if (!connection.isUp) this.#helloMs = Math.min(2 * this.#helloMs, limits.maxHelloMs);
+        connection.session.destroy();
       });
       return;
     }

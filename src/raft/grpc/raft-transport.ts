@@ -8,7 +8,8 @@ import type { Greeting, Lineage, PeerView } from "./peer-protocol.ts";
 import { RaftService } from "./raft-service.ts";
 import type { TransportEvents } from "./transport-events.ts";
 
-export interface RaftTransportOptions extends Pick<PeerLinkOptions, "facts" | "dialer" | "clock" | "random"> {
+export interface RaftTransportOptions
+  extends Pick<PeerLinkOptions, "facts" | "dialer" | "clock" | "random" | "slackMs"> {
   /** This node's Raft ID. */
   readonly self: number;
   /** `undefined` while this node knows of no cluster. */
@@ -44,7 +45,7 @@ export class RaftTransport implements Transport {
     new RaftService({
       facts,
       greeted: (peer, theirs) => events.greeted(peer, theirs),
-      helloMs: this.#limits.helloMs,
+      helloMs: this.#limits.maxHelloMs,
       helloTo: (peer) => this.#helloTo(peer),
       lineageId: () => this.#options.cluster()?.lineageId,
       evaluateCaller: (peer, process, clusterAddr) => {
@@ -113,8 +114,8 @@ export class RaftTransport implements Transport {
   }
 
   #peer(peer: number): Peer {
-    const { facts, dialer, events, clock, random } = this.#options;
+    const { facts, dialer, events, clock, random, slackMs } = this.#options;
     const hello = (): Greeting | undefined => this.#helloTo(peer);
-    return new Peer({ peer, facts, dialer, events, clock, random, hello, limits: this.#limits });
+    return new Peer({ peer, facts, dialer, events, clock, random, slackMs, hello, limits: this.#limits });
   }
 }

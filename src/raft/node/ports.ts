@@ -107,6 +107,8 @@ export interface NodeRole {
   readonly term: number;
   /** 0: none known. */
   readonly leader: number;
+  /** Why the previous leader's term ended. */
+  readonly reason?: string;
 }
 
 /** For an operator's attention: no correct member sends such messages. */

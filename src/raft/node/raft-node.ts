@@ -15,6 +15,7 @@ import type { Ready } from "#raft/core/ready.ts";
 import type { Status } from "#raft/core/status.ts";
 import type { AppendWork } from "#raft/core/storage-work.ts";
 import { AcknowledgedLogs, type Acknowledgement } from "./acknowledged-logs.ts";
+import { ChangeReasons } from "./change-reasons.ts";
 import { LeaderMaintenance } from "./leading/leader-maintenance.ts";
 import { type LogNeeds, NO_NEEDS } from "./leading/log-needs.ts";
 import { Outgoing } from "./outgoing.ts";
@@ -44,6 +45,10 @@ export class RaftNode {
   readonly #loss: LeaderLoss;
   readonly #logs: AcknowledgedLogs;
   readonly #check: OwnLogCheck;
+  readonly #reasons = new ChangeReasons(
+    () => this.#time.nowMs,
+    () => this.#readiness.timing.agreedMs,
+  );
   #role: NodeRole;
   #committed: number;
   #isWorking = false;
@@ -83,6 +88,7 @@ export class RaftNode {
       readiness: this.#readiness,
       nextBytes: (status) => this.#storage.nextBytes(status),
       onStuck: (stillMs) => options.observer.stuck(stillMs),
+      onHandover: (reason) => this.#reasons.expect(reason),
     });
     const isFit = () => this.#readiness.isFit;
     this.#loss = new LeaderLoss({ raw: this.#raw, turnMs: timing.campaignTurnMs, isFit }, start.membership);
@@ -119,6 +125,11 @@ export class RaftNode {
     return { agreedMs: timing.agreedMs, requiredMs: timing.requiredMs(this.#time.nowMs) };
   }
 
+  /** Added to the cluster's other timeouts while it is slow. */
+  get slackMs(): number {
+    return this.#readiness.slackMs(this.#time.nowMs);
+  }
+
   /** Sizes of the internal queues: all of them are bounded by the core's limits. */
   get backlog(): NodeStorage["backlog"] {
     return this.#storage.backlog;
@@ -146,7 +157,7 @@ export class RaftNode {
     const nowMs = this.#time.nowMs;
     this.#readiness.timing.measuredLateness(this.#time.latenessMs(nowMs), nowMs);
     this.#time.count(nowMs);
-    this.#readiness.diskIsStalled(this.#storage.oldestAppendMs(nowMs) >= this.#stallLimitMs());
+    this.#readiness.diskIsStalled(this.#storage.oldestAppendMs(nowMs) >= this.#stallLimitMs(nowMs));
     this.#loss.tick(nowMs);
     if (this.#role.role === "leader") this.#maintenance.tick(nowMs);
     this.#storage.replicated(this.logNeeds().slowest);
@@ -166,6 +177,7 @@ export class RaftNode {
     this.#countLeaseTime();
     const arrival = this.#time.received(batch, from === this.#role.leader);
     if (!this.#check.hear(from, batch)) return;
+    for (const message of batch.messages) this.#reasons.received(message);
     this.#inbox.receive(from, batch, arrival);
     if (from === this.#role.leader) this.#logs.heard(batch.note.acknowledged ?? []);
   }
@@ -192,6 +204,7 @@ export class RaftNode {
   /** Leader: transfers leadership to `to`, or to the best voter that accepts it. @returns if it began. */
   transferLeadership(to?: number): boolean {
     this.#time.wake();
+    if (this.#role.role === "leader") this.#reasons.expect("a step-down or shutdown was requested");
     return to === undefined
       ? this.#maintenance.leave(this.#time.nowMs)
       : this.#maintenance.transferLeadership(to);
@@ -199,12 +212,14 @@ export class RaftNode {
 
   /** Lead only if no other node will: this one is sealed, for instance, or its state is not verified yet. */
   setReluctant(isReluctant: boolean): void {
+    if (isReluctant && this.#role.role === "leader")
+      this.#reasons.expect("the leader is sealed, starting or stopping");
     this.#readiness.setReluctant(isReluctant);
   }
 
   /** The request threads are stalled or cannot serve any request. */
-  setRequestsStalled(isStalled: boolean): void {
-    this.#readiness.requestsAreStalled(isStalled);
+  setRequestsStalled(isStalled: boolean, reason = "a request thread of the leader hangs"): void {
+    this.#readiness.setRequestFault(isStalled ? reason : undefined);
   }
 
   /** Reports how long a durable write of the log took. */
@@ -216,6 +231,7 @@ export class RaftNode {
   peerConnectionLost(peer: number): void {
     this.#time.wake();
     this.#raw.reportUnreachable(peer);
+    if (peer === this.#role.leader) this.#reasons.expect("the leader's process has exited");
     this.#loss.connectionLost(peer, this.#time.nowMs);
   }
 
@@ -269,11 +285,12 @@ export class RaftNode {
     const leader = softState?.leader ?? this.#role.leader;
     const term = hardState?.term ?? this.#role.term;
     if (softState !== undefined || term !== this.#role.term) {
+      const reason = this.#reasons.explain(this.#role, { role, term, leader });
       this.#role = { role, term, leader };
       this.#time.wake();
       this.#maintenance.reset();
-      if (role === "leader") this.#readiness.commitsAreStuck(false);
-      observer.roleChanged(this.#role);
+      this.#readiness.roleChanged(this.#role);
+      observer.roleChanged({ ...this.#role, reason });
     }
     if (hardState !== undefined && hardState.commit > this.#committed) {
       this.#committed = hardState.commit;
@@ -295,8 +312,8 @@ export class RaftNode {
     return { ...this.#readiness.note(this.#options.logTimeNote(), this.#time.nowMs), neededAfter };
   }
 
-  #stallLimitMs(): number {
-    return Math.max(this.#timing.appendStallMs, this.#readiness.timing.agreedMs);
+  #stallLimitMs(nowMs: number): number {
+    return Math.max(this.#timing.appendStallMs, this.#readiness.timing.patienceMs(nowMs));
   }
 
   #storageOptions(): NodeStorageOptions {
@@ -308,6 +325,8 @@ export class RaftNode {
       cacheBytes,
       release: (work) => this.#release(work),
       onApplied: (index, membership) => {
+        const { leader } = this.#role;
+        if (!membership.voters.includes(leader)) this.#reasons.expect("the leader is no longer a voter");
         this.#loss.applied(membership);
         if (this.#loss.isPending) this.#time.wake();
         observer.applied(index, membership);

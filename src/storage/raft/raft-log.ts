@@ -71,6 +71,7 @@ export class RaftLog extends RaftNode implements OrderedLog {
 
   override tick(): void {
     super.tick();
+    this.#options.status.set("slackMs", this.slackMs);
     this.#diskSpace.check(this.membership);
   }
 

@@ -28,7 +28,7 @@ export interface MembershipServiceOptions {
   readonly sealEpoch: () => number;
   readonly nowMs: () => number;
   /** How long callers wait for a certain outcome, also after leadership was lost. */
-  readonly doubtMs: number;
+  readonly doubtMs: () => number;
 }
 
 interface Pending {
@@ -87,7 +87,7 @@ export class MembershipService {
 
   /** Called when leadership is lost or a new term begins. */
   doubt(): void {
-    if (this.#pending) this.#pending.deadlineMs ??= this.#options.nowMs() + this.#options.doubtMs;
+    if (this.#pending) this.#pending.deadlineMs ??= this.#options.nowMs() + this.#options.doubtMs();
   }
 
   tick(): void {

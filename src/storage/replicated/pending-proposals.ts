@@ -68,11 +68,11 @@ const NOT_EXECUTED = { kind: "not-leader" } as const;
  * paper figure 8).
  */
 export class UncertainProposals {
-  readonly #timeoutMs: number;
+  readonly #timeoutMs: () => number;
   #groups: { proposals: PendingProposal[]; untilMs: number }[] = [];
 
   /** @param timeoutMs how long a caller waits for a certain outcome */
-  constructor(timeoutMs: number) {
+  constructor(timeoutMs: () => number) {
     this.#timeoutMs = timeoutMs;
   }
 
@@ -81,7 +81,7 @@ export class UncertainProposals {
   }
 
   add(proposals: PendingProposal[], nowMs: number): void {
-    if (proposals.length > 0) this.#groups.push({ proposals, untilMs: nowMs + this.#timeoutMs });
+    if (proposals.length > 0) this.#groups.push({ proposals, untilMs: nowMs + this.#timeoutMs() });
   }
 
   /** Entries were applied. @param termAt the term of an applied entry */

@@ -138,7 +138,7 @@ export class ReplicatedNode<L extends OrderedLog> {
     this.#applier.tick();
     this.proposals.tick();
     this.membershipChanges.tick();
-    if (this.log.role.role !== "leader") this.pendingReads.tick(READ_WAIT_MS);
+    if (this.log.role.role !== "leader") this.pendingReads.tick(READ_WAIT_MS + status.get("slackMs"));
     if (this.isWhole && !this.#isClosing) this.checkpoints.tick(clock.monotonicMs());
     this.work();
   }
@@ -331,7 +331,7 @@ export class ReplicatedNode<L extends OrderedLog> {
       logTimeMs: () => this.clock.nowMs(),
       sealEpoch: () => status.get("sealEpoch"),
       nowMs: () => clock.monotonicMs(),
-      doubtMs: limits.doubtMs,
+      doubtMs: () => limits.doubtMs + status.get("slackMs"),
     });
   }
 
@@ -350,7 +350,7 @@ export class ReplicatedNode<L extends OrderedLog> {
       logTimeMs: () => this.clock.nowMs(),
       sealEpoch: () => status.get("sealEpoch"),
       maxPending: limits.maxPending,
-      doubtMs: limits.doubtMs,
+      doubtMs: () => limits.doubtMs + status.get("slackMs"),
       overload: () => {
         if (diskSpaceOf(status.get("writeRoom")) === "none") return "the disk is full";
         if (this.log.committed - this.log.applied > limits.maxUnapplied)

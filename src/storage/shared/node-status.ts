@@ -22,6 +22,8 @@ const CELLS = [
   "hasKnownLeader",
   /** Monotonic time of the last message from the leader; 0: none, or it is this node. */
   "leaderHeardAtMs",
+  /** Added to the cluster's timeouts while it is slow (docs/decisions/timeouts.md). */
+  "slackMs",
   /** Term of the no-op that this node has applied as leader; reads and writes are open only in that term. */
   "openTerm",
   "role",

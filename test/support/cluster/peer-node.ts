@@ -1,6 +1,7 @@
 // Nodes for tests of what lies between nodes: each with the connections of a member and nothing behind them.
 import type { TestContext } from "node:test";
 import type { Member } from "#cluster/membership/member.ts";
+import type { Lookup } from "#cluster/membership/network/host-lookups.ts";
 import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
 import { PeerNetwork } from "#cluster/membership/network/peer-network.ts";
 import type { Message } from "#raft/core/message.ts";
@@ -39,6 +40,9 @@ export class PeerNode {
   readonly logger = recordingLogger();
   credentials: NodeCredentials;
   network: PeerNetwork;
+  /** As advertised. The node listens on 127.0.0.1. */
+  host = "127.0.0.1";
+  lookup: Lookup = async () => ["127.0.0.1"];
   port: number;
   pins: readonly string[];
 
@@ -51,7 +55,7 @@ export class PeerNode {
   }
 
   get member(): Member {
-    const clusterAddr = `127.0.0.1:${this.port}`;
+    const clusterAddr = `${this.host}:${this.port}`;
     return {
       incarnation: this.id,
       nodeId: `node${this.id}`,
@@ -121,6 +125,8 @@ export class PeerNode {
       duplicate: (reason) => {
         events.duplicateOf ??= reason;
       },
+      lookup: (host) => this.lookup(host),
+      slackMs: () => 0,
       clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
       random: (bound) => Math.floor(Math.random() * bound),
       logger: this.logger,

@@ -21,7 +21,7 @@ import { type ProposalMessage, ProposalResponses } from "../links/proposal-chann
 import type { ConsensusThreadData } from "../main/thread-data.ts";
 import { type ConsensusTelemetry, nodeReports } from "../observability/threads/consensus-telemetry.ts";
 import { systemClock } from "../system-clock.ts";
-import { LivenessWatch } from "../threads/thread-liveness.ts";
+import { LivenessWatch, requestFault } from "../threads/thread-liveness.ts";
 import { ClusterRpc, clusterMethods } from "./cluster-rpc.ts";
 import { diskView, LevelStatePort } from "./level-state-port.ts";
 import { finishReplacement, LineageChanges, type LineageChangesOptions } from "./lineage-changes.ts";
@@ -148,6 +148,7 @@ export class ConsensusServer {
       received: (from, batch) => this.#notify(() => source.receive(from, batch)),
       lost: (peer) => this.#notify(() => source.peerLost(peer)),
       unreachable: (peer) => this.#notify(() => source.peerUnreachable(peer)),
+      slackMs: () => this.#status.get("slackMs"),
       halt: () => this.#lineages?.haltKind,
       greeted: (theirs) => this.#repair?.isActive || this.#lineages?.greeted(theirs),
       changed: (view) => {
@@ -352,10 +353,8 @@ export class ConsensusServer {
 
   #tick(everyMs: number): void {
     const node = this.#running();
-    // A leader with one of these problems transfers leadership to a healthier node, if there is one.
-    const handicaps = ["auditBlocked", "diskRoom", "restoreWaits"] as const;
-    const isHandicapped = handicaps.some((cell) => this.#status.get(cell) > 0);
-    node.log.setRequestsStalled(this.#pulses.tick(everyMs) || isHandicapped);
+    const fault = requestFault(this.#status, this.#pulses.tick(everyMs));
+    node.log.setRequestsStalled(fault !== undefined, fault);
     const { cluster } = this.#parts;
     cluster.tick();
     if (!this.#repair?.isActive) this.#lineages?.tick();

@@ -2,7 +2,7 @@
 // part in Raft meanwhile, and keeps its log, term and vote.
 import { setTimeout as delay } from "node:timers/promises";
 import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
-import { openCredentials } from "#cluster/membership/network/node-credentials.ts";
+import { type NodeCredentials, openCredentials } from "#cluster/membership/network/node-credentials.ts";
 import type { NodeRecord } from "#cluster/membership/node-file.ts";
 import { type Peer, readPeers, writePeers } from "#cluster/state-transfer/peer-list.ts";
 import { type PulledState, StatePulls } from "#cluster/state-transfer/state-pulls.ts";
@@ -43,6 +43,7 @@ const MAX_RETRY_MS = 30_000;
 export class StateRepair {
   readonly #options: StateRepairOptions;
   #phase: "idle" | "repairing" | "closed" = "idle";
+  #credentials: NodeCredentials | undefined;
   #pulls: StatePulls | undefined;
 
   constructor(options: StateRepairOptions) {
@@ -184,9 +185,12 @@ export class StateRepair {
   async #pull(from: Peer): Promise<PulledState | undefined> {
     const { dataDirectory, record, source, cluster } = this.#options;
     const credentials = await openCredentials(dataDirectory, record.nodeId);
-    this.#pulls = new StatePulls({
+    this.#credentials = credentials;
+    // One instance serves all attempts, so that failures lengthen its timeouts.
+    this.#pulls ??= new StatePulls({
       newDirectory: () => newStateDirectory(dataDirectory),
-      credentials: () => credentials,
+      credentials: () => this.#credentials ?? credentials,
+      dialer: cluster.network.dialer,
       clock: systemClock,
     });
     // A peer that is behind will do, as long as this node's log has the entries that it lacks.

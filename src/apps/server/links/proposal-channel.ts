@@ -54,7 +54,7 @@ export class RequestProposals implements Consensus {
   readonly #batch = new ProposalBatch();
   readonly #waiting = new ChurnMap<number, (outcome: Outcome) => void>();
   readonly #gates = new ReadGateQueries();
-  readonly #followerGates = new ReadGateQueries(FOLLOWER_WAIT_MS);
+  readonly #followerGates = new ReadGateQueries(() => FOLLOWER_WAIT_MS + this.#options.status.get("slackMs"));
   #calls = 0;
   /** Proposals in the batch. */
   #held = 0;
@@ -189,13 +189,13 @@ interface Waiting {
 
 /** Checks that reads are linearizable. A turn's reads share a query, which also resolves earlier ones. */
 class ReadGateQueries {
-  readonly #limitMs: number | undefined;
+  readonly #limitMs: (() => number) | undefined;
   readonly #waiting = new Map<number, Waiting>();
   #due: Promise<boolean> | undefined;
   #toAsk: number | undefined;
 
   /** @param limitMs `false` without a response by then; absent: it waits without a limit */
-  constructor(limitMs?: number) {
+  constructor(limitMs?: () => number) {
     this.#limitMs = limitMs;
   }
 
@@ -226,7 +226,7 @@ class ReadGateQueries {
 
   #begin(question: number): Promise<boolean> {
     this.#toAsk = question;
-    const limitMs = this.#limitMs;
+    const limitMs = this.#limitMs?.();
     const patience =
       limitMs === undefined ? undefined : setTimeout(() => this.responded(question, false), limitMs).unref();
     return new Promise((resolve) => this.#waiting.set(question, { resolve, patience }));

@@ -26,7 +26,7 @@ const POLL_MS = 100;
 const REJOIN_POLL_MS = 2000;
 const NODE_FILE = "node.json";
 /** Other files, such as an audit log, are not the member's. */
-const MEMBER_DATA = /^(log|state|state-\d+|state\.json|node\.pem)$/;
+const MEMBER_DATA = /^(log|state|state-\d+|state\.json|routes\.json|node\.pem)$/;
 
 export class PodDeparture {
   readonly #options: PodDepartureOptions;

@@ -4,6 +4,7 @@ import type { MessagePort } from "node:worker_threads";
 import { restoreState } from "#backup/restore-state.ts";
 import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import type { ConsensusMethods } from "#cluster/membership/consensus-methods.ts";
+import { MemberDialer } from "#cluster/membership/network/member-dialer.ts";
 import { MemberPort, type MemberService } from "#cluster/membership/network/member-port.ts";
 import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
 import type { Rejection } from "#cluster/membership/network/rejection-log.ts";
@@ -33,6 +34,7 @@ export interface ClusterEndpointOptions {
 
 export class ClusterEndpoint {
   readonly members = new ClusterMembers();
+  readonly dialer = new MemberDialer();
   readonly consensus: Rpc<ConsensusMethods>;
   readonly #options: ClusterEndpointOptions;
   readonly #pulls: StatePulls;
@@ -44,6 +46,7 @@ export class ClusterEndpoint {
     this.#credentials = options.credentials;
     this.#pulls = new StatePulls({
       newDirectory: () => newStateDirectory(options.data.dataDirectory),
+      dialer: this.dialer,
       credentials: () => this.#credentials,
       clock: systemClock,
     });
@@ -95,7 +98,10 @@ export class ClusterEndpoint {
 
   #methods(): PeerMethods {
     return {
-      clusterChanged: (view) => this.members.set(view),
+      clusterChanged: (view) => {
+        for (const route of view.routes ?? []) this.dialer.suggest(route);
+        this.members.set(view);
+      },
       replaceState: ({ directory }) => this.#replaceState(directory),
       pullState: (request) => this.#pulls.pull(request),
       cancelPull: () => this.#pulls.cancel(),

@@ -82,7 +82,8 @@ export class RequestHandler {
       readHere: (request) => standbyReads.respond(request),
       readHasEffects: (request) => paths.readHasEffects(request) || this.#countsUses(request),
       isRepeatable: (request) => paths.isRepeatable(request),
-      leaderWaitMs: () => (status.get("leaseEndMs") === 0 ? LEADER_WAIT_MS : LEASED_LEADER_WAIT_MS),
+      leaderWaitMs: () =>
+        (status.get("leaseEndMs") === 0 ? LEADER_WAIT_MS : LEASED_LEADER_WAIT_MS) + status.get("slackMs"),
       whyNobodyLeads: () => {
         if (status.get("repairsState") === 1)
           return "this node is repairing its damaged state: use another node";

@@ -1,14 +1,14 @@
 // Detects request threads that no longer serve, so that a leader can hand over. Each request thread increases
-// a counter in shared memory, and the consensus thread checks the counters at its ticks. One busy thread
-// among several is no stall: otherwise a client's large request could move the leadership. A pause of the
-// whole process is none either, since it stops the ticks too.
+// a counter in shared memory, and the consensus thread checks the counters at its ticks. A busy thread is no
+// reason to hand over, because its clients would follow to the next leader. Neither is a pause of the whole
+// process, which stops the ticks too.
+
 import { MAX_REQUEST_THREADS } from "#config/max-threads.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
+import type { NodeStatus } from "#storage/shared/node-status.ts";
 
 export const THREAD_LIVENESS_BYTES = MAX_REQUEST_THREADS * Int32Array.BYTES_PER_ELEMENT;
 const BEAT_MS = 250;
-/** A stall: no request thread has made progress for this long. */
-const STALL_MS = 1000;
 /** A hang: one thread has made no progress for this long, which no request takes. */
 const HANG_MS = 10_000;
 
@@ -31,10 +31,9 @@ export class LivenessWatch {
 
   /**
    * Called once a tick. Threads that have not started do not count. @param tickMs the time between two ticks
-   * @returns whether requests stall
+   * @returns the longest time for which a thread has made no progress
    */
-  tick(tickMs: number): boolean {
-    let shortest = Number.POSITIVE_INFINITY;
+  tick(tickMs: number): number {
     let longest = 0;
     for (let thread = 0; thread < MAX_REQUEST_THREADS; thread++) {
       const count = Atomics.load(this.#counts, thread);
@@ -42,10 +41,16 @@ export class LivenessWatch {
       const quiet = count === this.#seen[thread] ? (this.#quietMs[thread] ?? 0) + tickMs : 0;
       this.#seen[thread] = count;
       this.#quietMs[thread] = quiet;
-      shortest = Math.min(shortest, quiet);
       longest = Math.max(longest, quiet);
     }
-    const hasStarted = shortest !== Number.POSITIVE_INFINITY;
-    return hasStarted && (shortest >= STALL_MS || longest >= HANG_MS);
+    return longest;
   }
+}
+
+/** Why this node should leave the leadership to a healthier one. @param quietMs from `LivenessWatch` */
+export function requestFault(status: Pick<NodeStatus, "get">, quietMs: number): string | undefined {
+  if (status.get("auditBlocked") > 0) return "the leader cannot write to any audit device";
+  if (status.get("diskRoom") > 0) return "the leader's disk is nearly full";
+  if (status.get("restoreWaits") > 0) return "the leader's disk has no room for a restore";
+  return quietMs >= HANG_MS + status.get("slackMs") ? "a request thread of the leader hangs" : undefined;
 }

@@ -1,6 +1,7 @@
 // One stream of forwarded requests to a leader. When it closes, its calls fail and a new link replaces it.
 import type { Duplex } from "node:stream";
 import type { Clock } from "#lib/base/clock.ts";
+import { peerTimeout } from "#raft/grpc/peer-timeout.ts";
 import { type GrpcCall, GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
 import { CallerHandshake, type HandshakeIdentities, type Prove } from "../handshake.ts";
 import { ForwardError, type RelayedResponse } from "../outcome.ts";
@@ -27,6 +28,8 @@ export interface LeaderLinkOptions {
   readonly pingMs: number;
   /** Without a ping response for this long, the link and its requests are abandoned. */
   readonly silenceMs: number;
+  /** Added to `silenceMs` while the cluster is slow. */
+  readonly slackMs: () => number;
   /** The round trip of each ping; undefined: no response, or no connection. */
   readonly onEcho: (roundTripMs: number | undefined) => void;
   /** Called once. */
@@ -58,7 +61,7 @@ export class LeaderLink {
   #next = 1;
   #session: GrpcSession | undefined;
   #sender: PartSender | undefined;
-  #late: NodeJS.Timeout | undefined;
+  #cancelTimeout: (() => void) | undefined;
   #watch: PingMonitor | undefined;
   #provedAtMs: number | undefined;
   #isClosed = false;
@@ -116,6 +119,11 @@ export class LeaderLink {
     return this.lastSilentMs;
   }
 
+  /** Added to the timeouts of this link. */
+  get slackMs(): number {
+    return this.#watch?.slackMs ?? 0;
+  }
+
   /** As of the last call of `silentMs`. */
   get lastSilentMs(): number {
     return this.#watch?.silentMs ?? 0;
@@ -152,7 +160,7 @@ export class LeaderLink {
       onEnd: ({ message }) => this.#close(message === "" ? "the stream ended" : message),
       onDrain: () => this.#sender?.drained(),
     });
-    this.#late = setTimeout(() => this.#close("authentication timed out"), openingMs);
+    this.#cancelTimeout = peerTimeout(openingMs, () => this.#close("authentication timed out"));
     call.send(opening.first);
   }
 
@@ -174,7 +182,7 @@ export class LeaderLink {
       this.#close("the other end has not proved that it holds the barrier's keys");
       return;
     }
-    clearTimeout(this.#late);
+    this.#cancelTimeout?.();
     call.send(proof);
     const nowMs = this.#options.clock.monotonicMs();
     this.#provedAtMs = nowMs;
@@ -190,10 +198,11 @@ export class LeaderLink {
   }
 
   #watchFrom(nowMs: number): PingMonitor {
-    const { pingMs, onEcho } = this.#options;
+    const { pingMs, slackMs, onEcho } = this.#options;
     return new PingMonitor(
       {
         pingMs,
+        slackMs,
         ping: (done) =>
           this.#session?.ping((roundTripMs) => {
             onEcho(roundTripMs);
@@ -207,7 +216,8 @@ export class LeaderLink {
   /** Adds the times after which the receiver must ignore the parts, in case the message is delayed. */
   #encode(parts: readonly Part[]): Uint8Array {
     const nowMs = this.#options.clock.monotonicMs();
-    const givenUpAtMs = this.#watch?.silentAtMs(this.#options.silenceMs) ?? Number.POSITIVE_INFINITY;
+    const givenUpAtMs =
+      this.#watch?.silentAtMs(this.#options.silenceMs + this.slackMs) ?? Number.POSITIVE_INFINITY;
     const timed = parts.map((part) => {
       const remainingMs = this.#calls.get(part.call)?.remainingMs() ?? Number.POSITIVE_INFINITY;
       return { ...part, expiresAtMs: this.#receiverClock.at(nowMs + remainingMs) };
@@ -251,7 +261,7 @@ export class LeaderLink {
   #close(reason: string): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    clearTimeout(this.#late);
+    this.#cancelTimeout?.();
     this.#sender?.close();
     this.#session?.destroy();
     for (const { isSent, reject } of this.#calls.values()) {

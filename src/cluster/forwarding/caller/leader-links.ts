@@ -23,6 +23,8 @@ export interface LeaderLinksOptions {
   readonly limits: LeaderLinkOptions["limits"];
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly silence?: Partial<SilenceLimits>;
+  /** Added to timeouts while the cluster is slow. */
+  readonly slackMs?: () => number;
   readonly onEcho: LeaderLinkOptions["onEcho"];
   /** A connection to `leader` is unresponsive, so another is tried. Called once per connection. */
   readonly silent: (leader: Leader, silentMs: number) => void;
@@ -62,7 +64,7 @@ interface Held {
 
 /** Time for a former leader to complete its in-flight requests. */
 const GRACE_MS = 1000;
-/** A running process responds to a ping within this time, under any load. */
+/** A running process responds to a ping within this time, plus the slack. */
 const HANG_MS = 400;
 /** Interval of the checks while requests are in flight. */
 const CHECK_INTERVAL_MS = 100;
@@ -115,7 +117,10 @@ export class LeaderLinks {
   /** False once no connection to member `id` has responded for a while. */
   reaches(id: number): boolean {
     const sinceMs = this.#withoutMs.get(id);
-    return sinceMs === undefined || this.#options.clock.monotonicMs() - sinceMs < this.#silence.unreachableMs;
+    return (
+      sinceMs === undefined ||
+      this.#options.clock.monotonicMs() - sinceMs < this.#silence.unreachableMs + this.#slackMs
+    );
   }
 
   /** After a new certificate or root key, further requests use connections that are opened with it. */
@@ -127,6 +132,10 @@ export class LeaderLinks {
     this.#stop();
     clearInterval(this.#busy);
     for (const { link } of this.#held) link.close("this node is shutting down");
+  }
+
+  get #slackMs(): number {
+    return this.#options.slackMs?.() ?? 0;
   }
 
   #linkTo({ id }: Leader): LeaderLink | undefined {
@@ -158,9 +167,10 @@ export class LeaderLinks {
       prove,
       limits,
       clock,
-      openingMs: OPENING_MS,
+      openingMs: OPENING_MS + this.#slackMs,
       pingMs: this.#silence.pingMs,
       silenceMs: this.#silence.busyMs,
+      slackMs: () => this.#slackMs,
       onEcho,
       onClosed: (reason) => {
         if (!held.isRetired) this.#failedAtMs.set(leader.id, clock.monotonicMs());
@@ -185,7 +195,9 @@ export class LeaderLinks {
     for (const { id } of wanted) {
       const responds = this.#held.some(({ leader, link }) => {
         return (
-          leader.id === id && link.provedAtMs !== undefined && link.lastSilentMs <= this.#silence.suspectMs
+          leader.id === id &&
+          link.provedAtMs !== undefined &&
+          link.lastSilentMs <= this.#silence.suspectMs + link.slackMs
         );
       });
       if (!responds) this.#withoutMs.set(id, before.get(id) ?? nowMs);
@@ -207,9 +219,9 @@ export class LeaderLinks {
   #judge(held: Held, now: { leader: number | undefined; isWanted: boolean; nowMs: number }): void {
     const { link } = held;
     const silentMs = link.silentMs(now.nowMs);
-    if (silentMs > this.#silence.suspectMs) this.#suspect(held, silentMs);
+    if (silentMs > this.#silence.suspectMs + link.slackMs) this.#suspect(held, silentMs);
     if (this.#isReplaced(held)) held.isRetired = true;
-    if (silentMs > (link.calls > 0 ? this.#silence.busyMs : this.#silence.idleMs)) {
+    if (silentMs > (link.calls > 0 ? this.#silence.busyMs : this.#silence.idleMs) + link.slackMs) {
       link.close("it does not respond");
     } else if (link.hasRequests) {
       watchBusy(held, { isLeading: held.leader.id === now.leader, nowMs: now.nowMs });
@@ -247,5 +259,6 @@ function watchBusy(held: Held, { isLeading, nowMs }: { isLeading: boolean; nowMs
   held.replacedAtMs = isLeading ? undefined : (held.replacedAtMs ?? nowMs);
   if (held.replacedAtMs === undefined) return;
   const timeoutMs = held.link.isAliveSince(held.replacedAtMs, nowMs) ? GRACE_MS : HANG_MS;
-  if (nowMs - held.replacedAtMs > timeoutMs) held.link.close("another node is the leader now");
+  if (nowMs - held.replacedAtMs > timeoutMs + held.link.slackMs)
+    held.link.close("another node is the leader now");
 }

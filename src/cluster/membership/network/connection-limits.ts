@@ -19,7 +19,7 @@ export interface ListenerLimits {
 }
 
 export const DEFAULT_LISTENER_LIMITS: ListenerLimits = {
-  handshakeMs: 10_000,
+  handshakeMs: 40_000,
   maxHandshakes: 256,
   unknownPerSecond: 100,
   maxUnknown: 32,

@@ -92,8 +92,9 @@ export async function fetchMemberStatus(
   target: DialTarget,
   question: MemberStatusRequest,
   options: DialOptions,
+  dial: typeof dialPinned = dialPinned,
 ): Promise<MemberStatusResponse | undefined> {
-  const socket = await dialPinned(target, options);
+  const socket = await dial(target, options);
   return new Promise((resolve) => {
     let standing: MemberStatusResponse | undefined;
     const session = new GrpcSession({
@@ -104,7 +105,7 @@ export async function fetchMemberStatus(
         resolve(standing);
       },
     });
-    const late = setTimeout(() => session.destroy(), options.timeoutMs);
+    const late = setTimeout(() => session.destroy(), options.handshakeMs ?? options.timeoutMs);
     const call = session.call(PATH, {
       onMessage: (bytes) => {
         standing = readResponse(bytes);

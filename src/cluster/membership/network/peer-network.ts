@@ -1,6 +1,7 @@
 // The connections between a node and the other members: listens for them, dials them, carries Raft's
 // messages, and follows changes of the membership.
 import { Server } from "@grpc/grpc-js";
+import { plainAddress } from "#lib/address/cidr.ts";
 import { type HostPort, parseMemberAddress } from "#lib/address/host-port.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -19,10 +20,11 @@ import type { TransportEvents } from "#raft/grpc/transport-events.ts";
 import { withWideWindows } from "#raft/grpc/wire/receive-window.ts";
 import type { PeerBatch, Transport } from "#raft/node/ports.ts";
 import type { Member } from "../member.ts";
+import { MemberDialer, type MemberDialerOptions } from "./member-dialer.ts";
 import { addMemberStatusService, MAX_STATUS_BYTES } from "./member-status.ts";
 import { AlternativeAddresses, type MemberAddress, MemberTable } from "./member-table.ts";
 import type { NodeCredentials } from "./node-credentials.ts";
-import { dialPinned } from "./pinned-dial.ts";
+import { type DialOptions, dialTimeouts } from "./pinned-dial.ts";
 import { PinnedListener } from "./pinned-listener.ts";
 import { type Rejection, RejectionLog } from "./rejection-log.ts";
 import { StandingExchange } from "./standing-exchange.ts";
@@ -30,7 +32,7 @@ import { StandingExchange } from "./standing-exchange.ts";
 /** This node's report to other members, without the list of members, which this class adds. */
 export type OwnFacts = Omit<PeerDescription, "members">;
 
-export interface PeerNetworkOptions {
+export interface PeerNetworkOptions extends MemberDialerOptions {
   readonly self: number;
   /** Where members connect. An empty host stands for every interface. */
   readonly address: HostPort;
@@ -55,22 +57,18 @@ export interface PeerNetworkOptions {
   readonly removed: () => void;
   /** A member rejects this process, because another one runs with a copy of the same data directory. */
   readonly duplicate: (reason: string) => void;
+  /** Added to timeouts while the cluster is slow. */
+  readonly slackMs: () => number;
   readonly clock: Clock;
   readonly random: (bound: number) => number;
   readonly logger: Logger;
 }
 
-/** Timeout for DNS resolution and TCP connect. */
-const DIAL_MS = 1500;
-/**
- * Generous, because after a restart of all nodes on a busy machine each runs several handshakes concurrently,
- * and aborting them early only takes time from the next ones.
- */
-const HANDSHAKE_MS = 10_000;
 /** How often the log repeats which members cannot be reached. */
 const REMINDER_MS = 60_000;
 
 export class PeerNetwork implements Transport {
+  readonly dialer: MemberDialer;
   readonly #options: PeerNetworkOptions;
   readonly #table: MemberTable;
   readonly #transport: RaftTransport;
@@ -81,17 +79,23 @@ export class PeerNetwork implements Transport {
   readonly #reminder: NodeJS.Timeout;
   /** Last logged state by peer. The two connections of a peer, messages and heartbeats, are logged as one. */
   readonly #loggedUp = new Map<number, boolean>();
+  /** Why each peer's last connection or dial failed. */
+  readonly #failures = new Map<number, string>();
+  /** The IP address from which each peer last connected. */
+  readonly #sources = new Map<number, string>();
   #credentials: NodeCredentials;
   #isClosed = false;
 
   constructor(options: PeerNetworkOptions) {
-    const { self, cluster, clock, random, logger } = options;
+    const { self, cluster, clock, random, logger, slackMs } = options;
     this.#options = options;
     this.#credentials = options.credentials;
     this.#table = new MemberTable(self);
+    this.dialer = new MemberDialer(options);
     this.#standing = new StandingExchange({
       ...options,
       table: this.#table,
+      dialer: this.dialer,
       dial: () => this.#dialOptions(),
       introduced: (peer, theirs) => this.#introduced(peer, theirs),
     });
@@ -103,10 +107,11 @@ export class PeerNetwork implements Transport {
       dialer: {
         dial: (peer) =>
           this.#alternatives.dial(peer, async (address) =>
-            dialPinned({ ...this.#target(peer), ...address }, this.#dialOptions()),
+            this.dialer.dial(peer, { ...this.#target(peer), ...address }, this.#dialOptions()),
           ),
       },
       events: this.#events(),
+      slackMs,
       clock,
       random,
     });
@@ -120,6 +125,7 @@ export class PeerNetwork implements Transport {
       isShared: false,
       credentials: options.credentials,
       memberOf: (pin) => this.#table.memberOf(pin),
+      memberAt: (peer, address) => this.#sources.set(peer, plainAddress(address)),
       services: this.#services(),
       clock,
       rejected: (rejection) => logger.warn("rejected a connection from another node", { ...rejection }),
@@ -238,6 +244,7 @@ export class PeerNetwork implements Transport {
       this.#options.logger.warn("still no connection to a member", {
         member,
         address: this.#addressOf(peer),
+        reason: this.#failures.get(peer),
       });
     }
   }
@@ -255,9 +262,16 @@ export class PeerNetwork implements Transport {
     return { ...address, pins: contact.pins };
   }
 
-  #dialOptions() {
+  /** Called once a peer's greeting is accepted, so that a copy of its data directory attracts no dials. */
+  #suggestSource(member: number): void {
+    const host = parseMemberAddress(this.#addressOf(member))?.host;
+    const address = this.#sources.get(member);
+    if (host !== undefined && address !== undefined) this.dialer.suggest({ member, host, address });
+  }
+
+  #dialOptions(): DialOptions {
     const wallMs = this.#options.clock.wallMs();
-    return { credentials: this.#credentials, timeoutMs: DIAL_MS, handshakeMs: HANDSHAKE_MS, wallMs };
+    return { credentials: this.#credentials, ...dialTimeouts(this.#options.slackMs()), wallMs };
   }
 
   #services(): { members: Server; strangers: Server } {
@@ -306,6 +320,7 @@ export class PeerNetwork implements Transport {
       facts: (peer, facts) => {
         if (this.#changes(() => this.#table.report(peer, facts))) this.#follow();
         this.#alternatives.forget(peer);
+        this.#suggestSource(peer);
         if (facts.members) this.receiveMembers(facts.members);
         learned(peer, facts);
       },
@@ -314,6 +329,7 @@ export class PeerNetwork implements Transport {
       impostor: (peer, theirs) => this.#impostors.rejected(this.#impostorOf(peer, theirs)),
       malformed: (peer, reason) => logger.error("a member sent a malformed message", { peer, reason }),
       linkChanged: (peer, { isUp, reason }) => {
+        if (!isUp) this.#failures.set(peer, reason);
         if (this.#loggedUp.get(peer) === isUp) return;
         this.#loggedUp.set(peer, isUp);
         const link = { member: this.#options.nameOf(peer), address: this.#addressOf(peer) };

@@ -3,6 +3,7 @@
 import { connect, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { NO_SESSION_TICKETS } from "#lib/crypto/tls-hardening.ts";
 import { DialError } from "#raft/grpc/peer-dialer.ts";
+import { peerTimeout } from "#raft/grpc/peer-timeout.ts";
 import { type NodeCredentials, presentedCertificate } from "./node-credentials.ts";
 
 export interface DialTarget {
@@ -19,6 +20,16 @@ export interface DialOptions {
   /** Timeout for the TLS handshake. Default: `timeoutMs`. */
   readonly handshakeMs?: number;
   readonly wallMs: number;
+}
+
+/** Short, because TCP resends a lost SYN ever more slowly, and a busy peer's kernel still responds. */
+const CONNECT_MS = 1500;
+/** After a restart of all nodes, each runs several handshakes concurrently. */
+const HANDSHAKE_MS = 10_000;
+
+/** @param slackMs see `Readiness.slackMs` */
+export function dialTimeouts(slackMs: number): Pick<DialOptions, "timeoutMs" | "handshakeMs"> {
+  return { timeoutMs: CONNECT_MS + Math.min(slackMs, CONNECT_MS), handshakeMs: HANDSHAKE_MS + slackMs };
 }
 
 /** Node.js rejects an IP address as the server name. The peer ignores the name. */
@@ -50,16 +61,16 @@ export function dialPinned(target: DialTarget, options: DialOptions): Promise<TL
     });
     socket.setNoDelay(true);
     const fail = (error: DialError): void => {
-      clearTimeout(late);
+      cancel();
       socket.destroy();
       reject(error);
     };
-    const failAfter = (ms: number, what: string): NodeJS.Timeout =>
-      setTimeout(() => fail(new DialError("unreachable", `no ${what} within ${ms} ms`)), ms);
-    let late = failAfter(timeoutMs, "connection");
+    const failAfter = (ms: number, what: string): (() => void) =>
+      peerTimeout(ms, () => fail(new DialError("unreachable", `no ${what} within ${ms} ms`)));
+    let cancel = failAfter(timeoutMs, "connection");
     socket.once("connect", () => {
-      clearTimeout(late);
-      late = failAfter(handshakeMs, "TLS handshake");
+      cancel();
+      cancel = failAfter(handshakeMs, "TLS handshake");
     });
     socket.on("error", (error: NodeJS.ErrnoException) => fail(failureOf(error)));
     socket.once("close", () => fail(new DialError("unreachable", "the connection was closed immediately")));
@@ -69,7 +80,7 @@ export function dialPinned(target: DialTarget, options: DialOptions): Promise<TL
         fail(new DialError("not-trusted", fault));
         return;
       }
-      clearTimeout(late);
+      cancel();
       socket.removeAllListeners("close");
       resolve(socket);
     });

@@ -9,6 +9,7 @@ import {
   standingOf,
 } from "../lineage/standing.ts";
 import type { Member } from "../member.ts";
+import type { MemberDialer } from "./member-dialer.ts";
 import { fetchMemberStatus, type MemberStatusRequest, type MemberStatusResponse } from "./member-status.ts";
 import type { MemberTable } from "./member-table.ts";
 import type { DialOptions, DialTarget } from "./pinned-dial.ts";
@@ -20,6 +21,7 @@ export interface StandingExchangeOptions {
   readonly earlierFailovers?: readonly Lineage[] | undefined;
   /** Also finds former members. */
   readonly recordOf: (incarnation: number) => Pick<Member, "pins" | "removedAtMs"> | undefined;
+  readonly dialer: MemberDialer;
   readonly dial: () => DialOptions;
   /**
    * A current or former member has named a lineage that a failover began. Its signature is not checked yet.
@@ -69,7 +71,7 @@ export class StandingExchange {
 
   /** Exchanges lineages with a current or former member. @param target throws if its address is unknown */
   async ask(peer: number, target: () => DialTarget): Promise<MemberStatusResponse | undefined> {
-    const { self, table, cluster, dial, introduced } = this.#options;
+    const { self, table, cluster, dial, dialer, introduced } = this.#options;
     const lineage = cluster();
     if (lineage === undefined || this.#asking.has(peer)) return undefined;
     this.#asking.add(peer);
@@ -79,6 +81,7 @@ export class StandingExchange {
         target(),
         { lineage, members: table.known, incarnation: self },
         dial(),
+        (to, options) => dialer.dial(peer, to, options),
       );
     } catch {
       // The caller asks again.

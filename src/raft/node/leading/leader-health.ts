@@ -1,7 +1,6 @@
 // Detects a leader whose heartbeats arrive while its entries are lost (on a path that drops large packets,
 // for instance): it would keep its place and commit nothing. Others may reach each other, so it steps down.
 import { jointVote } from "#raft/core/quorum.ts";
-import type { RawNode } from "#raft/core/raw-node.ts";
 import type { Status } from "#raft/core/status.ts";
 
 export interface CommitWatchOptions {
@@ -88,51 +87,4 @@ export function successor(
     if (best === undefined || member.match > best.match) best = member;
   }
   return best?.id;
-}
-
-// Detects a leader whose disk or request threads stall: its heartbeats would keep it in place forever
-// (hashicorp/raft issue 503). It transfers leadership; when that fails, it steps down.
-export interface StallWatchOptions {
-  readonly raw: RawNode;
-  readonly isEligible: (peer: number) => boolean;
-}
-
-export interface Stalls {
-  /** An append has been in progress for too long. */
-  readonly disk: boolean;
-  /** The request threads are stalled or cannot serve any request. */
-  readonly requests: boolean;
-}
-
-export class StallWatch {
-  readonly #options: StallWatchOptions;
-  #handingOverUntilMs: number | undefined;
-
-  constructor(options: StallWatchOptions) {
-    this.#options = options;
-  }
-
-  /** Leader: call every tick. */
-  check({ disk, requests }: Stalls, electionMs: number, nowMs: number): void {
-    if (!disk && !requests) {
-      this.#handingOverUntilMs = undefined;
-      return;
-    }
-    const { raw, isEligible } = this.#options;
-    if (this.#handingOverUntilMs === undefined) {
-      const to = successor(raw.status(), isEligible);
-      // Without a successor, slow requests are better than none.
-      if (to === undefined && !disk) return;
-      if (to !== undefined) raw.transferLeader(to);
-      this.#handingOverUntilMs = nowMs + electionMs;
-    } else if (nowMs >= this.#handingOverUntilMs) {
-      this.#handingOverUntilMs = undefined;
-      if (disk) raw.stepDown();
-    }
-  }
-
-  /** Call when this node stops leading. */
-  reset(): void {
-    this.#handingOverUntilMs = undefined;
-  }
 }

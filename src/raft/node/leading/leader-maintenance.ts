@@ -5,8 +5,9 @@ import type { RawNode } from "#raft/core/raw-node.ts";
 import type { Status } from "#raft/core/status.ts";
 import type { NodeTiming } from "../raft-node-options.ts";
 import type { Readiness } from "../timing/readiness.ts";
-import { CommitWatch, StallWatch, successor } from "./leader-health.ts";
+import { CommitWatch, successor } from "./leader-health.ts";
 import { FarMembers, type LogNeeds } from "./log-needs.ts";
+import { StallWatch } from "./stall-watch.ts";
 
 // Repeats the offer to a member that awaits a snapshot but is inactive: it may have been lost.
 class SnapshotWatch {
@@ -45,6 +46,8 @@ export interface LeaderMaintenanceOptions {
   readonly nextBytes: (status: Status) => number;
   /** The leader steps down: no write has committed for this long, though writes wait and members respond. */
   readonly onStuck: (stillMs: number) => void;
+  /** The leader is about to give up its role. */
+  readonly onHandover: (reason: string) => void;
 }
 
 /** How long a leader that was asked to transfer leadership keeps trying. */
@@ -62,11 +65,11 @@ export class LeaderMaintenance {
   #leavesUntilMs = Number.POSITIVE_INFINITY;
 
   constructor(options: LeaderMaintenanceOptions) {
-    const { raw, timing, readiness, nextBytes } = options;
+    const { raw, timing, readiness, nextBytes, onHandover } = options;
     const isEligible = (peer: number): boolean => readiness.isEligible(peer);
     this.#options = options;
     this.snapshots = new SnapshotWatch(raw, timing.snapshotTimeoutMs);
-    this.#stalls = new StallWatch({ raw, isEligible });
+    this.#stalls = new StallWatch({ raw, isEligible, onHandover });
     this.#commits = new CommitWatch({ isEligible, nextBytes });
   }
 
@@ -88,11 +91,12 @@ export class LeaderMaintenance {
   }
 
   #resignIfStuck(status: Status, nowMs: number): void {
-    const { raw, readiness, onStuck } = this.#options;
+    const { raw, readiness, onStuck, onHandover } = this.#options;
     const stillMs = this.#commits.check(status, readiness.timing.agreedMs, nowMs);
     if (stillMs === undefined) return;
     // Its log is the longest, so it would win the next election too: it waits so that others can campaign.
     readiness.commitsAreStuck(true);
+    onHandover("the leader's writes do not reach a quorum");
     raw.stepDown();
     onStuck(stillMs);
   }
@@ -113,7 +117,7 @@ export class LeaderMaintenance {
     const to = successor(status, (peer) => readiness.isEligible(peer));
     if (to !== undefined) raw.transferLeader(to);
     readiness.setLeaving(true);
-    this.#leavesUntilMs = nowMs + LEAVE_MS;
+    this.#leavesUntilMs = nowMs + LEAVE_MS + readiness.slackMs(nowMs);
     return true;
   }
 

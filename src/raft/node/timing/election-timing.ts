@@ -15,6 +15,8 @@ const MARGIN = 10;
 const HALF_LIFE_MS = 10_000;
 /** Smaller changes are not worth restarting timeouts for. */
 const WORTHWHILE = 0.1;
+/** A single pause of this thread is forgotten at this rate. */
+const PAUSE_HALF_LIFE_MS = 2000;
 
 export class ElectionTiming {
   readonly #options: ElectionTimingOptions;
@@ -27,6 +29,7 @@ export class ElectionTiming {
   /** `undefined`: none since the leader changed. */
   #smoothedAtMs: number | undefined;
   #agreedMs: number;
+  #pause = { ms: 0, atMs: 0 };
 
   constructor(options: ElectionTimingOptions) {
     this.#options = options;
@@ -49,6 +52,15 @@ export class ElectionTiming {
 
   measuredLateness(ms: number, nowMs: number): void {
     this.#lateness.add(ms, nowMs);
+    if (ms > this.#pauseMs(nowMs)) this.#pause = { ms, atMs: nowMs };
+  }
+
+  /**
+   * How long another thread may take before it counts as stalled. A machine that has just kept this thread
+   * waiting does the same to the others, long before the quantiles show it.
+   */
+  patienceMs(nowMs: number): number {
+    return Math.max(this.#agreedMs, this.#within(MARGIN * this.#pauseMs(nowMs)));
   }
 
   heardRequirement(peer: number, requiredMs: number): void {
@@ -97,6 +109,10 @@ export class ElectionTiming {
 
   forgetPeersBut(peers: ReadonlySet<number>): void {
     for (const peer of this.#required.keys()) if (!peers.has(peer)) this.#required.delete(peer);
+  }
+
+  #pauseMs(nowMs: number): number {
+    return this.#pause.ms * 0.5 ** (Math.max(0, nowMs - this.#pause.atMs) / PAUSE_HALF_LIFE_MS);
   }
 
   #adopt(ms: number): boolean {

@@ -1,18 +1,23 @@
 // How fit this node and its peers are to lead, and the election timeout: what notes carry between nodes.
 import type { RawNode } from "#raft/core/raw-node.ts";
-import type { PeerNote } from "../ports.ts";
+import type { NodeRole, PeerNote } from "../ports.ts";
 import type { LogTimeNote, NodeTiming } from "../raft-node-options.ts";
 import { ElectionTiming } from "./election-timing.ts";
 import { RoundTrips } from "./round-trips.ts";
 
 /** The measurements are not evaluated for every note. */
 const REQUIRED_AGE_MS = 250;
+/** A failover takes up to two election timeouts to begin, and one to complete. */
+const SLACK_FACTOR = 3;
+/** This many terms without a leader can be split votes. More indicate that the timeout is too short. */
+const UNLUCKY_TERMS = 3;
 
 export class Readiness {
   readonly timing: ElectionTiming;
   readonly roundTrips = new RoundTrips();
   readonly #raw: RawNode;
   readonly #tickMs: number;
+  readonly #floorMs: number;
   readonly #eligible = new Set<number>();
   /** The other voters, as of this node's last round as leader. */
   #voters: readonly number[] = [];
@@ -20,25 +25,47 @@ export class Readiness {
   #isReluctant = false;
   #isLeaving = false;
   #diskStalls = false;
-  #requestsStall = false;
+  #requestFault: string | undefined;
+  #role: NodeRole = { role: "follower", term: 0, leader: 0 };
+  #termsWithoutLeader = 0;
   #commitsStick = false;
   #required = { ms: 0, atMs: Number.NEGATIVE_INFINITY };
 
   constructor({ raw, timing }: { raw: RawNode; timing: NodeTiming }) {
     this.#raw = raw;
     this.#tickMs = timing.tickMs;
+    this.#floorMs = timing.electionFloorMs;
     this.timing = new ElectionTiming({
       floorMs: timing.electionFloorMs,
       ceilingMs: timing.electionCeilingMs,
     });
   }
 
-  get stalls(): { readonly disk: boolean; readonly requests: boolean } {
-    return { disk: this.#diskStalls, requests: this.#requestsStall };
+  get stalls(): { readonly disk: boolean; readonly requests: string | undefined } {
+    return { disk: this.#diskStalls, requests: this.#requestFault };
+  }
+
+  /** Added to the cluster's other timeouts while it or this node is slow; 0 on healthy machines. */
+  slackMs(nowMs: number): number {
+    const slowestMs = Math.max(this.timing.agreedMs, this.#requiredMs(nowMs));
+    return Math.round(SLACK_FACTOR * (slowestMs - this.#floorMs));
+  }
+
+  /** Only a leader adapts the timeout to measurements, so elections that keep failing must lengthen it. */
+  roleChanged(role: NodeRole): void {
+    const isNewTerm = role.term > this.#role.term;
+    this.#change(() => {
+      this.#role = role;
+      if (role.role === "leader") this.#commitsStick = false;
+    });
+    if (role.leader !== 0) this.#termsWithoutLeader = 0;
+    else if (isNewTerm && ++this.#termsWithoutLeader > UNLUCKY_TERMS) {
+      if (this.timing.follow(2 * this.timing.agreedMs)) this.adoptTimeout();
+    }
   }
 
   get isFit(): boolean {
-    const isStuck = this.#diskStalls || this.#requestsStall || this.#commitsStick;
+    const isStuck = this.#diskStalls || this.#requestFault !== undefined || this.#commitsStick;
     return !this.#isReluctant && !this.#isLeaving && !isStuck;
   }
 
@@ -79,9 +106,9 @@ export class Readiness {
     });
   }
 
-  requestsAreStalled(isStalled: boolean): void {
+  setRequestFault(fault: string | undefined): void {
     this.#change(() => {
-      this.#requestsStall = isStalled;
+      this.#requestFault = fault;
     });
   }
 
@@ -94,10 +121,13 @@ export class Readiness {
   }
 
   note(logTime: LogTimeNote, nowMs: number): PeerNote {
-    if (nowMs - this.#required.atMs >= REQUIRED_AGE_MS)
-      this.#required = { ms: this.timing.requiredMs(nowMs), atMs: nowMs };
     const { agreedMs } = this.timing;
-    return { electionWishMs: this.#required.ms, electionMs: agreedMs, isEligible: this.isFit, ...logTime };
+    return {
+      electionWishMs: this.#requiredMs(nowMs),
+      electionMs: agreedMs,
+      isEligible: this.isFit,
+      ...logTime,
+    };
   }
 
   heard(from: number, note: PeerNote, isFromLeader: boolean): void {
@@ -121,9 +151,15 @@ export class Readiness {
     for (const peer of this.#eligible) if (!peers.has(peer)) this.#eligible.delete(peer);
   }
 
+  #requiredMs(nowMs: number): number {
+    if (nowMs - this.#required.atMs >= REQUIRED_AGE_MS)
+      this.#required = { ms: this.timing.requiredMs(nowMs), atMs: nowMs };
+    return this.#required.ms;
+  }
+
+  /** The core hands a reluctant leader's role to any eligible voter, so stalls are left to `StallWatch`. */
   #change(set: () => void): void {
-    const wasFit = this.isFit;
     set();
-    if (wasFit !== this.isFit) this.#raw.setReluctant(!this.isFit);
+    this.#raw.setReluctant(this.#role.role === "leader" ? this.#isReluctant || this.#isLeaving : !this.isFit);
   }
 }

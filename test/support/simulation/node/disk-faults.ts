@@ -13,6 +13,7 @@ export class DiskFaults implements SimulatedDiskHooks {
   crashAfter: number | undefined;
   failNext: "sync failed" | "append failed" | "disk full" | undefined;
   slowFactor = 1;
+  extraSyncMs = 0;
   stalledUntilMs = 0;
   readonly #random: SeededRandom;
   readonly #counts: FaultCounts;
@@ -40,13 +41,14 @@ export class DiskFaults implements SimulatedDiskHooks {
   /** How long a group takes to become durable. */
   syncMs(nowMs: number): number {
     const usual = 0.1 + (this.#random.next() / 0x1_0000_0000) * (this.#random.chance(0.02) ? 8 : 0.6);
-    return Math.max(0, this.stalledUntilMs - nowMs) + usual * this.slowFactor;
+    return Math.max(0, this.stalledUntilMs - nowMs) + usual * this.slowFactor + this.extraSyncMs;
   }
 
   heal(): void {
     this.crashAfter = undefined;
     this.failNext = undefined;
     this.slowFactor = 1;
+    this.extraSyncMs = 0;
     this.stalledUntilMs = 0;
   }
 }

@@ -1,5 +1,6 @@
 // The threads of one simulated process. While a thread is stopped nothing runs on it; what was due runs, in order,
 // when it goes on. Once the process is dead nothing does.
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { VirtualTime } from "../world/virtual-time.ts";
 
 export type ThreadName = "consensus" | "log" | "request";
@@ -9,6 +10,8 @@ interface Thread {
   waiting: (() => void | Promise<void>)[];
   isDraining: boolean;
 }
+
+const TIME_SLICE_MS = 3;
 
 export class ProcessThreads {
   readonly #time: VirtualTime;
@@ -20,6 +23,7 @@ export class ProcessThreads {
     request: { stoppedUntilMs: 0, waiting: [], isDraining: false },
   };
   #isDead = false;
+  #starvedUntilMs = 0;
 
   constructor(time: VirtualTime, guard: (run: () => void | Promise<void>) => void | Promise<void>) {
     this.#time = time;
@@ -49,8 +53,22 @@ export class ProcessThreads {
     }
   }
 
+  /** A CPU shortage: after each time slice, a thread waits up to `maxWaitMs` for the next. */
+  starve(random: SeededRandom, maxWaitMs: number, forMs: number): void {
+    const untilMs = this.#time.nowMs + forMs;
+    this.#starvedUntilMs = untilMs;
+    const wait = (thread: ThreadName): void => {
+      if (this.#starvedUntilMs !== untilMs || this.#time.nowMs >= untilMs) return;
+      const ms = random.between(1, maxWaitMs);
+      this.stop([thread], ms);
+      this.#time.after(ms + TIME_SLICE_MS, () => wait(thread));
+    };
+    for (const thread of ["consensus", "log", "request"] as const) wait(thread);
+  }
+
   /** Resumes all stopped threads. */
   goOn(): void {
+    this.#starvedUntilMs = 0;
     for (const thread of Object.values(this.#threads)) {
       if (thread.stoppedUntilMs <= this.#time.nowMs) continue;
       thread.stoppedUntilMs = this.#time.nowMs;

@@ -105,7 +105,8 @@ export class SimulatedProcess {
       events: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
       limits: { ...limits, core: { ...limits.core, leadsFrom } },
       start,
-      onRole: ({ role, term, leader }) => this.note(`${role} in term ${term}, leader ${leader}`),
+      onRole: ({ role, term, leader, reason }) =>
+        this.note(`${role} in term ${term}, leader ${leader} (${reason})`),
       onAlarm: ({ kind, detail }) => {
         throw new Error(`alarm about ${kind}: ${detail}`);
       },

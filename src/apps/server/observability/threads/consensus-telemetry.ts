@@ -88,13 +88,14 @@ export function raftReports(
 /** Logs one line when another node leads, or none does. Steps of an election are logged at level `debug`. */
 function leaderReports(logger: Logger, nameOf: NodeReportsOptions["nameOf"]): (role: NodeRole) => void {
   let known = { leader: 0, term: 0 };
-  return ({ role, term, leader }) => {
+  return ({ role, term, leader, reason }) => {
     logger.debug("raft role", { role, term });
     const isNews = leader !== known.leader || (leader !== 0 && term !== known.term);
     if (!isNews) return;
     known = { leader, term };
-    if (role === "leader") logger.info("this node is the leader", { term });
-    else if (leader !== 0) logger.info("another node is the leader", { leader: nameOf(leader), term });
-    else logger.info("the cluster has no leader: starting an election", { term });
+    const fields = { term, ...(reason !== undefined && { reason }) };
+    if (role === "leader") logger.info("this node is the leader", fields);
+    else if (leader !== 0) logger.info("another node is the leader", { leader: nameOf(leader), ...fields });
+    else logger.info("the cluster has no leader: starting an election", fields);
   };
 }

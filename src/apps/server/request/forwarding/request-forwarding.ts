@@ -4,7 +4,7 @@ import { forwardingProof } from "#cluster/forwarding/handshake.ts";
 import { ForwardError, type RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
-import { dialPinned } from "#cluster/membership/network/pinned-dial.ts";
+import { dialTimeouts } from "#cluster/membership/network/pinned-dial.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { parseMemberAddress } from "#lib/address/host-port.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -21,7 +21,6 @@ export interface RequestForwardingOptions {
   readonly meter: ForwardMeter;
 }
 
-const DIAL_MS = 1500;
 const MAX_MESSAGE_BYTES = 1024 * 1024;
 /** Room for names, headers and a certificate. A response may also be larger than its request. */
 const AROUND_BYTES = 1024 * 1024;
@@ -49,6 +48,7 @@ export class RequestForwarding {
       prove: (message) => this.prove(message),
       limits: { ...this.limits, maxMessageBytes: MAX_MESSAGE_BYTES },
       clock,
+      slackMs: () => options.thread.status.get("slackMs"),
       onEcho: (roundTripMs) => options.meter.echoed(roundTripMs),
       silent: ({ id }, silentMs) => {
         const member = this.nameOf(id);
@@ -148,7 +148,8 @@ export class RequestForwarding {
         if (!member || !address)
           throw new ForwardError("not-executed", "the address of the leader is unknown");
         const wallMs = thread.clock.wallMs();
-        return dialPinned({ ...address, pins: member.pins }, { credentials, timeoutMs: DIAL_MS, wallMs });
+        const options = { credentials, ...dialTimeouts(thread.status.get("slackMs")), wallMs };
+        return peers.dialer.dial(id, { ...address, pins: member.pins }, options);
       },
     };
   }

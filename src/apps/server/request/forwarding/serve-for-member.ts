@@ -26,8 +26,8 @@ interface MemberServiceParts {
   readonly life: Pick<RequestHandler, "serveAsLeader">;
 }
 
-/** The time limit of a connection's opening. */
-const OPENING_MS = 2000;
+/** Only frees an abandoned stream: the caller is a member, and has a shorter timeout. */
+const OPENING_MS = 40_000;
 const ADMITTED: HttpResponse = { status: 204, contentType: undefined, body: undefined };
 /** Errors after which nothing was executed, so that another leader may serve the request. */
 const UNEXECUTED: ReadonlySet<string> = new Set(["not_executed", "no_leader", "standby", "sealed"]);

@@ -3,16 +3,19 @@ import { test } from "node:test";
 import {
   LivenessWatch,
   reportLiveness,
+  requestFault,
   THREAD_LIVENESS_BYTES,
 } from "#apps/server/threads/thread-liveness.ts";
 
-function aNode() {
+function aNode(slackMs = 0) {
+  const status = { get: (cell: string) => (cell === "slackMs" ? slackMs : 0) };
   const memory = new SharedArrayBuffer(THREAD_LIVENESS_BYTES);
   const watch = new LivenessWatch(memory);
   return {
     // A thread beats as it begins; its next beat needs a turn of this loop, which no test here gives it.
     beat: (thread: number) => reportLiveness(memory, thread),
-    ticks: (number: number) => Array.from({ length: number }, () => watch.tick(400)),
+    ticks: (number: number) =>
+      Array.from({ length: number }, () => requestFault(status, watch.tick(400)) !== undefined),
   };
 }
 
@@ -20,12 +23,17 @@ test("threads that have not begun are not missed", () => {
   assert.deepEqual(aNode().ticks(5), [false, false, false, false, false]);
 });
 
-test("a node whose only thread stands still is stalled, until it goes on", () => {
-  const { beat, ticks } = aNode();
-  beat(0);
-  assert.deepEqual(ticks(5), [false, false, false, true, true]);
-  beat(0);
-  assert.deepEqual(ticks(2), [false, false]);
+test("a node's only thread may be busy for ten seconds, and longer on a slow machine", () => {
+  for (const [slackMs, hangsAtTick] of [
+    [0, 25],
+    [4000, 35],
+  ]) {
+    const { beat, ticks } = aNode(slackMs);
+    beat(0);
+    assert.equal(ticks(40).indexOf(true), hangsAtTick);
+    beat(0);
+    assert.deepEqual(ticks(2), [false, false]);
+  }
 });
 
 test("one busy thread is no stall while another answers; one that hangs is", () => {
@@ -38,5 +46,5 @@ test("one busy thread is no stall while another answers; one that hangs is", () 
   }).flat();
   assert.equal(stalled.indexOf(true), 25, "after ten seconds");
   beat(0);
-  assert.deepEqual(ticks(4), [false, false, false, true], "now neither goes on");
+  assert.deepEqual(ticks(4), [false, false, false, false]);
 });
