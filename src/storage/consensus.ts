@@ -61,7 +61,7 @@ export interface ProposalId {
   origin: number;
   /** Counter of that thread's requests. */
   sequence: number;
-  /** Log time of the first attempt. If that predates the table of recent IDs, the outcome is unknown. */
+  /** No attempt was executed before this log time. If it predates the recent IDs, the outcome is unknown. */
   sentAtMs: number;
 }
 

@@ -7,7 +7,8 @@ import type { Transaction } from "./transaction.ts";
 
 /** Limits on retries after conflicts, for a key that many requests write. */
 const MAX_TRIES = 64;
-const MAX_SECONDS = 10;
+/** Includes the wait in the queue of the key. Below the request timeout, whose outcome is unknown. */
+const MAX_SECONDS = 80;
 
 export interface Try<T> {
   transaction: Transaction;
@@ -47,7 +48,7 @@ export class Proposer {
 
   /** Proposes `first`. After each conflict, `again` creates the next attempt. @throws VaultError */
   async commitTries<T>(first: Try<T>, again: () => Promise<Try<T>>): Promise<Committed<T>> {
-    const id = this.#options.nextId();
+    let id = this.#options.nextId();
     const deadlineMs = this.#options.monotonicMs() + MAX_SECONDS * 1000;
     let attempt = first;
     for (let tries = 1; attempt.transaction.hasWrites; tries++) {
@@ -66,6 +67,8 @@ export class Proposer {
         throw tooManyConflicts(tries, outcome.key);
       }
       attempt = await again();
+      // No attempt was executed so far, so a long wait must not make the ID too old to be recognized.
+      id = { ...id, sentAtMs: this.#options.nextId().sentAtMs };
     }
     return { result: attempt.result, version: undefined };
   }

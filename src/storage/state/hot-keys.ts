@@ -4,13 +4,18 @@
 // return (a failed check-and-set, a request that is now denied) wastes the reservation. Then twice as many
 // are woken together, so that a queue of losers drains in a few turns instead of one by one.
 
+/** The shortest reservation. A queue lengthens it to a multiple of the time that its retries take. */
 export const RESERVATION_MS = 100;
-/** Longest wait: after it a proposal is sent to retry, whatever its place in the queue. */
+const MAX_RESERVATION_MS = 4000;
+const RESERVATION_FACTOR = 3;
+const RESERVATION_DECAY = 0.95;
+/** If a queue does not advance for this long, its proposals are sent to retry. */
 export const MAX_PARKED_MS = 5000;
 /** Longest queue: later proposals conflict immediately. */
 const MAX_LINE = 1024;
 const MAX_PARKED = 16_384;
 const MAX_WOKEN_AT_ONCE = 64;
+const MAX_COUNTED_KEYS = 16_384;
 
 interface Waiter<C> {
   candidate: C;
@@ -24,6 +29,8 @@ interface Retry {
   arrival: number;
   /** The key is reserved for it until then. It may still come later. */
   untilMs: number;
+  /** Absent once it has come back. */
+  wokenAtMs?: number | undefined;
 }
 
 interface Line<C> {
@@ -36,6 +43,11 @@ interface Line<C> {
   wokenReaders: Map<string, Retry>;
   /** How many writers are woken next. */
   batch: number;
+  /** A number in the order of creation. */
+  readonly rank: number;
+  reservationMs: number;
+  /** When a writer was last woken. */
+  advancedAtMs: number;
 }
 
 interface Queued {
@@ -52,11 +64,36 @@ export class HotKeys<C extends Queued> {
   readonly #lines = new Map<string, Line<C>>();
   /** Keys whose reservation may have lapsed without a write to complete. */
   readonly #freed = new Set<string>();
+  /** Completed writes by key, while any queue exists. */
+  readonly #writes = new Map<string, number>();
   #size = 0;
   #arrivals = 0;
 
   get size(): number {
     return this.#size;
+  }
+
+  /**
+   * The order in which keys are waited for. It is fixed among existing queues, which prevents cycles. A new
+   * queue forms at the most written key, because a retry may need different other keys: each update of a
+   * group also rewrites the members of the update before.
+   */
+  precedes(key: string, other: string): boolean {
+    const rank = this.#lines.get(key)?.rank ?? Number.POSITIVE_INFINITY;
+    const otherRank = this.#lines.get(other)?.rank ?? Number.POSITIVE_INFINITY;
+    if (rank !== otherRank) return rank < otherRank;
+    const lead = (this.#writes.get(key) ?? 0) - (this.#writes.get(other) ?? 0);
+    return lead === 0 ? key < other : lead > 0;
+  }
+
+  /** Measures the retry of `name`, if it was woken for the key. */
+  returned(key: string, name: string, nowMs: number): void {
+    const line = this.#lines.get(key);
+    const retry = line?.wokenWriters.get(name) ?? line?.wokenReaders.get(name);
+    if (!line || retry?.wokenAtMs === undefined) return;
+    const neededMs = Math.min(RESERVATION_FACTOR * (nowMs - retry.wokenAtMs), MAX_RESERVATION_MS);
+    line.reservationMs = Math.max(RESERVATION_MS, neededMs, line.reservationMs * RESERVATION_DECAY);
+    retry.wokenAtMs = undefined;
   }
 
   /** Whether `name`, which writes the key, has to wait behind others. */
@@ -70,7 +107,7 @@ export class HotKeys<C extends Queued> {
 
   /** @returns false when this queue or the total is at its limit */
   park(key: string, candidate: C, nowMs: number): boolean {
-    const line = this.#lines.get(key) ?? newLine<C>();
+    const line = this.#lines.get(key) ?? newLine<C>(this.#arrivals++);
     if (line.writers.length + line.readers.length >= MAX_LINE || this.#size >= MAX_PARKED) return false;
     const { name, keys } = candidate;
     const retry = line.wokenWriters.get(name);
@@ -87,9 +124,11 @@ export class HotKeys<C extends Queued> {
 
   /** Wakes the proposals that waited for a completed write of `key`. */
   settled(key: string, nowMs: number): WokenFor<C>[] {
+    if (this.#lines.size === 0) return [];
+    this.#writes.set(key, (this.#writes.get(key) ?? 0) + 1);
     const line = this.#lines.get(key);
     if (!line) return [];
-    const readers = this.#wake(line.readers.splice(0), line.wokenReaders, nowMs);
+    const readers = this.#wake(line, line.readers.splice(0), line.wokenReaders, nowMs);
     return [...readers, ...this.#wakeWriters(key, line, nowMs)].map((candidate) => ({ candidate, key }));
   }
 
@@ -120,15 +159,17 @@ export class HotKeys<C extends Queued> {
 
   /** `name` only reads `key`, and its read was outdated. The second time, waiting writers let it pass. */
   overtaken(key: string, name: string, nowMs: number): void {
-    const woken = this.#lines.get(key)?.wokenReaders;
-    if (woken) note(woken, name, { arrival: 0, untilMs: woken.has(name) ? nowMs + RESERVATION_MS : 0 });
+    const line = this.#lines.get(key);
+    if (!line) return;
+    const untilMs = line.wokenReaders.has(name) ? nowMs + line.reservationMs : 0;
+    note(line.wokenReaders, name, { arrival: 0, untilMs });
   }
 
-  /** If it is the turn of `name`, the key stays reserved for it for `ms` from now. */
-  hold(key: string, name: string, nowMs: number, ms: number): void {
+  /** If it is the turn of `name`, the key stays reserved for it for `ms` from now, or for one retry. */
+  hold(key: string, name: string, nowMs: number, ms?: number): void {
     const line = this.#lines.get(key);
     const retry = line?.wokenWriters.get(name) ?? line?.wokenReaders.get(name);
-    if (retry && nowMs < retry.untilMs) retry.untilMs = nowMs + ms;
+    if (line && retry && nowMs < retry.untilMs) retry.untilMs = nowMs + (ms ?? line.reservationMs);
   }
 
   /** `name` was woken for `key` and now waits for an earlier one: it must not block others meanwhile. */
@@ -146,10 +187,11 @@ export class HotKeys<C extends Queued> {
       return false;
     };
     for (const [key, line] of this.#lines) {
-      line.writers = line.writers.filter(isWaiting(key));
+      if (nowMs - line.advancedAtMs >= MAX_PARKED_MS) line.writers = line.writers.filter(isWaiting(key));
       line.readers = line.readers.filter(isWaiting(key));
       this.#freed.add(key);
     }
+    if (this.#writes.size > (this.#lines.size > 0 ? MAX_COUNTED_KEYS : 0)) this.#writes.clear();
     this.#size -= overdue.length;
     return overdue;
   }
@@ -167,22 +209,33 @@ export class HotKeys<C extends Queued> {
   #wakeWriters(key: string, line: Line<C>, nowMs: number): C[] {
     if (isReserved(line.wokenWriters, nowMs)) return [];
     const heads = line.writers.splice(0, line.batch);
-    if (heads.length > 0) line.batch = Math.min(line.batch * 2, MAX_WOKEN_AT_ONCE);
-    else if (!isReserved(line.wokenReaders, nowMs)) this.#lines.delete(key);
-    return this.#wake(heads, line.wokenWriters, nowMs);
+    if (heads.length > 0) {
+      line.batch = Math.min(line.batch * 2, MAX_WOKEN_AT_ONCE);
+      line.advancedAtMs = nowMs;
+    } else if (!isReserved(line.wokenReaders, nowMs)) this.#lines.delete(key);
+    return this.#wake(line, heads, line.wokenWriters, nowMs);
   }
 
-  #wake(waiters: readonly Waiter<C>[], woken: Map<string, Retry>, nowMs: number): C[] {
+  #wake(line: Line<C>, waiters: readonly Waiter<C>[], woken: Map<string, Retry>, nowMs: number): C[] {
     this.#size -= waiters.length;
     for (const { candidate, arrival } of waiters) {
-      note(woken, candidate.name, { arrival, untilMs: nowMs + RESERVATION_MS });
+      note(woken, candidate.name, { arrival, untilMs: nowMs + line.reservationMs, wokenAtMs: nowMs });
     }
     return waiters.map(({ candidate }) => candidate);
   }
 }
 
-function newLine<C>(): Line<C> {
-  return { writers: [], readers: [], wokenWriters: new Map(), wokenReaders: new Map(), batch: 1 };
+function newLine<C>(rank: number): Line<C> {
+  return {
+    writers: [],
+    readers: [],
+    wokenWriters: new Map(),
+    wokenReaders: new Map(),
+    batch: 1,
+    rank,
+    reservationMs: RESERVATION_MS,
+    advancedAtMs: 0,
+  };
 }
 
 function note(woken: Map<string, Retry>, name: string, retry: Retry): void {

@@ -5,7 +5,7 @@
 import { assert } from "#lib/base/assert.ts";
 import { ChurnMap } from "#lib/base/churn-map.ts";
 import type { Check } from "../consensus.ts";
-import { HotKeys, MAX_PARKED_MS, RESERVATION_MS } from "./hot-keys.ts";
+import { HotKeys, MAX_PARKED_MS } from "./hot-keys.ts";
 
 export type Verdict =
   | { kind: "accept" }
@@ -39,6 +39,7 @@ export class LeaderChecks<C extends Candidate = Candidate> {
 
   /** Checks one proposal. After "accept" its writes are pending until `settle`. */
   offer(candidate: C, nowMs: number): Verdict {
+    for (const { key } of candidate.checks) this.#hot.returned(key, candidate.name, nowMs);
     // Check the queue first: applied state may be ahead of what readers see, so a stale read need not fail.
     const busyKey = this.#firstBusy(candidate, nowMs);
     if (busyKey !== undefined) return this.#park(candidate, busyKey, nowMs);
@@ -56,7 +57,7 @@ export class LeaderChecks<C extends Candidate = Candidate> {
   #firstBusy({ name, keys, checks }: C, nowMs: number): string | undefined {
     let first: string | undefined;
     for (const { key } of checks) {
-      if (first !== undefined && key >= first) continue;
+      if (first !== undefined && !this.#hot.precedes(key, first)) continue;
       if (this.#pending.has(key) || (keys.includes(key) && this.#hot.isTaken(key, name, nowMs))) first = key;
     }
     return first;
@@ -66,8 +67,8 @@ export class LeaderChecks<C extends Candidate = Candidate> {
   #park(candidate: C, busyKey: string, nowMs: number): Verdict {
     const { name, checks } = candidate;
     for (const { key } of checks) {
-      if (key < busyKey) this.#hot.hold(key, name, nowMs, MAX_PARKED_MS);
-      if (key > busyKey) this.#hot.giveUp(key, name);
+      if (this.#hot.precedes(key, busyKey)) this.#hot.hold(key, name, nowMs, MAX_PARKED_MS);
+      else if (key !== busyKey) this.#hot.giveUp(key, name);
     }
     return this.#hot.park(busyKey, candidate, nowMs)
       ? { kind: "parked" }
@@ -110,7 +111,7 @@ export class LeaderChecks<C extends Candidate = Candidate> {
 
   /** Keys reserved during the wait stay reserved for the duration of a retry. */
   #holdForRetry({ name, checks }: C, nowMs: number): void {
-    for (const { key } of checks) this.#hot.hold(key, name, nowMs, RESERVATION_MS);
+    for (const { key } of checks) this.#hot.hold(key, name, nowMs);
   }
 
   /** Forgets everything (leadership lost): @returns all queued candidates */

@@ -60,6 +60,25 @@ test("64 writers of one key: at most 3 tries for a success, nobody waits 2 secon
   }
 });
 
+test("200 writers with slow retries keep their turns", () => {
+  const slow = { seed: 1, clients: 200, successes: 1, thinkMs: 400, commitMs: 50 };
+  const { meanTries, mostTries } = new LeaderSimulation({ ...slow, plan: oneKey }).run();
+  assert.ok(meanTries < 2.5 && mostTries <= 5, `${meanTries} tries, at most ${mostTries}`);
+});
+
+test("writers queue at the key that they share, although their other keys change with each write", () => {
+  const { meanTries } = new LeaderSimulation({
+    seed: 1,
+    clients: 200,
+    successes: 1,
+    thinkMs: 30,
+    commitMs: 30,
+    plan: () => ({ keys: ["group"], blind: [] }),
+    movingKeys: (index) => [`entity${index}`, `entity${index + 1}`],
+  }).run();
+  assert.ok(meanTries < 5, `${meanTries} tries`);
+});
+
 test("those who only read a key pass side by side, also after its writers have collided", () => {
   const clients = 64;
   const successes = 100;

@@ -24,6 +24,8 @@ export interface SimulationOptions {
   thinkMs?: number;
   /** How long an accepted proposal takes to be applied, at most. */
   commitMs?: number;
+  /** Further keys that an attempt reads and writes, given the number of applied writes. */
+  movingKeys?(index: number): readonly string[];
   /** One in so many woken clients never comes back. */
   desertersOneIn?: number;
 }
@@ -119,7 +121,8 @@ export class LeaderSimulation {
   #offer(client: Client): void {
     client.proposesAtMs = undefined;
     client.tries++;
-    const { keys, blind } = client.plan;
+    const { reads = [], blind } = client.plan;
+    const keys = client.checks.map(({ key }) => key).filter((key) => !reads.includes(key));
     const offered = { name: client.name, checks: client.checks, keys: [...keys, ...blind], client };
     if (this.#evaluate(offered).kind === "conflict") this.#read(client);
   }
@@ -194,7 +197,10 @@ export class LeaderSimulation {
 
   #read(client: Client): void {
     const { keys, reads = [] } = client.plan;
-    client.checks = [...keys, ...reads].map((key) => ({ key, version: this.#applied.get(key) ?? 0 }));
+    client.checks = [...keys, ...(this.#options.movingKeys?.(this.#index) ?? []), ...reads].map((key) => ({
+      key,
+      version: this.#applied.get(key) ?? 0,
+    }));
     client.proposesAtMs = this.#nowMs + this.#random.below((this.#options.thinkMs ?? 2) + 1);
   }
 
