@@ -6,6 +6,7 @@ import { type App, type AppOptions, buildApp } from "#lib/http/app.ts";
 import { type ConnectionRules, Connections } from "#lib/http/client-connection.ts";
 import { Deadlines } from "#lib/http/deadlines.ts";
 import type { Exchange, HttpResponse } from "#lib/http/exchange.ts";
+import { declaredLength, hasBody, SMALL_BODY_BYTES } from "#lib/http/read-body.ts";
 import type { RequestLog } from "#lib/http/request-log.ts";
 import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -13,6 +14,7 @@ import type { RequestLimits } from "./limits.ts";
 import type { PathLookup } from "./path-lookup.ts";
 import { NonApiPathError, type ReadRequestOptions, readRequest } from "./read-request.ts";
 import type { LargeBodyRules } from "./request-body.ts";
+import { RequestsInProgress } from "./requests-in-progress.ts";
 import { type Outcome, writeError, writeOutcome } from "./write-response.ts";
 
 export interface VaultApiOptions extends ConnectionRules {
@@ -26,6 +28,8 @@ export interface VaultApiOptions extends ConnectionRules {
   paths?: PathLookup;
   /** Absent: large bodies get no special treatment. */
   largeBodies?: LargeBodyRules;
+  /** Absent: the default limits. */
+  inProgress?: RequestsInProgress;
 }
 
 /**
@@ -37,10 +41,12 @@ export class VaultApi {
   readonly #options: VaultApiOptions;
   readonly #reading: ReadRequestOptions;
   readonly #deadlines: Deadlines;
+  readonly #inProgress: RequestsInProgress;
 
   constructor(options: VaultApiOptions) {
     const { limits, bodyTimeoutMs } = options;
     this.#options = options;
+    this.#inProgress = options.inProgress ?? new RequestsInProgress();
     this.#reading = {
       limits,
       most: { bytes: limits.maxBodyBytes },
@@ -61,9 +67,11 @@ export class VaultApi {
     return andThen(readRequest(exchange, this.#reading, path), (request) => {
       request.remainingMs = this.#remainingTimeOf(exchange, request);
       this.#options.requestLog?.read(exchange.incoming, request);
+      this.#inProgress.requireRoom(request.path);
       const outcome = handle(request);
       // Most outcomes are synchronous and need no deadline. Uploads have no time limit.
       if (!isPromise(outcome)) return writeOutcome(outcome, exchange.incoming.url);
+      this.#inProgress.track(outcome, heldBytes(exchange));
       const inTime = request.rawBody
         ? outcome
         : this.#deadlines.within(outcome, () => this.#timedOut(request));
@@ -92,6 +100,14 @@ export class VaultApi {
     if (isReadOperation(operation)) return new VaultError("timed_out", reason);
     return new VaultError("outcome_unknown", `write outcome unknown: ${reason}`);
   }
+}
+
+/** Large bodies have their own budget. */
+function heldBytes({ incoming }: Exchange): number {
+  const bodyBytes = declaredLength(incoming) ?? (hasBody(incoming) ? SMALL_BODY_BYTES : 0);
+  let bytes = (incoming.url?.length ?? 0) + Math.min(bodyBytes, SMALL_BODY_BYTES);
+  for (const text of incoming.rawHeaders) bytes += text.length;
+  return bytes;
 }
 
 interface VaultAppOptions extends Omit<AppOptions, "respond" | "rejection"> {

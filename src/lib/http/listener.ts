@@ -71,6 +71,8 @@ const MAX_STREAMS = 256;
 const MAX_SESSION_MIB = 2 * MAX_STREAMS;
 /** Per listener and thread. Further connections are closed unread. */
 const MAX_CONNECTIONS = 16_384;
+/** A burst starts over several turns, so that timers, commits and pings from other nodes run in between. */
+const PACE = { perTurn: 256, maxWaiting: 8192 };
 /** Idle time before TCP keep-alive probes. Without them a vanished client would hold its stream forever. */
 const KEEP_ALIVE_MS = 60_000;
 /** How long a half-closed connection may stall while sending its last bytes. */
@@ -138,7 +140,7 @@ export class Listener {
     });
     const respond = ({ incoming, outgoing }: Exchange): void =>
       void listener(incoming as never, outgoing as never);
-    const arrived = new TurnQueue({ schedule: setImmediate, take: respond });
+    const arrived = new TurnQueue({ schedule: setImmediate, take: respond, pace: PACE });
     const begin = (exchange: Exchange): void => {
       // The size of the first chunk can only be read now (read-body.ts).
       if (exchange.incoming.headers["transfer-encoding"] !== undefined) respond(exchange);

@@ -7,11 +7,13 @@ export interface TurnQueueOptions<T> {
   schedule(drain: () => void): void;
   /** Must not throw. */
   take(item: T): void;
+  /** A turn takes `perTurn` items, or more if over `maxWaiting` would remain. Absent: all. */
+  readonly pace?: { readonly perTurn: number; readonly maxWaiting: number };
 }
 
 export class TurnQueue<T> {
   readonly #options: TurnQueueOptions<T>;
-  readonly #drain = (): void => this.#takeAll();
+  readonly #drain = (): void => this.#takeTurn();
   #waiting: T[] = [];
 
   constructor(options: TurnQueueOptions<T>) {
@@ -22,9 +24,11 @@ export class TurnQueue<T> {
     if (this.#waiting.push(item) === 1) this.#options.schedule(this.#drain);
   }
 
-  #takeAll(): void {
+  #takeTurn(): void {
+    const { pace } = this.#options;
     const taken = this.#waiting;
-    this.#waiting = [];
+    this.#waiting = pace ? taken.splice(Math.max(pace.perTurn, taken.length - pace.maxWaiting)) : [];
+    if (this.#waiting.length > 0) this.#options.schedule(this.#drain);
     for (const item of taken) this.#options.take(item);
   }
 }
