@@ -5,7 +5,14 @@ import type { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
-import { type JoinChallenge, JoinClient, reasonOf, type SealedSecret } from "./join-client.ts";
+import {
+  isSealedNode,
+  JOIN_TIMEOUT_MS,
+  type JoinChallenge,
+  JoinClient,
+  reasonOf,
+  type SealedSecret,
+} from "./join-client.ts";
 import type { Acceptance, JoinRequest } from "./join-protocol.ts";
 import type { AutoJoin, JoiningPort, JoinTarget } from "./join-target.ts";
 
@@ -51,6 +58,7 @@ export interface ClusterJoinerOptions {
 const MIN_PAUSE_MS = 250;
 const MAX_PAUSE_MS = 5000;
 const DEFAULT_MAX_WAIT_MS = 4000;
+const MAX_TIMEOUT_MS = 40_000;
 const POLL_MS = 100;
 /** Nodes that start together are not all reachable immediately, so early failures log no warning. */
 const STARTUP_MS = 15_000;
@@ -63,6 +71,8 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
   #endPause: () => void = () => {};
   #startedAtMs = 0;
   #hasJoined = false;
+  /** Doubles after each round of attempts that lasted this long. */
+  #timeoutMs = JOIN_TIMEOUT_MS;
   /** Why the last attempt failed, and how long the pause after it is. */
   #lastFailure = { reason: "", pauseMs: 0 };
 
@@ -133,6 +143,7 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
     if (!this.#isDone) this.#options.logger.info("searching for the cluster to join", { addresses });
     this.#startedAtMs = performance.now();
     for (let pauseMs = MIN_PAUSE_MS; ; pauseMs = Math.min(pauseMs * 1.5, MAX_PAUSE_MS)) {
+      const roundAtMs = performance.now();
       for (const target of targets) {
         if (this.#isDone) return;
         // An admitted node repeats its request until it has the state, in case the leader lost the first.
@@ -141,6 +152,8 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
         // After a DR failover, the next target may be another primary.
         break;
       }
+      if (performance.now() - roundAtMs >= this.#timeoutMs)
+        this.#timeoutMs = Math.min(2 * this.#timeoutMs, MAX_TIMEOUT_MS);
       const jitteredMs = pauseMs * (0.75 + Math.random() / 2);
       this.#lastFailure = { ...this.#lastFailure, pauseMs: jitteredMs };
       await this.#pause(jitteredMs);
@@ -168,7 +181,10 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
       await this.#attempt(target);
       return true;
     } catch (error) {
-      const reason = reasonOf(error);
+      // All nodes may have the same list.
+      const isSelf = isSealedNode(error) && (await this.#leadsToSelf(target));
+      if (isSelf && this.#lastFailure.reason !== "") return false;
+      const reason = isSelf ? "it leads to this node" : reasonOf(error);
       const address = target.leaderApiAddr || "auto_join";
       const isEarly = isNotStarted(error) && performance.now() - this.#startedAtMs < STARTUP_MS;
       if (isEarly) logger.debug("the node could not join yet", { address, reason });
@@ -179,6 +195,14 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
       this.#lastFailure = { ...this.#lastFailure, reason: `${address}: ${reason}` };
       return false;
     }
+  }
+
+  /** Compares identities, because `api_addr` may be a load balancer that all nodes share. */
+  async #leadsToSelf(target: JoinTarget): Promise<boolean> {
+    if (target.autoJoin) return false;
+    using client = new JoinClient(target);
+    const contact = await client.contact().catch(() => undefined);
+    return contact?.incarnation === this.#options.request().incarnation;
   }
 
   /** With `autoJoin`, tries the discovered addresses until one succeeds. */
@@ -198,8 +222,10 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
 
   async #joinAt(target: JoinTarget): Promise<void> {
     const { sealType, seal, logger, request } = this.#options;
-    using client = new JoinClient(target);
+    using client = new JoinClient(target, this.#timeoutMs);
     const challenge = await client.challenge(request());
+    // The challenge may be this node's own, if it was initialized meanwhile.
+    if (this.#options.isInitialized()) return;
     // A cluster may have several auto-unseal seals and this node only some, so the challenge decides.
     if ((challenge.sealType === "shamir") !== (sealType === "shamir")) {
       throw new TypeError(
@@ -207,7 +233,7 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
       );
     }
     if (sealType !== "shamir") {
-      await this.#respond(target, challenge, (sealed) => seal().openJoinSecret(sealed));
+      await this.#respond(client, target, challenge, (sealed) => seal().openJoinSecret(sealed));
       return;
     }
     const { shares, threshold } = challenge;
@@ -223,17 +249,22 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
   /** Asks for a new challenge: the first may have expired before the unseal keys were entered. */
   async #complete(target: JoinTarget, open: OpenSecret): Promise<void> {
     try {
-      using client = new JoinClient(target);
-      await this.#respond(target, await client.challenge(this.#options.request()), open);
+      using client = new JoinClient(target, this.#timeoutMs);
+      await this.#respond(client, target, await client.challenge(this.#options.request()), open);
     } catch (error) {
       throw rejectionOf(error);
     }
   }
 
-  async #respond(target: JoinTarget, { challenge, sealed }: JoinChallenge, open: OpenSecret): Promise<void> {
+  /** Uses the connection of the challenge, which leads to a member even through a load balancer. */
+  async #respond(
+    client: JoinClient,
+    target: JoinTarget,
+    { challenge, sealed }: JoinChallenge,
+    open: OpenSecret,
+  ): Promise<void> {
     const { accepted, isInitialized, logger } = this.#options;
     const request = { ...this.#options.request(), isNonVoter: target.isNonVoter };
-    using client = new JoinClient(target);
     const secret = await open(sealed);
     try {
       // The state may arrive during a repeated attempt. A late acceptance would erase the node's history of

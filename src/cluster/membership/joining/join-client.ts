@@ -30,7 +30,9 @@ export interface JoinChallenge {
   readonly sealed: SealedSecret;
 }
 
-const TIMEOUT_MS = 10_000;
+export const JOIN_TIMEOUT_MS = 10_000;
+/** A load balancer may also list nodes that have not joined. This many tries pass all of them in turn. */
+const MAX_TRIES = 7;
 const MAX_RESPONSE_BYTES = 1024 * 1024;
 const CHALLENGE = "sys/storage/raft/bootstrap/challenge";
 const RESPONSE = "sys/storage/raft/bootstrap/answer";
@@ -40,11 +42,11 @@ export class JoinClient implements Disposable {
   readonly #client: VaultClient;
 
   /** @throws TypeError when the address is not valid */
-  constructor(target: JoinTarget) {
+  constructor(target: JoinTarget, timeoutMs = JOIN_TIMEOUT_MS) {
     this.#client = new VaultClient({
       address: target.leaderApiAddr,
       tls: tlsOf(target),
-      timeoutMs: TIMEOUT_MS,
+      timeoutMs,
       retries: 0,
       maxResponseBytes: MAX_RESPONSE_BYTES,
     });
@@ -118,10 +120,22 @@ export class JoinClient implements Disposable {
   }
 
   async #ask(path: string, body: JsonObject): Promise<JsonObject> {
-    const envelope = await this.#client.write(path, body);
-    if (!isJsonObject(envelope?.data)) throw noResponse(path);
-    return envelope.data;
+    for (let tries = 1; ; tries++) {
+      try {
+        const envelope = await this.#client.write(path, body);
+        if (!isJsonObject(envelope?.data)) throw noResponse(path);
+        return envelope.data;
+      } catch (error) {
+        // A sealed node closes the connection, so the next try is balanced again.
+        if (!isSealedNode(error) || tries >= MAX_TRIES) throw error;
+      }
+    }
   }
+}
+
+/** An uninitialized node responds in the same way. */
+export function isSealedNode(error: unknown): boolean {
+  return error instanceof ApiError && error.status === 503 && error.errors.includes("Vault is sealed");
 }
 
 function voteOf({ has_cluster: hasCluster, site, candidate }: JsonObject): SelfInitVote {

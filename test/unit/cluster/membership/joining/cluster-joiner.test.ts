@@ -74,7 +74,7 @@ test("unseal keys that come right after the first node was unsealed make the nod
     seal_config: { type: "shamir", secret_shares: 1, secret_threshold: 1 },
   };
   await using leader = await FakeVault.start(() =>
-    ++asked < 8 ? { status: 503, json: { errors: ["Vault is sealed"] } } : { json: { data: challenge } },
+    ++asked < 8 ? { status: 503, json: { errors: ["no leader"] } } : { json: { data: challenge } },
   );
   using desk = aDesk({ maxWaitMs: 10_000 });
   await desk.join(await target(true, leader.address));
@@ -100,4 +100,22 @@ test("a node whose state arrives during a join attempt does not ask to be admitt
   using desk = aDesk({ sealType: "static", seal: () => seal, isInitialized: () => asked > 0 });
   await desk.join(await target(false, leader.address));
   assert.equal(asked, 1);
+});
+
+test("a load balancer that also lists sealed nodes passes both the challenge and the answer", async () => {
+  let asked = 0;
+  const challenge = { challenge: "c", sealed_secret: "AAAA", seal_config: { type: "static" } };
+  await using balancer = await FakeVault.start(() => {
+    if (++asked % 3 !== 0) return { status: 503, json: { errors: ["Vault is sealed"] } };
+    return asked === 3
+      ? { json: { data: challenge } }
+      : { status: 400, json: { errors: ["from the leader"] } };
+  });
+  const seal = {
+    isJoining: false,
+    openJoinSecret: async () => new Secret(new Uint8Array(32)),
+    pendJoin() {},
+  };
+  using desk = aDesk({ sealType: "static", seal: () => seal });
+  await assert.rejects(desk.join(await target(false, balancer.address)), /from the leader/);
 });
