@@ -49,6 +49,11 @@ export function isEveryInterface(host: string): boolean {
   return host === "" || host === "0.0.0.0" || host === "::";
 }
 
+/** For `net.Server.listen`. Without a host, Node binds `::`, or `0.0.0.0` if the kernel has no IPv6. */
+export function bindHost(host: string | undefined): string | undefined {
+  return host === undefined || /^(0*:[0:]+)?$/.test(host) ? undefined : host;
+}
+
 /** Whether listeners at both addresses would clash or share connections. */
 export function overlap(a: HostPort, b: HostPort): boolean {
   if (a.port !== b.port) return false;

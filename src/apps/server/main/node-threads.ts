@@ -1,15 +1,20 @@
 // Starts, connects, calls and stops a node's threads. If one exits unexpectedly, so does the process.
+
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import type { Initialization } from "#core/sealing/initialize.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import type { SiteRootKey } from "#core/sealing/site-root-key.ts";
+import type { HostPort } from "#lib/address/host-port.ts";
 import type { Outcome } from "#storage/consensus.ts";
+import { NodeStatus } from "#storage/shared/node-status.ts";
 import { storeSettings } from "../consensus/open-store.ts";
 import type { MainMethods, RequestMethods } from "../links/main-messages.ts";
 import { Rpc } from "../links/rpc.ts";
 import type { ConsensusTelemetryMethods } from "../observability/threads/consensus-telemetry.ts";
 import type { MainObservability } from "../observability/threads/main-observability.ts";
 import { SpawnedThread, tuneV8 } from "../threads/worker-threads.ts";
+import { withPortLocks } from "./port-lock.ts";
+import { assertPortsFree } from "./process.ts";
 import type { RequestThreadInput } from "./thread-data.ts";
 import { type ConsensusThreadData, requestThreadData } from "./thread-data.ts";
 
@@ -25,6 +30,8 @@ export interface NodeThreadsOptions extends RequestThreadInput {
 }
 
 export interface ServeOptions {
+  /** The addresses that the request threads share. */
+  readonly addresses: readonly HostPort[];
   readonly methods: MainMethods;
   /** Everything is ready but no port is open, so that clients find a node that unseals itself unsealed. */
   readonly beforeListening: () => Promise<void>;
@@ -115,7 +122,7 @@ export class NodeThreads {
     // An unresponsive thread might still use a key, so the process must exit.
     const late = setTimeout(
       () => this.#options.fail("a request thread did not release the keys"),
-      QUIESCE_MS,
+      QUIESCE_MS + new NodeStatus(this.#options.memory.status).get("slackMs"),
     );
     try {
       await forgotten;
@@ -172,11 +179,18 @@ export class NodeThreads {
     await Promise.all(this.#loading.map(({ thread }) => thread.worker.terminate()));
   }
 
-  async #serve({ methods, beforeListening }: ServeOptions): Promise<void> {
+  async #serve({ methods, beforeListening, addresses }: ServeOptions): Promise<void> {
     const first = this.#connect(0, methods);
     await first.thread.ready;
     await beforeListening();
-    await first.rpc.call("listen");
+    await withPortLocks(
+      addresses.map(({ port }) => port),
+      async () => {
+        // Another server may have bound them since the first check.
+        await assertPortsFree(addresses);
+        await first.rpc.call("listen");
+      },
+    );
     // Loading takes CPU time, so the first thread serves before the others start.
     const others = this.#channels.slice(1).map((_, at) => this.#join(at + 1, methods));
     void Promise.all(others).then(tuneV8);

@@ -3,6 +3,7 @@ import type * as Ffi from "node:ffi";
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { constants, setPriority } from "node:os";
+import { bindHost } from "#lib/address/host-port.ts";
 
 interface Address {
   readonly host: string;
@@ -11,8 +12,8 @@ interface Address {
 
 /**
  * Binds all ports without `reusePort`, with which a second server or listener would silently share one. They
- * are held together, since different hosts may name one address. The lock of the data directory prevents a
- * race between two servers. @throws Error that names the port
+ * are held together, since different hosts may name one address.
+ * @throws Error that names the port
  */
 export async function assertPortsFree(addresses: readonly Address[]): Promise<void> {
   const held: Server[] = [];
@@ -35,7 +36,7 @@ function bind({ host, port }: Address, held: readonly Address[]): Promise<Server
       const reason = error.code === "EADDRINUSE" ? `address already in use${hint}` : error.message;
       reject(new Error(`cannot listen on ${placeOf({ host, port })}: ${reason}`));
     });
-    server.listen({ ...(host !== "" && { host }), port, exclusive: true }, () => resolve(server));
+    server.listen({ host: bindHost(host), port, exclusive: true }, () => resolve(server));
   });
 }
 

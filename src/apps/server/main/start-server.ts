@@ -3,12 +3,12 @@ import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import { RejectionLog } from "#cluster/membership/network/rejection-log.ts";
 import { OwnIdentity } from "#cluster/membership/own-identity.ts";
 import { nodeFiles } from "#config/files/file-access.ts";
-import type { ServerConfig } from "#config/server-config.ts";
 import type { DeviceRequest } from "#core/audit/device-record.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
 import { LoginFailures } from "#core/lockout/login-failures.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import { isSelfInitPending } from "#core/sealing/self-init-record.ts";
+import type { HostPort } from "#lib/address/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { COFFER_COMMIT } from "#lib/base/version.ts";
 import { removeStaleSocket } from "#lib/http/unix-socket.ts";
@@ -28,13 +28,14 @@ import { sizeReader } from "../registration/stateful-set.ts";
 import { SelfInitializer } from "../self-init/self-initializer.ts";
 import { systemClock } from "../system-clock.ts";
 import { hsmCaller } from "../token-modules.ts";
+import { limitClientChains } from "./client-chains.ts";
 import { FirstRecords } from "./cluster/first-records.ts";
 import { retryTargets } from "./cluster/join-targets.ts";
 import { NodeCluster, openStateStore } from "./cluster/node-cluster.ts";
 import { NodeJoining } from "./cluster/node-joining.ts";
 import { createQuorum, mainMethods } from "./main-methods.ts";
 import { NodeSeal } from "./node-seal.ts";
-import { auditSettings, type NodeSettings, reportAuditProblems } from "./node-settings.ts";
+import { auditSettings, reportAuditProblems } from "./node-settings.ts";
 import { NodeThreads } from "./node-threads.ts";
 import type { OpenedSeals } from "./open-seals.ts";
 import { assertPortsFree } from "./process.ts";
@@ -54,8 +55,7 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
   const { config, settings, memory, logger } = options;
   const { dataDirectory } = settings;
   const targets = retryTargets(config.storage);
-  await assertPortsFree(portsOf(config, settings));
-  for (const { socket } of config.listeners) if (socket) await removeStaleSocket(socket.socketPath);
+  const addresses = await prepareListeners(options);
   const status = new NodeStatus(memory.status);
   const disk = await watchDisk(options, status);
   const identity = await OwnIdentity.open(settings);
@@ -84,6 +84,7 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
     const directoryWatch = config.storage.path ? watchForEmptying(dataDirectory, fail) : undefined;
     const server = new RunningServer({ ...parts, directoryWatch }, config.kmsLibraries);
     await threads.serve({
+      addresses,
       methods: mainMethods(parts, {
         loginFailures,
         observability,
@@ -95,8 +96,7 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
       },
     });
     if (!identity.isRemoved) {
-      // All nodes may have the same list.
-      joining.begin(targets.filter(({ leaderApiAddr }) => leaderApiAddr !== config.addresses.apiAddr));
+      joining.begin(targets);
       parts.selfInit?.start();
       cluster.membership.rotateCertificate(() => threads.credentialsChanged());
     }
@@ -238,7 +238,13 @@ function rejectionLog(logger: Logger): RejectionLog {
   );
 }
 
-function portsOf({ listeners }: ServerConfig, { addresses }: NodeSettings) {
-  const own = listeners.filter(({ socket }) => !socket).map(({ address }) => address);
-  return addresses.isClustered ? [...own, addresses.listen, addresses.listenForwarding] : own;
+/** @returns the addresses that the request threads share. @throws Error if an address is in use */
+async function prepareListeners({ config, settings, logger }: StartOptions): Promise<HostPort[]> {
+  const { isClustered, listen, listenForwarding } = settings.addresses;
+  const api = config.listeners.filter(({ socket }) => !socket).map(({ address }) => address);
+  await assertPortsFree(isClustered ? [...api, listen, listenForwarding] : api);
+  for (const { socket } of config.listeners) if (socket) await removeStaleSocket(socket.socketPath);
+  if (!limitClientChains())
+    logger.warn("this build of Node.js cannot limit the depth of client certificate chains");
+  return isClustered ? [...api, listenForwarding] : api;
 }

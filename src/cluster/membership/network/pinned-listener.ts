@@ -9,6 +9,7 @@ import {
   ServerInterceptingCall,
   type ServerInterceptor,
 } from "@grpc/grpc-js";
+import { bindHost } from "#lib/address/host-port.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import { NO_SESSION_TICKETS } from "#lib/crypto/tls-hardening.ts";
 import { type Caller, setCaller } from "#raft/grpc/caller.ts";
@@ -65,8 +66,7 @@ export class PinnedListener {
     return new Promise((resolve, reject) => {
       // Later errors concern single connections that could not be accepted.
       this.#server.on("error", reject);
-      const host = address.host === "" ? {} : { host: address.host };
-      this.#server.listen({ ...host, port: address.port, reusePort: isShared }, () => {
+      this.#server.listen({ host: bindHost(address.host), port: address.port, reusePort: isShared }, () => {
         const bound = this.#server.address();
         resolve(typeof bound === "object" && bound !== null ? bound.port : address.port);
       });
