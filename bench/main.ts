@@ -30,6 +30,10 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
     file: "failover.ts",
     says: "three nodes lose their leader: how long nobody's write is acknowledged",
   },
+  degraded: {
+    file: "degraded.ts",
+    says: "three nodes with slow DNS, too little CPU, a slow disk or a one-way partition",
+  },
   sites: { file: "sites.ts", says: "three nodes with and without a second site 80 ms away: writes" },
   leases: {
     file: "leases.ts",

@@ -2,7 +2,7 @@
 // data with Raft, are unsealed, and have what the kv bench's node has.
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { issue } from "#test/certificates/test-authority.ts";
 import { HttpClient } from "#test/http-client/http-client.ts";
@@ -22,6 +22,10 @@ export interface VaultClusterOptions {
   readonly nodes?: number;
   /** With TLS and a file audit device, as in production. */
   readonly isDeployed?: boolean;
+  /** Members address each other by names in this domain, which must resolve to 127.0.0.1. */
+  readonly domain?: string;
+  /** Each node logs to `server.log` beside its configuration. */
+  readonly keepsLogs?: boolean;
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -91,8 +95,9 @@ export class VaultCluster implements AsyncDisposable {
   }
 
   #spawn(config: string): ChildProcess {
-    const { program, env } = this.#options;
-    return spawn(program, ["server", `-config=${config}`, "-log-level=error"], {
+    const { program, env, keepsLogs } = this.#options;
+    const logging = keepsLogs ? `-log-file=${join(dirname(config), "server.log")}` : "-log-level=error";
+    return spawn(program, ["server", `-config=${config}`, logging], {
       stdio: "ignore",
       env: { ...process.env, ...env },
     });
@@ -134,12 +139,12 @@ export class VaultCluster implements AsyncDisposable {
   }
 
   async #add(folder: string): Promise<void> {
-    const { program, isDeployed } = this.#options;
+    const { program, isDeployed, domain } = this.#options;
     const port = await freePort();
     mkdirSync(join(folder, "data"), { recursive: true, mode: 0o700 });
     const config = join(folder, "server.hcl");
     const tlsFolder = isDeployed ? this.#options.folder : undefined;
-    writeFileSync(config, configText({ folder, port, leaderPort: this.#nodes[0]?.port, tlsFolder }));
+    writeFileSync(config, configText({ folder, port, leaderPort: this.#nodes[0]?.port, tlsFolder, domain }));
     const child = this.#spawn(config);
     const gone = new Promise<never>((_, reject) => {
       child.once("error", reject);
@@ -221,9 +226,10 @@ interface NodeSettings {
   readonly leaderPort: number | undefined;
   /** Holds the certificate. Undefined: no TLS and no audit device. */
   readonly tlsFolder: string | undefined;
+  readonly domain: string | undefined;
 }
 
-function configText({ folder, port, leaderPort, tlsFolder }: NodeSettings): string {
+function configText({ folder, port, leaderPort, tlsFolder, domain }: NodeSettings): string {
   const hasTls = tlsFolder !== undefined;
   const trust = hasTls ? `leader_ca_cert_file = "${tlsFolder}/tls.crt"` : "";
   const join =
@@ -231,7 +237,7 @@ function configText({ folder, port, leaderPort, tlsFolder }: NodeSettings): stri
   const tls = `tls_cert_file = "${tlsFolder}/tls.crt"\n  tls_key_file = "${tlsFolder}/tls.key"`;
   const audit = `audit "file" "file" {\n  options { file_path = "${folder}/audit.log" }\n}`;
   return `api_addr = "${addressOf(port, hasTls)}"
-cluster_addr = "https://127.0.0.1:${port + 1}"
+cluster_addr = "https://${domain ? `node${port}.${domain}` : "127.0.0.1"}:${port + 1}"
 disable_mlock = true
 storage "raft" {
   path = "${folder}/data"
