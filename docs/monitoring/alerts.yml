@@ -22,6 +22,10 @@ groups:
         for: 1m
         annotations:
           summary: "The cluster has no leader and cannot accept writes"
+      - alert: CofferFrequentElections
+        expr: max by (job, namespace) (changes(vault_raft_storage_stats_term[30m])) > 5
+        annotations:
+          summary: "The leader changed more than five times in 30 minutes"
       - alert: CofferNoSpareMember
         expr: vault_autopilot_failure_tolerance == 0
         for: 10m
