@@ -41,8 +41,8 @@ async function fill(cluster: TestCluster): Promise<void> {
     await put(`secret/data/${path}`, { data });
     await put(`secret/metadata/${path}`, { custom_metadata: { owner } });
   }
-  await put("secret/metadata/shop/payments", { custom_metadata: { owner: "payments", expires: inDays(20) } });
-  await put("secret/metadata/ci/registry", { custom_metadata: { owner: "builds", expires: inDays(-2) } });
+  await put("secret/metadata/shop/payments", { custom_metadata: { owner: "payments", expires_at: inDays(20) } });
+  await put("secret/metadata/ci/registry", { custom_metadata: { owner: "builds", expires_at: inDays(-2) } });
   await put("sys/auth/staff", { type: "userpass", config: { listing_visibility: "unauth" } });
   for (const name of ["ann", "bob", "carol"]) {
     await put(`auth/staff/users/${name}`, {
@@ -151,6 +151,7 @@ const endsAtMs = Date.now() + LOAD_MS;
 while (Date.now() < endsAtMs) {
   const wave = 20 + 15 * Math.sin(Date.now() / 3000);
   await Promise.all(Array.from({ length: wave }, () => root.get("/v1/secret/data/shop/mail")));
+  await Promise.all(cluster.nodes.map((node) => cluster.root(node).put("/v1/cubbyhole/load", { wave })));
   await new Promise((resolve) => setTimeout(resolve, 200));
 }
 await keep(browser, page, "cluster");
