@@ -41,7 +41,9 @@ async function fill(cluster: TestCluster): Promise<void> {
     await put(`secret/data/${path}`, { data });
     await put(`secret/metadata/${path}`, { custom_metadata: { owner } });
   }
-  await put("secret/metadata/shop/payments", { custom_metadata: { owner: "payments", expires_at: inDays(20) } });
+  await put("secret/metadata/shop/payments", {
+    custom_metadata: { owner: "payments", expires_at: inDays(20) },
+  });
   await put("secret/metadata/ci/registry", { custom_metadata: { owner: "builds", expires_at: inDays(-2) } });
   await put("sys/auth/staff", { type: "userpass", config: { listing_visibility: "unauth" } });
   for (const name of ["ann", "bob", "carol"]) {

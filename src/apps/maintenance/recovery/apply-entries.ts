@@ -2,8 +2,8 @@
 
 import { decodeConfChange } from "#raft/core/confchange/conf-change-codec.ts";
 import type { Entry } from "#raft/core/entry.ts";
-import type { LogPort } from "#raft/node/ports.ts";
 import { decodePayload } from "#storage/entry-payload.ts";
+import type { ReaderLogPort } from "#storage/raft/reader-log-port.ts";
 import { switchOf } from "#storage/snapshot/restore-progress.ts";
 import type { CommittedEntry, StateMachine } from "#storage/state/state-machine.ts";
 
@@ -25,7 +25,7 @@ export async function applyEntries(machine: StateMachine, entries: readonly Entr
 const PAGE_BYTES = 1 << 20;
 
 /** Applies the entries after the machine's position, up to `lastIndex`. @throws as `applyEntries` */
-export async function applyLog(machine: StateMachine, log: LogPort, lastIndex: number): Promise<void> {
+export async function applyLog(machine: StateMachine, log: ReaderLogPort, lastIndex: number): Promise<void> {
   while (machine.position < lastIndex) {
     const entries = log.entries(machine.position + 1, lastIndex + 1, PAGE_BYTES);
     if (entries === undefined) throw new Error(`entry ${machine.position + 1} is missing in its log`);

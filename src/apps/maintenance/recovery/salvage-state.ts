@@ -1,7 +1,8 @@
 // Builds a consistent state from what is left of a damaged one, when no member has a better copy.
-import type { LogPort } from "#raft/node/ports.ts";
+
 import { EXPIRY_PREFIX } from "#storage/key-areas.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
+import type { ReaderLogPort } from "#storage/raft/reader-log-port.ts";
 import { APPLIED_STATE_KEY, encodeAppliedState, LAST_OWN_KEY } from "#storage/state/applied-state.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
@@ -16,7 +17,11 @@ export interface Salvage {
 }
 
 /** Copies the intact records into the empty `target`, and replays all of the log over them. */
-export async function salvageState(damaged: LevelStore, log: LogPort, target: LevelStore): Promise<Salvage> {
+export async function salvageState(
+  damaged: LevelStore,
+  log: ReaderLogPort,
+  target: LevelStore,
+): Promise<Salvage> {
   const unreadable: string[] = [];
   await using records = damaged.freeze();
   for await (const page of records.salvagedPages()) {

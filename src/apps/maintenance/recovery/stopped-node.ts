@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { NodeFile, type NodeRecord } from "#cluster/membership/node-file.ts";
-import { writePeers } from "#cluster/state-transfer/peer-list.ts";
+import { writePeers } from "#cluster/membership/peer-list.ts";
 import { assert } from "#lib/base/assert.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";

@@ -15,7 +15,6 @@ import type { LineageRecord, NodeMethods, PeerMethods } from "../links/cluster-m
 import { Rpc } from "../links/rpc.ts";
 import type { ConsensusMeters } from "../observability/metrics/raft.ts";
 import type { LogSource, RunningNode } from "./log-source.ts";
-import type { StateRepair } from "./state-repair.ts";
 
 export interface ClusterPorts {
   readonly main: MessagePort;
@@ -129,7 +128,7 @@ export interface ClusterMethodsOptions {
   /** Absent with a shared store. */
   readonly lineages: LineageSteps | undefined;
   /** Absent with a shared store. */
-  readonly repair: Pick<StateRepair, "isActive" | "reported"> | undefined;
+  readonly repair: { readonly isActive: boolean; reported(reason: string): void } | undefined;
   /** Schedules a turn of the loop. */
   readonly wake: () => void;
 }

@@ -3,7 +3,7 @@
 
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { readPeers } from "#cluster/state-transfer/peer-list.ts";
+import { readPeers } from "#cluster/membership/peer-list.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import { DiskError } from "#storage/disk/disk.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";

@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import { type NodeCredentials, openCredentials } from "#cluster/membership/network/node-credentials.ts";
 import type { NodeRecord } from "#cluster/membership/node-file.ts";
-import { type Peer, readPeers, writePeers } from "#cluster/state-transfer/peer-list.ts";
+import { type Peer, readPeers, writePeers } from "#cluster/membership/peer-list.ts";
 import { type PulledState, StatePulls } from "#cluster/state-transfer/state-pulls.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
