@@ -6,12 +6,10 @@ import { pathToFileURL } from "node:url";
 /** Starts the names of generated tests, which the totals omit. */
 export const BOOKKEEPING = "[runner]";
 
-const FILES_A_PROCESS = 20;
-
 /** Signs that a test file changes or measures its whole process: such a file runs in a process of its own. */
 const OWN_PROCESS = [
   // Servers take their time: let the runner find the next free core for each such file.
-  /#test\/(browser|cluster|server|durability|shared-store\/servers)\//,
+  /#test\/(browser|cluster|server|durability|shared-store\/servers)\/(?!free-port|node-certificate)/,
   /process\.(memoryUsage|cpuUsage|umask|chdir)\b/,
   /process\.env\.\w+ = /,
   /\blowerPriority\(/,
@@ -24,17 +22,17 @@ const OWN_PROCESS = [
 ];
 
 /**
- * Deals the files out to few processes, each a module in `folder` that imports its share. Neighbours are often slow together:
- * they go to different ones.
- * @returns what Node's test runner is to run
+ * Writes modules to `folder` that each import up to `size` files. Neighbors stay together, because they load
+ * and warm up the same code.
+ * @returns the files for Node's test runner
  */
-export function shareProcesses(files: readonly string[], folder: string): readonly string[] {
+export function shareProcesses(files: readonly string[], folder: string, size = 50): readonly string[] {
   const { own = [], shared = [] } = Object.groupBy(files, (file) =>
     needsOwnProcess(file) ? "own" : "shared",
   );
-  const count = Math.ceil(shared.length / FILES_A_PROCESS);
+  const count = Math.ceil(shared.length / size);
   const modules = Array.from({ length: count }, (_, at) => {
-    const share = shared.filter((_, index) => index % count === at);
+    const share = shared.slice(at * size, (at + 1) * size);
     const module = join(folder, `shared-${at + 1}.mjs`);
     writeFileSync(module, loading(share));
     return module;

@@ -1,57 +1,111 @@
-// Assigns each test file to a suite, and to the part of a run in which it starts.
+// Assigns each test file to a suite, and to the part of a run in which it starts. In-process tests are everyday
+// tests, unless they need an external service, over two seconds of CPU time or long waits (`npm test -- --slowest`).
+import { globSync } from "node:fs";
 
-/** Their tests are judged by the clock, or take all cores: nothing runs beside them. */
+/** `npm test` runs the first, and CI the first three. */
+export const SUITES = ["everyday", "cluster", "features", "nightly"] as const;
+type Suite = (typeof SUITES)[number];
+export type Part = "units" | "nodes" | "alone";
+
+/** Globs below test/, without `.test.ts`. The first suite that matches a file has it. */
+export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
+  [
+    "everyday",
+    // A killed leader, a third-party client, the quick start, and authorization on every route.
+    "integration/cluster/three-nodes",
+    "compatibility/node-vault",
+    "docs/commands/tour",
+    "security/routes",
+  ],
+  [
+    "features",
+    // One end-to-end sample of each area that otherwise runs nightly.
+    "integration/apps/ui/page",
+    "integration/server/vault-import",
+    "compatibility/vault-program",
+  ],
+  [
+    "nightly",
+    // Slow tests of peripheral features, which do not fit into CI's time.
+    "compatibility/**/*",
+    "conformance/fuzz/*",
+    "docs/{commands/pages,commands/certificates-page,writing-an-engine}",
+    "integration/apps/{ui,kubernetes,cli/commands/import}/**/*",
+    "integration/cluster/{acme,aws,broker,certificates,config-clients,database,kmip,plugins,secrets-in-pods}",
+    "integration/server/{vault-import-*,vault-export,broker-run,*plugins*}",
+    "packaging/installing/package",
+    "tooling/bench/*",
+    "unit/apps/broker/{byte-ranges,charsets,content-encoding,early-response,http2-connections}",
+    "unit/apps/cli/commands/import/cloud-storages",
+    "unit/apps/kubernetes/operator/{changed-resources,missed-changes,missing-secrets,refresh-policies}",
+    "unit/engines/aws/{aws,aws-failures}",
+    "unit/engines/database/{lagging-replicas,mongodb,redis-persistence,redshift,web-databases}",
+    "unit/engines/kmip/{large-objects,unsupported}",
+    "unit/engines/rabbitmq/rabbitmq",
+  ],
+  [
+    "cluster",
+    "integration/{backup,cluster,durability}/**/*",
+    "integration/server/{*seal*,*disk*,file-storage,hsm-reload,interrupted-migration,life,quorum}",
+    "docs/commands/first-cluster",
+    "packaging/installing/released-data",
+    "simulation/!(linearizability|operator)",
+    "unit/backup/schedule-{destinations,retention}",
+    "unit/cluster/membership/network/{bad-frames,peer-network,without-dns}",
+    "unit/integrations/pkcs11/token-{module,operations}",
+    "unit/physical/{dynamodb-store,key-value-stores,mysql-store,postgresql-store,s3-roles,store-faults}",
+    "unit/raft/core/{chaos,determinism}",
+    "unit/seals/{alicloudkms,azurekeyvault,gcpckms,kmip,pkcs11}/*-seal",
+    "unit/storage/log/{crash-matrix,log-bit-flips,log-thread}",
+    "unit/storage/shared-log/{going-back,shared-log}",
+  ],
+  [
+    "features",
+    "{integration,packaging,security,docs/commands}/**/*",
+    "conformance/accounts-contract",
+    "docs/{jwt,keys-in-hardware,kubernetes-login,oidc}",
+    "tooling/scripts/options",
+    "unit/{auth,engines}/*/*contract",
+    "unit/apps/agent/{certificate,held-leases,init-container,resumption,vault-responses}",
+    "unit/apps/{broker/guards,broker/streams,cli/commands/config-import}",
+    "unit/auth/{cert/large-lists,cert/revocation,userpass/password-hashes}",
+    "unit/auth/{aws/login,radius/login}",
+    "unit/auth/ldap/{bad-names,directory-faults,login,login-compatibility,rotation}",
+    "unit/core/{activity/search-log,audit/entry/large-data-text,leases/large-revocations,quotas/lease-quotas}",
+    "unit/core/identity/{bulk-changes,delegation}",
+    "unit/core/policies/{hostile,large-policies,oracle,policies,restricted-lists,shared-rules}",
+    "unit/core/tokens/{revocation-commit,revocation-job,token-forest}",
+    "unit/engines/{many-records,scan,config/apollo,kmip/restrictions}",
+    "unit/engines/database/{accounts,mysql-*,passwords,plugins,postgresql-logins,tls-faults}",
+    "unit/engines/ldap/{ldap,restored-library}",
+    "unit/engines/pki/{acme,authorities,bad-inputs,judges,many-issuers}",
+    "unit/engines/ssh/{certificates,password-revocation,sshd}",
+    "unit/engines/transit/{bad-inputs,many-versions,moving-keys,signatures}",
+    "unit/lib/{base/hcl/oracle,templates/secret-errors}",
+    "unit/lib/crypto/{shamir/coordinates,x509/certificate-policies,x509/name-constraints}",
+    "unit/lib/http/{bad-json,bad-paths,seen-from-outside}",
+    "unit/lib/secret-files/{concealed-values,dialects,exact-values,long-names,read-secret-file}",
+    "unit/plugins/host/plugin-host",
+  ],
+];
+
+/** These depend on timing or use all cores, so nothing runs beside them. */
 const ALONE =
   /^test\/(tooling|integration)\/(bench\/bench|cluster\/(certificates|chaos\/short-run|config-clients|serving-from-any-node|three-nodes)|durability\/one-hot-key|server\/start-time)\.test\.ts$/;
-/** Tests in these folders start nodes or programs, and run after those that only compute. */
+/** Tests in these folders start nodes or other processes, and run after the in-process tests. */
 const NODES = ["integration", "compatibility", "packaging", "security", "docs/commands", "tooling/bench"];
 
-const SHOWING_THE_WHOLE = [
-  // Three nodes lose their leader, all nodes, a disk.
-  "test/integration/cluster/three-nodes.test.ts",
-  // A client that others wrote.
-  "test/compatibility/node-vault.test.ts",
-  // What the README and the tour tell their readers to type.
-  "test/docs/commands/tour.test.ts",
-  // Authorization on every route.
-  "test/security/routes.test.ts",
-];
+const assigned = ASSIGNMENTS.map(([suite, ...globs]) => ({ suite, files: new Set(globs.flatMap(filesOf)) }));
 
-/** Benchmarks and the slowest tests, since CI must finish in 45 minutes on a slow machine too. */
-const NIGHTLY = [
-  "test/docs/commands/pages.test.ts",
-  "test/integration/cluster/chaos/short-run.test.ts",
-  "test/integration/cluster/failover-incidents.test.ts",
-  "test/integration/cluster/key-service.test.ts",
-  "test/integration/cluster/seal-migration.test.ts",
-  "test/integration/server/vault-import-since.test.ts",
-  "test/integration/cluster/self-init-kills.test.ts",
-  "test/tooling/bench/bench.test.ts",
-  "test/tooling/bench/short-forms.test.ts",
-  "test/integration/cluster/acme.test.ts",
-  "test/integration/cluster/aws.test.ts",
-  "test/integration/cluster/catch-up.test.ts",
-  "test/integration/cluster/chaos/far-sites.test.ts",
-  "test/integration/cluster/database.test.ts",
-  "test/integration/cluster/moved-members.test.ts",
-  "test/integration/durability/kill-loop.test.ts",
-  "test/integration/durability/seal-storm.test.ts",
-  "test/simulation/effects.test.ts",
-  "test/simulation/more-nodes.test.ts",
-];
+export function filesOf(glob: string): string[] {
+  return globSync(`test/${glob}.test.ts`);
+}
 
-/** `npm test` runs the first, CI the first two. */
-export const SUITES = ["everyday", "others", "nightly"] as const;
-type Suite = (typeof SUITES)[number];
-
-export type Part = "units" | "nodes" | "alone";
+export function suiteOf(file: string): Suite {
+  return assigned.find(({ files }) => files.has(file))?.suite ?? "everyday";
+}
 
 export function partOf(file: string): Part {
   if (ALONE.test(file)) return "alone";
   return NODES.some((folder) => file.startsWith(`test/${folder}/`)) ? "nodes" : "units";
-}
-
-export function suiteOf(file: string): Suite {
-  if (NIGHTLY.includes(file)) return "nightly";
-  return partOf(file) === "units" || SHOWING_THE_WHOLE.includes(file) ? "everyday" : "others";
 }

@@ -23,7 +23,9 @@ const CONCURRENCY: Readonly<Record<Part, number>> = {
 };
 const OWN_FLAGS = [...SUITES, "verbose", "list"].map((name) => `--${name}`);
 
-const words = process.argv.slice(2);
+const words = process.argv
+  .slice(2)
+  .flatMap((word) => (word === "--others" ? ["--cluster", "--features"] : word));
 const filters = words.filter((word) => !word.startsWith("--"));
 const flags = words.filter((word) => word.startsWith("--") && !OWN_FLAGS.includes(word));
 const suites = SUITES.filter((name) => words.includes(`--${name}`));
@@ -91,6 +93,8 @@ async function runPart(part: Part, folder: string, env: NodeJS.ProcessEnv): Prom
     // Some nightly files run for longer than the deadline.
     ...(some.every((file) => suiteOf(file) !== "nightly") && { "./scripts/test/file-deadline.ts": "stderr" }),
   }).flatMap(([reporter, to]) => [`--test-reporter=${reporter}`, `--test-reporter-destination=${to}`]);
+  // Slow files gain little from sharing a process, and must spread over the cores.
+  const filesPerProcess = some.every((file) => suiteOf(file) === "everyday") ? 50 : 6;
   const runner = spawn(
     process.execPath,
     [
@@ -98,7 +102,7 @@ async function runPart(part: Part, folder: string, env: NodeJS.ProcessEnv): Prom
       ...["--disable-proto=delete", "--no-warnings"],
       ...["--test", "--test-timeout=180000", `--test-concurrency=${CONCURRENCY[part]}`],
       ...[...reporters, ...flags],
-      ...(part === "alone" ? some : shareProcesses(some, folder)),
+      ...(part === "alone" ? some : shareProcesses(some, folder, filesPerProcess)),
     ],
     { stdio: "inherit", env },
   );

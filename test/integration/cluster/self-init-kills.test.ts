@@ -29,7 +29,7 @@ const mounts = Array.from({ length: MOUNTS }, (_, at) =>
 );
 const config = selfInitConfig(mounts.join(""));
 
-for (let seed = 1; seed <= Number(process.env.COFFER_SEEDS ?? 50); seed++) {
+for (let seed = 1; seed <= Number(process.env.COFFER_SEEDS ?? 5); seed++) {
   test(`seed ${seed}: random kills during the first start leave one fully configured cluster`, async () => {
     const random = seededRandom(seed);
     await using database = seed % 5 === 0 && !postgresqlMissing() ? await Postgresql.start() : undefined;

@@ -6,7 +6,7 @@ import { HttpClient } from "#test/http-client/http-client.ts";
 import { freePort } from "#test/server/free-port.ts";
 import { PrintingProcess } from "#test/server/printing-process.ts";
 
-/** Where .ci/run puts it. A `vault` in the path may well be ours. */
+/** Where .ci/install puts it. A `vault` in the path may well be ours. */
 const INSTALLED = join(homedir(), ".cache/coffer-tests/vault/bin/vault");
 const START_MS = 60_000;
 const LOOK_MS = 50;

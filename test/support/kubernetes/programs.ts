@@ -1,4 +1,4 @@
-// Where programs of Kubernetes are: in KUBERNETES_BIN, the cache that .ci/run fills, or PATH.
+// Where programs of Kubernetes are: in KUBERNETES_BIN, the cache that .ci/install fills, or PATH.
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";

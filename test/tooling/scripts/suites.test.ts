@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { globSync } from "node:fs";
 import { test } from "node:test";
-import { partOf, suiteOf } from "../../../scripts/test/suites.ts";
+import { ASSIGNMENTS, filesOf, partOf, suiteOf } from "../../../scripts/test/suites.ts";
 
-test("npm test shows the whole as well: a killed leader, a foreign client, the tour, every route", () => {
+test("npm test includes a killed leader, a third-party client, the quick start and every route", () => {
   const files = globSync("test/**/*.test.ts").filter(
     (file) => suiteOf(file) === "everyday" && partOf(file) !== "units",
   );
@@ -13,4 +13,25 @@ test("npm test shows the whole as well: a killed leader, a foreign client, the t
     "test/integration/cluster/three-nodes.test.ts",
     "test/security/routes.test.ts",
   ]);
+});
+
+test("npm test covers every folder of unit tests", () => {
+  const folders = Map.groupBy(filesOf("unit/*/**/*"), (file) => file.split("/")[2]);
+  for (const [folder, files] of folders) assert.ok(files.map(suiteOf).includes("everyday"), folder);
+});
+
+test("CI runs all tests of Raft, storage, failover, seals and self-initialization", () => {
+  const core = /raft\/|storage\/|physical\/|simulation|durability|chaos|cluster\/failover|seal|self-init/;
+  assert.deepEqual(
+    filesOf("**/*").filter((file) => core.test(file) && suiteOf(file) === "nightly"),
+    [],
+  );
+});
+
+test("every glob matches a file", () => {
+  const globs = ASSIGNMENTS.flatMap(([, ...some]) => some);
+  assert.deepEqual(
+    globs.filter((glob) => filesOf(glob).length === 0),
+    [],
+  );
 });
