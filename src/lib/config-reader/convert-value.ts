@@ -43,13 +43,19 @@ export function toFileMode(value: HclValue): number {
   return mode;
 }
 
+/** JSON has no octal numbers, so these appear in decimal. Read as octal, none of them is a useful mode. */
+const USUAL_MODES: ReadonlySet<number> = new Set([
+  0o220, 0o222, 0o400, 0o606, 0o622, 0o640, 0o644, 0o660, 0o662, 0o664, 0o710, 0o711, 0o744, 0o770, 0o771,
+  0o776, 0o777,
+]);
+
 /**
- * Vault reads a socket's mode as octal even without quotes or a leading zero. A number that is a valid mode
- * in decimal, such as 432 in JSON, keeps that meaning. @throws HclError of kind `value`
+ * Vault reads a socket's mode as octal even without quotes or a leading zero. A usual mode in decimal, such
+ * as 432 for 0660, keeps that meaning. @throws HclError of kind `value`
  */
 export function toSocketMode(value: HclValue): number | undefined {
   if (isEmpty(value)) return undefined;
-  const isOctal = value.kind === "number" && value.value > 0o777 && /^[0-7]{3}$/.test(value.text);
+  const isOctal = value.kind === "number" && !USUAL_MODES.has(value.value) && /^[0-7]{3}$/.test(value.text);
   return isOctal ? Number.parseInt(value.text, 8) : toFileMode(value);
 }
 

@@ -351,7 +351,16 @@ test("proxy settings that Vault accepts", () => {
     load(`listener "unix" { address = "/s" socket_mode = ${mode} }
       api_proxy { use_auto_auth_token = "" }
       cache { static_secret_token_capability_refresh_behavior = "optimistic" }`);
-  const modes = { "660": 0o660, "0660": 0o660, '"660"': 0o660, "432": 0o660, '""': undefined };
+  const modes = {
+    "660": 0o660,
+    "0660": 0o660,
+    '"660"': 0o660,
+    "432": 0o660,
+    "440": 0o440,
+    "400": 0o400,
+    "384": 0o600,
+    '""': undefined,
+  };
   for (const [text, mode] of Object.entries(modes)) {
     const { settings, errors, warnings } = withMode(text);
     assert.deepEqual([errors, warnings, settings?.ownToken], [[], [], "never"]);
