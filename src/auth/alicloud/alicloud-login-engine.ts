@@ -11,7 +11,7 @@ import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/
 import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { type AliCloudLogin, isBound, type Role, readRole, rolePaths } from "./role.ts";
-import { fetchSigner, questionOf, type Session } from "./signed-request.ts";
+import { fetchSigner, questionOf, roleOfSession, type Session } from "./signed-request.ts";
 
 const fields = {
   role: text("Name of the role. Default: the name of the RAM role."),
@@ -35,6 +35,10 @@ const vaultImport: VaultImport = {
       mount.came("Alibaba Cloud auth roles");
     }
   },
+  login: ({ name, metadata: { role_name: role, arn, ...facts } }) =>
+    role && arn
+      ? { role: role.toLowerCase(), session: { arn, ...roleOfSession(arn), principalId: name, facts } }
+      : undefined,
 };
 
 export const alicloudLoginEngine = defineEngine<AliCloudLogin>({

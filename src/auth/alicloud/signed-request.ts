@@ -68,7 +68,7 @@ export async function fetchSigner(context: MountContext, question: string): Prom
   const response = jsonObjectOf(utf8Text(bytes));
   const read = (name: string) => (typeof response[name] === "string" ? response[name] : "");
   const arn = read("Arn");
-  const [, account = "", roleName = ""] = /^acs:ram::(\d+):assumed-role\/([^/]+)\/[^/]+$/.exec(arn) ?? [];
+  const { account, roleName } = roleOfSession(arn);
   if (roleName === "") throwInvalid("the request is not signed by a session of a RAM role");
   const facts = {
     account_id: read("AccountId"),
@@ -79,4 +79,10 @@ export async function fetchSigner(context: MountContext, question: string): Prom
     request_id: read("RequestId"),
   };
   return { arn, account, roleName, principalId: facts.principal_id, facts };
+}
+
+/** Both are empty unless the ARN is that of a RAM role's session. */
+export function roleOfSession(arn: string): Pick<Session, "account" | "roleName"> {
+  const [, account = "", roleName = ""] = /^acs:ram::(\d+):assumed-role\/([^/]+)\/[^/]+$/.exec(arn) ?? [];
+  return { account, roleName };
 }

@@ -119,6 +119,22 @@ async function logInPrincipal(aws: AwsLogin, call: WriteCall<LoginFields>): Prom
   const roleName = (sent.role || caller.principal.name).toLowerCase();
   const role = readRole(storage, roleName) ?? throwInvalid("the role does not exist");
   if (role.ec2) throwInvalid(`auth method iam not allowed for role ${roleName}`);
+  const bound = await boundOf(role, caller, { aws, access });
+  if (bound === undefined) {
+    throwInvalid(
+      `IAM Principal ${JSON.stringify(caller.arn)} does not belong to the role ${JSON.stringify(roleName)}`,
+    );
+  }
+  await requireInstanceOf(role, caller, { aws, access });
+  return grantOf({ role, roleName, caller, bound }, call);
+}
+
+/** The role's constraint that admits the caller; `undefined`: none does. */
+async function boundOf(
+  role: Role,
+  caller: Caller,
+  { aws, access }: { aws: AwsLogin; access: Access },
+): Promise<string | undefined> {
   const fullArn = async () => {
     const found = await lookUp(aws, access, caller.principal);
     if (found.uniqueId === caller.uniqueId) return found.arn;
@@ -127,14 +143,7 @@ async function logInPrincipal(aws: AwsLogin, call: WriteCall<LoginFields>): Prom
         "config/client, and config/sts has no role for that account",
     );
   };
-  const bound = isForAny(role) ? "" : await boundThatHolds(boundsOf(role), caller, fullArn);
-  if (bound === undefined) {
-    throwInvalid(
-      `IAM Principal ${JSON.stringify(caller.arn)} does not belong to the role ${JSON.stringify(roleName)}`,
-    );
-  }
-  await requireInstanceOf(role, caller, { aws, access });
-  return grantOf({ role, roleName, caller, bound }, call);
+  return isForAny(role) ? "" : await boundThatHolds(boundsOf(role), caller, fullArn);
 }
 
 /** Whether the role has only instance constraints. */
@@ -198,6 +207,7 @@ function grantOf({ role, roleName, caller, bound }: GrantInput, { storage, reque
 interface StoredLogin {
   readonly role: string;
   readonly roleId: string;
+  readonly isImported?: true;
   readonly bound: string;
   readonly caller: Caller;
 }
@@ -205,10 +215,13 @@ interface StoredLogin {
 /** Renews only while the role exists, and is bound as it was at the login. */
 async function renewLogin(aws: AwsLogin, internal: JsonObject, call: RenewalCall): Promise<AuthGrant> {
   if (internal.ec2) return await renewInstance(aws, internal.ec2 as unknown as StoredEc2Login, call);
-  const { role: roleName, roleId, bound, caller } = internal as unknown as StoredLogin;
+  const { role: roleName, roleId, bound, caller, isImported } = internal as unknown as StoredLogin;
   const role = readRole(call.storage, roleName);
   if (role?.id !== roleId) throwInvalid("the role of the login no longer exists, not renewing");
-  if (!(isForAny(role) || isStillBound(boundsOf(role), bound)))
+  const isBound = isImported
+    ? (await boundOf(role, caller, { aws, access: accessOf(call) })) !== undefined
+    : isForAny(role) || isStillBound(boundsOf(role), bound);
+  if (!isBound)
     throwInvalid("the role is no longer bound to this AWS user or role, so the token is not renewed");
   await requireInstanceOf(role, caller, { aws, access: accessOf(call) });
   return grantOf({ role, roleName, caller, bound }, call);

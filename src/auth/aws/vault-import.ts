@@ -5,6 +5,7 @@ import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault
 import { listOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import { writeInstance } from "./ec2/known-instances.ts";
 import { readTag } from "./ec2/role-tag.ts";
+import { importedLogin } from "./imported-login.ts";
 import { ROLES, readRole, roleRecord } from "./role.ts";
 
 const CLIENT_SETTINGS = [
@@ -20,6 +21,7 @@ const CLIENT_SETTINGS = [
 ];
 
 export const vaultImport: VaultImport = {
+  login: importedLogin,
   async fill(mount) {
     const client = mount.data.json("config/client");
     if (client) {

@@ -66,7 +66,10 @@ const vaultImport: VaultImport = {
     }
     for await (const [name, record] of mount.data.records("crls/")) await importList(mount, name, record);
   },
-  // Renewal needs the login's certificate, of which Vault stored only IDs.
+  login: ({ metadata, policies }) =>
+    metadata.cert_name && metadata.serial_number
+      ? { role: metadata.cert_name.toLowerCase(), policies, holder: importedHolder(metadata) }
+      : undefined,
 };
 
 export const certEngine = defineEngine<Cert>({
@@ -179,6 +182,15 @@ function holderOf({ subject, publicKey }: Certificate): string {
   return [subject, publicKey].map((part) => sha256(part).toHex()).join(" ");
 }
 
+/** Vault stores no public key, and key IDs may be absent or chosen, so only the same certificate counts. */
+function importedHolder(metadata: Readonly<Record<string, string>>): string {
+  return JSON.stringify(
+    ["authority_key_id", "serial_number", "subject_key_id", "common_name"].map(
+      (name) => metadata[name] ?? "",
+    ),
+  );
+}
+
 /**
  * Renews for the holder of the certificate that logged in, while it still fits the role.
  * @throws VaultError permission_denied for another holder; invalid_request when the policies have changed
@@ -191,7 +203,9 @@ async function renewLogin(cert: Cert, internal: JsonObject, call: ReadCall): Pro
   if (!readConfig(cachedStorage).disable_binding) {
     const presented = presentedBy(request.connection, cert.wallMs());
     await requireRole(cert, call, { presented, name });
-    if (holderOf(presented.client) !== holder) {
+    if (
+      ![holderOf(presented.client), importedHolder(metadataOf(name, [], presented.client))].includes(holder)
+    ) {
       throw new VaultError(
         "permission_denied",
         "client identity during renewal not matching client identity used during login",

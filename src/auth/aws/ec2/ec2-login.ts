@@ -161,6 +161,7 @@ function grantOf(input: GrantInput, { storage, request }: Pick<WriteCall, "stora
 }
 
 export interface StoredEc2Login extends Omit<GrantInput, "role"> {
+  /** Empty for an imported login, of which Vault stored only the role's name. */
   readonly roleId: string;
 }
 
@@ -173,7 +174,8 @@ export async function renewInstance(
   const { roleName, roleId, document, limits } = login;
   const { storage, nowMs } = call;
   const role = readRole(storage, roleName);
-  if (role?.id !== roleId) throwInvalid("the role of the login no longer exists, not renewing");
+  if (!role?.ec2 || (roleId !== "" && role.id !== roleId))
+    throwInvalid("the role of the login no longer exists, not renewing");
   const known = findInstance(storage, document.instance);
   if (!known) throwInvalid("the instance is no longer in identity-accesslist, so the token is not renewed");
   const { instance: id, region, account } = document;

@@ -1,15 +1,17 @@
 // Shared by the tests of cert.
+
 import { certEngine } from "#auth/cert/cert-engine.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { Issued } from "#test/certificates/test-authority.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import type { TestResponse } from "#test/core-harness/test-response.ts";
 
 /** A core with cert at `auth/cert/`. */
-export function withCert(): Promise<TestCore> {
+export function withCert(engine: AnyEngine = certEngine): Promise<TestCore> {
   const own = { "auth/token/*": ["read", "update"] } as const;
   const mounts = [{ path: "auth/cert/", type: "cert" }];
-  return aCore({ engines: [certEngine], mounts, policies: { default: own, web: own } });
+  return aCore({ engines: [engine], mounts, policies: { default: own, web: own } });
 }
 
 export async function saveRole(core: TestCore, name: string, body: object): Promise<void> {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { certEngine } from "#auth/cert/cert-engine.ts";
 import {
   BasicConstraintsExtension,
   ExtendedKeyUsage,
@@ -10,6 +11,7 @@ import {
   TestAuthority,
 } from "#test/certificates/test-authority.ts";
 import { START_MS } from "#test/core-harness/test-clock.ts";
+import { renewsImported } from "#test/logins-of-vault.ts";
 import { login, renew, saveRole, withCert } from "./cert-stage.ts";
 
 const root = await TestAuthority.root("CN=root");
@@ -219,4 +221,16 @@ test("require_cn denies a certificate without a common name", async () => {
   assert.deepEqual((await login(core, [client])).errors, [UNMET]);
   await saveRole(core, "web", { require_cn: false });
   assert.equal((await login(core, [client])).status, 200);
+});
+
+test("an imported login is renewed only with its certificate", async () => {
+  const client = await root.issue({ serialNumber: "0100", subject: "CN=web" });
+  const first = await withCert();
+  await saveRole(first, "web", { certificate: root.own.pem });
+  const { metadata } = (await login(first, [client])).body.auth;
+  const core = await withCert(renewsImported(certEngine, { metadata, policies: ["default"] }));
+  await saveRole(core, "web", { certificate: root.own.pem });
+  const token = (await login(core, [client])).auth.client_token;
+  assert.equal((await renew(core, token, [client])).status, 200);
+  assert.equal((await renew(core, token, [await root.issue({ subject: "CN=web" })])).status, 403);
 });
