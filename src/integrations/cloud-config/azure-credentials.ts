@@ -59,7 +59,6 @@ export function readAzureCredentials(
   }
   const identityUrl = readServiceUrl(stanza, "identity_endpoint");
   const header = readSecretSource(stanza, "identity_header", undefined);
-  const isOff = stanza.word("metadata_endpoint")?.toLowerCase() === "off";
   return {
     resource,
     clientId,
@@ -68,6 +67,12 @@ export function readAzureCredentials(
     federatedTokenFile,
     authority: readServiceUrl(stanza, "authority") ?? authority,
     identity: identityUrl === undefined ? undefined : { url: identityUrl, header, keyFolder: ARC_KEYS },
-    metadataAddress: isOff ? undefined : (readServiceUrl(stanza, "metadata_endpoint") ?? INSTANCE),
+    metadataAddress: readAzureMetadataAddress(stanza),
   };
+}
+
+/** `undefined`: it is turned off. */
+export function readAzureMetadataAddress(stanza: Stanza<Key>): string | undefined {
+  const isOff = stanza.word("metadata_endpoint")?.toLowerCase() === "off";
+  return isOff ? undefined : (readServiceUrl(stanza, "metadata_endpoint") ?? INSTANCE);
 }

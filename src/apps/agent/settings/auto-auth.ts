@@ -1,4 +1,5 @@
 // auto_auth: the auth method of the agent, and the files that receive the token.
+
 import {
   ALICLOUD_CREDENTIAL_KEYS,
   readAliCloudCredentials,
@@ -14,6 +15,13 @@ import { ignored, type StanzaShape, used } from "#lib/config-reader/key-table.ts
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { AGENT_METHODS, type AgentMethod, ALICLOUD_ALIASES } from "./method-config.ts";
 import { readOne } from "./read-one.ts";
+import {
+  AZURE_SOURCE_KEYS,
+  GCP_SOURCE_KEYS,
+  readAzureLogin,
+  readGcpLogin,
+  type TokenCredentials,
+} from "./token-clouds.ts";
 
 export interface AutoAuthSettings {
   readonly method: LoginSettings;
@@ -33,7 +41,7 @@ export interface LoginSettings {
   /** By the keys of AGENT_METHODS. */
   readonly config: ReadonlyMap<string, string>;
   /** For the auth methods of clouds. */
-  readonly credentials?: CloudCredentials | undefined;
+  readonly credentials?: CloudCredentials | TokenCredentials | undefined;
 }
 
 export interface FileSinkSettings {
@@ -208,6 +216,8 @@ function readMethodConfig(
 
 const CLOUD_KEYS = {
   none: {},
+  azure: AZURE_SOURCE_KEYS,
+  gcp: GCP_SOURCE_KEYS,
   aws: AWS_CREDENTIAL_KEYS,
   alicloud: { ...ALICLOUD_CREDENTIAL_KEYS, ...ALICLOUD_ALIASES },
 };
@@ -216,7 +226,9 @@ function readCloudCredentials(
   stanza: Stanza<string>,
   cloud: NonNullable<AgentMethod["cloud"]>,
   region: string | undefined,
-): CloudCredentials {
+): CloudCredentials | TokenCredentials {
+  if (cloud === "azure") return readAzureLogin(stanza);
+  if (cloud === "gcp") return readGcpLogin(stanza);
   if (cloud === "aws") {
     stanza.wordOf("type", ["iam", "ec2"]);
     return { cloud, ...readAwsCredentials(stanza, SESSION_NAME) };

@@ -1,4 +1,5 @@
 // The block `config` of each auth method. Credentials are in files: the configuration has no passwords.
+
 import { CATALOG } from "#config/builtins/catalog.ts";
 import { ALICLOUD_CREDENTIAL_KEYS } from "#integrations/cloud-config/alicloud-credentials.ts";
 import { AWS_CREDENTIAL_KEYS } from "#integrations/cloud-config/aws-credentials.ts";
@@ -10,6 +11,12 @@ import {
   used,
 } from "#lib/config-reader/key-table.ts";
 import type { AgentSetting, LoginDescription, LoginField } from "#sdk/logical/description.ts";
+import {
+  AZURE_IDENTITY_KEYS,
+  AZURE_SOURCE_KEYS,
+  GCP_IDENTITY_KEYS,
+  GCP_SOURCE_KEYS,
+} from "./token-clouds.ts";
 
 /** The client certificate of the method cert. */
 const CERTIFICATE_KEYS = {
@@ -62,8 +69,8 @@ export interface AgentMethod {
   readonly optional: ReadonlySet<string>;
   /** Parameters of the login; empty for a token file. */
   readonly fields: readonly LoginField[];
-  /** Clouds whose logins are signed requests. */
-  readonly cloud?: "aws" | "alicloud";
+  /** The cloud whose identity the login proves. */
+  readonly cloud?: "aws" | "alicloud" | "azure" | "gcp";
 }
 
 export const AGENT_METHODS: ReadonlyMap<string, AgentMethod> = new Map([
@@ -108,6 +115,32 @@ export const AGENT_METHODS: ReadonlyMap<string, AgentMethod> = new Map([
       optional: new Set(["region", ...Object.keys(ALICLOUD_CREDENTIAL_KEYS)]),
       fields: [],
       cloud: "alicloud",
+    },
+  ],
+  [
+    "azure",
+    {
+      shape: {
+        title: 'auto_auth.method "azure" { config }',
+        description: "Logs in as an Azure managed identity or application.",
+        keys: { ...AZURE_IDENTITY_KEYS, ...AZURE_SOURCE_KEYS },
+      },
+      optional: new Set(["client_id", "object_id", "scope"]),
+      fields: [],
+      cloud: "azure",
+    },
+  ],
+  [
+    "gcp",
+    {
+      shape: {
+        title: 'auto_auth.method "gcp" { config }',
+        description: "Logs in as a Google Cloud instance or service account.",
+        keys: { ...GCP_IDENTITY_KEYS, ...GCP_SOURCE_KEYS },
+      },
+      optional: new Set(["service_account"]),
+      fields: [],
+      cloud: "gcp",
     },
   ],
   ...CATALOG.flatMap(({ type, login }): [string, AgentMethod][] =>

@@ -5,6 +5,8 @@ export interface AzureCredentialSettings {
   readonly resource: string;
   /** An application of this tenant; without a secret or a token, an identity of the machine. */
   readonly clientId: string | undefined;
+  /** Selects an identity of the machine instead of `clientId`. */
+  readonly objectId?: string | undefined;
   readonly tenantId: string | undefined;
   readonly clientSecret: SecretLocation | undefined;
   /** A pod's token that stands for the application (workload identity). */

@@ -17,6 +17,7 @@ interface Wanted {
   readonly resource: string;
   /** Selects one of several identities. */
   readonly clientId: string | undefined;
+  readonly objectId?: string | undefined;
 }
 
 interface Question extends Wanted {
@@ -65,11 +66,12 @@ async function tokenFor(question: Question, context: CloudContext): Promise<Gran
   return grantedToken("the identity service", bytes, context.wallMs());
 }
 
-function requestOf({ url, version, resource, clientId, headers }: Question) {
+function requestOf({ url, version, resource, clientId, objectId, headers }: Question) {
   const query = new URLSearchParams({
     "api-version": version,
     resource,
     ...(clientId !== undefined && { client_id: clientId }),
+    ...(objectId !== undefined && { object_id: objectId }),
   });
   return { method: "GET", url: `${url}?${query}`, headers } as const;
 }

@@ -28,7 +28,7 @@ export interface GkeCluster {
 export type GcpIdentity =
   | { readonly kind: "key"; readonly file: string }
   | ({ readonly kind: "cluster" } & GkeAccount)
-  | { readonly kind: "machine" };
+  | { readonly kind: "machine"; readonly account?: string | undefined };
 
 export interface GcpLogin {
   readonly identity: GcpIdentity;
@@ -48,7 +48,8 @@ export async function signedGcpLogin(login: GcpLogin, context: CloudContext): Pr
   if (identity.kind === "key") return signedByKey(identity.file, `vault/${role}`, context.wallMs());
   if (identity.kind === "cluster") return signedForAccount(identity, login, context);
   const query = new URLSearchParams({ audience: `https://vault/${role}`, format: "full" });
-  const token = await askMachine(login, `instance/service-accounts/default/identity?${query}`, context);
+  const account = identity.account ?? "default";
+  const token = await askMachine(login, `instance/service-accounts/${account}/identity?${query}`, context);
   return token.trim();
 }
 
@@ -105,8 +106,8 @@ async function signedForAccount(
   return textAt(response, "token");
 }
 
-async function askMachine(
-  { metadataAddress }: GcpLogin,
+export async function askMachine(
+  { metadataAddress }: Pick<GcpLogin, "metadataAddress">,
   path: string,
   { egress }: CloudContext,
 ): Promise<string> {
