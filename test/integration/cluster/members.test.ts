@@ -52,7 +52,7 @@ test("a node joins by command, through a load balancer, with name and folder of 
     async () => (await voteOf("named-outside")) !== undefined || undefined,
     30_000,
   );
-  assert.equal(balancer.served.size, 2, "the question and the answer went to different nodes");
+  assert.equal(balancer.served.size, 1, "the challenge and the answer share a connection");
   assert.ok(existsSync(join(folder, "node.json")));
   assert.ok(!existsSync(join(node.dataDirectory, "node.json")));
 });
