@@ -71,6 +71,8 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
   #endPause: () => void = () => {};
   #startedAtMs = 0;
   #hasJoined = false;
+  /** By address. Asked once: an extra request in each round could keep a round-robin on the same node. */
+  readonly #isSelf = new Map<string, boolean>();
   /** Doubles after each round of attempts that lasted this long. */
   #timeoutMs = JOIN_TIMEOUT_MS;
   /** Why the last attempt failed, and how long the pause after it is. */
@@ -199,10 +201,13 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
 
   /** Compares identities, because `api_addr` may be a load balancer that all nodes share. */
   async #leadsToSelf(target: JoinTarget): Promise<boolean> {
-    if (target.autoJoin) return false;
+    const known = target.autoJoin ? false : this.#isSelf.get(target.leaderApiAddr);
+    if (known !== undefined) return known;
     using client = new JoinClient(target);
     const contact = await client.contact().catch(() => undefined);
-    return contact?.incarnation === this.#options.request().incarnation;
+    const isSelf = contact?.incarnation === this.#options.request().incarnation;
+    this.#isSelf.set(target.leaderApiAddr, isSelf);
+    return isSelf;
   }
 
   /** With `autoJoin`, tries the discovered addresses until one succeeds. */
@@ -223,7 +228,8 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
   async #joinAt(target: JoinTarget): Promise<void> {
     const { sealType, seal, logger, request } = this.#options;
     using client = new JoinClient(target, this.#timeoutMs);
-    const challenge = await client.challenge(request());
+    // Nodes that start together are all sealed, and the next round asks again anyway.
+    const challenge = await client.challenge(request(), target.retries ? 1 : undefined);
     // The challenge may be this node's own, if it was initialized meanwhile.
     if (this.#options.isInitialized()) return;
     // A cluster may have several auto-unseal seals and this node only some, so the challenge decides.

@@ -66,8 +66,15 @@ export class JoinClient implements Disposable {
   }
 
   /** @throws ApiError, TransportError; TypeError when the response is malformed */
-  async challenge({ nodeId, pins }: Pick<JoinRequest, "nodeId" | "pins">): Promise<JoinChallenge> {
-    const data = await this.#ask(CHALLENGE, { server_id: nodeId, certificate_sha256: pins[0] ?? "" });
+  async challenge(
+    { nodeId, pins }: Pick<JoinRequest, "nodeId" | "pins">,
+    maxTries = MAX_TRIES,
+  ): Promise<JoinChallenge> {
+    const data = await this.#ask(
+      CHALLENGE,
+      { server_id: nodeId, certificate_sha256: pins[0] ?? "" },
+      maxTries,
+    );
     const { challenge, seal_config: config } = data;
     const sealed = sealedSecretOf(data);
     if (typeof challenge !== "string" || !isJsonObject(config) || !sealed) throw noResponse(CHALLENGE);
@@ -119,7 +126,7 @@ export class JoinClient implements Disposable {
     this.#client.close();
   }
 
-  async #ask(path: string, body: JsonObject): Promise<JsonObject> {
+  async #ask(path: string, body: JsonObject, maxTries = MAX_TRIES): Promise<JsonObject> {
     for (let tries = 1; ; tries++) {
       try {
         const envelope = await this.#client.write(path, body);
@@ -127,7 +134,7 @@ export class JoinClient implements Disposable {
         return envelope.data;
       } catch (error) {
         // A sealed node closes the connection, so the next try is balanced again.
-        if (!isSealedNode(error) || tries >= MAX_TRIES) throw error;
+        if (!isSealedNode(error) || tries >= maxTries) throw error;
       }
     }
   }
