@@ -91,7 +91,8 @@ export class RaftNode {
       onHandover: (reason) => this.#reasons.expect(reason),
     });
     const isFit = () => this.#readiness.isFit;
-    this.#loss = new LeaderLoss({ raw: this.#raw, turnMs: timing.campaignTurnMs, isFit }, start.membership);
+    const turnMs = () => (timing.campaignTurnMs * this.#readiness.timing.agreedMs) / timing.electionFloorMs;
+    this.#loss = new LeaderLoss({ raw: this.#raw, turnMs, isFit }, start.membership);
     this.#inbox = this.#makeInbox();
   }
 

@@ -6,7 +6,7 @@ import type { RawNode } from "#raft/core/raw-node.ts";
 export interface LeaderLossOptions {
   readonly raw: RawNode;
   /** A generous estimate of the duration of an election. */
-  readonly turnMs: number;
+  readonly turnMs: () => number;
   readonly isFit: () => boolean;
 }
 
@@ -61,7 +61,7 @@ export class LeaderLoss {
     if (role !== "follower" || peer !== leader || !raw.forgetLeader()) return;
     const left = allVoters(membership).filter((voter) => voter !== peer);
     const place = left.indexOf(id);
-    const dueMs = nowMs + place * turnMs;
+    const dueMs = nowMs + place * turnMs();
     this.#turns = place < 0 ? undefined : { place, places: left.length, round: 1, dueMs, term };
   }
 
@@ -78,7 +78,7 @@ export class LeaderLoss {
     // Any election that has started since gets a round undisturbed. A reluctant node skips its turn.
     if (term === turns.term && isFit()) raw.campaign();
     turns.term = term;
-    turns.dueMs = nowMs + (turns.places * turns.round + turns.place) * turnMs;
+    turns.dueMs = nowMs + (turns.places * turns.round + turns.place) * turnMs();
     turns.round++;
   }
 

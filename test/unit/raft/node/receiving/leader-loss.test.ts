@@ -28,7 +28,7 @@ class Node {
       status: () => ({ ...this.#role, id, membership: { ...EMPTY_MEMBERSHIP, voters } }),
     } as unknown as RawNode;
     const membership = { ...EMPTY_MEMBERSHIP, voters };
-    this.loss = new LeaderLoss({ raw, turnMs: TURN_MS, isFit: () => this.isFit }, membership);
+    this.loss = new LeaderLoss({ raw, turnMs: () => TURN_MS, isFit: () => this.isFit }, membership);
   }
 
   /** Ticks every 10 ms with `role` as it is at the time. */
