@@ -21,6 +21,8 @@ export interface ServeOrForwardOptions<Served> {
   readonly isLeading: () => boolean;
   readonly isSealed: () => boolean;
   readonly leader: () => Leader | undefined;
+  /** Where to offer requests while no leader is known (leader-guess.ts). */
+  readonly guess?: { current(): Leader | undefined; failed(id: number): void };
   readonly serve: (request: Request) => MaybePromise<Served>;
   /** @throws ForwardError */
   readonly forward: (leader: Leader, request: Request) => Promise<RelayedResponse | Served>;
@@ -98,7 +100,7 @@ export class ServeOrForward<Served> {
     const there = leader();
     try {
       if (isHere) return await serve(request);
-      if (there === undefined) return undefined;
+      if (there === undefined) return await this.#offer(request);
       if (!there.isRedirectOnly && !wantsRedirect(request)) return await forward(there, request);
       const redirection = redirectTo(there);
       requireRepeatable(request, there);
@@ -106,6 +108,18 @@ export class ServeOrForward<Served> {
     } catch (error) {
       if (isHere ? !this.#isFinal(request, error) : this.#mayGoAgain(request, error)) return undefined;
       throw error instanceof ForwardError ? this.#lost(request, error) : error;
+    }
+  }
+
+  async #offer(request: Request): Promise<Served | RelayedResponse | undefined> {
+    const { guess, forward, whyNobodyLeads } = this.#options;
+    const member = guess?.current();
+    if (member === undefined || wantsRedirect(request) || whyNobodyLeads?.() !== undefined) return undefined;
+    try {
+      return await forward(member, request);
+    } catch (error) {
+      if (isUnexecuted(error)) guess?.failed(member.id);
+      throw error;
     }
   }
 

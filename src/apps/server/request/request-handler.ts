@@ -77,6 +77,7 @@ export class RequestHandler {
       isLeading: () => forwarding.isLeading,
       isSealed: () => barrier.isSealed,
       leader: () => forwarding.leader,
+      guess: forwarding.guess,
       serve: (request) => this.serveAsLeader(request),
       forward: (leader, request) => this.#forward(leader, request),
       readHere: (request) => standbyReads.respond(request),

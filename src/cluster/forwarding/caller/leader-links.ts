@@ -123,6 +123,14 @@ export class LeaderLinks {
     );
   }
 
+  /** Whether a connection to member `id` has responded to a recent ping. */
+  responds(id: number): boolean {
+    return this.#held.some(
+      ({ leader, link }) =>
+        leader.id === id && link.provedAtMs !== undefined && link.lastSilentMs <= this.#silence.suspectMs,
+    );
+  }
+
   /** After a new certificate or root key, further requests use connections that are opened with it. */
   renew(): void {
     for (const held of this.#held) held.isRetired = true;

@@ -1,6 +1,7 @@
 // Sends the requests of this thread's clients to the leader, if that is another node.
 import { LeaderLinks } from "#cluster/forwarding/caller/leader-links.ts";
 import { forwardingProof } from "#cluster/forwarding/handshake.ts";
+import { LeaderGuess } from "#cluster/forwarding/leader-guess.ts";
 import { ForwardError, type RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
@@ -31,24 +32,30 @@ const PROBE_ALL_MS = 3000;
 export class RequestForwarding {
   /** For all requests on one connection. */
   readonly limits: Readonly<Record<"maxBytes" | "maxTotalBytes" | "maxCalls", number>>;
+  readonly guess: LeaderGuess;
   readonly #options: RequestForwardingOptions;
   readonly #links: LeaderLinks;
   #includesAllUntilMs = 0;
 
   constructor(options: RequestForwardingOptions) {
-    const { clock, logger } = options.thread;
+    const { clock, logger, status } = options.thread;
     this.#options = options;
     const maxRequestBytes = Math.max(...options.data.listeners.map(({ limits }) => limits.maxRequestBytes));
     const maxBytes = 2 * maxRequestBytes + AROUND_BYTES;
     this.limits = { maxBytes, maxTotalBytes: 4 * maxBytes, maxCalls: MAX_FORWARDED_CALLS };
+    this.guess = new LeaderGuess({
+      isLost: () => status.get("leader") === 0 && status.get("halted") === 0,
+      candidates: () => this.#successors().filter(({ id }) => this.#links.responds(id)),
+      nowMs: () => clock.monotonicMs(),
+    });
     this.#links = new LeaderLinks({
-      leader: () => this.leader,
+      leader: () => this.guess.current() ?? this.leader,
       successors: () => this.#successors(),
       connect: (leader) => this.#connect(leader),
       prove: (message) => this.prove(message),
       limits: { ...this.limits, maxMessageBytes: MAX_MESSAGE_BYTES },
       clock,
-      slackMs: () => options.thread.status.get("slackMs"),
+      slackMs: () => status.get("slackMs"),
       onEcho: (roundTripMs) => options.meter.echoed(roundTripMs),
       silent: ({ id }, silentMs) => {
         const member = this.nameOf(id);
