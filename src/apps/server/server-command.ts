@@ -94,8 +94,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
     });
     removePidFile = writePidFile(config.node.pidFile);
   } catch (error) {
-    directory.remove();
-    return reject(`Error starting the server: ${startFailure(error, directory.path)}`);
+    return endFailedStart(directory, error);
   }
   const { logger } = log;
   const registrations = beginRegistrations(server, config, logger.named("registration"));
@@ -124,6 +123,13 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   log.close();
   directory.remove();
   return code;
+}
+
+function endFailedStart(directory: DataDirectory, error: unknown): number {
+  directory.remove();
+  // Parts that have already started, such as the seal's health check, would keep the process alive.
+  setTimeout(() => exitNow(1), ABANDON_MS).unref();
+  return reject(`Error starting the server: ${startFailure(error, directory.path)}`);
 }
 
 function endFailed(directory: DataDirectory, reason: string, abandon: () => Promise<void>): void {

@@ -310,3 +310,9 @@ async function certificates(server: UnsealedServer): Promise<Set<string>> {
     });
   return new Set(await Promise.all(Array.from({ length: 20 }, one)));
 }
+
+test("a server that fails late in its start exits", async () => {
+  await assert.rejects(async () => {
+    await using _ = await ServerProcess.start({ tls: false, config: 'pid_file = "missing/pid"' });
+  }, /the server ended:.*Error starting the server/s);
+});
