@@ -1,102 +1,18 @@
-// Screens for MFA, access checks and expiry consider every method, login and issuer.
+// The access check considers every login, role and group.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
+import { usersOf } from "#test/browser/users.ts";
 
 const skip = withoutBrowser;
-const place = await openNamespace("reviewing");
-const { at, complaints, page, root } = place;
+const place = await openNamespace("access-check");
+const { complaints, page, at } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { agree, fill, logIn, open, panel, press, row, shown } = handsOn(page);
-
-const put = async (path: string, body: object) => (await root.put(`/v1/${path}`, body)).expect(200, 204);
-const read = async (path: string) => (await root.get(`/v1/${path}`)).expect(200).json.data;
-
-const TOTP = "identity/mfa/method/totp";
-const DN = "cn=admins,dc=example";
-const ids = { old: "", phone: "", group: "" };
-
-/** Enrolls a new entity, and replaces its key in the web UI. @returns the method of the destroyed key */
-async function replaceKey(namespace: string, button: string): Promise<string> {
-  const { id } = (await put(`${namespace}identity/entity`, {})).json.data;
-  await put(`${namespace}${TOTP}/admin-generate`, { method_id: ids.phone, entity_id: id });
-  await page().goto(`${at(`access/identity/entity/id/${id}`)}/${namespace}`);
-  await logIn(page(), "root");
-  await press(button, panel("Authenticator app"));
-  const destroyed = page().waitForResponse(/admin-destroy$/);
-  await agree("New key");
-  await panel("Authenticator app").getByRole("img").waitFor();
-  return (await destroyed).request().postDataJSON().method_id;
-}
-
-test("an enforcement uses the chosen TOTP method and a group with commas in its name", { skip }, async () => {
-  for (const name of ["old", "phone"] as const)
-    ids[name] = (await put(TOTP, { method_name: name, issuer: name })).json.data.method_id;
-  ids.group = (await put("identity/group", { name: DN })).json.data.id;
-  await page().goto(at("access/identity/mfa/"));
-  await logIn(page(), "root");
-  const form = panel("Require MFA");
-  await page().locator(`option[value="${DN}"]`).waitFor({ state: "attached" });
-  await form.getByLabel("Groups").pressSequentially(DN);
-  await form.getByLabel("MFA method").selectOption("TOTP: phone");
-  await press("Require MFA", form);
-  await agree("Require MFA");
-  await shown("TOTP: phone", page().locator(".rows"));
-  const { mfa_method_ids, identity_group_ids } = await read("identity/mfa/login-enforcement/staff");
-  assert.deepEqual([mfa_method_ids, identity_group_ids], [[ids.phone], [ids.group]]);
-});
-
-test("a child namespace lists only the parent's enforced methods, on request", { skip }, async () => {
-  await put("sys/namespaces/child", {});
-  (await root.get(`/v1/child/${TOTP}?list=true`)).expect(404);
-  const { key_info } = await read(`child/${TOTP}?list=true&inherited=true`);
-  assert.deepEqual(key_info, { [ids.phone]: { type: "totp", id: ids.phone, name: "phone" } });
-});
-
-test("a new key replaces that of the parent namespace's method", { skip }, async () => {
-  assert.equal(await replaceKey("child/", "New key"), ids.phone);
-});
-
-test("a child namespace enforces the method that its users were enrolled in", { skip }, async () => {
-  await put("child/identity/group", { name: "team" });
-  await page().goto(`${at("access/identity/mfa/")}/child`);
-  await logIn(page(), "root");
-  const form = panel("Require MFA");
-  await page().locator('option[value="team"]').waitFor({ state: "attached" });
-  await form.getByLabel("Groups").pressSequentially("team");
-  await press("Require MFA", form);
-  await agree("Require MFA");
-  await shown("staff", page().locator(".rows"));
-  assert.deepEqual((await read("child/identity/mfa/login-enforcement/staff")).mfa_method_ids, [ids.phone]);
-});
-
-test("a child namespace says that the enforcements of its parents apply", { skip }, () =>
-  shown("MFA enforcements of parent namespaces also apply"),
-);
-
-test("the login form lets a user choose among the methods of an enforcement", { skip }, async () => {
-  await put("sys/auth/either", { type: "userpass", config: { listing_visibility: "unauth" } });
-  await put("auth/either/users/max", { password: "correct-horse" });
-  const { accessor } = await read("sys/auth/either");
-  const rule = { mfa_method_ids: [ids.old, ids.phone], auth_method_accessors: [accessor] };
-  await put("identity/mfa/login-enforcement/either", rule);
-  await page().goto(at(""));
-  await press("either");
-  await fill(page(), { Username: "max", Password: "correct-horse" });
-  await press("Log in");
-  await page().getByLabel("MFA method").selectOption("totp: phone");
-  await fill(page(), { "Code from your authenticator app (phone)": "123456" });
-  const validated = page().waitForRequest(/mfa\/validate$/);
-  await press("Log in");
-  assert.deepEqual((await validated).postDataJSON().mfa_payload, { [ids.phone]: ["123456"] });
-});
-
-test("a new key replaces that of the chosen method", { skip }, async () => {
-  assert.equal(await replaceKey("", "New key (TOTP: phone)"), ids.phone);
-});
+const { fill, logIn, open, press, shown } = handsOn(page);
+const { put, read, userWith, visit } = usersOf(place);
 
 test("one login's deny rule does not hide the access of another login", { skip }, async () => {
   const { id: canonical_id } = (await put("identity/entity", { name: "kim" })).json.data;
@@ -107,7 +23,7 @@ test("one login's deny rule does not hide the access of another login", { skip }
     const { accessor: mount_accessor } = await read(`sys/auth/${name}`);
     await put("identity/entity-alias", { name: "kim", mount_accessor, canonical_id });
   }
-  await open("policies/default");
+  await visit("policies/default", "root");
   await page().getByLabel("Who", { exact: true }).selectOption("entity");
   await fill(page(), { Name: "kim", Path: "prod/db" });
   await press("Check");
@@ -243,77 +159,6 @@ for (const [name, role, result] of [
     await shown(result);
   });
 
-test("a new group's name is rejected if its URL would change it", { skip }, async () => {
-  await open("access/identity/group/name/");
-  await press("New group");
-  await fill(page(), { Name: "/team/shop" });
-  await press("Create");
-  await shown("A name cannot start or end with a slash");
-  await press("Cancel");
-});
-
-test("an imported CA appears among the expiring certificates", { skip }, async () => {
-  for (const mount of ["origin", "pki"]) await put(`sys/mounts/${mount}`, { type: "pki" });
-  const wanted = { common_name: "Example CA", key_type: "ec", ttl: "240h" };
-  const { certificate } = (await put("origin/root/generate/internal", wanted)).json.data;
-  const [id] = (await put("pki/issuers/import/cert", { pem_bundle: certificate })).json.data.imported_issuers;
-  await page().goto(at("secrets/pki/"));
-  await logIn(page(), "root");
-  await shown(`pki/issuer/${id}`);
-  await open("cluster/ending/");
-  await row(new RegExp(`pki/issuer/${id}`));
-  // The mount that signed it lists it as a certificate.
-  assert.equal(await page().getByText("origin/issuer/").count(), 0);
-});
-
-test("the leases of an auth method include its tokens", { skip }, async () => {
-  await put("auth/staff/login/kim", { password: "correct-horse" });
-  await open("cluster/leases/auth/staff/login/");
-  await page().getByRole("link", { name: "kim/", exact: true }).waitFor();
-});
-
-test("a prefix that has only other prefixes says how to see their leases", { skip }, async () => {
-  await open("cluster/leases/auth/staff/login/");
-  await page().getByText("Select a prefix to see its leases.").waitFor();
-});
-
-test("a lease without a known expiry is not shown as permanent", { skip }, async () => {
-  await open("cluster/leases/auth/staff/login/kim/");
-  const lease = page().locator("tbody tr");
-  await lease.waitFor();
-  assert.doesNotMatch(await lease.innerText(), /Never/);
-});
-
-test("a rotation that has been due for hours is overdue", { skip }, async () => {
-  const credentials = [3, 0.1].map((hours) => {
-    const time = new Date(Date.now() - hours * 3_600_000).toISOString();
-    return { mount: "db/", kind: "static", name: `due-${hours}`, changed: time, next_change: time };
-  });
-  await page().route(/ui\/credentials$/, (route) => route.fulfill({ json: { data: { credentials } } }));
-  await open("cluster/ending/");
-  await row(/db\/due-0.1/);
-  const marked = page().locator("tr:has(.bad)", { hasText: "db/due-" }).getByRole("link");
-  assert.deepEqual(await marked.allInnerTexts(), ["db/due-3"]);
-});
-
-test("a soft-deleted transit key has no next rotation", { skip }, async () => {
-  await put("sys/mounts/transit", { type: "transit" });
-  await put("transit/keys/retired", { auto_rotate_period: "1h" });
-  (await root.delete("/v1/transit/keys/retired/soft-delete")).expect(200);
-  const { credentials } = await read("sys/internal/ui/credentials");
-  assert.equal(credentials.find(({ name }: { name: string }) => name === "retired").next_change, null);
-});
-
-test("one click saves a form with a name that is still being typed", { skip }, async () => {
-  await put("auth/machines/role/web", { token_policies: "guests" });
-  await open("access/auth/machines/role/web");
-  await press("Change");
-  await fill(page(), { token_policies: "staff" });
-  await press("Save");
-  await shown("Saved.");
-  assert.deepEqual((await read("auth/machines/role/web")).token_policies, ["guests", "staff"]);
-});
-
 test("an officer who cannot read a secret can ask who can", { skip }, async () => {
   await put("secret/data/payroll", { data: { total: "1" } });
   const policy = `path "secret/metadata/*" { capabilities = ["read"] }
@@ -324,6 +169,20 @@ test("an officer who cannot read a secret can ask who can", { skip }, async () =
   await officer.goto(at("secrets/secret/payroll"));
   await logIn(officer, auth.client_token);
   await shown("Who can read this?", officer);
+});
+
+test("an officer without access to a KV mount checks who can read a secret", { skip }, async () => {
+  await userWith("payroll", 'path "secret/data/payroll" { capabilities = ["read"] }');
+  const officer = await userWith(
+    "auditor",
+    'path "sys/*" { capabilities = ["read", "list", "update", "sudo"] }',
+  );
+  await visit("policies/payroll", officer.client_token);
+  await page().getByLabel("Path", { exact: true }).fill("secret/payroll");
+  await page().keyboard.press("Enter");
+  await shown(/^Yes.*secret.data.payroll/);
+  await page().getByText("Who can read this?").click();
+  await page().locator("details.panel[open] .hint").waitFor();
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
