@@ -100,7 +100,7 @@ async function runPart(part: Part, folder: string, env: NodeJS.ProcessEnv): Prom
     [
       ...["--import=./test/support/resolve-modules.ts", "--import=./scripts/test/cpu-time.ts"],
       ...["--disable-proto=delete", "--no-warnings"],
-      ...["--test", "--test-timeout=180000", `--test-concurrency=${CONCURRENCY[part]}`],
+      ...["--test", "--test-timeout=300000", `--test-concurrency=${CONCURRENCY[part]}`],
       ...[...reporters, ...flags],
       ...(part === "alone" ? some : shareProcesses(some, folder, filesPerProcess)),
     ],

@@ -16,7 +16,7 @@ test("npm test includes a killed leader, a third-party client, the quick start a
 });
 
 test("npm test covers every folder of unit tests", () => {
-  const folders = Map.groupBy(filesOf("unit/*/**/*"), (file) => file.split("/")[2]);
+  const folders = Map.groupBy(filesOf("unit/*/**/*"), (file) => file.split("/", 3).join("/"));
   for (const [folder, files] of folders) assert.ok(files.map(suiteOf).includes("everyday"), folder);
 });
 
