@@ -1,10 +1,12 @@
 // Locates the state inside the data directory. Each installed snapshot gets a separate directory, and
 // `state.json` names the one in use: replacing that file replaces the state atomically.
+
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { rename, rm, utimes } from "node:fs/promises";
+import { mkdir, rename, rm, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { utf8 } from "#lib/base/bytes.ts";
 import { UnknownFormatError } from "#storage/entry-payload.ts";
+import { StateDamageError } from "../storage-errors.ts";
 import { NodeDisk } from "./node-disk.ts";
 
 const FIRST = "state";
@@ -15,6 +17,15 @@ const FOLDER = /^state(-\d+)?$/;
 /** The directory in use, which may not exist yet. @throws UnknownFormatError */
 export function stateDirectory(dataDirectory: string): string {
   return join(dataDirectory, nameInUse(dataDirectory));
+}
+
+/** An empty state must not take the place of one whose pointer is lost. @throws StateDamageError */
+export function requireNamedState(dataDirectory: string): void {
+  const directory = stateDirectory(dataDirectory);
+  const others = folders(dataDirectory);
+  if (others.length === 0 || existsSync(directory)) return;
+  const advice = `if ${POINTER} was lost, rename ${others.join(" or ")} to that name`;
+  throw new StateDamageError(`${directory} is missing`, advice);
 }
 
 /** The path of a directory that does not exist yet. */
@@ -47,6 +58,8 @@ export function damagedStateDirectory(dataDirectory: string): string {
 export async function keepDamagedState(dataDirectory: string, directory: string): Promise<void> {
   const copy = damagedStateDirectory(dataDirectory);
   await rm(copy, { recursive: true, force: true });
+  // The copy also records the repair of a state that was missing.
+  await mkdir(directory, { recursive: true });
   await rename(directory, copy);
   await utimes(copy, new Date(), new Date());
 }
@@ -71,6 +84,7 @@ export function removeOtherStates(dataDirectory: string): void {
   ))
     rmSync(join(dataDirectory, name), { recursive: true, force: true });
   const inUse = nameInUse(dataDirectory);
+  if (!existsSync(join(dataDirectory, inUse))) return;
   for (const name of folders(dataDirectory)) {
     if (name !== inUse) rmSync(join(dataDirectory, name), { recursive: true, force: true });
   }

@@ -4,7 +4,9 @@
 // 1. A snapshot is open only inside `iterator`, and is counted in memory that all threads share.
 // 2. Batches and flushes take turns, and a turn starts only while no snapshot is open.
 // 3. LevelDB moves a batch from its memtable to a table only in a later turn.
+import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
+import { join } from "node:path";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 import { Level } from "level";
 import { MAX_KEY_BYTES } from "../kv-store.ts";
@@ -77,6 +79,7 @@ export class LevelDatabase implements IteratorSource {
    * @throws StateDamageError; Error when another process uses the directory, or the binding is unsuitable
    */
   static async open(options: DatabaseOptions, snapshots: SharedArrayBuffer): Promise<LevelDatabase> {
+    await requireCurrent(options.directory);
     const binding = new Level(options.directory, {
       keyEncoding: "utf8",
       valueEncoding: "view",
@@ -198,6 +201,26 @@ export class LevelDatabase implements IteratorSource {
     const names = await readdir(this.#binding.location).catch((): string[] => []);
     return Math.max(0, ...names.filter((name) => /^\d+\.log$/.test(name)).map(parseFloat));
   }
+}
+
+/** Without the file that names its manifest, LevelDB would start a new database and delete all tables. */
+async function requireCurrent(directory: string): Promise<void> {
+  const names = await readdir(directory).catch((): string[] => []);
+  if (names.some((name) => /^\d+\.(ldb|log)$/.test(name)) && !existsSync(join(directory, "CURRENT")))
+    throw new StateDamageError(`${directory} cannot be opened: CURRENT is missing`);
+}
+
+/** Reads no data: with these options, LevelDB gives up right after locking. @throws Error if it is in use */
+export async function requireUnlocked(directory: string): Promise<void> {
+  if (!existsSync(directory)) return;
+  await new Level(directory, { createIfMissing: false, errorIfExists: true }).open().catch((error: Error) => {
+    if (Object(error.cause).code === "LEVEL_LOCKED") throw openError(directory, error);
+  });
+}
+
+/** Lists all readable tables in a new manifest. Afterward, only iterators return the newest versions. */
+export function rebuildManifest(directory: string): Promise<void> {
+  return (Level as unknown as { repair(directory: string): Promise<void> }).repair(directory);
 }
 
 /** Records when the snapshot's native handle is passed to an iterator, and when it is released. */

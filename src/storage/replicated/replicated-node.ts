@@ -62,6 +62,7 @@ class StatusPublisher {
     this.#status.set("versionOffset", machine.versionAt(0));
     this.#status.set("restoredAt", machine.restoredAt);
     this.#status.set("expiring", machine.applied.expiring);
+    this.#status.set("replaying", Number(machine.isReplaying));
     this.#status.set("appliedIndex", machine.position);
     this.#status.set("applying", 0);
   }

@@ -14,6 +14,8 @@ const CELLS = [
   "appliedIndex",
   /** 1: a batch is being written, so readers may already see entries after `appliedIndex`. */
   "applying",
+  /** 1: a replay is writing old values again, so the state does not match its hash. */
+  "replaying",
   "commitIndex",
   "term",
   /** Raft id of the leader; 0: none known. */

@@ -120,3 +120,25 @@ test("if all nodes are damaged, nothing is deleted, and the advised command reco
   (await client.get("/v1/app/victim")).expect(isDropped ? 404 : 200);
   (await client.get("/v1/sys/storage/raft/snapshot")).expect(200);
 });
+
+test("a damaged sole voter serves until its non-voter returns, and then repairs itself", async () => {
+  await using pair = await startCluster({
+    nodes: 2,
+    voters: 1,
+    storageOf: (name) => (name === "node2" ? "retry_join_as_non_voter = true" : ""),
+  });
+  const [voter, other] = [pair.node(0), pair.node(1)];
+  const client = pair.root(voter);
+  (await client.put("/v1/sys/mounts/app", { type: "kv" })).expect(204);
+  (await client.put("/v1/app/victim", secret)).expect(204);
+  await other.end("SIGTERM");
+  // A shutdown writes the secret to a table.
+  await whileStopped(() => {})(voter);
+  await pair.leader();
+  corrupt(voter);
+  await until("the report", () => voter.output.includes("no other member can repair it"));
+  (await client.put("/v1/app/later", { text: "kept" })).expect(204);
+  await other.start();
+  await until("the secret", async () => (await client.get("/v1/app/victim")).status === 200, WAIT_MS);
+  assert.equal((await client.get("/v1/app/later")).expect(200).data.text, "kept");
+});

@@ -1,8 +1,10 @@
 // Bytes flipped, cut and moved below a node.
+
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { StoppedNode } from "#apps/maintenance/recovery/stopped-node.ts";
 import { DamageLog } from "#test/durability/damage/damage-log.ts";
 import { DamageState } from "#test/durability/damage/damage-state.ts";
 import { DamagedNode, damageKey, type Verdict } from "#test/durability/damage/damaged-node.ts";
@@ -87,6 +89,20 @@ test("after an unclean stop a flipped bit in a table of the state is found, and 
     /the state store is damaged: \S+\.ldb at offset \d+: .*; first copy this node's data/,
   );
 });
+
+const salvaged: [string, (dataDirectory: string) => unknown][] = [
+  ["a changed record", flipLast],
+  ["a lost CURRENT file", (dataDirectory) => rmSync(join(dataDirectory, "state/CURRENT"))],
+];
+for (const [what, damage] of salvaged)
+  test(`a sole voter with ${what} is salvaged without a loss`, async () => {
+    const verdict = await node.evaluate("killed", async (dataDirectory) => {
+      await damage(dataDirectory);
+      await using stopped = await StoppedNode.open(dataDirectory, { allowsDamage: true });
+      assert.equal((await stopped.salvage()).isComplete, true);
+    });
+    assert.equal(verdict.kind, "harmless");
+  });
 
 const segmentDamage: [string, (log: DamageLog) => void][] = [
   ["a flipped bit in an acknowledged record", (log) => log.flip(log.firstGroupAt + 60)],

@@ -12,17 +12,17 @@ import { NodeDisk } from "#storage/disk/node-disk.ts";
 import {
   adoptStateDirectory,
   keepDamagedState,
-  newStateDirectory,
+  requireNamedState,
   stateDirectory,
 } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { StateMark } from "#storage/level/open-level.ts";
-import { requireNoRepair } from "#storage/level/repair-lock.ts";
-import { writeSecondState } from "#storage/level/second-state.ts";
+import { requireNoRepair, takeRepairLock } from "#storage/level/repair-lock.ts";
 import { DEFAULT_LOG_LIMITS } from "#storage/log/log-limits.ts";
 import { SegmentedLog } from "#storage/log/segmented-log.ts";
 import { ReaderLogPort } from "#storage/raft/reader-log-port.ts";
 import { openState } from "#storage/raft/recovery/open-state.ts";
+import { decodeNodeMark } from "#storage/raft/recovery/recovery-marks.ts";
 import { membershipAtEnd, workToSoleVoter } from "#storage/raft/recovery/sole-voter.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 
@@ -36,7 +36,9 @@ const OF_VAULT = ["vault.db", "core/_keyring"];
 interface OpenedParts {
   readonly directory: string;
   readonly file: NodeFile;
-  readonly store: LevelStore;
+  /** `undefined`: it may be too damaged to open. */
+  readonly store: LevelStore | undefined;
+  readonly lock: AsyncDisposable;
   readonly log: SegmentedLog;
   readonly membership: Membership;
 }
@@ -49,7 +51,7 @@ export class StoppedNode implements AsyncDisposable {
   }
 
   /** @throws Error when the directory holds no node's data, it is damaged, or the node's process runs */
-  static async open(directory: string): Promise<StoppedNode> {
+  static async open(directory: string, { allowsDamage = false } = {}): Promise<StoppedNode> {
     const isThere = (name: string): boolean => existsSync(join(directory, name));
     if (!isThere("node.json"))
       throw new Error(
@@ -59,21 +61,25 @@ export class StoppedNode implements AsyncDisposable {
       );
     const disk = new NodeDisk();
     await requireNoRepair(directory);
+    requireNamedState(directory);
     // LevelDB's lock fails if the node runs, and keeps the node from starting meanwhile.
-    const store = await LevelStore.open({
-      directory: stateDirectory(directory),
-      cacheBytes: CACHE_BYTES,
-      mustExist: true,
-    });
+    const store = allowsDamage
+      ? undefined
+      : await LevelStore.open({
+          directory: stateDirectory(directory),
+          cacheBytes: CACHE_BYTES,
+          mustExist: true,
+        });
+    const lock = store ?? (await takeRepairLock(directory));
     let log: SegmentedLog | undefined;
     try {
       log = SegmentedLog.open({ disk, directory: join(directory, "log"), whenAbsent: "refuse" });
       const membership = await readMembership(log, store);
       const file = NodeFile.open(disk, directory, { nodeId: undefined, random: secureRandom });
-      return new StoppedNode({ directory, file, store, log, membership });
+      return new StoppedNode({ directory, file, store, lock, log, membership });
     } catch (error) {
       log?.close();
-      await store.close();
+      await lock[Symbol.asyncDispose]();
       throw error;
     }
   }
@@ -94,6 +100,7 @@ export class StoppedNode implements AsyncDisposable {
    */
   async copyTo(target: LevelStore): Promise<StateMachine> {
     const { store, log } = this.#parts;
+    assert(store !== undefined, "a damaged state is not copied");
     await using records = store.freeze();
     for await (const page of records.pages())
       await target.write(page.map(([key, value]) => ({ key, value })));
@@ -107,20 +114,20 @@ export class StoppedNode implements AsyncDisposable {
 
   /** The node has found damage in its state. */
   get isDamaged(): boolean {
-    return new StateMark(new NodeDisk(), this.#parts.store.directory, "DAMAGED").isSet;
+    return new StateMark(new NodeDisk(), stateDirectory(this.#parts.directory), "DAMAGED").isSet;
   }
 
   /**
-   * Replaces the state with what can be read of it, and keeps the original. Only for a sole member, since
-   * the result may differ from the state of other nodes.
+   * Replaces the state with what can be read of it, and keeps the original. The node becomes the sole member
+   * first, since the result may differ from the state of other nodes.
    */
   async salvage(): Promise<Salvage> {
-    const { directory, store, log } = this.#parts;
-    const next = newStateDirectory(directory);
-    const salvage = await writeSecondState(next, (target) => salvageState(store, portOf(log), target));
-    adoptStateDirectory(directory, next);
-    await store.close();
-    await keepDamagedState(directory, store.directory);
+    const { directory, log } = this.#parts;
+    const damaged = stateDirectory(directory);
+    const salvage = await salvageState(directory, portOf(log));
+    this.becomeSoleMember();
+    adoptStateDirectory(directory, salvage.directory);
+    await keepDamagedState(directory, damaged);
     return salvage;
   }
 
@@ -144,16 +151,18 @@ export class StoppedNode implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#parts.log.close();
-    await this.#parts.store.close();
+    await this.#parts.lock[Symbol.asyncDispose]();
   }
 }
 
 /** Includes changes of entries that were never committed. */
-async function readMembership(log: SegmentedLog, store: LevelStore): Promise<Membership> {
+async function readMembership(log: SegmentedLog, store: LevelStore | undefined): Promise<Membership> {
   const port = portOf(log);
-  const start = await openState({ log: port, store, beginWith: undefined });
-  const membership = membershipAtEnd(port, start.membership);
-  if (membership.voters.length === 0) throw new Error("it has not received its cluster's data yet");
+  const start = store
+    ? await openState({ log: port, store, beginWith: undefined })
+    : port.mark && decodeNodeMark(port.mark.data);
+  const membership = start && membershipAtEnd(port, start.membership);
+  if (!membership?.voters.length) throw new Error("it has not received its cluster's data yet");
   return membership;
 }
 

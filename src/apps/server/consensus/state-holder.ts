@@ -12,6 +12,7 @@ import {
   adoptStateDirectory,
   keepDamagedState,
   removeOtherStates,
+  requireNamedState,
   stateDirectory,
 } from "#storage/disk/state-directory.ts";
 import { LevelStore, type StoreMemory } from "#storage/level/level-store.ts";
@@ -75,6 +76,7 @@ export class StateHolder {
     const check = wasDamaged ? undefined : TableCheck.begin(DISK, directory);
     const tables = hasPeers && check ? strictly(check) : check;
     try {
+      requireNamedState(dataDirectory);
       const hasUnchecked = hasPeers && tables !== undefined && !checkSome(tables);
       const isSuspect = hasUnchecked || mayHaveSplitKeys(DISK, directory);
       const store = await (hasPeers && wasDamaged ? openVerified : openWithRoom)(options);

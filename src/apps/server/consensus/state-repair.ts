@@ -43,6 +43,8 @@ const MAX_RETRY_MS = 30_000;
 export class StateRepair {
   readonly #options: StateRepairOptions;
   #phase: "idle" | "repairing" | "closed" = "idle";
+  /** The reason of a report that has not led to a repair. */
+  #deferred: string | undefined;
   #credentials: NodeCredentials | undefined;
   #pulls: StatePulls | undefined;
 
@@ -54,8 +56,14 @@ export class StateRepair {
     return this.#phase === "repairing";
   }
 
-  /** Call when the members or their addresses have changed. */
-  rememberPeers(): void {
+  /** Call when the members, their addresses or their connections have changed. */
+  membersChanged(): void {
+    this.#rememberPeers();
+    if (this.#deferred !== undefined && this.#options.status.get("stateDamaged") === 1)
+      this.reported(this.#deferred);
+  }
+
+  #rememberPeers(): void {
     const { dataDirectory, record, cluster, logger } = this.#options;
     const { members } = cluster.view;
     const membership = cluster.membershipAt(cluster.membersIndex);
@@ -93,11 +101,15 @@ export class StateRepair {
     return true;
   }
 
-  /** A check or a request has found damage. Without a peer, the node keeps serving what is left. */
+  /** A check or a request has found damage. A sole voter serves what is left until it reaches a peer. */
   reported(reason: string): void {
-    const { status, logger } = this.#options;
+    const { status, cluster, logger } = this.#options;
     if (this.#phase !== "idle") return;
-    if (this.#canRepair(new StateDamageError(reason))) this.#begin(reason, () => this.#handOver());
+    this.#deferred = reason;
+    const connected = cluster.view.members.filter(({ isConnected }) => isConnected);
+    const isAlone = status.get("votersBeside") === 0 && connected.length <= 1;
+    if (!isAlone && this.#canRepair(new StateDamageError(reason)))
+      this.#begin(reason, () => this.#handOver());
     else if (status.get("stateDamaged") === 0) {
       status.set("stateDamaged", 1);
       logger.error(`the state is damaged, and no other member can repair it: ${WITHOUT_SOURCE}`, { reason });

@@ -1,5 +1,6 @@
 // Connects a request thread to the consensus thread and to other members: follows the membership, accepts
 // members' calls on a port that all request threads share, and sends and fetches whole states.
+
 import type { MessagePort } from "node:worker_threads";
 import { restoreState } from "#backup/restore-state.ts";
 import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
@@ -15,6 +16,7 @@ import { newStateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
 import type { ReplaceableStore } from "#storage/replaceable-store.ts";
+import { NodeStatus } from "#storage/shared/node-status.ts";
 import type { PeerMethods } from "../links/cluster-messages.ts";
 import { Rpc } from "../links/rpc.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
@@ -125,12 +127,15 @@ export class ClusterEndpoint {
   }
 
   #stateService(): StateService {
+    const status = new NodeStatus(this.#options.data.memory.status);
     return new StateService({
-      freeze: () =>
-        freezeState({
-          store: () => this.#options.store.current,
-          membershipAt: (index) => this.consensus.call("membershipAt", { index }),
-        }),
+      freeze: async () =>
+        status.get("replaying") === 1
+          ? undefined
+          : freezeState({
+              store: () => this.#options.store.current,
+              membershipAt: (index) => this.consensus.call("membershipAt", { index }),
+            }),
       isOurs: ({ clusterId, lineageId }) => {
         const ids = this.members.ids;
         return ids?.clusterId === clusterId && ids.lineageId === lineageId;

@@ -63,7 +63,7 @@ const CORRUPT: CheckedState = { records: 0, bytes: 0, damaged: [], isWhole: fals
 const PAGES: PageSize = { bytes: 512 * 1024, records: 1024 };
 /** The thread serves requests between the pages: 5 % of its time at most go into the check. */
 const PAUSE_FACTOR = 20;
-const REPAIR_POLL_MS = 100;
+const POLL_MS = 100;
 /** These differ from node to node. */
 const OWN_SETTINGS: ReadonlySet<string> = new Set([
   "api_addr",
@@ -166,12 +166,17 @@ export class NodeVerification {
     }
   }
 
+  async #waitWhile(cell: "repairsState" | "replaying"): Promise<void> {
+    const { status, pause } = this.#options.thread;
+    const { signal } = this.#closing;
+    while (status.get(cell) === 1 && !signal.aborted) await pause(POLL_MS, signal);
+  }
+
   /** Waits for a repair, which the check may have started. A new state gets a new check. */
   async #wasReplaced(checked: ClusterEndpoint["state"]): Promise<boolean> {
     const { thread, peers } = this.#options;
     const { signal } = this.#closing;
-    while (thread.status.get("repairsState") === 1 && !signal.aborted)
-      await thread.pause(REPAIR_POLL_MS, signal);
+    await this.#waitWhile("repairsState");
     if (peers.state === checked) return signal.aborted;
     this.#id = "";
     thread.cache.refresh();
@@ -236,6 +241,7 @@ export class NodeVerification {
       store.onDamage?.("LevelDB has split a key between two tables");
       return CORRUPT;
     }
+    await this.#waitWhile("replaying");
     if (signal.aborted) return undefined;
     const check = new StateCheck(thread.barrier, thread.store);
     await using state = store.freeze();

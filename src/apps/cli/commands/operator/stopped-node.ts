@@ -87,8 +87,8 @@ export const recover = defineCommand({
       `\n${name} in ${best.directory} becomes a single-node cluster. All other members are removed.\n`,
     );
     await requireTyped(call, `Type the node's name, ${name}, to confirm: `, best.node.record.nodeId, "name");
-    best.node.becomeSoleMember();
     if (allowsDamage) await salvage(call, best.node);
+    else best.node.becomeSoleMember();
     call.terminal.out(
       `${name} is a single-node cluster now: start it. Empty the data directories of all other nodes before they join it.\n`,
     );
@@ -98,7 +98,7 @@ export const recover = defineCommand({
 async function salvage({ terminal }: Call<FlagSet>, node: StoppedNode): Promise<void> {
   const { isComplete, dropped } = await node.salvage().catch((error: Error) => {
     throw new CliError(
-      `The state cannot be rebuilt (${error.message}): restore a snapshot instead`,
+      `The state cannot be rebuilt (${error.message}), and nothing was changed: use another node, or restore a snapshot`,
       1,
       error,
     );
@@ -130,11 +130,11 @@ async function openAll(call: Call<FlagSet>, nodes: AsyncDisposableStack): Promis
   return candidates;
 }
 
-async function openNode({ terminal }: Call<FlagSet>, directory: string): Promise<StoppedNode> {
+async function openNode({ terminal, flags }: Call<FlagSet>, directory: string): Promise<StoppedNode> {
   const { StoppedNode } = await import("#apps/maintenance/recovery/stopped-node.ts");
   using _progress = new Progress(terminal, () => `Reading ${directory}`);
   requireOwner(directory);
-  return await StoppedNode.open(directory);
+  return await StoppedNode.open(directory, { allowsDamage: flags["allow-damaged"] === true });
 }
 
 /** Files written by another user could not be read by the server. */

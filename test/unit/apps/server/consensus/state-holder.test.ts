@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { StateHolder } from "#apps/server/consensus/state-holder.ts";
+import { writePeers } from "#cluster/membership/peer-list.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { StateDamageError } from "#storage/storage-errors.ts";
 
@@ -62,4 +63,40 @@ test("a restore that fails on a damaged table names the table", async (t) => {
   const table = readdirSync(holder.directory).find((name) => name.endsWith(".ldb")) ?? assert.fail();
   writeFileSync(join(holder.directory, table), "damaged");
   await assert.rejects(holder.restore(Promise.reject(new Error("a stack"))), /is damaged: .*\.ldb/);
+});
+
+async function aStateWithTable(t: TestContext) {
+  const dataDirectory = mkdtempSync(join(tmpdir(), "coffer-state-holder-"));
+  t.after(() => rmSync(dataDirectory, { recursive: true }));
+  const open = () =>
+    StateHolder.open({ dataDirectory, memory, isCopy: false, notifyThreads: async () => {} });
+  const holder = await open();
+  await holder.store.write([{ key: "a", value: new Uint8Array(200) }]);
+  await holder.store.flush();
+  const tables = () =>
+    readdirSync(dataDirectory, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".ldb"));
+  return { dataDirectory, holder, open, tables };
+}
+
+const LOSSES = {
+  CURRENT: (directory: string) => rmSync(join(directory, "CURRENT")),
+  "state.json": (directory: string) => renameSync(directory, `${directory}-1`),
+};
+for (const [name, lose] of Object.entries(LOSSES))
+  test(`a start without ${name} deletes no table`, async (t) => {
+    const { holder, open, tables } = await aStateWithTable(t);
+    await holder.close();
+    lose(holder.directory);
+    for (const _start of [1, 2]) await assert.rejects(open(), { message: new RegExp(name) });
+    assert.equal(tables().length, 1);
+  });
+
+test("a damaged state that is in use is not repaired by a second server", async (t) => {
+  const { dataDirectory, holder, open, tables } = await aStateWithTable(t);
+  writePeers(dataDirectory, [{ nodeId: "b", incarnation: 2, clusterAddr: "", forwardingAddr: "", pins: [] }]);
+  writeFileSync(join(dataDirectory, tables()[0] ?? ""), "damaged", { flag: "r+" });
+  await assert.rejects(
+    open().finally(() => holder.close()),
+    /in use by another process/,
+  );
 });

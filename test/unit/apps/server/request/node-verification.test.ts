@@ -13,7 +13,12 @@ import { ELEMENT_BYTES, encodeStored } from "#storage/state/stored-value.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 
 /** Runs a check on a node whose role may change after it starts. */
-async function checksBuckets({ leadsAtStart = false, leadsAtEnd = false }): Promise<boolean> {
+async function checksBuckets({
+  leadsAtStart = false,
+  leadsAtEnd = false,
+  replayPolls = 0,
+  onDamage = (_isReplaying: boolean) => {},
+}): Promise<boolean> {
   using directory = mkdtempDisposableSync(join(tmpdir(), "coffer-verification-"));
   const dataDirectory = directory.path;
   await using store = await LevelStore.open({
@@ -22,10 +27,18 @@ async function checksBuckets({ leadsAtStart = false, leadsAtEnd = false }): Prom
     mustExist: false,
   });
   await store.write([
-    { key: APPLIED_STATE_KEY, value: encodeAppliedState(INITIAL_STATE) },
+    {
+      key: APPLIED_STATE_KEY,
+      value: encodeAppliedState({ ...INITIAL_STATE, setHash: new Uint8Array(ELEMENT_BYTES).fill(1) }),
+    },
     { key: "core/a", value: encodeStored(1, new Uint8Array(ELEMENT_BYTES), new Uint8Array(1)) },
   ]);
-  const status = { isOpenLeader: leadsAtStart, get: () => 0 };
+  let pauses = 0;
+  store.onDamage = () => onDamage(pauses < replayPolls);
+  const status = {
+    isOpenLeader: leadsAtStart,
+    get: (cell: string) => Number(cell === "replaying" && pauses < replayPolls),
+  };
   const listeners: ((key: string) => void)[] = [];
   const checked = Promise.withResolvers<boolean>();
   const thread = {
@@ -33,7 +46,7 @@ async function checksBuckets({ leadsAtStart = false, leadsAtEnd = false }): Prom
     logger: recordingLogger(),
     barrier: { isSealed: false },
     monotonicMs: () => 0,
-    pause: async () => {},
+    pause: async () => pauses++,
     cache: {
       read: () => ({ value: { id: "check", reports: {} } }),
       onChange: (_area: string, changed: (key: string) => void) => listeners.push(changed),
@@ -66,4 +79,10 @@ test("a node that is elected during a check also checks the buckets", async () =
 
 test("a standby does not check the buckets", async () => {
   assert.equal(await checksBuckets({}), false);
+});
+
+test("a state is compared with its hash only after the replay", async () => {
+  const reports: boolean[] = [];
+  await checksBuckets({ replayPolls: 100, onDamage: (isReplaying) => void reports.push(isReplaying) });
+  assert.deepEqual(reports, [false]);
 });
