@@ -3,7 +3,7 @@
 
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { mkdir, rename, rm, utimes } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { utf8 } from "#lib/base/bytes.ts";
 import { UnknownFormatError } from "#storage/entry-payload.ts";
 import { StateDamageError } from "../storage-errors.ts";
@@ -22,10 +22,10 @@ export function stateDirectory(dataDirectory: string): string {
 /** An empty state must not take the place of one whose pointer is lost. @throws StateDamageError */
 export function requireNamedState(dataDirectory: string): void {
   const directory = stateDirectory(dataDirectory);
-  const others = folders(dataDirectory);
-  if (others.length === 0 || existsSync(directory)) return;
+  const others = folders(dataDirectory).filter((name) => name !== basename(directory));
+  if (others.length === 0 || hasContent(directory)) return;
   const advice = `if ${POINTER} was lost, rename ${others.join(" or ")} to that name`;
-  throw new StateDamageError(`${directory} is missing`, advice);
+  throw new StateDamageError(`${directory} is missing or empty`, advice);
 }
 
 /** The path of a directory that does not exist yet. */
@@ -41,7 +41,7 @@ export function adoptStateDirectory(dataDirectory: string, directory: string): v
   const temporary = `${path}.new`;
   if (disk.exists(temporary)) disk.unlink(temporary);
   const file = disk.open(temporary, "create");
-  const folder = directory.slice(dataDirectory.length + 1);
+  const folder = basename(directory);
   file.write([utf8(`${JSON.stringify({ format: FORMAT, folder })}\n`)], 0);
   file.sync();
   file.close();
@@ -84,7 +84,7 @@ export function removeOtherStates(dataDirectory: string): void {
   ))
     rmSync(join(dataDirectory, name), { recursive: true, force: true });
   const inUse = nameInUse(dataDirectory);
-  if (!existsSync(join(dataDirectory, inUse))) return;
+  if (!hasContent(join(dataDirectory, inUse))) return;
   for (const name of folders(dataDirectory)) {
     if (name !== inUse) rmSync(join(dataDirectory, name), { recursive: true, force: true });
   }
@@ -99,7 +99,13 @@ function nameInUse(dataDirectory: string): string {
   if (!existsSync(path)) return FIRST;
   const { format, folder } = JSON.parse(readFileSync(path, "utf8")) as { format?: unknown; folder?: unknown };
   if (format !== FORMAT) throw new UnknownFormatError(path, Number(format));
-  if (typeof folder !== "string" || !FOLDER.test(folder))
-    throw new TypeError(`${path} does not name a state`);
-  return folder;
+  if (typeof folder === "string" && FOLDER.test(folder)) return folder;
+  // Up to 0.2.0, a data directory such as `./data` or `/data/` made the name lose its first letters.
+  const [name, other] = folders(dataDirectory).filter((one) => one !== FIRST && one.endsWith(String(folder)));
+  if (name === undefined || other !== undefined) throw new TypeError(`${path} does not name a state`);
+  return name;
+}
+
+function hasContent(directory: string): boolean {
+  return existsSync(directory) && readdirSync(directory).some((name) => /^(CURRENT|\d+\.ldb)$/.test(name));
 }

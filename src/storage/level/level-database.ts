@@ -79,7 +79,6 @@ export class LevelDatabase implements IteratorSource {
    * @throws StateDamageError; Error when another process uses the directory, or the binding is unsuitable
    */
   static async open(options: DatabaseOptions, snapshots: SharedArrayBuffer): Promise<LevelDatabase> {
-    await requireCurrent(options.directory);
     const binding = new Level(options.directory, {
       keyEncoding: "utf8",
       valueEncoding: "view",
@@ -204,7 +203,7 @@ export class LevelDatabase implements IteratorSource {
 }
 
 /** Without the file that names its manifest, LevelDB would start a new database and delete all tables. */
-async function requireCurrent(directory: string): Promise<void> {
+export async function requireCurrent(directory: string): Promise<void> {
   const names = await readdir(directory).catch((): string[] => []);
   if (names.some((name) => /^\d+\.(ldb|log)$/.test(name)) && !existsSync(join(directory, "CURRENT")))
     throw new StateDamageError(`${directory} cannot be opened: CURRENT is missing`);

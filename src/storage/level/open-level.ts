@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { Disk } from "../disk/disk.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
 import { LogBehindStateError, StateDamageError } from "../storage-errors.ts";
-import { isCorruption } from "./level-database.ts";
+import { isCorruption, requireCurrent } from "./level-database.ts";
 import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
 import { findSplitKeys, markUnsplit, mayHaveSplitKeys, rewriteKeys } from "./split-keys.ts";
 import { findTableDamage } from "./table-damage.ts";
@@ -43,6 +43,7 @@ export class StateMark {
  */
 export async function openChecked(disk: Disk, options: LevelStoreOptions): Promise<LevelStore> {
   const { directory } = options;
+  await requireCurrent(directory);
   const mark = new StateMark(disk, directory, "UNCHECKED");
   const damage = mark.isSet ? findTableDamage(disk, directory) : undefined;
   if (damage !== undefined) throw new StateDamageError(damage);

@@ -2,7 +2,7 @@
 
 import { cp, rm } from "node:fs/promises";
 import { newStateDirectory, stateDirectory } from "#storage/disk/state-directory.ts";
-import { EXPIRY_PREFIX } from "#storage/key-areas.ts";
+import { clusterKey, EXPIRY_PREFIX } from "#storage/key-areas.ts";
 import { rebuildManifest } from "#storage/level/level-database.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { writeSecondState } from "#storage/level/second-state.ts";
@@ -55,6 +55,7 @@ async function rebuild(damaged: LevelStore, log: ReaderLogPort, target: LevelSto
     throw new Error("its position in the log is lost");
   machine.replayFrom(log.firstIndex - 1);
   await applyLog(machine, log, Math.max(machine.applied.index, log.mark?.index ?? 0));
+  if (!target.getRaw(clusterKey("core", "keyring"))) throw new Error("its keyring is lost");
   const hash = new SetHash();
   let expiring = 0;
   for await (const page of target.rawPages("", LAST_OWN_KEY))

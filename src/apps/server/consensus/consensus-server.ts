@@ -154,7 +154,7 @@ export class ConsensusServer {
       changed: (view) => {
         this.#status.set("siteRole", SITE_ROLES.indexOf(siteRoleOf(view.members, record.incarnation)));
         this.#threads.clusterChanged(view);
-        this.#repair?.membersChanged();
+        this.#repair?.rememberPeers();
       },
       removed: () => this.#threads.removed(),
       duplicate: (reason) => this.#threads.duplicate(reason),
@@ -245,7 +245,7 @@ export class ConsensusServer {
     const node = this.#makeNode(start);
     this.#node = node;
     this.#membersChanged(node.log.applied, start.membership);
-    this.#repair?.membersChanged();
+    this.#repair?.rememberPeers();
     this.#isHalted = isHalted;
     if (!isHalted) node.start();
     return start.isVerified;

@@ -43,8 +43,7 @@ const MAX_RETRY_MS = 30_000;
 export class StateRepair {
   readonly #options: StateRepairOptions;
   #phase: "idle" | "repairing" | "closed" = "idle";
-  /** The reason of a report that has not led to a repair. */
-  #deferred: string | undefined;
+  #reportAgain: NodeJS.Timeout | undefined;
   #credentials: NodeCredentials | undefined;
   #pulls: StatePulls | undefined;
 
@@ -56,14 +55,8 @@ export class StateRepair {
     return this.#phase === "repairing";
   }
 
-  /** Call when the members, their addresses or their connections have changed. */
-  membersChanged(): void {
-    this.#rememberPeers();
-    if (this.#deferred !== undefined && this.#options.status.get("stateDamaged") === 1)
-      this.reported(this.#deferred);
-  }
-
-  #rememberPeers(): void {
+  /** Call when the members or their addresses have changed. */
+  rememberPeers(): void {
     const { dataDirectory, record, cluster, logger } = this.#options;
     const { members } = cluster.view;
     const membership = cluster.membershipAt(cluster.membersIndex);
@@ -101,16 +94,19 @@ export class StateRepair {
     return true;
   }
 
-  /** A check or a request has found damage. A sole voter serves what is left until it reaches a peer. */
+  /** A check or a request has found damage. A sole voter serves what is left until a peer can help. */
   reported(reason: string): void {
-    const { status, cluster, logger } = this.#options;
+    const { status, logger } = this.#options;
+    clearTimeout(this.#reportAgain);
     if (this.#phase !== "idle") return;
-    this.#deferred = reason;
-    const connected = cluster.view.members.filter(({ isConnected }) => isConnected);
-    const isAlone = status.get("votersBeside") === 0 && connected.length <= 1;
-    if (!isAlone && this.#canRepair(new StateDamageError(reason)))
+    const mayStop = status.get("votersBeside") > 0 || this.#hasCurrentPeer();
+    if (mayStop && this.#canRepair(new StateDamageError(reason))) {
       this.#begin(reason, () => this.#handOver());
-    else if (status.get("stateDamaged") === 0) {
+      return;
+    }
+    const again = (): unknown => status.get("stateDamaged") === 1 && this.reported(reason);
+    this.#reportAgain = setTimeout(again, FIRST_RETRY_MS).unref();
+    if (status.get("stateDamaged") === 0) {
       status.set("stateDamaged", 1);
       logger.error(`the state is damaged, and no other member can repair it: ${WITHOUT_SOURCE}`, { reason });
     }
@@ -119,6 +115,15 @@ export class StateRepair {
   close(): void {
     this.#phase = "closed";
     this.#pulls?.cancel();
+  }
+
+  /** On a leader. A peer that needs this node's state cannot provide one. */
+  #hasCurrentPeer(): boolean {
+    const { source, cluster } = this.#options;
+    const least = Math.max(1, source.firstIndex - 1);
+    return source
+      .status()
+      .members.some(({ id, match }) => match >= least && cluster.network.view(id)?.isConnected);
   }
 
   #canRepair(error: unknown): error is StateDamageError {
