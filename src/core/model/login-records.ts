@@ -19,8 +19,8 @@ export interface AuthMounts {
 }
 
 export interface CurrentLogin {
-  /** The policies of the user's own record. They count without a valid token. */
-  readonly ofUser: readonly string[];
+  /** The policies of the user's or role's own record. They count without a valid token. */
+  readonly ofRecord: readonly string[];
   /** What the auth method would give this login now, with the groups that it last reported. */
   readonly policies: readonly string[];
   /** The policies of the external groups with those names, even of groups created after the login. */
@@ -204,15 +204,16 @@ export class LoginRecords {
     mount: MountEntry,
     record: DelegatorLogin["record"],
     groups: readonly string[],
-  ): Pick<CurrentLogin, "ofUser" | "policies"> | undefined {
-    if (!record) return { ofUser: [], policies: [] };
+  ): Pick<CurrentLogin, "ofRecord" | "policies"> | undefined {
+    if (!record) return { ofRecord: [], policies: [] };
     const { folder, name } = record;
     const views = viewsOfMount(transaction, storedAt(mount));
     const logins = this.#recordsAt(mount).find((one) => one.folder === folder);
     const own = logins?.policiesOf(logins.viewOf(views), name);
     const policiesWith = (names: readonly string[]) => logins?.policiesOfLogin?.(views, name, names) ?? own;
     const policies = policiesWith(groups);
-    return policies && { ofUser: (own && USERS.test(folder) && policiesWith([])) || [], policies };
+    const isFixed = own && !logins?.isDecidedAtLogin?.(logins.viewOf(views), name);
+    return policies && { ofRecord: (isFixed && policiesWith([])) || [], policies };
   }
 
   /** A batch token does not name its mount, but it is valid only while that mount serves its path. */

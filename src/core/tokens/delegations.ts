@@ -1,7 +1,7 @@
 // Decides what a delegation allows now. It allows nothing unless the delegator's login is still valid
-// (login-records.ts). The delegator then has the current policies of their entity, groups and user, and those
-// of their token while it is valid and the auth method still assigns them. Every policy that they have or had
-// can restrict the result.
+// (login-records.ts). The delegator then has the current policies of their entity, groups and user or role.
+// Policies that only their token has count while it is valid. Every policy that they have or had can restrict
+// the result.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Delegator, DelegatorToken } from "#sdk/logical/delegator.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
@@ -208,9 +208,11 @@ export class Delegations {
     const ofToken = isValid ? delegator.policies.filter(isKept) : [];
     const isUsable = (name: string) =>
       login ? login.isWhole : !delegator.token && delegator.policies.includes(name);
-    const ofUser = current.flatMap((one) => one.ofUser).filter(isUsable);
+    // A child token or a role tag may have left out some of the login's other policies.
+    const stillAssigned = ofLogin.filter((name) => delegator.policies.includes(name));
+    const ofRecord = [...current.flatMap((one) => one.ofRecord), ...stillAssigned].filter(isUsable);
     const ofIdentity = identity?.policies ?? [];
-    const names = withIdentityPolicies(ofToken, [...ofUser, ...inheritedPolicies(delegator, ofIdentity)]);
+    const names = withIdentityPolicies(ofToken, [...ofRecord, ...inheritedPolicies(delegator, ofIdentity)]);
     const acl = policies.aclFor(namespace, names, identity?.templates);
     const authPreconditions = [...policies.authPreconditions(), ...(identity?.authPreconditions ?? [])];
     if (delegator.policies.includes(ROOT_POLICY)) return { acl, names, authPreconditions };

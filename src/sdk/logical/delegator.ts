@@ -24,7 +24,7 @@ export interface Delegator {
   readonly limitedEntityId?: string;
   readonly namespace: string;
   readonly namespacePath: string;
-  /** The token's policies. Each counts only while the token or the user still has it. */
+  /** The token's policies. Each counts only while the token, user or role still has it. */
   readonly policies: readonly string[];
   /** As in the token. */
   readonly identityLimit?: readonly string[];
@@ -64,6 +64,6 @@ export interface DelegatorLogin {
   readonly aliasId?: string;
   /** The token's policies that count only while the auth method still gives them. */
   readonly policies: readonly string[];
-  /** The token has all of its user's policies, so the user's current ones count after the token is gone. */
+  /** The token has all policies of its user or role, whose current ones then count without the token. */
   readonly isWhole: boolean;
 }

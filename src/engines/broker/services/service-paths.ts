@@ -66,7 +66,7 @@ const HEADER_NAMES = /^[\w!#$%&'*+.^`|~-]+(?: *, *[\w!#$%&'*+.^`|~-]+)*$/;
 const COMMON_METHOD = /^(?:[/*]|(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) )/i;
 const NO_SOURCES: readonly string[] = ["cubbyhole", "identity", "system", "token"];
 const TOKEN_BOUND =
-  "The service stops working when your token expires or is revoked. To avoid this, write it as a user whose entity or group may read the source";
+  "The service stops working when your token expires or is revoked. To avoid this, write it with the token of a login, such as AppRole or userpass";
 
 const ANYWHERE_IN_PATH =
   "Applications can put the credential anywhere in a path, where the API might store it. To prevent this, set place_format to a path prefix such as /hooks/{credential}/";

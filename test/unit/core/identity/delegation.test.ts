@@ -105,6 +105,12 @@ const SOURCES: Readonly<Record<string, Source>> = {
         await remove(ROLE)(company, delegator);
         await company.role("service");
       },
+      "the policy is removed after the logout": async (company, delegator) => {
+        await revoke(company, delegator);
+        await post(ROLE, { token_policies: "gives" })(company, delegator);
+      },
+    },
+    survives: {
       "the token is revoked": revoke,
       "the token expires": expire,
     },
@@ -114,8 +120,8 @@ const SOURCES: Readonly<Record<string, Source>> = {
     stops: {
       "the policy is removed": post(ROLE, { token_policies: "gives" }),
       "the auth method is disabled": disable("auth/apps/"),
-      "the token expires": expire,
     },
+    survives: { "the token expires": expire },
   },
   "narrowed child token": {
     delegator: async ({ user, child }) =>
@@ -175,9 +181,9 @@ test("a giver's deny rule applies below a wildcard, even if they may write polic
 });
 
 test("a service that depends on its author's token is written with a warning", async () => {
-  const { user, role, writeService } = await aCompany();
-  assert.match((await writeService(await role("service"))).warnings.join(), /when your token expires/);
-  assert.equal((await writeService(await user("mona", "gives,finance"))).status, 204);
+  const { core, role, writeService } = await aCompany();
+  assert.match((await writeService(core.rootToken)).warnings.join(), /when your token expires/);
+  assert.equal((await writeService(await role("service"))).status, 204);
 });
 
 test("granted access cannot become the source of a service", async () => {
@@ -232,6 +238,17 @@ describe("records of version 0.1.0", () => {
         await step(company, delegator);
         assert.equal(await works(), false);
       });
+
+    test(`a ${kind} works while the AppRole has the policy`, async () => {
+      const company = await aCompany();
+      const token = await company.role("service");
+      const works = await company[kind](token);
+      await downgrade(company);
+      await revoke(company, token);
+      assert.equal(await works(), true);
+      await done(company.core.post(ROLE, { token_policies: "gives" }));
+      assert.equal(await works(), false);
+    });
 
     test(`a ${kind} works while the user has the policy`, async () => {
       const company = await aCompany();

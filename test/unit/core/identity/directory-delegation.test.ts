@@ -78,9 +78,11 @@ test("a service stops 30 days after its author's last login, until the next one"
   assert.equal(await status(), 200);
 });
 
-test("a group's policy counts only while the token is valid", async () => {
-  const { core, status } = await aService("teams/ops");
+test("a group's policy outlives the token, until a login shows that the author left", async () => {
+  const { core, logIn, status } = await aService("teams/ops");
   core.clock.advanceSeconds(3600);
+  assert.equal(await status(), 200);
+  await logIn("ghp_moved");
   assert.equal(await status(), 403);
 });
 

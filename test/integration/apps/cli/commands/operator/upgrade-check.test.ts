@@ -59,3 +59,29 @@ test("the command asks a cluster of a release that did not tell its formats yet"
   assert.match(stdout, /clients wait while the only member restarts/);
   assert.equal(code, 2);
 });
+
+test("the command names the grants and broker services of 0.1.0 that may stop", async () => {
+  const grant = { state: "granted", expire_time: "2030-01-01T00:00:00Z", decided_by: "ci-jwt-ann" };
+  const responses: Record<string, object> = {
+    "sys/storage/raft/autopilot/state": { servers: { n1: { name: "n1", version: "0.1.0", healthy: true } } },
+    "sys/auth": { "ci/": { type: "approle" }, "ci/jwt/": { type: "jwt" } },
+    "identity/access/request": {
+      key_info: { a: grant, b: { ...grant, decided_by: "ci" }, c: { ...grant, state: "ended" } },
+    },
+    "sys/namespaces": { keys: ["team/"] },
+    "team/sys/mounts": { "apis/": { type: "broker" } },
+    "team/apis/services": { keys: ["shop"] },
+    "team/apis/services/shop": { author: "root" },
+  };
+  await using vault = await FakeVault.start(({ url }) => {
+    const data = responses[url.replace(/^\/v1\/|\/?\?.*/g, "")];
+    return data ? { json: { data } } : { status: 403, json: { errors: ["permission denied"] } };
+  });
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
+  const { stdout } = await runCommand("operator upgrade-check", { environment });
+  assert.deepEqual(stdout.match(/\S+(?=: may stop)/g), [
+    "identity/access/request/a",
+    "team/apis/services/shop",
+  ]);
+  assert.match(stdout, /sys\/mounts: cannot read it/);
+});
