@@ -29,7 +29,7 @@ export function roleOf(column: string): Role | undefined {
   return ROLES.get(normalized(column));
 }
 
-function isNameColumn(column: string): boolean {
+export function isNameColumn(column: string): boolean {
   return NAME_COLUMN.test(normalized(column));
 }
 
@@ -76,7 +76,7 @@ export function firstColumnOf(header: readonly string[]): FirstColumn | undefine
   // Next to `Secret` or `Name`, a `Key` may be an API key.
   if (first === "key" || first === "secret")
     return hasValues && !others.some(isTitleColumn) ? "names" : undefined;
-  if (mayHoldSecrets(first)) return hasValues ? undefined : "values";
+  if (mayHoldSecrets(first)) return hasValues && !ADDRESS.test(first) ? undefined : "values";
   if (others.some(isTitleColumn)) return "values";
   const isSecret = (one: string) => SENSITIVE.test(one) && !ADDRESS.test(one) && !DESCRIPTIVE.test(one);
   return others.some(isSecret) ? "names" : undefined;
@@ -86,7 +86,7 @@ export function isTitleColumn(column: string): boolean {
   return /^(name|title)$/.test(normalized(column));
 }
 
-function mayHoldSecrets(column: string): boolean {
+export function mayHoldSecrets(column: string): boolean {
   return isSensitiveColumn(column) || ADDRESS.test(normalized(column));
 }
 
@@ -108,7 +108,7 @@ export function isHeaderOfPairs(name: string, value: string): boolean {
 export const COLUMN_TITLE = /^\p{L}(?:[\p{L}\p{M} _()/.?#:'-]|(?<= )\d)*$/u;
 
 /** Such as `S3_KEY` or `db_password`. */
-function isVariableName(cell: string): boolean {
+export function isVariableName(cell: string): boolean {
   return /^[A-Z][A-Z\d]*_[A-Z_]+$/.test(cell) || (/^[a-z]+[_.][a-z_.]+$/i.test(cell) && isSecretLabel(cell));
 }
 

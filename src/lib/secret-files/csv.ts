@@ -8,12 +8,16 @@ export interface Row {
   readonly isPadded: boolean;
   /** Whether a cell has an opening or closing quote that does not enclose it. It is read as unquoted. */
   readonly isMisquoted: boolean;
+  /** Whether every cell is quoted, so that none can be a part of another. */
+  readonly isQuoted: boolean;
 }
 
 export interface Dialect {
   readonly delimiter: string;
   /** KeePass 2 writes `\"` and `\\` in place of `""` and `\`. */
   readonly usesBackslashes: boolean;
+  /** Whether spaces between a delimiter and an unquoted cell are dropped. */
+  readonly isPadded?: boolean;
 }
 
 interface Cell {
@@ -31,6 +35,7 @@ export function* csvRows(text: string, dialect: Dialect): Generator<Row> {
     const cells: string[] = [];
     let isPadded = false;
     let isMisquoted = false;
+    let isQuoted = true;
     for (;;) {
       checkLimit(++count, LIMITS.values);
       const quoted = quotedAt(text, at, dialect);
@@ -38,13 +43,14 @@ export function* csvRows(text: string, dialect: Dialect): Generator<Row> {
       isPadded ||= !quoted && cells.length > 0 && value.startsWith(" ");
       isMisquoted ||= !quoted && (/^ *"/.test(value) || (mayBeOpen && value.endsWith('"')));
       if (quoted) mayBeOpen = value.endsWith("\\");
+      isQuoted &&= quoted !== undefined;
       cells.push(value);
       at = end;
       if (!text.startsWith(dialect.delimiter, at)) break;
       at += dialect.delimiter.length;
     }
     at += text.startsWith("\r\n", at) ? 2 : 1;
-    if (cells.some((cell) => cell.trim() !== "")) yield { line, cells, isPadded, isMisquoted };
+    if (cells.some((cell) => cell.trim() !== "")) yield { line, cells, isPadded, isMisquoted, isQuoted };
     line += text.slice(start, at).split("\n").length - 1;
   }
 }
@@ -58,7 +64,8 @@ function endsCell(text: string, at: number, { delimiter }: Dialect): boolean {
 function plainAt(text: string, start: number, dialect: Dialect): Cell {
   let end = start;
   while (!endsCell(text, end, dialect)) end++;
-  return { value: text.slice(start, end), end };
+  const value = text.slice(start, end);
+  return { value: dialect.isPadded ? value.replace(/^ +/, "") : value, end };
 }
 
 /** @returns undefined unless quotes enclose the whole cell */

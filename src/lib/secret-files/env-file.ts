@@ -9,7 +9,7 @@ export interface EnvFile {
   readonly ignored: readonly number[];
   /** Lines whose value is replaced by a later line. */
   readonly replaced: readonly number[];
-  /** Lines that dotenv libraries and shells read differently. They yield no value. */
+  /** Lines whose value has no clear end or meaning. They yield no value. */
   readonly unclear: readonly number[];
   /** Lines whose unquoted value is followed by a comment, which may have been meant as part of it. */
   readonly commented: readonly number[];
@@ -17,6 +17,8 @@ export interface EnvFile {
   readonly escaped: readonly number[];
   /** Lines whose unquoted value loses outer non-ASCII whitespace, such as U+00A0, which a shell keeps. */
   readonly trimmed: readonly number[];
+  /** Lines that a shell would run or split, while dotenv libraries read them as text. */
+  readonly shell: readonly number[];
 }
 
 interface Value {
@@ -27,6 +29,7 @@ interface Value {
   readonly isCommented?: boolean;
   readonly isEscaped?: boolean;
   readonly isTrimmed?: boolean;
+  readonly isShell?: boolean;
 }
 
 export const ASSIGNMENT = /^\s*(?:export\s+)?([\w.-]+)\s*=/;
@@ -39,12 +42,6 @@ const SHELL_SYNTAX = /[\s;\\'"]/;
  * starts a value whose next lines could be taken for assignments.
  */
 const OPEN_VALUE = /^[^=]*=\s*(?:"[^"]*|'[^']*)$|^\s*[\w.-]+<<|^\s*read\s[^<]*<</;
-const QUOTES = ['"', "'"] as const;
-const BRACKETS = [
-  ["{", "}"],
-  ["[", "]"],
-  ["(", ")"],
-] as const;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 
 /**
@@ -58,6 +55,7 @@ export function scanEnv(source: string, escapes = false): EnvFile {
   const found = new Map<string, { value: string; line: number }>();
   const [ignored, replaced, unclear]: [number[], number[], number[]] = [[], [], []];
   const [commented, escaped, trimmed]: [number[], number[], number[]] = [[], [], []];
+  const shell: number[] = [];
   const assign = (name: string, value: Value, line: number): void => {
     checkLimit(name.length, LIMITS.path);
     const earlier = found.get(name);
@@ -67,6 +65,7 @@ export function scanEnv(source: string, escapes = false): EnvFile {
     if (value.isCommented) commented.push(line);
     if (value.isEscaped) escaped.push(line);
     if (value.isTrimmed) trimmed.push(line);
+    if (value.isShell) shell.push(line);
   };
   let previous = "";
   for (let at = 0, line = 1; at < text.length; ) {
@@ -86,7 +85,7 @@ export function scanEnv(source: string, escapes = false): EnvFile {
     [previous, at] = [content, end + 1];
   }
   const values = Object.fromEntries([...found].map(([name, { value }]) => [name, value]));
-  return { values, ignored, replaced, unclear, commented, escaped, trimmed };
+  return { values, ignored, replaced, unclear, commented, escaped, trimmed, shell };
 }
 
 function endOfLine(text: string, from: number): number {
@@ -110,40 +109,29 @@ function valueAt(text: string, from: number, head: string, escapes: boolean): Va
   const end = endOfLine(text, from);
   const rest = text.slice(from, end);
   const start = end - rest.trimStart().length;
+  if (text[start] === "`") return { ...quotedAt(text, start, false), isShell: true };
   if (text[start] === '"' || text[start] === "'") {
     const [literal, decoded] = [quotedAt(text, start, false), quotedAt(text, start, true)];
     const isEscaped = decoded.text !== undefined && decoded.text !== literal.text;
     return { ...(escapes ? decoded : literal), isEscaped };
   }
-  // `NAME = #abc` is as likely a password as an empty value with a comment.
-  if (/^\s+#+[^\s#]/.test(rest)) return { text: undefined, end };
   const comment = rest.search(/\s#/);
   const written = comment < 0 ? rest : rest.slice(0, comment + 1);
   const value = (comment < 0 ? rest : rest.slice(0, comment)).trim();
-  // JavaScript trims U+FEFF as whitespace, while shells and other dotenv libraries keep it.
-  if (written.replace(value, "").includes("\ufeff")) return { text: undefined, end };
   const next = text.slice(end + 1, endOfLine(text, end + 1));
-  const isShellCode = EXPORT.test(head) ? SHELL_SYNTAX.test(value) : /; ?export /.test(value);
-  const isCut = comment >= 0 && isCutByComment(value, rest.slice(comment));
-  const needsQuotes = isShellCode || isCut || isUnclear(value, next) || isContinued(head, value, text, end);
-  const isCommented = comment >= 0 && value !== "";
+  const isShell = EXPORT.test(head) ? SHELL_SYNTAX.test(value) : /; ?export /.test(value);
+  const needsQuotes = isUnclear(value, next) || isContinued(head, value, text, end);
+  // `NAME= #abc` may be meant as a password.
+  const isCommented = comment >= 0 && (value !== "" || /^\s+#+[^\s#]/.test(rest));
   const isTrimmed = /\P{ASCII}/u.test(written.replace(value, ""));
-  return pemAt(text, start) ?? { text: needsQuotes ? undefined : value, end, isCommented, isTrimmed };
-}
-
-/** Whether the comment closes a quote or bracket that the value opens, as in `{"color": "a #fff"}`. */
-function isCutByComment(value: string, comment: string): boolean {
-  const unescapedValue = value.replace(/\\./g, "");
-  const count = (sign: string): number => unescapedValue.split(sign).length - 1;
   return (
-    QUOTES.some((quote) => count(quote) % 2 === 1 && comment.includes(quote)) ||
-    BRACKETS.some(([open, close]) => count(open) > count(close) && comment.includes(close))
+    pemAt(text, start) ?? { text: needsQuotes ? undefined : value, end, isCommented, isTrimmed, isShell }
   );
 }
 
 /** Whether an unquoted value has quotes that only some readers know, or is a wrapped key. */
 function isUnclear(value: string, nextLine: string): boolean {
-  if (/^(?:`|\$'|\$\(\s*cat\s*<<|<<-?["']?(?:[A-Z]+|eo[ft])["']?$)/.test(value)) return true;
+  if (/^(?:\$'|\$\(\s*cat\s*<<|<<-?["']?(?:[A-Z]+|eo[ft])["']?$)/.test(value)) return true;
   return isWrapped(value.slice(-40), nextLine.trim());
 }
 
@@ -209,7 +197,7 @@ function quotedAt(text: string, start: number, escapes: boolean): Value {
   while (close < text.length && text[close] !== quote) close += hasEscapes && text[close] === "\\" ? 2 : 1;
   if (close >= text.length) return { text: undefined, end: endOfLine(text, start) };
   const end = endOfLine(text, close);
-  if (!/^(?:\s*$|\s+#)/.test(text.slice(close + 1, end))) return { text: undefined, end };
+  if (!/^(?:\s*$|\s+#|# )/.test(text.slice(close + 1, end))) return { text: undefined, end };
   const inner = text.slice(start + 1, close);
   if (quote === '"') return { text: unescaped(inner, escapes), end };
   return { text: escapes ? inner.replace(/\\([\\'])/g, "$1") : inner, end };
@@ -233,7 +221,10 @@ function unescaped(inner: string, escapes: boolean): string | undefined {
     else hasLiteral = true;
     return ESCAPES[letter] ?? whole;
   });
-  return hasContinuation || isNetworkPath || (hasControl && hasLiteral) ? undefined : text;
+  if (hasContinuation) return undefined;
+  if (!isNetworkPath && !(hasControl && hasLiteral)) return text;
+  // Node's dotenv keeps such a path as written, unless it has one of these.
+  return /\\[nr"$`]/.test(inner) ? undefined : inner;
 }
 
 const PLAIN = /^[\w@%+:,./-]*$/;

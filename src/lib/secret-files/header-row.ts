@@ -1,107 +1,90 @@
-// Decides whether the first row of a table is a header. Column names are displayed and stored as key names,
-// so familiar cells are not enough: in `database,password,hunter2`, the third cell is a password.
-
+// The first row of a table is its header unless it clearly is data. Column names are displayed, so a row that
+// has both a label and something like a password stops the import.
 import {
   COLUMN_TITLE,
   isHeaderOfPairs,
   isKnownColumn,
+  isNameColumn,
   isPair,
-  isSecretColumn,
   isSecretLabel,
-  mayBeHeader,
-  normalized,
+  isVariableName,
+  mayHoldSecrets,
   productOf,
-  roleOf,
 } from "./columns.ts";
-import { LIMITS } from "./limits.ts";
 import { AmbiguousFile } from "./secret-file.ts";
 
 type Cells = readonly string[];
 
-/** Words of column names that have no special meaning for the import. */
-const COLUMN_WORDS = new Set(
-  `# 2fa access account added address admin answer api at auth by card category changed client code company
-  connection contact created customer date db department details dev development domain endpoint env
-  environment expiration expires expiry favorite field fields first full hint hostname id info instance ip
-  issuer label last license link location mfa modified name no number old on otp owner pass passphrase phone
-  pin platform prod production project provider purpose pw pwd qa question recovery region remarks role
-  rotated schema scope security ssh staging status string tag tags team tenant test type updated uri used
-  vendor version`.split(/\s+/),
-);
-
-/** No secret has such a name, so a row that starts with one is not data. */
-const FIRST_HEADING = /^(name|title|variable|setting|path)$/;
-const USER_COLUMN = /^(user|login|e-?mail)$/;
+/** Bounds the work of the patterns. */
+const MAX_JUDGED_LENGTH = 200;
+/** No row of data has as many labels. */
+const MANY_LABELS = 5;
+/** No secret has such a name. */
+const FIRST_HEADING = /^(?:name|title|variable|setting|path)$/i;
 
 /** @param below the following rows. @throws AmbiguousFile */
 export function hasHeader(row: Cells, below: readonly Cells[]): boolean {
-  const cells = row.slice(0, Math.max(2, row.findLastIndex((cell) => cell !== "") + 1));
-  const [name = "", value = ""] = cells;
-  if (cells.length === 2 ? isHeaderOfPairs(name, value) : isWideHeader(cells, below)) return true;
-  const names = below.map(([first = ""]) => first);
-  if (row.length === 2 && isPair(name, value, names)) return false;
-  throw new AmbiguousFile("header", [true, false]);
+  const cells = row
+    .slice(0, Math.max(2, row.findLastIndex((cell) => cell !== "") + 1))
+    .map((cell) => cell.trim().slice(0, MAX_JUDGED_LENGTH));
+  const verdict = cells.length === 2 ? isNarrowHeader(cells, below) : isWideHeader(cells, below);
+  if (verdict === undefined) throw new AmbiguousFile("header", [true, false]);
+  return verdict;
 }
 
-function isWideHeader(cells: Cells, below: readonly Cells[]): boolean {
-  if (!mayBeHeader(cells)) return false;
-  if (productOf(cells)) return true;
-  const hasFirstHeading = FIRST_HEADING.test(normalized(cells[0] ?? ""));
-  if (cells.some((cell) => !isKnownColumn(cell) && isLikePassword(cell))) return false;
-  if (cells.every(isFamiliar)) return hasFirstHeading || hasLogin(cells) || !repeatsLabel(cells, below);
-  return !repeatsLabel(cells, below) && areColumns(cells, hasFirstHeading);
+/** Such as a URL, an email address, `S3cr3t!`, `correct-horse-battery` or `kqPzWmxTr`. */
+export function looksLikeValue(cell: string): boolean {
+  const text = cell.slice(0, MAX_JUDGED_LENGTH);
+  if (/:\/\/|\w[@!$%^=~]|^\p{Ll}+(?:-\p{Ll}+){2,}$/u.test(text)) return true;
+  // Unlike `S3Bucket` or `ApiKeyId`.
+  const isRandom = (word: string) =>
+    /\d(?!\p{Lu}\p{Ll}{3,}$)\p{L}|(?:\p{Lu}\p{Ll}{1,2}){3}/u.test(word.replace(/Key|Url|Id$/g, " "));
+  return text.split(/[\s_./()-]/).some((word) => word.length > 6 && isRandom(word));
 }
 
-/** Whether the unfamiliar cells are column names too. */
-function areColumns(cells: Cells, hasFirstHeading: boolean): boolean {
-  // COLUMN_TITLE overflows the stack on a very long cell. The caller rejects a header that has one.
-  const unfamiliar = cells
-    .filter((cell) => !isFamiliar(cell))
-    .map((cell) => cell.trim().slice(0, LIMITS.column.max));
-  const known = cells.filter(isKnownColumn).length;
-  // Without a column for secrets, an unfamiliar cell may be one.
-  if (!hasFirstHeading && !cells.some(holdsSecrets)) return false;
-  const isCapitalized = cells.every((cell) => !/^\s*\p{Ll}/u.test(cell));
-  const followsLabel = cells.some((cell, at) => !isFamiliar(cell) && isSecretColumn(cells[at - 1] ?? ""));
-  if (followsLabel && !hasFirstHeading && !(hasLogin(cells) && isCapitalized)) return false;
-  // Exports have columns such as `username2` and `RfFieldsV2`.
-  if (known > 3 && cells.some((cell) => roleOf(cell) === "title" || roleOf(cell) === "url"))
-    return unfamiliar.every((cell) => COLUMN_TITLE.test(cell.replace(/\d$/, "")));
-  return unfamiliar.every((cell) => COLUMN_TITLE.test(cell)) && (hasFirstHeading || known > 2);
+function isLabel(cell: string): boolean {
+  return isKnownColumn(cell) || (isSecretLabel(cell) && !/\S\d+$/.test(cell));
 }
 
-function holdsSecrets(cell: string): boolean {
-  return (
-    isSecretColumn(cell) ||
-    /^(?:secret|key)$/.test(normalized(cell)) ||
-    (isFamiliar(cell) && isSecretLabel(cell))
+function isWideHeader(cells: Cells, below: readonly Cells[]): boolean | undefined {
+  const labels = cells.filter(isLabel).length;
+  if (productOf(cells) || labels >= MANY_LABELS) return true;
+  if (labelsNextCell(cells, below)) return undefined;
+  const [first = ""] = cells;
+  const hasValue = cells.some((cell) => !isKnownColumn(cell) && looksLikeValue(cell));
+  if (!hasValue && (FIRST_HEADING.test(first) || labels > 3)) return true;
+  const hasSecretLabel = cells.some((cell) => isLabel(cell) && isSecretLabel(cell));
+  const repeatsBelow = cells.some((cell, at) => cell !== "" && below.some((row) => row[at] === cell));
+  const isData = hasValue || hasNumberedWord(cells) || (labels < 2 && (repeatsBelow || below.length === 0));
+  if (!isData) return true;
+  return hasSecretLabel || labels > 2 || looksLikeValue(first) ? undefined : false;
+}
+
+/** Such as `hunter2` or `5432`, but not `S3`, `Account 2`, or `Phone1` next to `Phone2`. */
+function hasNumberedWord(cells: Cells): boolean {
+  const stems = Map.groupBy(new Set(cells), (cell) => cell.replace(/(?<=\D)\d$/, ""));
+  return [...stems.values()].some(
+    ([cell = "", other]) => other === undefined && /^\S*(?:\d\d|[^\s_]{4}\d)\S*$/.test(cell),
   );
 }
 
-/** A passphrase such as `correct-horse-battery`, or random letters such as `kqPzWmxTr`. */
-function isLikePassword(cell: string): boolean {
-  return /\p{L}[-.]\p{L}+[-.]\p{L}/u.test(cell) || (cell.match(/\p{Ll}\p{Lu}/gu) ?? []).length > 2;
-}
-
-/** Every word counts, since a passphrase may contain a familiar one. */
-function isFamiliar(cell: string): boolean {
-  const words = normalized(cell)
-    .replace(/ \d$/, "")
-    .split(/[\s_/().,-]+/);
-  return isKnownColumn(cell) || words.every((word) => !word || COLUMN_WORDS.has(word) || isKnownColumn(word));
-}
-
-/** Whether a column such as `Password` follows one such as `User`. */
-function hasLogin(cells: Cells): boolean {
-  const isUser = (cell: string) => roleOf(cell) === "username" || USER_COLUMN.test(normalized(cell));
-  return cells.some((cell, at) => at > 1 && isSecretColumn(cell) && isUser(cells[at - 1] ?? ""));
-}
-
 /** In rows such as `redis,password,…` and `redis,port,…`, a column labels the next one. */
-function repeatsLabel(cells: Cells, below: readonly Cells[]): boolean {
-  return cells.slice(0, -1).some((cell, at) => at > 0 && below.some((row) => areLabels(cell, row[at] ?? "")));
+function labelsNextCell(cells: Cells, below: readonly Cells[]): boolean {
+  return cells.slice(0, -1).some((_, at) => {
+    const column = [cells, ...below].map((row) => row[at] ?? "");
+    const isNextKnown = isKnownColumn(cells[at + 1] ?? "");
+    return at > 0 && below.length > 0 && !isNextKnown && column.every(isLabel) && column.some(isSecretLabel);
+  });
 }
 
-function areLabels(...cells: Cells): boolean {
-  return cells.every(isKnownColumn) && cells.some(isSecretColumn);
+/** Two columns are usually names and values, often without a header. */
+function isNarrowHeader([name = "", value = ""]: Cells, below: readonly Cells[]): boolean | undefined {
+  if (isHeaderOfPairs(name, value)) return true;
+  const names = below.map(([first = ""]) => first.slice(0, MAX_JUDGED_LENGTH));
+  if (isPair(name, value, names) || [name, ...names].every(isVariableName)) return false;
+  // Either reading could display a secret.
+  if (mayHoldSecrets(name) || isVariableName(value) || /[:|]/.test(name) || !COLUMN_TITLE.test(value))
+    return undefined;
+  const areCapitalized = [name, value].every((cell) => /^\P{Ll}/u.test(cell));
+  return isNameColumn(name) || areCapitalized || (isSecretLabel(value) && value !== "secret");
 }

@@ -4,7 +4,7 @@ import { isRecord, type Json } from "./json-parts.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
 import { UnreadableFile } from "./secret-file.ts";
 
-export function parseJson(text: string): Json {
+export function parseJson(text: string, onDuplicate: "reject" | "last value" = "reject"): Json {
   const duplicateLine = lineOfDuplicateKey(text);
   let data: unknown;
   try {
@@ -12,9 +12,39 @@ export function parseJson(text: string): Json {
   } catch (error) {
     throw new UnreadableFile("not valid", /\((line \d+ column \d+)\)$/.exec(String(error))?.[1]);
   }
-  if (duplicateLine !== undefined) throw new UnreadableFile("duplicate key", `line ${duplicateLine}`);
+  if (duplicateLine !== undefined && onDuplicate === "reject")
+    throw new UnreadableFile("duplicate key", `line ${duplicateLine}`);
   if (!isRecord(data)) throw new UnreadableFile("list");
   return data;
+}
+
+/** Blanks out comments and trailing commas, which .NET and VS Code allow. Positions stay the same. */
+export function withoutComments(text: string): string {
+  const parts: string[] = [];
+  let [copied, comma] = [0, -1];
+  // Single quotes and `#` are for `relaxedJsonAsYaml`.
+  const token = /\/\/[^\n]*|\/\*|'[^'\n]*'|#.*|\w+|\S/g;
+  for (let match = token.exec(text); match; match = token.exec(text)) {
+    const { 0: found, index: start } = match;
+    if (found === '"') token.lastIndex = closingQuote(text, start) + 1;
+    if (found === "/*") token.lastIndex = text.indexOf("*/", start + 2) + 2;
+    // The parser reports an unclosed comment.
+    if (token.lastIndex <= start + Number(found === "/*")) break;
+    if (found === "," || /^\/[/*]/.test(found)) {
+      const kept = found === "," ? found : text.slice(start, token.lastIndex).replace(/[^\n]+/g, blanks);
+      checkLimit(parts.push(text.slice(copied, start), kept) / 2, LIMITS.values);
+      copied = token.lastIndex;
+      if (found === ",") comma = parts.length - 1;
+      continue;
+    }
+    if (comma >= 0 && "}]".includes(found)) parts[comma] = " ";
+    comma = -1;
+  }
+  return parts.join("") + text.slice(copied);
+}
+
+function blanks(text: string): string {
+  return " ".repeat(text.length);
 }
 
 /** Checks the limits. @returns the line of the first duplicate key, of which `JSON.parse` drops one */
@@ -54,24 +84,19 @@ function unescapedKey(quoted: string): string {
 const RELAXED_TOKEN = /\s+|[{}[\]:,]|#.*|'[^'\\\n]*'|[\w.$+-]+(?=\s*(?:[:,}\]#]|$))/y;
 
 /**
- * Lets a YAML parser read JSON, also with trailing commas or unquoted keys. Rejects what it would misread:
- * `//` comments become part of keys and values, and `"C:\app"` has a YAML escape.
+ * Lets a YAML parser read JSON, also with comments or unquoted keys. Rejects what it would misread, such as
+ * the YAML escape in `"C:\app"`.
  * @returns the text with a space after the colon of each key, without which YAML continues an unquoted key
  * @throws UnreadableFile
  */
-export function relaxedJsonAsYaml(text: string): string {
+export function relaxedJsonAsYaml(source: string): string {
+  const text = withoutComments(source);
   const open: string[] = [];
   let [yaml, isKey] = ["", false];
   for (let at = 0; at < text.length; ) {
     const end = endOfToken(text, at);
-    if (end === undefined) {
-      const line = `line ${text.slice(0, at).split("\n").length}`;
-      const hasComment = /^[^\n"]*\/[/*]/.test(text.slice(at));
-      throw new UnreadableFile(
-        "not valid",
-        hasComment ? `${line} has a comment, which JSON does not allow` : line,
-      );
-    }
+    if (end === undefined)
+      throw new UnreadableFile("not valid", `line ${text.slice(0, at).split("\n").length}`);
     const token = text.slice(at, end);
     if (token === "{" || token === "[") open.push(token);
     else if (token === "}" || token === "]") open.pop();

@@ -9,6 +9,8 @@ const KEY_AND_SEPARATOR = /^(?:[^\s=:\\]|\\.)+[ \t\f]*[=:]/;
 const MALFORMED_ESCAPE = /\\u(?![\dA-Fa-f]{4})/;
 /** Java drops such a backslash, or reads a control character, as in `C:\temp`. */
 const DOUBTFUL_ESCAPE = /\\[^u:=#! ]/;
+/** Unlike a line of a key or certificate, this can be displayed. */
+const PLAIN_KEY = /^(?:[a-z]+|[A-Za-z]+(?:[._-][A-Za-z]+\d?)+)$/;
 /** Fits the longest key in `\uXXXX` escapes. A whole line could overflow the stack of the pattern. */
 const MAX_KEY_TEXT = 7 * LIMITS.path.max;
 
@@ -20,7 +22,9 @@ interface PropertiesFile {
   readonly replaced: readonly number[];
   /** Lines with a backslash that Java removes, but that may be meant as part of the value. */
   readonly escaped: readonly number[];
-  /** Lines that may be the rest of a multiline value. Rejected in secrets, whose keys are displayed. */
+  /** Lines whose value includes quotes, a comment or a trailing space, unlike in a `.env` file. */
+  readonly literal: readonly number[];
+  /** Lines that may be the rest of a multiline value. */
   readonly stray: readonly number[];
 }
 
@@ -29,18 +33,20 @@ export function scanProperties(text: string, kind: Content = "secrets"): Propert
   checkLines(text);
   const found = new Map<string, Pick<WrittenProperty, "value" | "comment" | "line">>();
   const [replaced, escaped, stray]: [number[], number[], number[]] = [[], [], []];
+  const literal: number[] = [];
   let previous = "";
   for (const property of readProperties(text)) {
     const { key, value, comment, line, content } = property;
     checkLimit(key.length, LIMITS.path);
     if (!KEY_AND_SEPARATOR.test(content.slice(0, MAX_KEY_TEXT)) || isBase64(previous, content.trim())) {
-      if (kind === "secrets")
+      if (kind === "secrets" && !PLAIN_KEY.test(key))
         throw new UnreadableFile("not valid", `line ${line} must have the form key=value`);
       stray.push(line);
     }
     if (MALFORMED_ESCAPE.test(content.replaceAll("\\\\", "  ")))
       throw new UnreadableFile("not valid", `line ${line} has \\u without four hexadecimal digits`);
-    if (hasDoubtfulBackslash(property, kind)) escaped.push(line);
+    if (hasDoubtfulBackslash(property)) escaped.push(line);
+    if (/^["']|\s#|\s$/.test(value)) literal.push(line);
     const earlier = found.get(key);
     if (earlier && earlier.value !== value) replaced.push(earlier.line);
     found.set(key, { value, comment, line });
@@ -50,12 +56,10 @@ export function scanProperties(text: string, kind: Content = "secrets"): Propert
   const comments = Object.fromEntries(
     [...found].flatMap(([key, { comment }]) => (comment ? [[key, comment]] : [])),
   );
-  return { values, comments, replaced, escaped, stray };
+  return { values, comments, replaced, escaped, literal, stray };
 }
 
-/** A password can contain any sequence, so in secrets even the escapes that Java writes are in doubt. */
-function hasDoubtfulBackslash({ lines, content }: WrittenProperty, kind: Content): boolean {
-  if (kind === "secrets") return lines.some((line) => line.includes("\\"));
+function hasDoubtfulBackslash({ lines, content }: WrittenProperty): boolean {
   // After a lone backslash, Java may read a comment where `readProperties` reads a key.
   if (lines[0]?.trim() === "\\") return true;
   // `dir=C:\` loses its backslash and takes in the next property.

@@ -6,8 +6,9 @@ import { decodeText, placeOfFault, withLineFeeds } from "#lib/base/text-file.ts"
 import { isBitwarden, readBitwarden } from "./bitwarden.ts";
 import { ASSIGNMENT, COMMENT_OR_EMPTY, isBase64, scanEnv } from "./env-file.ts";
 import { ENV_NAME, JSON_NAME, linesUnlikeEnv, PROPERTIES_NAME, TABLE_NAME, YAML_NAME } from "./file-names.ts";
+import { withFormerTitle } from "./former-paths.ts";
 import { FoundItems } from "./found-items.ts";
-import { parseJson } from "./json-file.ts";
+import { lineOfDuplicateKey, parseJson, withoutComments } from "./json-file.ts";
 import { isRecord, type Json } from "./json-parts.ts";
 import { readKeePass } from "./keepass.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
@@ -16,11 +17,11 @@ import { readOnePassword } from "./one-password.ts";
 import { scanProperties } from "./properties-file.ts";
 import {
   AmbiguousFile,
-  type LeftOut,
   type ReadOptions,
   type SecretFile,
   type TextFormat,
   UnreadableFile,
+  warningsAt,
 } from "./secret-file.ts";
 import { isSopsFile } from "./sops.ts";
 import { readTable } from "./table.ts";
@@ -55,7 +56,7 @@ export async function readSecretFile(given: Given): Promise<SecretFile> {
   // Text of any kind, in which no line is a setting.
   if (secrets.length === 0 && leftOut.every(({ why }) => why === "no name and value"))
     throw new UnreadableFile("unknown");
-  return found;
+  return withFormerTitle(found, given.name, titleOf(given.name));
 }
 
 async function read(given: Given): Promise<SecretFile> {
@@ -64,7 +65,13 @@ async function read(given: Given): Promise<SecretFile> {
   if (isKeePassDatabase(bytes)) throw new UnreadableFile("KeePass database");
   if (isZip(bytes)) return await readArchive(bytes, password);
   checkLimit(bytes.length, LIMITS.text);
-  const decoded = textOf(bytes);
+  const isProperties = given.format
+    ? given.format === "properties"
+    : PROPERTIES_NAME.test(name.toLowerCase());
+  // Java falls back to this encoding too.
+  const decoded = isProperties
+    ? (decodeText(bytes) ?? new TextDecoder("latin1").decode(bytes))
+    : textOf(bytes);
   const text = withLineFeeds(decoded);
   if (text.trim() === "") throw new UnreadableFile("nothing in it");
   if (isSopsFile(text)) throw new UnreadableFile("encrypted with SOPS");
@@ -103,14 +110,17 @@ function titleOf(name: string): string {
   return (isEnvVariant ? visible : visible.replace(/\.\w+$/, "")) || "env";
 }
 
+/** The extension decides, unless the text is unmistakably a renamed export. */
 function formatOf(name: string, text: string): TextFormat {
-  if (/^\s*</.test(text)) return "xml";
-  if (/^\s*\{/.test(text)) return isFlowYaml(name, text) ? "yaml" : "json";
-  if (JSON_NAME.test(name) && /^\s*\/[/*]/.test(text)) return "json";
-  if (differsFromEnv(name, text))
-    throw new AmbiguousFile("format", PROPERTIES_NAME.test(name) ? ["properties", "env"] : ["env"]);
-  if (YAML_NAME.test(name)) return "yaml";
+  if (/^\s*<(?:\?xml|KeePassFile)/.test(text)) return "xml";
+  if (YAML_NAME.test(name)) return isJson(text) ? "json" : "yaml";
+  if (/^\s*\{\s*"/.test(text)) return "json";
+  if (PROPERTIES_NAME.test(name)) return "properties";
   if (TABLE_NAME.test(name) || DELIMITER_LINE.test(text)) return "csv";
+  if (/^\s*</.test(text)) return "xml";
+  if (/^\s*\{/.test(text) || (JSON_NAME.test(name) && /^\s*\//.test(text))) return "json";
+  if (linesUnlikeEnv(name, text).length > 0 && !SECTION.test(text))
+    throw new AmbiguousFile("format", ["env"]);
   return formatOfLines(name, text);
 }
 
@@ -140,32 +150,15 @@ function isShortBase64(line: string): boolean {
 }
 
 /** JSON in a YAML file is read as JSON, which keeps the types of its values. */
-function isFlowYaml(name: string, text: string): boolean {
-  if (!YAML_NAME.test(name)) return false;
+function isJson(text: string): boolean {
+  if (!/^\s*\{/.test(text)) return false;
   try {
     parseJson(text);
-    return false;
+    return true;
   } catch (error) {
-    if (error instanceof UnreadableFile && error.fault === "not valid") return true;
+    if (error instanceof UnreadableFile && error.fault === "not valid") return false;
     throw error;
   }
-}
-
-function differsFromEnv(name: string, text: string): boolean {
-  // Java has other rules for keys, separators, backslashes, quotes, comments and spaces.
-  if (PROPERTIES_NAME.test(name))
-    return (
-      /\\|=[ \t]*["']|\S[ \t]+#|[^\S \t\n]/.test(text) ||
-      text.split("\n").some(isJavaOnly) ||
-      scanEnv(text).unclear.length > 0
-    );
-  return linesUnlikeEnv(name, text).length > 0 && !SECTION.test(text);
-}
-
-/** Such as `users[0].name=a`, `name: a`, or a value with a trailing space. */
-function isJavaOnly(line: string): boolean {
-  if (!ASSIGNMENT.test(line)) return !COMMENT_OR_EMPTY.test(line);
-  return /[ \t]$/.test(line) && line.slice(line.indexOf("=") + 1).trim() !== "";
 }
 
 /** Both versions of the format start with this signature. */
@@ -187,19 +180,19 @@ async function readArchive(
   return await readBitwarden(data, password, files);
 }
 
-async function readJson(text: string, title: string, password: string | undefined): Promise<SecretFile> {
-  const data = parseJson(text);
-  if (isBitwarden(data)) return await readBitwarden(data, password);
-  return readNamed("JSON", title, mappingOf(parseKeepingNumbers(utf8(text))));
+async function readJson(source: string, title: string, password: string | undefined): Promise<SecretFile> {
+  const text = withoutComments(source);
+  const data = parseJson(text, "last value");
+  const file = isBitwarden(data)
+    ? await readBitwarden(data, password)
+    : readNamed("JSON", title, [mappingOf(parseKeepingNumbers(utf8(text)))]);
+  const line = lineOfDuplicateKey(text);
+  return { ...file, warnings: line === undefined ? [] : [{ line, about: "repeated" }] };
 }
 
 async function readYaml(text: string, title: string): Promise<SecretFile> {
-  const comments: LeftOut[] = [];
-  const data = await parseYaml(text, "secrets", (line) =>
-    comments.push({ name: `line ${line}`, why: "comment after the value" }),
-  );
-  const file = readNamed("YAML", title, mappingOf(data));
-  return { ...file, leftOut: [...file.leftOut, ...comments] };
+  const { documents, warnings } = await parseYaml(text);
+  return { ...readNamed("YAML", title, documents.map(mappingOf)), warnings };
 }
 
 function mappingOf(data: unknown): Json {
@@ -208,31 +201,29 @@ function mappingOf(data: unknown): Json {
 }
 
 function readPropertiesFile(text: string, title: string): SecretFile {
-  const { values, replaced } = scanProperties(text);
+  const { values, replaced, escaped, literal, stray } = scanProperties(text);
   const found = new FoundItems("Java properties");
   if (Object.keys(values).length > 0) found.addSecret(title, values);
   for (const line of replaced) found.leaveOut(`line ${line}`, "set again later");
-  return found.file;
+  return { ...found.file, warnings: warningsAt({ escape: escaped, literal, separator: stray }) };
 }
 
-function readEnv(text: string, title: string, { escapes, name }: Given): SecretFile {
+function readEnv(text: string, title: string, { escapes }: Given): SecretFile {
   const lines = text.split("\n", LIMITS.values.max);
-  const { values, ignored, replaced, unclear, commented, escaped, trimmed } = scanEnv(text, escapes);
-  const [ambiguous] = escapes === undefined ? escaped : [];
+  const { values, ignored, replaced, unclear, commented, escaped, trimmed, shell } = scanEnv(text, escapes);
+  const backslash = escapes === undefined ? escaped : [];
   const section = ignored.find((line) => SECTION.test(lines[line - 1] ?? ""));
   if (section !== undefined) throw new UnreadableFile("has sections", `line ${section}`);
-  if (ambiguous !== undefined && ambiguous <= (unclear[0] ?? ambiguous))
-    throw new AmbiguousFile("escapes", [true, false], `line ${ambiguous}`);
-  const unquoted = unclear[0] ?? trimmed[0];
-  if (unquoted !== undefined) throw new UnreadableFile("needs quotes", `line ${unquoted}`);
+  const [unreadable] = unclear;
+  if (unreadable !== undefined && backslash.includes(unreadable))
+    throw new AmbiguousFile("escapes", [true, false], `line ${unreadable}`);
+  if (unreadable !== undefined) throw new UnreadableFile("needs quotes", `line ${unreadable}`);
   const found = new FoundItems(".env");
   if (Object.keys(values).length > 0) found.addSecret(title, values);
   for (const line of ignored) found.leaveOut(`line ${line}`, "no name and value");
   for (const line of replaced) found.leaveOut(`line ${line}`, "set again later");
-  // `;x=1` is a comment in .env and INI files, but a property in Java.
-  if (PROPERTIES_NAME.test(name.toLowerCase()))
-    for (const [at, line] of lines.entries())
-      if (/^\s*;.*[=:]/.test(line)) found.leaveOut(`line ${at + 1}`, "not supported");
-  for (const line of commented) found.leaveOut(`line ${line}`, "comment after the value");
-  return found.file;
+  return {
+    ...found.file,
+    warnings: warningsAt({ comment: commented, backslash, whitespace: trimmed, shell }),
+  };
 }

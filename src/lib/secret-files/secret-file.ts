@@ -3,6 +3,10 @@ export interface SecretFile {
   readonly format: string;
   readonly secrets: readonly FoundSecret[];
   readonly leftOut: readonly LeftOut[];
+  /** Lines that are imported, but may not mean what their author intended. */
+  readonly warnings?: readonly Warning[];
+  /** By current path, where the two differ. */
+  readonly formerPaths: ReadonlyMap<string, FormerPath>;
   /** Paths of secrets whose custom fields were split at line breaks, although they may be one value. */
   readonly splitPaths: readonly string[];
   /** Paths of secrets that are archived in the password manager, and may be outdated. */
@@ -15,6 +19,38 @@ export interface FoundSecret {
   readonly data: Readonly<Record<string, unknown>>;
 }
 
+/** The path that 0.1.0 gave a secret, where applications may still read it. */
+export interface FormerPath {
+  readonly path: string;
+  /** It may contain a password, so it is not displayed, and is requested only if it is known to exist. */
+  readonly isSensitive: boolean;
+}
+
+export const WARNINGS = {
+  comment: "the text from # on is a comment; if it is part of the value, quote the value",
+  anchor: "the word after & is an unused YAML anchor; if it is part of the value, quote the value",
+  disputed: "YAML parsers disagree on the whitespace in this value",
+  backslash: "backslashes are kept as written",
+  shell: "the value is read as dotenv libraries do, although a shell would read it differently",
+  whitespace: "whitespace around the value is removed",
+  escape: "a backslash is an escape, as in Java; to keep it, write two",
+  literal: "quotes, # and trailing spaces are part of the value, as in Java",
+  separator: "without = or :, the first word is the key, as in Java",
+  repeated: "a key is repeated; the last value is used",
+  header: "the row is read as column names",
+  data: "the row is read as data, not as column names",
+  padding: "spaces after delimiters are removed in all rows",
+} as const;
+
+export interface Warning {
+  readonly line: number;
+  readonly about: keyof typeof WARNINGS;
+}
+
+export function warningsAt(lines: Partial<Record<Warning["about"], readonly number[]>>): Warning[] {
+  return Object.entries(lines).flatMap(([about, all]) => all.map((line) => ({ line, about }) as Warning));
+}
+
 export interface LeftOut {
   readonly name: string;
   readonly why:
@@ -23,7 +59,6 @@ export interface LeftOut {
     | "empty"
     | "no name and value"
     | "set again later"
-    | "comment after the value"
     | "not supported";
 }
 

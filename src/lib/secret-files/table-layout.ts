@@ -4,9 +4,10 @@ import { isSecretColumn, mayBeHeader } from "./columns.ts";
 import { csvRows, type Dialect, type Row } from "./csv.ts";
 import { hasHeader } from "./header-row.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
-import { AmbiguousFile, type ReadOptions, UnreadableFile } from "./secret-file.ts";
+import { AmbiguousFile, type ReadOptions, UnreadableFile, type Warning } from "./secret-file.ts";
 
 export interface Table {
+  readonly warnings: readonly Warning[];
   /** Titles and comments above the table. */
   readonly preamble: readonly Row[];
   readonly header: readonly string[] | undefined;
@@ -35,8 +36,10 @@ export function parseTable(source: string, options: ReadOptions): Table {
   const text = source.slice(line.length);
   const usesBackslashes = text.startsWith(KEEPASS_HEADER);
   const delimiter = options.delimiter ?? declared ?? detectDelimiter(text, usesBackslashes);
-  const all = [...csvRows(text, { delimiter, usesBackslashes })];
-  const start = startOf(all);
+  const written = [...csvRows(text, { delimiter, usesBackslashes })];
+  const start = startOf(written);
+  const isPadded = options.delimiter === undefined && hasPadding(written.slice(start));
+  const all = isPadded ? [...csvRows(text, { delimiter, usesBackslashes, isPadded })] : written;
   const first = all[start];
   if (!first) throw new UnreadableFile("unknown");
   // The quote may be part of a password, or start a value with other escapes, such as `"ab\"cd"`.
@@ -48,16 +51,35 @@ export function parseTable(source: string, options: ReadOptions): Table {
   const rows = all.slice(header ? start + 1 : start);
   const width = first.cells.length;
   const used = header ? namedWidth(header) : width;
+  // RoboForm's last column continues in further cells.
+  if (!/^rf_?fields/i.test(header?.at(-1) ?? "")) rejectExtraCells(rows, width, used);
+  const warnings: Warning[] = isPadded ? [{ line: first.line, about: "padding" }] : [];
+  if (options.header === undefined) warnings.push(...headerWarnings(first, header));
+  return { preamble: all.slice(0, start), header: header?.slice(0, used), rows, width: used, warnings };
+}
+
+/** An unquoted value that contains the delimiter shifts the cells after it. */
+function rejectExtraCells(rows: readonly Row[], width: number, used: number): void {
   // Some exporters end every row with a delimiter. In only some rows, it may be the end of a password.
   const shortest =
     rows.length > 1 ? rows.reduce((least, { cells }) => Math.min(least, cells.length), Infinity) : 0;
-  const tooLong = rows.find(
-    ({ cells }) => cells.length > Math.max(width, shortest) || cells.slice(used).some((cell) => cell !== ""),
-  );
+  const tooLong = rows
+    .filter(({ isQuoted }) => !isQuoted || used === 2)
+    .find(
+      ({ cells }) =>
+        cells.length > Math.max(width, shortest) || cells.slice(used).some((cell) => cell !== ""),
+    );
   if (tooLong) throw new UnreadableFile("needs quotes", `line ${tooLong.line}`);
-  if (options.delimiter === undefined && first.isPadded && rows.some((row) => row.isPadded))
-    throw new AmbiguousFile("delimiter", [delimiter, `${delimiter} `]);
-  return { preamble: all.slice(0, start), header: header?.slice(0, used), rows, width: used };
+}
+
+/** The preview shows the header of a wide table, and the first pair of a narrow one, as keys. */
+function headerWarnings({ line, cells }: Row, header: Table["header"]): Warning[] {
+  if (!header) return cells.length > 2 ? [{ line, about: "data" }] : [];
+  return namedWidth(header) === 2 && !mayBeHeader(header) ? [{ line, about: "header" }] : [];
+}
+
+function hasPadding([first, ...others]: readonly Row[]): boolean {
+  return first?.isPadded === true && others.some((row) => row.isPadded);
 }
 
 /** Without the empty columns that delimiters at the end of every row add. */
@@ -122,6 +144,8 @@ function detectDelimiter(text: string, usesBackslashes: boolean): string {
   );
   const samples = all.filter((one) => !all.some((other) => continuesCell(other, firstLineOf(one))));
   const firstLine = Math.min(...samples.map(firstLineOf));
+  const quoted = samples.find(({ rows: [first] }) => first?.isQuoted && first.line === firstLine);
+  if (quoted) return quoted.delimiter;
   const tests: readonly ((rows: readonly Row[]) => boolean)[] = [
     ([first]) => mayBeHeader(first?.cells ?? []),
     (rows) =>

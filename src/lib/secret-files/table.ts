@@ -4,6 +4,7 @@ import {
   firstColumnOf,
   isSecretLabel,
   isTitleColumn,
+  mayHoldSecrets,
   normalized,
   productOf,
   type Role,
@@ -11,6 +12,7 @@ import {
 } from "./columns.ts";
 import type { Row } from "./csv.ts";
 import { FoundItems, mayHoldCredential, valuesByName } from "./found-items.ts";
+import { looksLikeValue } from "./header-row.ts";
 import { LIMITS } from "./limits.ts";
 import {
   AmbiguousFile,
@@ -27,6 +29,8 @@ type Pair = readonly [name: string, value: string];
 /** KeePassXC's CSV marks deleted entries only by the localized name of their group. */
 const RECYCLE_BIN =
   /^[^/]*\/(Recycle Bin|Papierkorb|Corbeille|Papelera(?: de reciclaje)?|Cestino|Lixeira|Reciclagem|Prullenbak|Kosz|Koš|Kôš|Papperskorg|Papirkurv|Roskakori|Lomtár|Coș de gunoi|Geri Dönüşüm Kutusu|Корзина|Смітник|Кошик|휴지통|ごみ箱|ゴミ箱|回收站|回收桶)(\/|$)/i;
+
+const SETTING_NAME = /^(?:[A-Z]{1,12}\d?(?:_[A-Z]{1,15}\d?){0,9}|[a-z]{1,15}\d?(?:[_.][a-z]{1,15}\d?){1,9})$/;
 
 /** The first line of a PEM block, or a full line of wrapped base64. */
 const CONTINUED = /(?:-----BEGIN [^-]{1,40}-----|[\w+/-]{40})$/;
@@ -46,7 +50,7 @@ export function readTable(text: string, title: string, options: ReadOptions): Se
   else if (firstColumn === "values") addRecords(found, table, title);
   else if (width === 2) addPairs(found, table, title);
   else addNamedRows(found, table);
-  return found.file;
+  return { ...found.file, warnings: table.warnings };
 }
 
 /** Leaves out comments and single cells, which may be part of a value and so must not be displayed. */
@@ -62,9 +66,9 @@ function tableOf(text: string, options: ReadOptions): Table {
 
 /** A short row may be the rest of an unquoted multiline value, which would be stored incomplete. */
 function rejectContinuations(rows: readonly Row[], width: number, { shortRows }: ReadOptions): void {
-  for (const [at, { line, cells }] of rows.entries()) {
+  for (const [at, { line, cells, isQuoted }] of rows.entries()) {
     const previous = rows[at - 1]?.cells;
-    if (!previous) continue;
+    if (!previous || isQuoted) continue;
     if (cells.length === 1 && CONTINUED.test(previous.at(-1)?.trimEnd().slice(-80) ?? ""))
       throw new UnreadableFile("needs quotes", `line ${line}`);
     // Exports may omit empty cells at the end of a row, but not half of them.
@@ -74,10 +78,21 @@ function rejectContinuations(rows: readonly Row[], width: number, { shortRows }:
 }
 
 function inferredFirstColumn({ header, rows }: Table): FirstColumn | undefined {
-  const inferred = header ? firstColumnOf(header) : "names";
+  const inferred = header ? (firstColumnOf(header) ?? firstColumnByCells(header, rows)) : "names";
   const mayBeSecret = ({ cells: [first = ""] }: Row): boolean =>
     mayHoldCredential(first) || (!header && looksRandom(first));
   return inferred === "names" && rows.some(mayBeSecret) ? undefined : inferred;
+}
+
+/** Below a heading such as `Key`, only cells such as `DB_HOST` or `db.host` are clearly names. */
+function firstColumnByCells(
+  [heading = ""]: readonly string[],
+  rows: readonly Row[],
+): FirstColumn | undefined {
+  const mayBeSecret = mayHoldSecrets(heading) || /^(?:key|secret|code)$/.test(normalized(heading));
+  const isName = ({ cells: [first = ""] }: Row): boolean =>
+    mayBeSecret ? SETTING_NAME.test(first) : !looksLikeValue(first.replaceAll("-", " "));
+  return rows.every(isName) ? "names" : undefined;
 }
 
 /** Unlike a name such as `AWS_S3_SECRET_ACCESS_KEY`, a key has several digits in one long word. */
@@ -103,6 +118,7 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     if (at === customAt) return [];
     return [[role ?? header[at] ?? "", value]];
   };
+  const firstTitleAt = roles.indexOf("title");
   const isKeePass = product?.name === "KeePassXC";
   const archivedAt = product?.archived === undefined ? -1 : names.indexOf(product.archived);
   for (const { cells } of rows) {
@@ -116,7 +132,11 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     const values = [...cells.flatMap(pairsOf), ...custom];
     const isDeleted = isKeePass && RECYCLE_BIN.test(group);
     const isArchived = !/^(?:false)?$/i.test(cells[archivedAt] ?? "");
-    found.add({ folder, title, values, isDeleted, isArchived, isSplit: custom.length > 1 });
+    const former =
+      firstTitleAt === columnOf.get("title") || firstTitleAt < 0
+        ? undefined
+        : `${folder}/${cells[firstTitleAt]?.replaceAll("/", "-")}`;
+    found.add({ folder, title, former, values, isDeleted, isArchived, isSplit: custom.length > 1 });
   }
 }
 
@@ -147,7 +167,14 @@ function addRecords(found: FoundItems, { header = [], rows }: Table, title: stri
   const isKey = /(?:key|secret|value)$/.test(normalized(header[0] ?? ""));
   for (const { cells } of rows) {
     const values = cells.map((value, at): Pair => [header[at] ?? `column ${at + 1}`, value]);
-    found.add({ folder: "", title: cells[nameAt] || title, values, concealed: isKey ? [cells[0]] : [] });
+    const former = header.length > 2 ? cells[0] : undefined;
+    found.add({
+      folder: "",
+      title: cells[nameAt] || title,
+      values,
+      concealed: isKey ? [cells[0]] : [],
+      former,
+    });
   }
 }
 
@@ -163,6 +190,6 @@ function addNamedRows(found: FoundItems, { header, rows }: Table): void {
         isSecretLabel(label) && value.includes("/") && containsText(path.slice(0, LIMITS.path.max), value),
     );
     const at = hasPassword ? 0 : beforeUrl.lastIndexOf("/") + 1;
-    found.add({ folder: path.slice(0, at), title: path.slice(at), values: pairs });
+    found.add({ folder: path.slice(0, at), title: path.slice(at), values: pairs, former: path });
   }
 }

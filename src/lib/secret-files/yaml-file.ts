@@ -1,27 +1,22 @@
 // Converts YAML to plain data. Scalars other than null stay as written (1.10 and 0123 are strings), and
-// syntax that would swallow part of an unquoted password is rejected.
-import type { Alias, Document, LineCounter, ParsedNode, Scalar, YAMLMap } from "yaml";
+// syntax that may have swallowed part of an unquoted password is reported.
+import type { Alias, LineCounter, ParsedNode, Scalar, YAMLError, YAMLMap } from "yaml";
 import { isRecord } from "./json-parts.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
-import { type Content, type Fault, UnreadableFile } from "./secret-file.ts";
+import { type Fault, UnreadableFile, type Warning, warningsAt } from "./secret-file.ts";
 
 type Yaml = Pick<typeof import("yaml"), "isAlias" | "isMap" | "isScalar">;
 
-const HARMLESS_TAG = /^tag:yaml\.org,2002:(str|int|float|bool|null|timestamp|map|seq)$/;
+const HARMLESS_TAG = /^tag:yaml\.org,2002:(str|int|float|bool|null|timestamp|binary|map|seq)$/;
 
-/**
- * @param onDropped gets each line with text that may be meant as part of an unquoted value: a comment after
- * it or, in settings, an unused anchor before it. In secrets, such an anchor is rejected.
- * @param onDisputed gets the error for a value on which YAML parsers disagree. By default it is thrown.
- */
-export async function parseYaml(
-  text: string,
-  content: Content = "secrets",
-  onDropped?: (line: number, what: "comment" | "anchor") => void,
-  onDisputed?: (error: UnreadableFile) => void,
-): Promise<unknown> {
+interface YamlFile {
+  /** Without empty ones, which tools such as Helm write. */
+  readonly documents: readonly unknown[];
+  readonly warnings: readonly Warning[];
+}
+
+export async function parseYaml(text: string): Promise<YamlFile> {
   checkLimit(text.length, LIMITS.yaml);
-  reporting(onDisputed, () => rejectUnicodeLineBreaks(text));
   const { Composer, isAlias, isMap, isScalar, Lexer, LineCounter, Parser } = await import("yaml");
   let tokens = 0;
   for (const _ of new Lexer().lex(text)) checkLimit(++tokens, LIMITS.yamlTokens);
@@ -32,37 +27,42 @@ export async function parseYaml(
     uniqueKeys: false,
     keepSourceTokens: true,
   });
-  const documents = composer.compose(new Parser(lineCounter.addNewLine).parse(text), true, text.length);
-  // Tools such as Helm write empty documents around the real one.
-  const isEmpty = ({ errors, contents }: Document.Parsed): boolean =>
-    errors.length === 0 &&
-    (contents === null ||
-      (isScalar(contents) && contents.range[0] === contents.range[1] && !contents.tag && !contents.anchor));
-  const [first, second] = withinDepth(() => firstTwo(documents, isEmpty));
-  const [error] = first?.errors ?? [];
-  if (error?.code === "RESOURCE_EXHAUSTION") checkLimit(Number.POSITIVE_INFINITY, LIMITS.depth);
-  // The library's messages quote the text.
-  if (error) throw new UnreadableFile("not valid", `line ${lineCounter.linePos(error.pos[0]).line}`);
-  if (second) {
-    const { line } = lineCounter.linePos(second.range[0]);
-    throw new UnreadableFile("exceeds a limit", `one YAML document per file (line ${line})`);
-  }
-  const converter = new Converter({ isAlias, isMap, isScalar }, lineCounter, content);
-  const data = converter.document(first?.contents ?? null);
-  for (const node of converter.multiline)
-    reporting(onDisputed, () => rejectLostWhitespace(node, text, lineCounter));
-  const comment = /[ \t]*#(\S)?/y;
-  for (const { range, source } of converter.commented) {
-    // The library also attaches comments from the following lines.
-    comment.lastIndex = range[1];
-    const [found, word] = comment.exec(text) ?? [];
-    const { line } = lineCounter.linePos(range[1]);
-    if (found && source !== "") onDropped?.(line, "comment");
-    // `password: #abc` is an empty value with a comment.
-    else if (word) throw new UnreadableFile("needs quotes", `line ${line}`);
-  }
-  for (const { range } of converter.unusedAnchors) onDropped?.(lineCounter.linePos(range[0]).line, "anchor");
-  return data;
+  const parsed = composer.compose(new Parser(lineCounter.addNewLine).parse(text), true, text.length);
+  const converter = new Converter({ isAlias, isMap, isScalar }, lineCounter);
+  const lineAt = (offset: number): number => lineCounter.linePos(offset).line;
+  const documents: unknown[] = [];
+  withinDepth(() => {
+    for (const { errors, contents } of parsed) {
+      if (errors[0]) rejectSyntax(errors[0], text, lineAt(errors[0].pos[0]));
+      const data = converter.document(contents);
+      if (data !== "") documents.push(data);
+    }
+  });
+  const linesOf = (nodes: Iterable<ParsedNode>) => Array.from(nodes, ({ range }) => lineAt(range[0]));
+  // YAML 1.1 libraries such as PyYAML write these as line breaks and indent after them. YAML 1.2 has text.
+  const breaks = Array.from(text.matchAll(/[\u0085\u2028\u2029][^\n]*/g), ({ index }) => lineAt(index));
+  const warnings = warningsAt({
+    comment: linesOf([...converter.commented].filter((node) => mayContinueInComment(node, text))),
+    anchor: linesOf(converter.unusedAnchors),
+    disputed: [...breaks, ...linesOf([...converter.multiline].filter((node) => losesWhitespace(node, text)))],
+  });
+  return { documents, warnings };
+}
+
+/** The library's messages quote the text, so they are not passed on. */
+function rejectSyntax({ code }: YAMLError, text: string, line: number): never {
+  if (code === "RESOURCE_EXHAUSTION") checkLimit(Number.POSITIVE_INFINITY, LIMITS.depth);
+  let cause = "";
+  if (code === "TAB_AS_INDENT") cause = " is indented with a tab instead of spaces";
+  else if (text.split("\n", line).at(-1)?.includes("\u00a0")) cause = " has a no-break space (U+00A0)";
+  throw new UnreadableFile("not valid", `line ${line}${cause}`);
+}
+
+function mayContinueInComment({ range, source }: Scalar.Parsed, text: string): boolean {
+  // The library also attaches comments from the following lines.
+  const comment = source === "" ? /[ \t]*#\S/y : /[ \t]*#/y;
+  comment.lastIndex = range[1];
+  return comment.test(text);
 }
 
 /** Checks only the syntax, so the text may have tags and several documents. @returns the line of an error */
@@ -74,36 +74,10 @@ export async function lineOfYamlError(text: string): Promise<number | undefined>
   return error && lineCounter.linePos(error.pos[0]).line;
 }
 
-function reporting(report: ((error: UnreadableFile) => void) | undefined, check: () => void): void {
-  try {
-    check();
-  } catch (error) {
-    if (!report || !(error instanceof UnreadableFile)) throw error;
-    report(error);
-  }
-}
-
-/** YAML 1.1 libraries such as PyYAML write these as line breaks and indent after them. YAML 1.2 has text. */
-function rejectUnicodeLineBreaks(text: string): void {
-  const at = text.search(/[\u0085\u2028\u2029]/);
-  if (at < 0) return;
-  const code = text.charCodeAt(at).toString(16).padStart(4, "0");
-  const line = text.slice(0, at).split("\n").length;
-  throw new UnreadableFile(
-    "not valid",
-    `line ${line} has U+${code}, which must be \\u${code} in double quotes`,
-  );
-}
-
 /** The library drops whitespace in two forms in which libyaml keeps it. */
-function rejectLostWhitespace(node: Scalar.Parsed, text: string, lines: LineCounter): void {
-  const reject = (reason: string): never => {
-    throw new UnreadableFile("not valid", `the value on line ${lines.linePos(node.range[0]).line} ${reason}`);
-  };
-  if (node.type === "QUOTE_DOUBLE") {
-    const written = text.slice(node.range[0], node.range[1]).replaceAll("\\\\", "");
-    if (/\\\r?\n[ \t]*\r?\n/.test(written)) reject("has an empty line after a backslash; write it as \\n");
-  } else if (losesSpaces(node, text)) reject("ends with a line of spaces; write it in double quotes");
+function losesWhitespace(node: Scalar.Parsed, text: string): boolean {
+  if (node.type !== "QUOTE_DOUBLE") return losesSpaces(node, text);
+  return /\\\r?\n[ \t]*\r?\n/.test(text.slice(node.range[0], node.range[1]).replaceAll("\\\\", ""));
 }
 
 /** Whether a block with an indentation indicator ends with more lines of spaces than its value. */
@@ -126,16 +100,6 @@ function finalSpaceLines(text: string, indent: number): number {
   return lines.slice(lastText + 1).filter((line) => line.length > indent).length;
 }
 
-/** Stops early, because a file can have a million documents. */
-function firstTwo(
-  documents: Iterable<Document.Parsed>,
-  isEmpty: (document: Document.Parsed) => boolean,
-): Document.Parsed[] {
-  const found: Document.Parsed[] = [];
-  for (const document of documents) if (!isEmpty(document) && found.push(document) === 2) break;
-  return found;
-}
-
 /** The library reports a stack overflow in its composer, but not in its parser. */
 function withinDepth<T>(parse: () => T): T {
   try {
@@ -155,29 +119,24 @@ class Converter {
   readonly commented = new Set<Scalar.Parsed>();
   /** Blocks and double-quoted strings. */
   readonly multiline = new Set<Scalar.Parsed>();
-  /** `password: &abc def` is more likely a password than an anchor. */
+  /** `password: &abc def` may be meant as a password. */
   readonly unusedAnchors = new Set<ParsedNode>();
   readonly #yaml: Yaml;
   readonly #lines: LineCounter;
-  readonly #isSettings: boolean;
   readonly #anchors = new Map<string, ParsedNode>();
   readonly #targets = new Map<Alias, ParsedNode>();
   readonly #visited = new Set<ParsedNode>();
   #values = 0;
   #characters = 0;
 
-  constructor(yaml: Yaml, lines: LineCounter, content: Content) {
-    this.#isSettings = content === "settings";
+  constructor(yaml: Yaml, lines: LineCounter) {
     this.#yaml = yaml;
     this.#lines = lines;
   }
 
   document(root: ParsedNode | null): unknown {
-    const data = this.#convert(root, 0);
-    for (const node of this.unusedAnchors)
-      if (!this.#isSettings || (this.#yaml.isScalar(node) && node.source === ""))
-        this.#reject("needs quotes", node);
-    return data;
+    this.#anchors.clear();
+    return this.#convert(root, 0);
   }
 
   #convert(node: ParsedNode | null, depth: number): unknown {
@@ -185,7 +144,8 @@ class Converter {
     checkLimit(++this.#values, LIMITS.values);
     if (node === null) return "";
     if (this.#yaml.isAlias(node)) return this.#convert(this.#targetOf(node), depth);
-    if (node.tag !== undefined && !HARMLESS_TAG.test(node.tag)) this.#reject("needs quotes", node);
+    if (node.tag !== undefined && !HARMLESS_TAG.test(node.tag))
+      this.#reject("needs quotes", node, " has an unknown tag, which starts with !");
     if (node.anchor && !this.#visited.has(node)) {
       this.#visited.add(node);
       this.#anchors.set(node.anchor, node);
@@ -201,7 +161,7 @@ class Converter {
 
   #targetOf(alias: Alias.Parsed): ParsedNode {
     const target = this.#targets.get(alias) ?? this.#anchors.get(alias.source);
-    if (!target) return this.#reject("needs quotes", alias);
+    if (!target) return this.#reject("needs quotes", alias, " has an unknown alias, which starts with *");
     this.#targets.set(alias, target);
     this.unusedAnchors.delete(target);
     return target;
@@ -222,7 +182,8 @@ class Converter {
       // A key such as `null` is a name.
       const name = this.#convert(key, depth) ?? (this.#yaml.isScalar(key) ? key.source : undefined);
       // `password: {abc}` is a mapping whose key is the password.
-      if (typeof name !== "string" || value === null) return this.#reject("needs quotes", node);
+      if (typeof name !== "string" || value === null)
+        return this.#reject("needs quotes", node, " has a mapping without a name or value");
       checkLimit(name.length, LIMITS.path);
       if (own.has(name)) this.#reject("duplicate key", key);
       // `{msg:"Note: hi"}` has the key `msg:"Note`.
@@ -243,7 +204,7 @@ class Converter {
     }
   }
 
-  #reject(fault: Fault, node: ParsedNode): never {
-    throw new UnreadableFile(fault, `line ${this.#lines.linePos(node.range[0]).line}`);
+  #reject(fault: Fault, node: ParsedNode, cause = ""): never {
+    throw new UnreadableFile(fault, `line ${this.#lines.linePos(node.range[0]).line}${cause}`);
   }
 }

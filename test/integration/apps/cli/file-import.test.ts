@@ -26,3 +26,40 @@ for (const place of ["shop", "shop/default/routes.yaml"])
     const { stderr } = await runWithFile(`config import ${place} FILE`, "app.yaml", "\n");
     assert.match(stderr, /contains no settings, so the import empties the draft/);
   });
+
+/** Imports the first file into a version 1 mount whose secrets all hold A=old. */
+async function importAgain(files: Record<string, string>, keys: readonly string[], mayList = true) {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
+  for (const [name, text] of Object.entries(files)) await writeFile(join(folder.path, name), text);
+  await using vault = await FakeVault.start(({ method, url }) => {
+    if (url.includes("/sys/")) return { json: { data: { path: "secret/", type: "kv" } } };
+    if (url.includes("list=true"))
+      return mayList ? { json: { data: { keys } } } : { status: 403, json: { errors: ["denied"] } };
+    const isFound = method !== "GET" || keys.some((key) => url.endsWith(`/${key}`));
+    return isFound ? { json: { data: { A: "old" } } } : { status: 404, json: { errors: [] } };
+  });
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
+  const command = `kv import -yes -replace ${folder.path}/${Object.keys(files)[0]} secret/web`;
+  const { stdout, stderr } = await runCommand(command, { environment });
+  return { output: stdout + stderr, urls: vault.requests.map(({ url }) => decodeURIComponent(url)) };
+}
+
+const LOGIN = { "a.csv": "name,username,password\nrabbitmq-dev,guest,rabbitmq" };
+
+for (const [files, existing, written, mayList] of [
+  [{ ".env.production": "A=new" }, ["env"], "env"],
+  [{ ".env.production": "A=new" }, [], "env.production"],
+  [{ ".env.production": "A=new" }, ["env", "env.production"], "env.production"],
+  [{ ".env.production": "A=new", ".env": "A=old" }, ["env"], "env.production"],
+  [{ "Payments.env": "A=new" }, ["payments"], "payments", false],
+  [{ "a.csv": "name,password\nhttps://example.com/a,p" }, ["https:-example.com-a"], "https:-example.com-a"],
+  [LOGIN, ["rabbitmq-dev"], "rabbitmq-dev"],
+] as const)
+  test(`importing ${Object.keys(files).join(" next to ")} over [${existing}] writes ${written}`, async () => {
+    assert.equal((await importAgain(files, existing, mayList)).urls.at(-1), `/v1/secret/web/${written}`);
+  });
+
+test("a former path with a password is neither displayed nor probed", async () => {
+  assert.doesNotMatch((await importAgain(LOGIN, ["rabbitmq-dev"])).output, /rabbitmq/);
+  assert.doesNotMatch(JSON.stringify(await importAgain(LOGIN, [], false)), /rabbitmq/);
+});

@@ -280,7 +280,7 @@ test("import sends the HTTP headers of -header", async () => {
 test("import names the flag that decides an ambiguous file, and obeys it", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
   const file = join(folder.path, "logins.csv");
-  await writeFile(file, "shop,ann,Made4up\n");
+  await writeFile(file, "shop,password,Made4up\n");
   await using vault = await FakeVault.start(withMounts(() => ({ json: { data: METADATA } })));
   const environment = environmentOf(vault);
   const undecided = await runCommand(`kv import -plan ${file} secret/team`, { environment });
@@ -294,7 +294,7 @@ test("import names the flag that decides an ambiguous file, and obeys it", async
     environment,
   });
   assert.match(values.stdout, /^shop +Key, Name, Created$/m);
-  await writeFile(file, "USER='CORP\\\\bob'\n");
+  await writeFile(file, "USER='it\\'s'\n");
   const env = `kv import -plan -file-format=env ${file} secret/team`;
   const escaped = await runCommand(env, { environment });
   assert.match(escaped.stderr, /line 1: .* specify -dotenv-escapes=true or -dotenv-escapes=false/);

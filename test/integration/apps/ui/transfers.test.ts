@@ -156,7 +156,7 @@ test("passwords of a browser come into a folder, and replace nothing unasked", {
 test("an ambiguous table is imported as the user decides", { skip }, async () => {
   await open("secrets/secret/copies/");
   await choose("Import from a file…");
-  await chooseFile("Choose a file", { name: "logins.csv", text: "wiki,ann,Made4up\n" });
+  await chooseFile("Choose a file", { name: "logins.csv", text: "wiki,password,Made4up\n" });
   const importing = panel("Import from a file…");
   await press("First row is data", importing);
   await shown("column 2, column 3", importing);
@@ -227,7 +227,7 @@ test("the choices for an ambiguous file fit a phone", { skip }, async () => {
   await phone.goto(at("secrets/secret/"));
   await logIn(phone, "root");
   await hands.choose("Import from a file…");
-  await hands.chooseFile("Choose a file", { name: ".env", text: String.raw`A='a\\b'` });
+  await hands.chooseFile("Choose a file", { name: ".env", text: String.raw`A='a\'b'` });
   await hands.shown("Decode backslash escapes");
   assert.equal(await phone.evaluate("document.documentElement.scrollWidth"), 375);
 });

@@ -1,27 +1,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formatEnv, scanEnv } from "#lib/secret-files/env-file.ts";
-import { AmbiguousFile, readSecretFile } from "#lib/secret-files/read-secret-file.ts";
 import { parseYaml } from "#lib/secret-files/yaml-file.ts";
 
 for (const below of ["  #socket: /tmp/a", "\n## Section", "    #a: b", "#a"])
   test(`an empty YAML value can precede the comment line ${JSON.stringify(below)}`, async () => {
     const data = await parseYaml(`db:\n  password:\n${below}\n  host: h\n`);
-    assert.deepEqual(data, { db: { password: "", host: "h" } });
+    assert.deepEqual(data, { documents: [{ db: { password: "", host: "h" } }], warnings: [] });
   });
 
 for (const text of ["a: #abc\n", "a:   #abc\nb: c\n", "a:\t##abc", "a:\n- #abc\n", "a: #abc\n  # more\n"])
-  test(`a YAML value that starts with # needs quotes: ${JSON.stringify(text)}`, async () => {
-    await assert.rejects(parseYaml(text), { fault: "needs quotes" });
+  test(`a YAML value that starts with # causes a warning: ${JSON.stringify(text)}`, async () => {
+    assert.equal((await parseYaml(text)).warnings[0]?.about, "comment");
   });
 
-for (const text of ["db.password=`Xy7aa\n", "a=x,\n  b=2\n"])
-  test(`properties that are unclear as .env need a format instead of quotes: ${JSON.stringify(text)}`, async () => {
-    const bytes = new TextEncoder().encode(text);
-    await assert.rejects(readSecretFile({ name: "a.properties", bytes }), AmbiguousFile);
-  });
-
-for (const path of String.raw`\\nas\share \\nas\reports \\dc1\netlogon Source=\\nas\a \\?\C:\data`.split(" "))
+for (const path of String.raw`\\nas\share \\nas\reports \\dc1\netlogon Source=\\nas\a`.split(" "))
   test(`the network path ${path} in double quotes is unclear`, () => {
     assert.deepEqual(scanEnv(`A="${path}"`).unclear, [1]);
   });

@@ -1,4 +1,4 @@
-// Programs write the same format in different ways. An import reads the value that was meant, or stops.
+// Programs write the same format in different ways. An import reads the value that was meant, warns or stops.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readSecretFile } from "#lib/secret-files/read-secret-file.ts";
@@ -10,6 +10,11 @@ async function dataOf(name: string, content: string | Buffer, options: ReadOptio
   return (await readSecretFile({ ...options, name, bytes })).secrets[0]?.data;
 }
 
+async function warningsOf(name: string, text: string): Promise<string | undefined> {
+  const { warnings } = await readSecretFile({ name, bytes: new TextEncoder().encode(text) });
+  return warnings?.map(({ about }) => about).join();
+}
+
 for (const [written, decoded, literal] of [
   ["'CORP\\\\bob'", "CORP\\bob", "CORP\\\\bob"],
   ["'a\\' #b'", "a' #b", "a\\"],
@@ -18,7 +23,9 @@ for (const [written, decoded, literal] of [
 ]) {
   test(`an option decides the escape in the .env value ${written}`, async () => {
     const text = `A=1\nB=${written}`;
-    await assert.rejects(dataOf("a.env", text), { option: "escapes", place: "line 2" });
+    if (literal === undefined)
+      await assert.rejects(dataOf("a.env", text), { option: "escapes", place: "line 2" });
+    else assert.equal(await warningsOf("a.env", text), "backslash");
     assert.deepEqual(await dataOf("a.env", text, { escapes: true }), { A: "1", B: decoded });
     const kept = dataOf("a.env", text, { escapes: false });
     if (literal === undefined) await assert.rejects(kept, { fault: "needs quotes" });
@@ -32,8 +39,6 @@ test("other backslashes in single quotes need no option", async () => {
 
 test("Java properties can be read by Java's rules", async () => {
   const text = "! note\nurl=jdbc\\:x\\\n  \\u00e9 #1\nb\\ c : 'd' ";
-  for (const one of [text, "p=Made4up\u00a0"])
-    await assert.rejects(dataOf("a.properties", one), { choices: ["properties", "env"] });
   assert.deepEqual(await dataOf("a.properties", text, { format: "properties" }), {
     url: "jdbc:xé #1",
     "b c": "'d' ",
@@ -47,8 +52,7 @@ for (const [text, data] of [
   ["password: Made4up", { password: "Made4up" }],
 ] as const) {
   test(`the Java properties ${JSON.stringify(text)} are not taken for another format`, async () => {
-    await assert.rejects(dataOf("a.properties", text), { choices: ["properties", "env"] });
-    assert.deepEqual(await dataOf("a.properties", text, { format: "properties" }), data);
+    assert.deepEqual(await dataOf("a.properties", text), data);
   });
 }
 
@@ -73,15 +77,15 @@ test("a YAML file can start with a brace", async () => {
   assert.deepEqual(await dataOf("a.yaml", '{"db": {"tls": true}}'), { tls: true });
 });
 
-test("a line break of YAML 1.1 must be escaped", async () => {
-  await assert.rejects(dataOf("a.yaml", "p: 'a\u2028  b'"), /line 1 has U\+2028/);
+test("a line break of YAML 1.1 causes a warning", async () => {
+  assert.equal(await warningsOf("a.yaml", "p: 'a\u2028  b'"), "disputed");
   assert.deepEqual(await dataOf("a.yaml", 'p: "a\\u2028b"'), { p: "a\u2028b" });
 });
 
-test("YAML whitespace that parsers read differently is rejected", async () => {
+test("YAML whitespace that parsers read differently causes a warning", async () => {
   for (const block of ["|2\n   \n", ">2-\n    a\n   \nq: b\n", "|-2\r\n   \r\n\r\n"])
-    await assert.rejects(dataOf("a.yaml", `p: ${block}`), /line 1 ends with a line of spaces/);
-  await assert.rejects(dataOf("a.yaml", 'p: "a\\\n\n  b"'), /line 1 has an empty line after a backslash/);
+    assert.equal(await warningsOf("a.yaml", `p: ${block}`), "disputed");
+  assert.equal(await warningsOf("a.yaml", 'p: "a\\\n\n  b"'), "disputed");
   for (const [written, p] of [
     ["|2\n   a\n  \n", " a\n"],
     ["|2\n  a\n   \n", "a\n \n"],
@@ -91,16 +95,16 @@ test("YAML whitespace that parsers read differently is rejected", async () => {
     assert.deepEqual(await dataOf("a.yaml", `p: ${written}`), { p });
 });
 
-test("an unquoted .env value with an outer U+FEFF is rejected", async () => {
+test("an unquoted .env value with an outer U+FEFF causes a warning", async () => {
   for (const value of ["\ufeffa", "a\ufeff", "a\ufeff # b", "a\ufeff#b", "\ufeff"])
-    await assert.rejects(dataOf("a.env", `P=${value}\n`), { fault: "needs quotes" });
+    assert.match(String(await warningsOf("a.env", `P=${value}\n`)), /whitespace/);
   assert.deepEqual(await dataOf("a.env", "\ufeffP='\ufeffa'\nQ=a\ufeffb\n"), { P: "\ufeffa", Q: "a\ufeffb" });
 });
 
-test("an unquoted .env value with outer non-ASCII whitespace is rejected", async () => {
+test("an unquoted .env value with outer non-ASCII whitespace causes a warning", async () => {
   for (const space of ["\u00a0", "\u3000", "\u2003"]) {
     for (const value of [`${space}a`, `a${space}`, `a${space} # b`, `a${space}#b`, space])
-      await assert.rejects(dataOf("a.env", `P=${value}\n`), { fault: "needs quotes" });
+      assert.match(String(await warningsOf("a.env", `P=${value}\n`)), /whitespace/);
     const data = await dataOf("a.env", `P='${space}a'\nQ= é${space}b\t\nR=c # d${space}\n`);
     assert.deepEqual(data, { P: `${space}a`, Q: `é${space}b`, R: "c" });
   }
@@ -125,7 +129,7 @@ test("a malformed Unicode escape in properties is rejected, as in Java", async (
 });
 
 test("a properties file is recognized with a suffix, unless that names another format", async () => {
-  await assert.rejects(dataOf("a.properties.prod", "p=a\\:b"), { choices: ["properties", "env"] });
+  assert.deepEqual(await dataOf("a.properties.prod", "p=a\\:b"), { p: "a:b" });
   await assert.doesNotReject(dataOf("a.properties.yaml", "p: a"));
 });
 
@@ -149,10 +153,4 @@ test("a word of several megabytes does not overflow the stack", async () => {
   const word = "A1a1".repeat(2_000_000);
   assert.deepEqual(await dataOf("a.env", `A=b\n${word}`), { A: "b" });
   await assert.doesNotReject(dataOf("a.csv", `name,url,username,password\na,https://${word},${word},b\n`));
-});
-
-test("a Java property that starts with a semicolon is reported as left out", async () => {
-  const bytes = new Uint8Array(Buffer.from("a=1\n;x=1\n"));
-  const { leftOut } = await readSecretFile({ name: "a.properties", bytes });
-  assert.deepEqual(leftOut, [{ name: "line 2", why: "not supported" }]);
 });

@@ -5,11 +5,13 @@ import { scanEnv } from "#lib/secret-files/env-file.ts";
 
 const JWT = "A_b.".repeat(16);
 
-for (const text of ["A = #Made4up", "A= ##Made4up", "export A=\t#Made 4up", `A=${JWT}\nMade4.up_X`])
-  test(`${JSON.stringify(text)} yields no value`, () => {
-    const { values, unclear } = scanEnv(text);
-    assert.deepEqual({ values, unclear }, { values: {}, unclear: [1] });
+for (const text of ["A = #Made4up", "A= ##Made4up", "export A=\t#Made 4up"])
+  test(`${JSON.stringify(text)} is an empty value with a reported comment`, () => {
+    const { values, commented } = scanEnv(text);
+    assert.deepEqual({ values, commented }, { values: { A: "" }, commented: [1] });
   });
+
+test("a wrapped JWT needs quotes", () => assert.deepEqual(scanEnv(`A=${JWT}\nMade4.up_X`).unclear, [1]));
 
 test("comments are distinguished from values that start with #", () => {
   const { values } = scanEnv("A= # note\nB= ## note\nC=#c\nD = '#d'\nE=e #note");
@@ -47,8 +49,8 @@ for (const [text, values] of [
   });
 
 for (const text of ['A={"p":"Made #4up"}', "A=[a, #b]", 'A={"p":"}\\" #4up"}', "A=-Dp='Made #4up'"])
-  test(`the # inside ${JSON.stringify(text)} needs quotes`, () => {
-    assert.deepEqual(scanEnv(text).unclear, [1]);
+  test(`the # inside ${JSON.stringify(text)} is reported`, () => {
+    assert.deepEqual(scanEnv(text).commented, [1]);
   });
 
 test("a comment after an unquoted value is reported", () => {

@@ -1,31 +1,22 @@
-// Column names are displayed and stored as key names, so a row of data must never be taken for a header.
+// Column names are displayed and stored as key names, so a row with something like a password is no header.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseTable } from "#lib/secret-files/table-layout.ts";
 
 for (const text of [
   "database,password,S3cr3t!x9\ndatabase,port,5432",
-  "database,password,swordfish",
   "database,password,Password1\nwiki,pin,4921",
   "database,password,test\nredis,password,Made4up",
-  "Database,user,correct-horse-battery\nWiki,bob,Made4up",
   "Email,Password,Swordfish\nBank,PIN,4921",
   "Website,username,bob,password,S3cr3t!x9\nWiki,username,ann,password,Made4up",
-  "server,database,password,swordfish\nserver,redis,auth,Made4up",
   "app,user,password,swordfish\nwiki,user,password,Made4up",
   "Database,Server,app,correct-horse-battery\nRedis,Server,default,Made4up",
-  "Database,Server,app,url,swordfish\nRedis,Server,default,url,Made4up",
-  "database,app,server,OpenSesame\nredis,default,cache,Made4up",
-  "Database,user,password,swordfish\nRedis,bob,none,Made4up",
   "name,token,supersecretvalue\nci,token,Made4up",
-  "name,app,correct-horse-battery\nci,web,Made4up",
   "database,user,admin\ndatabase,password,Made4up",
   "database,app,prod-db-pass\ncache,redis,Made4up",
   "Website,Server,user,password,Wintersonne7\nMail,mx1,bob,pin,8842",
   "database,user,kqPzWmxTrbLa,api key\nredis,bob,Made4up,none",
   "#database,password,S3cr3t!x9\nwiki,pin,4921",
-  "user,secret\nhost,db1",
-  "user,secret,\nhost,db1,",
   "DB_HOST,DB_PASSWORD\ndb-server,Made4up",
   "S3_BUCKET,S3_KEY\nimages,Made4up",
   "db_host,db_password\ndb1,Made4up",
@@ -36,6 +27,12 @@ for (const text of [
 }
 
 for (const header of [
+  "User name,Password,Console sign-in URL",
+  "Application,Env,API Key,Expires",
+  "System,Benutzer,Passwort,Bemerkung",
+  "系统,用户,口令",
+  "Dienst,Passwort",
+  "Project,S3Bucket,ApiKeyId,IPv4,Phone1,Phone2",
   "name,secret",
   "user,password",
   "name,account,id,password",
@@ -57,3 +54,13 @@ for (const header of [
 test("a setting whose value looks like a name is no header above other settings", () => {
   assert.equal(parseTable("DB_USER,APP_USER\nDB_PASSWORD,Made4up", {}).header, undefined);
 });
+
+for (const text of [
+  "Database,user,correct-horse-battery\nWiki,bob,Made4up",
+  "db,root,hunter2\nwiki,bob,x",
+  "db,root,swordfish\nwiki,root,x",
+  "mail,ann@example.com,swordfish\nwiki,bob,x",
+  "user,secret\nhost,db1",
+  "DB_PASSWORD,swordfish\nDB_USER,app",
+])
+  test(`${JSON.stringify(text)} has no header`, () => assert.equal(parseTable(text, {}).header, undefined));

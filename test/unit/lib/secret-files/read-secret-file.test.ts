@@ -267,13 +267,13 @@ test("import ignores empty YAML documents", async () => {
 });
 
 test("import names YAML lines on which a comment may cut a value", async () => {
-  const { leftOut } = await read("a.yaml", "a: 'x' # note\nb: Made #4up\nc: y\n  # note\n");
-  assert.deepEqual(leftOut, [{ name: "line 2", why: "comment after the value" }]);
+  const { warnings } = await read("a.yaml", "a: 'x' # note\nb: Made #4up\nc: y\n  # note\n");
+  assert.deepEqual(warnings, [{ line: 2, about: "comment" }]);
 });
 
 test("import names a comment that may turn a YAML password into null", async () => {
-  const { leftOut } = await read("a.yaml", "a: ~ #rest\n");
-  assert.deepEqual(leftOut, [{ name: "line 1", why: "comment after the value" }]);
+  const { warnings } = await read("a.yaml", "a: ~ #rest\n");
+  assert.deepEqual(warnings, [{ line: 1, about: "comment" }]);
 });
 
 test("import names the ZIP feature that it does not support", async () => {

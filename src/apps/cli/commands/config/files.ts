@@ -42,16 +42,16 @@ export const importSettings = defineCommand({
     if (file === undefined) return await importApollo(call, where, call.flags);
     const place = placeOf(where, call.flags.mount);
     const isDocument = documentFormatOf(place.namespace) !== undefined;
-    if (call.flags.env) throw new CliError("-env applies only to an Apollo export, not to a single file");
-    if (isDocument && call.flags.merge)
-      throw new CliError(`-merge does not apply to ${place.namespace}, which contains one document`);
-    rejectConversion(place.namespace, call.flags.as);
-    const text = await readTextFile(call.terminal, file, "file");
     const warn = warnerOf(call);
+    if (call.flags.env) warn("-env applies only to an Apollo export, not to a single file");
+    if (isDocument && call.flags.merge)
+      warn(`-merge does not apply to ${place.namespace}: its document is replaced`);
+    warnOfConversion(place.namespace, call.flags.as, warn);
+    const text = await readTextFile(call.terminal, file, "file");
     const body = isDocument
       ? { content: text }
       : { ...(await readSettings(text, fileFormatOf(file, call.flags.as), warn, file)) };
-    const method = call.flags.merge ? "patch" : "write";
+    const method = call.flags.merge && !isDocument ? "patch" : "write";
     if ("content" in body ? text.trim() === "" : Object.keys(body.items).length === 0)
       warn(`the file contains no settings${method === "write" ? ", so the import empties the draft" : ""}`);
     await call.request(`Error writing ${place.path("draft")}`, (client) =>
@@ -63,10 +63,10 @@ export const importSettings = defineCommand({
   },
 });
 
-function rejectConversion(namespace: string, as: string | undefined): void {
+function warnOfConversion(namespace: string, as: string | undefined, warn: Warn): void {
   const format = documentFormatOf(namespace);
   if (format !== undefined && as !== undefined && as !== format)
-    throw new CliError(`-as=${as} does not apply to ${namespace}: a document is not converted`);
+    warn(`-as=${as} does not apply to ${namespace}: a document is not converted`);
 }
 
 function warnerOf(call: Call<FlagSet>): Warn {
@@ -95,10 +95,10 @@ async function importApollo(
     );
   // A merge would release the unreviewed changes in each draft.
   if (merge) throw new CliError("-merge does not apply to an Apollo export, which replaces its namespaces");
-  if (as) throw new CliError("-as does not apply to an Apollo export");
+  const warn = warnerOf(call);
+  if (as) warn("-as does not apply to an Apollo export");
   const { readApolloExport } = await import("./apollo-export.ts");
   const { writeApolloExport } = await import("./apollo-import.ts");
-  const warn = warnerOf(call);
   await writeApolloExport(call, await readApolloExport(folder, env, warn), mount, warn);
 }
 
@@ -116,7 +116,7 @@ export const exportSettings = defineCommand({
   async run(call) {
     const { mount, as = "properties", secrets } = call.flags;
     const place = placeOf(call.argument(0), mount);
-    rejectConversion(place.namespace, call.flags.as);
+    warnOfConversion(place.namespace, call.flags.as, warnerOf(call));
     const path = place.path("data");
     const query = [["resolve", String(secrets === true)]] as const;
     const response = await call.read(`Error reading ${path}`, path, query);

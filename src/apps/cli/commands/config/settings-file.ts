@@ -16,7 +16,7 @@ import { relaxedJsonAsYaml } from "#lib/secret-files/json-file.ts";
 import { isRecord } from "#lib/secret-files/json-parts.ts";
 import { checkLimit, LIMITS } from "#lib/secret-files/limits.ts";
 import { scanProperties } from "#lib/secret-files/properties-file.ts";
-import { UnreadableFile } from "#lib/secret-files/secret-file.ts";
+import { UnreadableFile, WARNINGS } from "#lib/secret-files/secret-file.ts";
 import { isSopsFile } from "#lib/secret-files/sops.ts";
 import { parseYaml } from "#lib/secret-files/yaml-file.ts";
 import { CliError } from "../../cli-error.ts";
@@ -80,13 +80,14 @@ export function readCommentedProperties(text: string, warn: Warn): FileSettings 
 }
 
 function readEnv(text: string, warn: Warn): Record<string, string> {
-  const { values, ignored, replaced, unclear, commented, escaped, trimmed } = scanEnv(text);
+  const { values, ignored, replaced, unclear, commented, escaped, trimmed, shell } = scanEnv(text);
   if (unclear.length > 0) throw new CliError(`The value on line ${unclear[0]} needs single quotes`);
   if (ignored.length > 0) throw new CliError(`Line ${ignored[0]} does not have the form NAME=value`);
   for (const line of replaced) warn(`the name on line ${line} is set again later; the last value is used`);
   for (const line of commented) warn(`the comment on line ${line} is not part of the value`);
   for (const line of escaped) warn(`the value on line ${line} keeps its backslashes, as in a shell`);
   for (const line of trimmed) warn(`the whitespace around the value on line ${line} is removed`);
+  for (const line of shell) warn(`line ${line}: ${WARNINGS.shell}`);
   return values;
 }
 
@@ -94,14 +95,13 @@ function readEnv(text: string, warn: Warn): Record<string, string> {
 async function readTree(text: string, format: "json" | "yaml", warn: Warn): Promise<Record<string, string>> {
   checkLimit(text.length, LIMITS.yaml);
   const isJson = format === "json" && /^\s*[{[/]/.test(text);
-  const tree = await parseYaml(
-    isJson ? relaxedJsonAsYaml(text) : text,
-    "settings",
-    (line, what) => warn(`the ${what} on line ${line} is not part of the value`),
-    ({ place }) => {
-      if (!isJson) warn(`YAML parsers disagree on a value: ${place}`);
-    },
-  );
+  const { documents, warnings } = await parseYaml(isJson ? relaxedJsonAsYaml(text) : text);
+  if (documents.length > 1) throw new UnreadableFile("exceeds a limit", "one YAML document per file");
+  for (const { line, about } of warnings) {
+    if (about !== "disputed") warn(`the ${about} on line ${line} is not part of the value`);
+    else if (!isJson) warn(`YAML parsers disagree on the value on line ${line}`);
+  }
+  const [tree = ""] = documents;
   if (tree === "") return {};
   if (tree === null || typeof tree === "string") throw new CliError("The file must contain key-value pairs");
   return flattened(tree, warn);

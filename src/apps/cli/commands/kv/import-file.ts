@@ -15,6 +15,8 @@ import {
   type SecretFile,
   TEXT_FORMATS,
   UnreadableFile,
+  WARNINGS,
+  type Warning,
 } from "#lib/secret-files/secret-file.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
@@ -22,6 +24,7 @@ import { defineCommand } from "../../command.ts";
 import { isConfirmed, promptPassword, requireSomebody } from "../../input/prompt.ts";
 import { readFileOr } from "../../input/text.ts";
 import { printTable } from "../../output/print.ts";
+import { EarlierImport } from "./earlier-import.ts";
 import { findSecret, mountFlag, type SecretPath } from "./secret-path.ts";
 
 /** Advice for faults whose message is not enough. */
@@ -43,6 +46,13 @@ const ADVICE: Partial<Record<Fault, string>> = {
 const SPLIT_WARNING =
   "Warning: Bitwarden's CSV does not mark where a custom field ends, so each line became a key. Import the " +
   "JSON export instead if a custom field has several lines in these secrets";
+
+const OVERRIDES: Partial<Record<Warning["about"], string>> = {
+  backslash: "-dotenv-escapes=true decodes them",
+  data: "-header-row=true overrides this",
+  header: "-header-row=false overrides this",
+  padding: "-delimiter keeps them",
+};
 
 const FLAG_OF_OPTION: Readonly<Record<AmbiguousFile["option"], keyof typeof flags>> = {
   delimiter: "delimiter",
@@ -109,12 +119,15 @@ export const importFile = defineCommand({
     for (const { name, why } of leftOut) call.warn(`Left out: ${name} (${why})`);
     if (splitPaths.length > 0) call.warn(`${SPLIT_WARNING}: ${splitPaths.join(", ")}`);
     if (archivedPaths.length > 0) call.warn(`Archived items are included: ${archivedPaths.join(", ")}`);
+    printWarnings(call, file.warnings ?? []);
+    const earlier = await earlierPaths(call, target, file);
     if (plan) return 0;
     const folder = target.apiPath("data");
     if (!yes && !(await isConfirmed(call, `Import these secrets under ${folder}/?`))) return 1;
     let written = 0;
     for (const { path, data } of secrets) {
-      const fault = await write(call, target, { name: path, data: data as JsonObject, replace });
+      const name = earlier.get(path) ?? path;
+      const fault = await write(call, target, { name, shownName: path, data: data as JsonObject, replace });
       if (fault === undefined) written++;
       else call.warn(`Not written: ${path}: ${fault}`);
     }
@@ -122,6 +135,39 @@ export const importFile = defineCommand({
     return written === secrets.length ? 0 : 2;
   },
 });
+
+function printWarnings(call: Call<FlagSet>, warnings: readonly Warning[]): void {
+  for (const [about, all] of Map.groupBy(warnings, (warning) => warning.about)) {
+    const lines = `${all.length > 1 ? "lines" : "line"} ${all.map(({ line }) => line).join(", ")}`;
+    call.warn(`Warning: ${lines}: ${[WARNINGS[about], OVERRIDES[about]].filter(Boolean).join("; ")}`);
+  }
+}
+
+/** @returns the paths to replace instead of the displayed ones */
+async function earlierPaths(
+  call: Call<typeof flags>,
+  target: SecretPath,
+  { formerPaths }: SecretFile,
+): Promise<ReadonlyMap<string, string>> {
+  const replaced = new Map<string, string>();
+  const { replace } = call.flags;
+  // These flags print the first request, which must be the write.
+  if (call.shared["output-policy"] || call.shared["output-curl-string"]) return replaced;
+  await call.request("Error looking for an earlier import", async (client) => {
+    const earlier = new EarlierImport(client, target, call.argument(0));
+    for (const [path, former] of formerPaths) {
+      const state = await earlier.stateOf(path, former);
+      const place = `${former.isSensitive ? "the secret with its full title" : former.path}, where version 0.1.0 imported it`;
+      if (state === "only former" && replace) {
+        replaced.set(path, former.path);
+        call.warn(`Warning: ${path} replaces ${place}. To create ${path} instead, omit -replace.`);
+      } else if (state === "unknown") {
+        if (replace) call.warn(`Warning: without the list capability, ${path} cannot replace ${place}.`);
+      } else if (state !== "none") call.warn(`Warning: ${path} does not replace ${place}.`);
+    }
+  });
+  return replaced;
+}
 
 /** Tables escape the other control characters in the same way. */
 function inOneLine(key: string): string {
@@ -193,6 +239,7 @@ async function readGiven(call: Call<FlagSet>, file: string, options: ReadOptions
 interface NewSecret {
   /** Relative to the target folder. */
   readonly name: string;
+  readonly shownName: string;
   readonly data: JsonObject;
   readonly replace: boolean;
 }
@@ -205,7 +252,7 @@ async function write(
 ): Promise<string | undefined> {
   const { name, data, replace } = secret;
   const path = `${target.apiPath("data")}/${name}`;
-  return await call.request(`Error writing ${path}`, async (client) => {
+  return await call.request(`Error writing ${target.apiPath("data")}/${secret.shownName}`, async (client) => {
     try {
       // Version 1 has no check-and-set, so this reads first.
       if (!target.isVersioned && !replace && (await client.read(path)) !== undefined)

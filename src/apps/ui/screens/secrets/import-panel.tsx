@@ -172,10 +172,12 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
   );
 }
 
-/** The file may be the only copy of what was skipped. */
-function fileAdvice({ secrets, leftOut }: SecretFile, imported: number): string {
+/** The file may be the only copy of what was skipped or misread. */
+function fileAdvice({ secrets, leftOut, warnings = [] }: SecretFile, imported: number): string {
   const isComplete =
-    imported === secrets.length && leftOut.every(({ why }) => why === "deleted" || why === "empty");
+    imported === secrets.length &&
+    warnings.length === 0 &&
+    leftOut.every(({ why }) => why === "deleted" || why === "empty");
   return isComplete ? t.importedDeleteFile : t.importedPartly;
 }
 
@@ -195,13 +197,14 @@ const REASONS: Readonly<Record<LeftOut["why"], string>> = {
   empty: t.isEmpty,
   "no name and value": t.isNoPair,
   "set again later": t.isSetAgain,
-  "comment after the value": t.isCommentAfterValue,
   "not supported": t.isNotSupported,
 };
 
-function Warnings({ plan: { splitPaths, archivedPaths, leftOut } }: { plan: Plan }) {
+function Warnings({ plan: { splitPaths, archivedPaths, leftOut, warnings = [] } }: { plan: Plan }) {
+  const lines = [...new Set(warnings.map(({ line }) => line))].sort((a, b) => a - b).join(", ");
   return (
     <>
+      {lines !== "" && <Notice kind="plain">{fill(t.checkValue, { place: ` (line ${lines})` })}</Notice>}
       {splitPaths.length > 0 && (
         <Notice kind="plain">{fill(t.fileSplitFields, { paths: splitPaths.join(", ") })}</Notice>
       )}
@@ -215,8 +218,8 @@ function Warnings({ plan: { splitPaths, archivedPaths, leftOut } }: { plan: Plan
 
 function NotTaken({ all }: { all: readonly LeftOut[] }) {
   return (
-    // A duplicate key or a comment can lose a value, which the user must see.
-    <details open={all.some(({ why }) => why === "set again later" || why === "comment after the value")}>
+    // A duplicate key can lose a value, which the user must see.
+    <details open={all.some(({ why }) => why === "set again later")}>
       <summary>
         {t.leftOut} <span class="muted">{fill(t.countOf, { count: all.length })}</span>
       </summary>

@@ -27,14 +27,17 @@ function scanFormat(text: string, name: string): ScannedFile {
     return { warnings: about("fileRepeatsKey", line === undefined ? [] : [line]) };
   }
   if (PROPERTIES_NAME.test(name)) {
-    const { values, replaced, escaped } = scanProperties(text);
-    return { values, warnings: [...about("fileRepeatsKey", replaced), ...about("checkValue", escaped)] };
+    const { values, replaced, escaped, stray } = scanProperties(text);
+    return {
+      values,
+      warnings: [...about("fileRepeatsKey", replaced), ...about("checkValue", [...escaped, ...stray])],
+    };
   }
-  const { values, ignored, unclear, replaced, commented, escaped, trimmed } = scanEnv(text);
+  const { values, ignored, unclear, replaced, commented, escaped, trimmed, shell } = scanEnv(text);
   const warnings = [
     ...about("linesLeftOut", [...ignored, ...unclear]),
     ...about("fileRepeatsKey", replaced),
-    ...about("checkValue", [...commented, ...escaped, ...trimmed, ...linesUnlikeEnv(name, text)]),
+    ...about("checkValue", [...commented, ...escaped, ...trimmed, ...shell, ...linesUnlikeEnv(name, text)]),
   ];
   return { values, warnings };
 }

@@ -35,12 +35,12 @@ async function run(
 
 for (const [words, message] of [
   ["import -merge DIR", /^-merge does not apply/],
-  ["import -as=json DIR", /^-as does not apply/],
-  [`import -env=PROD shop DIR/${PROPERTIES}`, /^-env applies only/],
-  [`import -merge shop/default/a.txt DIR/${PROPERTIES}`, /^-merge does not apply/],
-  [`import -as=env shop/default/a.yml DIR/${PROPERTIES}`, /^-as=env does not apply/],
+  ["import -as=json DIR", /^WARNING! -as does not apply/],
+  [`import -env=PROD shop DIR/${PROPERTIES}`, /^WARNING! -env applies only/],
+  [`import -merge shop/default/a.txt DIR/${PROPERTIES}`, /^WARNING! -merge does not apply/],
+  [`import -as=env shop/default/a.yml DIR/${PROPERTIES}`, /^WARNING! -as=env does not apply/],
   [`import -as=yaml shop/default/a.yml DIR/${PROPERTIES}`, /^$/],
-  ["export -as=json shop/default/a.yml", /^-as=json does not apply/],
+  ["export -as=json shop/default/a.yml", /^WARNING! -as=json does not apply/],
 ] as const)
   test(`config ${words} reports ${message}`, async () => assert.match((await run(words)).stderr, message));
 

@@ -49,7 +49,7 @@ test("no value is cut, emptied or dropped silently", async () => {
   await assert.rejects(readSettings('A="x', "env"), /line 1 needs single quotes/);
   await assert.rejects(readSettings("A=1\nB: 2", "env"), /Line 2 does not have the form/);
   for (const value of ["!Made4up", "*Made4up"])
-    await assert.rejects(readSettings(`a: ${value}`, "yaml"), /needs quotes: line 1$/);
+    await assert.rejects(readSettings(`a: ${value}`, "yaml"), /needs quotes: line 1 has an unknown/);
 });
 
 test("a damaged file of an Apollo export is named, and its text is not shown", async () => {

@@ -27,9 +27,6 @@ test("a directory name does not decide the format", () =>
   assert.throws(() => fileFormatOf("a.env.d/settings", undefined), /is unknown/));
 
 for (const [name, text, message] of [
-  ["a.json", '{\n// Made4up\n"a": 1}', /line 2 has a comment/],
-  ["a.json", '{"a": true // Made4up\n}', /line 1 has a comment/],
-  ["a.json", '/* Made4up */ {"a": 1}', /line 1 has a comment/],
   ["a.json", '{"a": "Made4up\\app"}', /not valid: line 1$/],
   ["a.json", '{"a": "Made4up\n b"}', /not valid: line 1$/],
   ["a.yaml", '{a:"Made4up: b"}', /needs quotes: line 1$/],
@@ -43,6 +40,8 @@ for (const [name, text, message] of [
 
 for (const [name, text, items] of [
   ["a.json", '{"a": "http://b/*", "c": [1.10,],}', { a: "http://b/*", "c[0]": "1.10" }],
+  ["a.json", '/* x */ {\n// "y\n"a": true // z\n}', { a: "true" }],
+  ["a.json", "{a: 'http://b'}", { a: "http://b" }],
   ["a.json", "{a: 'b c'}", { a: "b c" }],
   ["a.json", '{"a": "b\u2028c"}', { a: "b\u2028c" }],
   ["a.json", '{msg:"Note: hi",a:{b:1}}', { msg: "Note: hi", "a.b": "1" }],
