@@ -6,6 +6,7 @@ import type { ConnectionDetails, Session } from "#engines/database/plugins/plugi
 import { SessionPool } from "#engines/database/plugins/session-pool.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
+import { withLease } from "#test/databases/database-lease.ts";
 
 export interface Login {
   username: string;
@@ -31,6 +32,8 @@ export interface Kind {
     readonly rollback: readonly string[];
     readonly details?: ConnectionDetails;
   };
+  /** Creates the account `manager` with only the documented privileges. Absent: the server is a fake. */
+  createManager?(server: Server): Promise<unknown>;
   whoAmI(server: Server, login: Login): Promise<unknown>;
   /** Makes the account `crowded`, which has no connection left. Absent: the server limits none. */
   crowd?(server: Server): Promise<unknown>;
@@ -169,6 +172,17 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
       await ask(async (session) => void (await session.drop("bob", [], 9000)));
     });
 
+    test("a revoked account cannot log in, with only the documented privileges", async () => {
+      await kind.createManager?.(server);
+      const role = { creation_statements: kind.creation };
+      await withLease(server, { role, user: kind.createManager && "manager" }, async ({ login, revoke }) => {
+        assert.equal(await kind.whoAmI(server, login), login.username);
+        assert.equal(await revoke(), "revoked");
+        await assert.rejects(kind.whoAmI(server, login));
+      });
+      await ask(async (session) => void (await session.drop("manager", [], 9000)));
+    });
+
     const { blind } = kind;
     if (blind) {
       test("an account is dropped by one that cannot list accounts, also when it is gone", async () => {
@@ -176,7 +190,9 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
         const wish = { ...accountOf("eve", "pw"), statements: ["CREATE USER '{{name}}'@'%'"] };
         await ask((session) => session.create(wish, 9000), { username: "blind" });
         for (let times = 0; times < 2; times++) {
-          await ask(async (session) => void (await session.drop("eve", [], 9000)), { username: "blind" });
+          await ask(async (session) => void (await session.drop("eve", [], 9000, { scopes: ["%"] })), {
+            username: "blind",
+          });
           assert.deepEqual(await server.users(), ["blind"]);
         }
         await ask(async (session) => void (await session.drop("blind", [], 9000)));

@@ -30,14 +30,14 @@ export async function dropAccount(
     if (isNew) throw new RejectedCallError("not yet known", NOT_YET_KNOWN);
     return false;
   };
-  if ((mayBeAbsent || isNew) && !(await exists())) return absent();
+  if ((mayBeAbsent || (isNew && !secret.detectsAbsence)) && !(await exists())) return absent();
   if (isOurs && !(await isOurs())) return false;
   let wasThere = false;
   try {
     wasThere = (await secret.revoke(mount.instance, internal, externalCall)) !== "absent";
   } catch (error) {
     const mayBeGone = error instanceof RejectedCallError && error.rejection !== "not kept";
-    if (!mayBeGone || (await exists())) throw error;
+    if (!mayBeGone || secret.detectsAbsence || (await exists())) throw error;
   }
   // Several servers may share an address, so a different one may have responded to `exists`.
   return wasThere || absent();

@@ -87,11 +87,13 @@ export class FakeCassandra implements AsyncDisposable {
 
   #run(query: string): Response {
     if (query === "LIST USERS") return [RESULT, rowsOf([...this.people.keys()])];
-    const form = new RegExp(`^(CREATE|ALTER|DROP) USER ${TEXT}(?: WITH PASSWORD ${TEXT})?(?: NOSUPERUSER)?$`);
+    const form = new RegExp(
+      `^(CREATE|ALTER|DROP) USER (?:IF EXISTS )?${TEXT}(?: WITH PASSWORD ${TEXT})?(?: NOSUPERUSER)?$`,
+    );
     const [, change, ...texts] = form.exec(query) ?? [];
     if (!change) return rejection(SYNTAX, `line 1:0 no viable alternative at input '${query.split(" ")[0]}'`);
     const [name = "", password = ""] = texts.map((part) => part?.replaceAll("''", "'"));
-    if (this.people.has(name) === (change === "CREATE")) {
+    if (this.people.has(name) === (change === "CREATE") && !query.startsWith("DROP USER IF EXISTS ")) {
       return rejection(INVALID, `${name} ${change === "CREATE" ? "already exists" : "doesn't exist"}`);
     }
     if (change === "DROP") this.people.delete(name);

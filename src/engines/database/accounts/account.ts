@@ -19,15 +19,7 @@ import { pluginOf } from "../plugins/all.ts";
 import { type RoleRecord, storedRoles } from "../roles/role.ts";
 import { statementsOf } from "../statements/statement-list.ts";
 import { newCredential } from "./new-credential.ts";
-
-/** Stored with the lease. */
-export interface AccountFacts extends JsonObject {
-  readonly username: string;
-  readonly connection: string;
-  readonly role: string;
-  /** Fallback if the role is deleted. */
-  readonly revocation: readonly string[];
-}
+import { type AccountFacts, accountExists, revokeAccount } from "./revocation.ts";
 
 export interface AccountPlan {
   readonly role: RoleRecord;
@@ -90,8 +82,7 @@ export const account = defineExternalSecret<DatabaseMount>()({
     );
     return { username, ...response };
   },
-  exists: (mount, { username, connection }, externalCall) =>
-    mount.withDatabase(connection, externalCall, (session) => session.exists(username)),
+  exists: accountExists,
   listing: {
     /** Only static accounts log in to a self-managed connection. */
     connections: async (cachedStorage) =>
@@ -104,17 +95,8 @@ export const account = defineExternalSecret<DatabaseMount>()({
         (await session.names?.())?.filter(isGeneratedName),
       ),
   },
-  revoke(mount, { username, connection, role, revocation }, externalCall) {
-    const now = storedRoles.find(externalCall.cachedStorage, role);
-    // If the role changed its connection, its statements are for another database.
-    const statements = statementsOf(now?.connection === connection ? now.revocation : revocation);
-    return mount.withDatabase(connection, externalCall, async (session) => {
-      // An earlier check may have reached another server.
-      const isThere = await session.exists(username);
-      const outcome = await session.drop(username, statements, externalCall.remainingMs());
-      return isThere ? (outcome ?? undefined) : "absent";
-    });
-  },
+  revoke: revokeAccount,
+  detectsAbsence: true,
   async renew(mount, { username, connection, role: name }, { untilWallMs }, externalCall) {
     const role = storedRoles.find(externalCall.cachedStorage, name);
     if (!role) throwInvalid(`error during renew: could not find role with name ${JSON.stringify(name)}`);

@@ -19,7 +19,8 @@ import type { DatabaseMount } from "../database-mount.ts";
 import { pluginOf } from "../plugins/all.ts";
 import { storedRoles } from "../roles/role.ts";
 import { statementsOf } from "../statements/statement-list.ts";
-import { type AccountFacts, type AccountPlan, account, accountName, createUnnamed } from "./account.ts";
+import { type AccountPlan, account, accountName, createUnnamed } from "./account.ts";
+import type { AccountFacts } from "./revocation.ts";
 
 /** Allows for clock skew. */
 const SPARE_MS = 5000;
@@ -102,11 +103,13 @@ async function prepare(
   const { type, config } = role.credential;
   const password =
     type === "password" ? makePassword(config.password_policy || connection.passwordPolicy) : "";
+  const scopes = pluginOf(connection.plugin).scopesOf?.(statementsOf(role.creation));
   const internal: AccountFacts = {
     username,
     connection: role.connection,
     role: name,
     revocation: role.revocation,
+    ...(scopes && { scopes }),
   };
   const plan: AccountPlan = { role, displayName, password };
   return {

@@ -25,6 +25,11 @@ export interface DatabasePlugin<S = unknown> {
   readonly defaultName: string;
   /** Reads and checks the details. @throws VaultError invalid_request that names the field */
   settingsOf(details: ConnectionDetails): S;
+  /**
+   * Where a name alone does not identify an account: the client hosts (MySQL) or databases (MongoDB) for
+   * which the statements create it. `undefined`: they do not show all.
+   */
+  scopesOf?(creation: readonly string[]): readonly string[] | undefined;
   /** The hosts that receive the password. */
   serversOf(settings: S): readonly string[];
   /** @param password the current one, which replaces the placeholder in the details. @throws LoginRejected */
@@ -57,16 +62,25 @@ export interface Session {
   /** Lists all accounts, if supported. `undefined`: the server is a replica, which may lag. */
   names?(): Promise<readonly string[] | undefined>;
   /**
-   * Without statements: drops the account after revoking the permissions that the database reports.
+   * Without statements: drops the account after revoking the permissions that the database reports, and
+   * succeeds if it is already gone. Statements run even if the account is not visible.
    * @returns "absent" if the responding server lacks it, where each call may reach a different server
    */
   drop(
     username: string,
     statements: readonly string[],
     remainingMs: number,
+    origin?: AccountOrigin,
   ): Promise<void> | Promise<"absent" | undefined>;
   setCredential(change: CredentialUpdate, remainingMs: number): Promise<void>;
   extend(extension: Extension, remainingMs: number): Promise<void>;
+}
+
+export interface AccountOrigin {
+  /** The result of `scopesOf` when the account was created. Imported leases and those of 0.2.0 have none. */
+  readonly scopes?: readonly string[] | undefined;
+  /** The role's current statements, which may have changed since. */
+  readonly creation?: readonly string[];
 }
 
 /** The credential as statements may name it. */

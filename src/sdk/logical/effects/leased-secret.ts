@@ -76,6 +76,8 @@ export interface ExternalSecret<E, I extends JsonObject = JsonObject, P = unknow
   readonly listing?: AccountListing<E>;
   /** @throws RejectedCallError. @returns "absent" if the server has no such account: it may appear later */
   revoke(engine: E, internal: I, externalCall: ExternalCall): Promise<void> | Promise<"absent" | undefined>;
+  /** `revoke` reports absence itself, so `exists` neither delays it nor excuses its failure. */
+  readonly detectsAbsence?: true;
   /** The replication delay of a new account. Default: `KNOWN_AFTER_MS`. */
   readonly knownAfterMs?: number;
   /** Extends the expiration on the external system. Absent: it has none. @throws RejectedCallError */

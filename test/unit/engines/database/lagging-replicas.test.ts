@@ -132,8 +132,8 @@ for (const [product, { creation, removal, start, split }] of Object.entries(PROD
       assert.deepEqual([await session.exists("v-new"), await session.names?.()], ["unknown", undefined]);
       await session.drop("v-new", [], 5000);
       assert.deepEqual(await primary.users(), []);
-      await session.drop("v-new", [], 5000);
-      await session.drop("v-new", [removal], 5000);
+      for (const statements of [[], [removal]])
+        await session.drop("v-new", statements, 5000, { scopes: ["%"] });
       await close();
     });
   });

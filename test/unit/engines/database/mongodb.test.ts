@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { databaseCore } from "#test/databases/database-core.ts";
+import { withLease } from "#test/databases/database-lease.ts";
 import { Mongodb, mongodbMissing } from "#test/databases/mongodb.ts";
 import { stopped } from "#test/databases/postgresql-core.ts";
 import { type Kind, runDatabaseContract } from "../../../conformance/database-contract.ts";
@@ -11,6 +12,8 @@ const MONGODB: Kind = {
   missing: mongodbMissing(),
   start: () => Mongodb.start(),
   creation: ['{"roles": [{"role": "readWrite", "db": "app"}, "read"]}'],
+  createManager: (server) =>
+    (server as Mongodb).run({ createUser: "manager", pwd: "root-pw", roles: ["userAdminAnyDatabase"] }),
   async whoAmI(server, login) {
     const { authInfo } = await (server as Mongodb).run({ connectionStatus: 1 }, "admin", login);
     return (authInfo as { authenticatedUsers: { user: string }[] }).authenticatedUsers[0]?.user;
@@ -45,6 +48,14 @@ runDatabaseContract("MongoDB", MONGODB, (started) => {
     assert.equal((await core.post("sys/leases/revoke", { lease_id })).status, 204);
     assert.deepEqual(await server().users(), []);
     await stopped(core);
+  });
+
+  test("an account is dropped although the revocation statement names another database", async () => {
+    const role = { creation_statements: READER, revocation_statements: '{"db": "admin"}' };
+    await withLease(server(), { role }, async ({ login, revoke }) => {
+      assert.equal(await revoke(), "revoked");
+      await assert.rejects(server().run({ ping: 1 }, "app", login));
+    });
   });
 
   test("passwords change: of static roles in any database, and of the engine itself", async () => {

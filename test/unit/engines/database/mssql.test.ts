@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { Connection, Request } from "tedious";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { databaseCore } from "#test/databases/database-core.ts";
+import { withLease } from "#test/databases/database-lease.ts";
 import { FakeMssql } from "#test/databases/fake-mssql.ts";
 import { stopped } from "#test/databases/postgresql-core.ts";
 import { type Kind, type Login, runDatabaseContract } from "../../../conformance/database-contract.ts";
@@ -93,6 +94,19 @@ runDatabaseContract("SQL Server", MSSQL, (started) => {
     assert.equal(server().state.users.size, 0);
     await stopped(core);
   });
+
+  for (const revocation_statements of ["", "DROP USER IF EXISTS [{{name}}]"])
+    test(`a user without a login is dropped with the statements "${revocation_statements}"`, async () => {
+      const role = {
+        creation_statements: "CREATE USER [{{name}}] WITH PASSWORD = '{{password}}'",
+        revocation_statements,
+      };
+      await withLease(server(), { role }, async ({ revoke }) => {
+        assert.equal(server().state.users.size, 1);
+        await revoke();
+        assert.equal(server().state.users.size, 0);
+      });
+    });
 
   test("own statements of a revocation may be repeated: what counts is whether the login is gone", async () => {
     const core = await withDatabase();

@@ -19,6 +19,10 @@ const KINDS: Readonly<Record<string, Kind>> = {
     },
     whoAmI: async (server, login) =>
       (await (server as Postgresql).query("SELECT current_user AS name", login))[0]?.name,
+    createManager: (server) =>
+      (server as Postgresql).query(
+        "CREATE ROLE manager LOGIN CREATEROLE PASSWORD 'root-pw'; GRANT SELECT ON ALL TABLES IN SCHEMA pg_catalog TO manager WITH GRANT OPTION",
+      ),
     crowd: (server) =>
       (server as Postgresql).query("CREATE ROLE crowded LOGIN CONNECTION LIMIT 0 PASSWORD 'root-pw'"),
     watchOnly: (server) =>
@@ -34,7 +38,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
     missing: mariadbMissing(),
     start: () => Mariadb.start(),
     creation: [
-      "CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'; GRANT SELECT ON *.* TO '{{name}}'@'%'",
+      "CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'; GRANT SELECT ON shop.* TO '{{name}}'@'%'",
     ],
     cutShort: {
       creation: ["CREATE USER '{{name}}'@'%'; GRANT nobody TO '{{name}}'@'%'"],
@@ -45,6 +49,10 @@ const KINDS: Readonly<Record<string, Kind>> = {
         /@[^@]*$/,
         "",
       ),
+    async createManager(server) {
+      await (server as Mariadb).query("GRANT CREATE USER ON *.* TO manager IDENTIFIED BY 'root-pw'");
+      await (server as Mariadb).query("GRANT SELECT ON shop.* TO manager WITH GRANT OPTION");
+    },
     async crowd(server) {
       const mariadb = server as Mariadb;
       const limits = "MAX_QUERIES_PER_HOUR 1";
@@ -68,6 +76,8 @@ const KINDS: Readonly<Record<string, Kind>> = {
     creation: ['["~app:*", "+@read", "+acl|whoami"]'],
     // The server has no file for its accounts.
     cutShort: { creation: [], rollback: ["DEL app:{{name}}"], details: { persistence_mode: "ACLFILE" } },
+    createManager: (server) =>
+      (server as RedisServer).call(["ACL", "SETUSER", "manager", "ON", ">root-pw", "+acl"]),
     takes: (name) => !name.includes(" "),
     whoAmI: (server, login) => (server as RedisServer).call(["ACL", "WHOAMI"], login),
     secure: (server, ca_cert) => ({ tls: true, port: (server as RedisServer).tlsPort, ca_cert }),

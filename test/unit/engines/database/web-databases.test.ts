@@ -15,6 +15,8 @@ runDatabaseContract("InfluxDB", {
     creation: [`CREATE USER "{{username}}" WITH PASSWORD '{{password}}'; GRANT NOTHING`],
     rollback: [],
   },
+  createManager: (server) =>
+    (server as Influxdb).query("CREATE USER manager WITH PASSWORD 'root-pw' WITH ALL PRIVILEGES"),
   async whoAmI(server, login) {
     await (server as Influxdb).query("SHOW DATABASES", login);
     return login.username;

@@ -104,7 +104,7 @@ async function connectTo(
 const USUAL = {
   syntax: { hasBackslashes: false, isPostgresql: false },
   create: ["CREATE USER '{{username}}' WITH PASSWORD '{{password}}' NOSUPERUSER"],
-  drop: ["DROP USER '{{username}}'"],
+  drop: ["DROP USER IF EXISTS '{{username}}'"],
   setPassword: ["ALTER USER '{{username}}' WITH PASSWORD '{{password}}'"],
 };
 /** Unavailable, overloaded or bootstrapping (native protocol v5 §9). */
@@ -133,10 +133,6 @@ class CassandraSession extends StatementSession {
 
   async names(): Promise<readonly string[]> {
     return (await this.#execute("username", "LIST USERS")).map(String);
-  }
-
-  override async drop(username: string, statements: readonly string[]): Promise<"absent" | undefined> {
-    return (await this.exists(username)) ? super.drop(username, statements) : undefined;
   }
 
   protected execute(field: string, statements: readonly string[], secret: string): Promise<void> {

@@ -22,7 +22,7 @@ import {
   openConnection,
   readDriverSettings,
 } from "./driver-connection.ts";
-import { MongodbSession, readWriteConcern, type WriteConcern } from "./mongodb-session.ts";
+import { createdDatabases, MongodbSession, readWriteConcern, type WriteConcern } from "./mongodb-session.ts";
 
 interface MongodbSettings extends MongodbAddress {
   readonly caPem: string;
@@ -48,6 +48,7 @@ export const mongodbPlugin: DatabasePlugin<MongodbSettings> = {
     pairPem: textIn(details, "tls_certificate_key"),
     writeConcern: readWriteConcern(textIn(details, "write_concern")),
   }),
+  scopesOf: createdDatabases,
   serversOf: ({ hosts }) => hosts.split(","),
   async connect(settings, given, line) {
     const password = settings.password ?? given;

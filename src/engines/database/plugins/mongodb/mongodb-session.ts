@@ -4,6 +4,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import {
+  type AccountOrigin,
   type CredentialUpdate,
   type NewAccount,
   passwordOf,
@@ -68,10 +69,18 @@ export class MongodbSession implements Session {
     }
   }
 
-  async drop(username: string, statements: readonly string[], remainingMs: number): Promise<void> {
+  async drop(
+    username: string,
+    statements: readonly string[],
+    remainingMs: number,
+    origin?: AccountOrigin,
+  ): Promise<void> {
     const field = "revocation_statements";
     const named = statements.length > 0 ? readStatement(field, statements).db : undefined;
-    for (const database of named ? [String(named)] : await this.#databasesOf(username)) {
+    const found = await this.#databasesOf(username);
+    // The statement may name the wrong database, and Coffer's user may not see the right one.
+    const candidates = found.length > 0 ? found : (origin?.scopes ?? (named ? [String(named)] : []));
+    for (const database of candidates.includes(String(named)) ? [String(named)] : candidates) {
       const command = { dropUser: username };
       await this.#change({ database, command, field }, remainingMs).catch((error: unknown) => {
         if (codeOf((error as Error).cause) !== USER_NOT_FOUND) throw error;
@@ -192,4 +201,8 @@ function decodedText(text: string): string {
   } catch {
     return "";
   }
+}
+
+export function createdDatabases(creation: readonly string[]): string[] {
+  return [String(readStatement("creation_statements", creation).db || ADMIN)];
 }

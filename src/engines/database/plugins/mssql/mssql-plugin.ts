@@ -101,13 +101,13 @@ class MssqlSession extends StatementSession {
     return rows.map(([name]) => String(name));
   }
 
-  /** Errors for objects that are already gone are ignored. Only the account itself matters. */
+  /** Errors are ignored if the account was dropped, since other objects may already be gone. */
   override async drop(username: string, statements: readonly string[]): Promise<undefined> {
-    if (!(await this.exists(username))) return;
+    const isVisible = await this.exists(username);
     const field = "revocation_statements";
     const own = statements.flatMap((statement) => fillEach(statement, this.valuesOf(username), SYNTAX));
     const rejections: RejectedCallError[] = [];
-    for (const statement of own.length > 0 ? own : await this.#removalOf(username)) {
+    for (const statement of own.length > 0 ? own : await this.#removalOf(username, isVisible)) {
       await this.#query(field, statement).catch((error: unknown) => {
         if (!(error instanceof RejectedCallError)) throw error;
         rejections.push(error);
@@ -115,15 +115,16 @@ class MssqlSession extends StatementSession {
     }
     await this.#connection.reset();
     const [first] = rejections;
-    if (first && (await this.exists(username))) throw first;
+    if (first && (!isVisible || (await this.exists(username)))) throw first;
   }
 
   /** Disables the login first, then finds its sessions and its users in all databases. */
-  async #removalOf(username: string): Promise<string[]> {
+  async #removalOf(username: string, isVisible: boolean): Promise<string[]> {
     const values = { name: username };
     const fill = (statement: string, more: StatementValues = {}) =>
       fillStatement(statement, { ...values, ...more }, SYNTAX);
-    if (this.#isContained) return [fill("DROP USER IF EXISTS [{{name}}]")];
+    // A role can create a user without a login even if `contained_db` is not set.
+    if (this.#isContained || !isVisible) return [fill("DROP USER IF EXISTS [{{name}}]")];
     const field = "revocation_statements";
     await this.#ask(field, "ALTER LOGIN [{{name}}] DISABLE", values);
     const sessions = await this.#ask(

@@ -15,6 +15,7 @@ import {
   serverAt,
   textIn,
 } from "../plugin.ts";
+import { createdHosts } from "./account-hosts.ts";
 import { MysqlSession } from "./mysql-session.ts";
 import { readAddress, type ServerAddress } from "./server-address.ts";
 
@@ -43,6 +44,7 @@ function mysql(names: readonly string[], defaultName: string): DatabasePlugin<My
     supportsExpiration: false,
     defaultName,
     settingsOf,
+    scopesOf: createdHosts,
     serversOf: ({ place }) => [serverAt(place)],
     async connect(settings, password, line) {
       try {

@@ -1,20 +1,24 @@
 // Accounts of MySQL and MariaDB. These servers commit each statement about an account separately.
 import type { Connection, QueryError, RowDataPacket } from "mysql2/promise";
+import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
-import { withoutSecrets } from "../plugin.ts";
+import { fillEach } from "../../statements/fill-statement.ts";
+import { type AccountOrigin, withoutSecrets } from "../plugin.ts";
 import { StatementSession } from "../statement-session.ts";
+import { dropsUser, namedHosts, SYNTAX } from "./account-hosts.ts";
 
 const USUAL = {
-  syntax: { hasBackslashes: true, isPostgresql: false },
+  syntax: SYNTAX,
   setPassword: ["ALTER USER '{{username}}'@'%' IDENTIFIED BY '{{password}}'"],
 };
-const DROP = ["REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'%'; DROP USER '{{name}}'@'%'"];
-/** If Coffer's account has no permission to read `mysql.user`. */
-const DROP_UNSEEN = ["DROP USER IF EXISTS '{{name}}'@'%'"];
+const REVOCATION = "revocation_statements";
+const REVOKE = "REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'{{host}}'";
+const DROP = "DROP USER '{{name}}'@'{{host}}'";
 const CANNOT_USER = 1396;
 const CANNOT_REVOKE_ALL = 1269;
-const SELECT_DENIED = 1142;
+/** For the table, and for a column. */
+const SELECT_DENIED = [1142, 1143];
 /** The first also covers other options, such as --skip-grant-tables. */
 const PREVENTED = [1290, 1836];
 /** Also detects a proxy that routes reads to replicas and writes to the primary. */
@@ -48,28 +52,57 @@ export class MysqlSession extends StatementSession {
 
   async #find(username: string): Promise<boolean | undefined> {
     const text = `SELECT ${IS_REPLICA} AS replica, EXISTS (SELECT 1 FROM mysql.user WHERE user = ?) AS found`;
+    const [row] = await this.#visibleRows(text, username);
+    return !row || row.replica ? undefined : Boolean(row.found);
+  }
+
+  async #visibleRows(text: string, username: string): Promise<RowDataPacket[]> {
     try {
-      const [rows] = await this.#connection.query<RowDataPacket[]>(text, [username]);
-      return rows[0]?.replica ? undefined : Boolean(rows[0]?.found);
+      return (await this.#connection.query<RowDataPacket[]>(text, [username]))[0];
     } catch (error) {
-      if ((error as Partial<QueryError>).errno === SELECT_DENIED) return undefined;
+      if (SELECT_DENIED.includes((error as Partial<QueryError>).errno ?? 0)) return [];
       throw error;
     }
   }
 
-  override async drop(username: string, statements: readonly string[]): Promise<"absent" | undefined> {
-    if (statements.length > 0) {
-      try {
-        return await super.drop(username, statements);
-      } catch (error) {
-        const { errno = 0 } = ((error as Error).cause ?? {}) as Partial<QueryError>;
-        // If a replica serves reads, only the attempt shows that the account is already gone.
-        const mayBeGone = errno === CANNOT_USER || errno === CANNOT_REVOKE_ALL;
-        if (!mayBeGone || (await this.#find(username)) !== undefined) throw error;
-      }
+  override async drop(
+    username: string,
+    statements: readonly string[],
+    _remainingMs?: number,
+    { scopes: hosts, creation = [] }: AccountOrigin = {},
+  ): Promise<"absent" | undefined> {
+    const named = hosts ?? namedHosts([...creation, ...statements]);
+    if (statements.length > 0 && named.length === 0) return super.drop(username, statements);
+    let succeeded = statements.length > 0;
+    for (const statement of statements.flatMap((one) => fillEach(one, this.valuesOf(username), SYNTAX)))
+      if (!(await foundAccount(this.execute(REVOCATION, [statement], "")))) succeeded = false;
+    // A role may only lock its accounts. One that drops them may have missed a host.
+    if (succeeded && !dropsUser(statements)) return undefined;
+    const candidates = hosts ?? [...named, "%"];
+    if ((await this.#dropAt(username, candidates)) || succeeded) return undefined;
+    const mayExist = (await this.#find(username)) ?? hosts === undefined;
+    if (!mayExist) return "absent";
+    throw new RejectedCallError(
+      "refused",
+      `${REVOCATION}: the account was not found at ${[...new Set(candidates)].join(", ")}, but may exist at another host: name that host in ${REVOCATION}, or grant SELECT on mysql.user`,
+    );
+  }
+
+  /** @returns whether an account was dropped */
+  async #dropAt(name: string, hosts: readonly string[]): Promise<boolean> {
+    // A name without a random part may belong to somebody else at another host.
+    const listed = isGeneratedName(name)
+      ? await this.#visibleRows("SELECT host AS host FROM mysql.user WHERE user = ?", name)
+      : [];
+    let isDropped = false;
+    for (const host of new Set([...hosts, ...listed.map((row) => String(row.host))])) {
+      // Restricts the account in case it cannot be dropped, as the definer of a view.
+      await this.run(REVOCATION, [REVOKE], { name, host }).catch((error: unknown) => {
+        if (!(error instanceof RejectedCallError)) throw error;
+      });
+      if (await foundAccount(this.run(REVOCATION, [DROP], { name, host }))) isDropped = true;
     }
-    const isThere = await this.#find(username);
-    return isThere === false ? undefined : super.drop(username, isThere ? DROP : DROP_UNSEEN);
+    return isDropped;
   }
 
   protected async execute(field: string, statements: readonly string[], secret: string): Promise<void> {
@@ -84,6 +117,17 @@ export class MysqlSession extends StatementSession {
           : rejection;
       }
     }
+  }
+}
+
+async function foundAccount(statement: Promise<void>): Promise<boolean> {
+  try {
+    await statement;
+    return true;
+  } catch (error) {
+    const { errno } = ((error as Error).cause ?? {}) as Partial<QueryError>;
+    if (errno === CANNOT_USER || errno === CANNOT_REVOKE_ALL) return false;
+    throw error;
   }
 }
 

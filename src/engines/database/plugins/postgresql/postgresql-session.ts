@@ -157,16 +157,31 @@ export class PostgresqlSession implements Session {
     try {
       await this.#run(change, remainingMs);
     } catch (error) {
-      const { code } = ((error as Error).cause ?? {}) as Partial<DatabaseError>;
-      if (statements.length > 0 && code === UNDEFINED_OBJECT) {
+      if (statements.length > 0 && lacksRole(error, username)) {
         await this.#client.query("ROLLBACK");
         // If a standby serves reads, only the attempt shows that the account is already gone.
-        if ((await this.exists(username)) === "unknown") return this.drop(username, [], remainingMs);
+        if ((await this.exists(username)) !== true) return this.#dropRest(username, change, remainingMs);
       }
       const isLocked = error instanceof RejectedCallError && (await this.#lock(username, remainingMs));
       throw isLocked
         ? new RejectedCallError("refused", `${error.message}; the account is locked`, { cause: error })
         : error;
+    }
+  }
+
+  /** The account is gone, but the other statements may remove more, such as its row in a pooler's table. */
+  async #dropRest(
+    username: string,
+    { field, statements, values }: Change,
+    remainingMs: number,
+  ): Promise<void> {
+    for (const statement of statements.flatMap((one) => fillEach(one, values, SYNTAX))) {
+      try {
+        await this.#run({ field, statements: [statement], values: {} }, remainingMs);
+      } catch (error) {
+        if (!lacksRole(error, username)) throw error;
+        await this.#client.query("ROLLBACK");
+      }
     }
   }
 
@@ -226,6 +241,11 @@ interface Change {
   readonly statements: readonly string[];
   readonly values: StatementValues;
   readonly secret?: CredentialValues;
+}
+
+function lacksRole(error: unknown, username: string): boolean {
+  const { message, cause } = error as Error & { cause?: Partial<DatabaseError> };
+  return cause?.code === UNDEFINED_OBJECT && message.includes(username);
 }
 
 function rejectionOf(error: unknown, field: string, secrets: readonly string[]): unknown {

@@ -43,8 +43,10 @@ class RedshiftSession extends StatementSession {
   }
 
   async exists(username: string): Promise<boolean> {
-    const { rows } = await this.#client.query("SELECT 1 FROM pg_user WHERE usename = $1", [username]);
-    return rows.length === 1;
+    // By default, Redshift folds even quoted names to lowercase.
+    const text = "SELECT 1 FROM pg_user WHERE usename = $1 OR usename = $2";
+    const { rows } = await this.#client.query(text, [username, username.toLowerCase()]);
+    return rows.length > 0;
   }
 
   async names(): Promise<readonly string[]> {
@@ -54,8 +56,8 @@ class RedshiftSession extends StatementSession {
 
   /** Revokes as much as possible before an error prevents the rest. */
   override async drop(username: string, statements: readonly string[]): Promise<"absent" | undefined> {
-    if (!(await this.exists(username))) return undefined;
     if (statements.length > 0) return super.drop(username, statements);
+    if (!(await this.exists(username))) return undefined;
     const field = "revocation_statements";
     const user = quoted(username);
     const { rows } = await this.#client.query<{ table_schema: string }>(SCHEMAS, [username]);
