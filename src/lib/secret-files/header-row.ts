@@ -1,5 +1,5 @@
 // The first row of a table is its header unless it clearly is data. Column names are displayed, so a row that
-// has both a label and something like a password stops the import.
+// has both a label and something like a password stops the import, as does one that only looks like the rest.
 import {
   COLUMN_TITLE,
   isHeaderOfPairs,
@@ -11,6 +11,7 @@ import {
   mayHoldSecrets,
   productOf,
 } from "./columns.ts";
+import { showsHeader } from "./header-evidence.ts";
 import { AmbiguousFile } from "./secret-file.ts";
 
 type Cells = readonly string[];
@@ -56,7 +57,7 @@ function isWideHeader(cells: Cells, below: readonly Cells[]): boolean | undefine
   const hasSecretLabel = cells.some((cell) => isLabel(cell) && isSecretLabel(cell));
   const repeatsBelow = cells.some((cell, at) => cell !== "" && below.some((row) => row[at] === cell));
   const isData = hasValue || hasNumberedWord(cells) || (labels < 2 && (repeatsBelow || below.length === 0));
-  if (!isData) return true;
+  if (!isData) return showsHeader(cells, below) || undefined;
   return hasSecretLabel || labels > 2 || looksLikeValue(first) ? undefined : false;
 }
 

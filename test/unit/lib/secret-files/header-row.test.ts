@@ -20,6 +20,16 @@ for (const text of [
   "DB_HOST,DB_PASSWORD\ndb-server,Made4up",
   "S3_BUCKET,S3_KEY\nimages,Made4up",
   "db_host,db_password\ndb1,Made4up",
+  "db,root,swordfish\nwiki,bob,letmein",
+  "db,root,swordfish\nwiki,bob,Made4up\nmail,ann,Made5up",
+  "db,root,supersecret\nwiki,bob,Made4up",
+  "Router,admin,Swordfish\nWiki,bob,Made4up",
+  "Gmail,Bob,Swordfish\nBank,Ann,Made4up",
+  "database,user,swordfish\nwiki,bob,Made4up",
+  "database,password,swordfish",
+  "server,database,password,swordfish\nserver,redis,auth,Made4up",
+  "database,app,server,OpenSesame\nredis,default,cache,Made4up",
+  "Database,user,password,swordfish\nRedis,bob,none,Made4up",
 ]) {
   test(`an option decides whether ${JSON.stringify(text)} has a header`, () => {
     assert.throws(() => parseTable(text, {}), { option: "header" });
@@ -32,6 +42,9 @@ for (const header of [
   "System,Benutzer,Passwort,Bemerkung",
   "系统,用户,口令",
   "Dienst,Passwort",
+  "dienst,benutzer,passwort,bemerkung",
+  "env,region,db_host",
+  "device,username,password,rack",
   "Project,S3Bucket,ApiKeyId,IPv4,Phone1,Phone2",
   "name,secret",
   "user,password",
