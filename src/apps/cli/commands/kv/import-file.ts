@@ -11,6 +11,7 @@ import {
   AmbiguousFile,
   type Fault,
   FIRST_COLUMNS,
+  type FormerPath,
   type ReadOptions,
   type SecretFile,
   TEXT_FORMATS,
@@ -24,7 +25,7 @@ import { defineCommand } from "../../command.ts";
 import { isConfirmed, promptPassword, requireSomebody } from "../../input/prompt.ts";
 import { readFileOr } from "../../input/text.ts";
 import { printTable } from "../../output/print.ts";
-import { EarlierImport } from "./earlier-import.ts";
+import { EarlierImport, type EarlierState } from "./earlier-import.ts";
 import { findSecret, mountFlag, type SecretPath } from "./secret-path.ts";
 
 /** Advice for faults whose message is not enough. */
@@ -147,7 +148,7 @@ function printWarnings(call: Call<FlagSet>, warnings: readonly Warning[]): void 
 async function earlierPaths(
   call: Call<typeof flags>,
   target: SecretPath,
-  { formerPaths }: SecretFile,
+  { secrets, formerPaths }: SecretFile,
 ): Promise<ReadonlyMap<string, string>> {
   const replaced = new Map<string, string>();
   const { replace } = call.flags;
@@ -155,18 +156,27 @@ async function earlierPaths(
   if (call.shared["output-policy"] || call.shared["output-curl-string"]) return replaced;
   await call.request("Error looking for an earlier import", async (client) => {
     const earlier = new EarlierImport(client, target, call.argument(0));
-    for (const [path, former] of formerPaths) {
-      const state = await earlier.stateOf(path, former);
-      const place = `${former.isSensitive ? "the secret with its full title" : former.path}, where version 0.1.0 imported it`;
-      if (state === "only former" && replace) {
-        replaced.set(path, former.path);
-        call.warn(`Warning: ${path} replaces ${place}. To create ${path} instead, omit -replace.`);
-      } else if (state === "unknown") {
-        if (replace) call.warn(`Warning: without the list capability, ${path} cannot replace ${place}.`);
-      } else if (state !== "none") call.warn(`Warning: ${path} does not replace ${place}.`);
+    for (const secret of secrets) {
+      const { path } = secret;
+      const former = formerPaths.get(path);
+      if (!former) continue;
+      const state = await earlier.stateOf(secret, former);
+      if (state === "only former" && replace) replaced.set(path, former.path);
+      const warning = earlierWarning(state, path, former, replace);
+      if (warning) call.warn(`Warning: ${warning}.`);
     }
   });
   return replaced;
+}
+
+function earlierWarning(state: EarlierState, path: string, former: FormerPath, replace: boolean): string {
+  if (state === "none") return "";
+  const place = `${former.isSensitive ? "the secret with its full title" : former.path}, its path in version 0.1.0`;
+  if (state === "unknown")
+    return replace ? `without the list and read capabilities, ${path} cannot replace ${place}` : "";
+  return state === "only former" && replace
+    ? `${path} replaces ${place}. To create ${path} instead, omit -replace`
+    : `${path} does not replace ${place}`;
 }
 
 /** Tables escape the other control characters in the same way. */
