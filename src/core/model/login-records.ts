@@ -78,6 +78,10 @@ export function recordName(
   return names.find((name) => typeof name === "string");
 }
 
+export function isUserLogin({ record }: DelegatorLogin): boolean {
+  return record !== undefined && USERS.test(record.folder);
+}
+
 type Login = Omit<DelegatorLogin, "policies" | "isWhole">;
 
 export class LoginRecords {
@@ -111,6 +115,7 @@ export class LoginRecords {
       (token === origin || own.every((one) => one === DEFAULT_POLICY || token.policies.includes(one)));
     return {
       ...{ mountAccessor: mount.accessor, path, createdAtMs, isWhole },
+      followsRole: true,
       policies: isReproducible ? origin.policies : own,
       ...(revocationStamp !== undefined && { revocationStamp }),
       ...(record && { record }),

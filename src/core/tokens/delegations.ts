@@ -19,7 +19,12 @@ import {
   type Reach,
 } from "../model/delegation.ts";
 import { LimitedAcl } from "../model/limited-acl.ts";
-import { type LoginRecords, wasDeletedSince } from "../model/login-records.ts";
+import {
+  type CurrentLogin,
+  isUserLogin,
+  type LoginRecords,
+  wasDeletedSince,
+} from "../model/login-records.ts";
 import type { PolicySubject } from "../model/policy-subject.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
@@ -206,11 +211,7 @@ export class Delegations {
     const ofLogin = current.flatMap((one) => one.policies);
     const isKept = (name: string) => !login?.policies.includes(name) || ofLogin.includes(name);
     const ofToken = isValid ? delegator.policies.filter(isKept) : [];
-    const isUsable = (name: string) =>
-      login ? login.isWhole : !delegator.token && delegator.policies.includes(name);
-    // A child token or a role tag may have left out some of the login's other policies.
-    const stillAssigned = ofLogin.filter((name) => delegator.policies.includes(name));
-    const ofRecord = [...current.flatMap((one) => one.ofRecord), ...stillAssigned].filter(isUsable);
+    const ofRecord = lastingPolicies(delegator, current);
     const ofIdentity = identity?.policies ?? [];
     const names = withIdentityPolicies(ofToken, [...ofRecord, ...inheritedPolicies(delegator, ofIdentity)]);
     const acl = policies.aclFor(namespace, names, identity?.templates);
@@ -255,6 +256,18 @@ export class Delegations {
     if (isExpired(token, nowMs) || nowMs >= lineage.validUntilMs({ ...token, namespace })) return false;
     return token.parent === undefined || isStored(token.parent, token.parentAccessor);
   }
+}
+
+/** The policies from the auth method that count without a valid token. */
+function lastingPolicies({ login, token, policies }: Delegator, current: readonly CurrentLogin[]): string[] {
+  const ofRecord = current.flatMap((one) => one.ofRecord);
+  // A child token or a role tag may have left out some of the login's other policies.
+  const stillAssigned = current.flatMap((one) => one.policies).filter((name) => policies.includes(name));
+  const all = [...ofRecord, ...stillAssigned];
+  if (!login) return token ? [] : all.filter((name) => policies.includes(name));
+  if (!login.isWhole) return [];
+  if (login.followsRole) return all;
+  return isUserLogin(login) ? ofRecord : [];
 }
 
 function deny(reason: string): never {

@@ -66,4 +66,9 @@ export interface DelegatorLogin {
   readonly policies: readonly string[];
   /** The token has all policies of its user or role, whose current ones then count without the token. */
   readonly isWhole: boolean;
+  /**
+   * The policies of a role or directory group count without the token. Absent in records of version 0.2.0,
+   * which an operator may have ended by revoking the token.
+   */
+  readonly followsRole?: true;
 }

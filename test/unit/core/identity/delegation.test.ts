@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { revokePath } from "#core/state/revoked-paths.ts";
 import { tokenRecord } from "#core/state/token-entry.ts";
+import type { Transaction } from "#core/state/transaction.ts";
 import type { Delegator } from "#sdk/logical/delegator.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { aCompany, type Company, commit, done, SECRET } from "./stage/delegating-company.ts";
@@ -194,6 +195,45 @@ test("granted access cannot become the source of a service", async () => {
   assert.equal((await writeService(paul)).status, 403);
 });
 
+function rewriteDelegators(
+  core: Company["core"],
+  transaction: Transaction,
+  earlier: (one: Delegator) => Delegator,
+): void {
+  const service = jsonRecord<{ author: Delegator }>("broker-service", 1);
+  for (const key of core.store.allKeys("settings/").filter((one) => one.endsWith("/service/pay"))) {
+    const stored = transaction.read(service, key) ?? assert.fail(key);
+    transaction.write(service, key, { ...stored, author: earlier(stored.author) });
+  }
+  const entity = jsonRecord<{ grants?: { by: Delegator }[] }>("identity-entity", 1);
+  for (const key of core.store.allKeys("identity/root/entity/")) {
+    const { grants = [], ...rest } = transaction.read(entity, key) ?? assert.fail(key);
+    transaction.write(entity, key, {
+      ...rest,
+      grants: grants.map((one) => ({ ...one, by: earlier(one.by) })),
+    });
+  }
+}
+
+describe("records of version 0.2.0", () => {
+  const earlier = (delegator: Delegator): Delegator => {
+    const { followsRole: _, ...login } = delegator.login ?? assert.fail();
+    return { ...delegator, login };
+  };
+
+  for (const kind of ["grant", "service"] as const)
+    for (const isUser of [false, true])
+      test(`a ${kind} of a ${isUser ? "user outlives" : "role ends with"} its token`, async () => {
+        const company = await aCompany();
+        const token = await (isUser ? company.user("mona", "gives,finance") : company.role("service"));
+        const works = await company[kind](token);
+        await commit(company.core, (transaction) => rewriteDelegators(company.core, transaction, earlier));
+        assert.equal(await works(), true);
+        await revoke(company, token);
+        assert.equal(await works(), isUser);
+      });
+});
+
 describe("records of version 0.1.0", () => {
   /** Removes what that version did not store from givers and tokens. */
   const downgrade = ({ core }: Company) =>
@@ -204,19 +244,7 @@ describe("records of version 0.1.0", () => {
         const { revocationStamp: _, ...entry } = transaction.read(tokenRecord, key) ?? assert.fail(key);
         transaction.write(tokenRecord, key, entry);
       }
-      const service = jsonRecord<{ author: Delegator }>("broker-service", 1);
-      for (const key of core.store.allKeys("settings/").filter((one) => one.endsWith("/service/pay"))) {
-        const stored = transaction.read(service, key) ?? assert.fail(key);
-        transaction.write(service, key, { ...stored, author: earlier(stored.author) });
-      }
-      const entity = jsonRecord<{ grants?: { by: Delegator }[] }>("identity-entity", 1);
-      for (const key of core.store.allKeys("identity/root/entity/")) {
-        const { grants = [], ...rest } = transaction.read(entity, key) ?? assert.fail(key);
-        transaction.write(entity, key, {
-          ...rest,
-          grants: grants.map((one) => ({ ...one, by: earlier(one.by) })),
-        });
-      }
+      rewriteDelegators(core, transaction, earlier);
     });
 
   for (const kind of ["grant", "service"] as const) {

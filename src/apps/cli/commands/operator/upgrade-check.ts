@@ -14,7 +14,7 @@ import { type RunningMember, upgradePlan } from "./upgrade-plan.ts";
 export const upgradeCheck = defineCommand({
   summary: "Check whether this version can join or replace members",
   description: [
-    "Shows the version of each member and checks whether this binary can join the cluster or replace a member, which requires it to read every format that the members write. Then prints the upgrade order, and the grants and broker services of a 0.1.0 cluster that may stop. Nothing is changed.",
+    "Shows the version of each member and checks whether this binary can join the cluster or replace a member, which requires it to read every format that the members write. Then prints the upgrade order, and the grants and broker services that may stop or resume. Nothing is changed.",
     "The exit code is 0 if it is safe to upgrade, 1 if it is not, and 2 if there are warnings.",
   ],
   examples: [["Check before an upgrade, using the new binary:", "operator upgrade-check"]],
@@ -26,9 +26,10 @@ export const upgradeCheck = defineCommand({
     if (!isJsonObject(state?.servers)) throw new CliError("The cluster reported no members", 2);
     const members = Object.values(state.servers).filter(isJsonObject).map(memberOf);
     const program = { version: COFFER_BUILD, featureLevel: FEATURE_LEVEL };
-    const delegations = members.some(({ version }) => version.startsWith("0.1."))
-      ? await call.request("Error reading grants and broker services", (client) => delegationChecks(client))
-      : [];
+    const versions = members.map(({ version }) => version);
+    const delegations = await call.request("Error reading grants and broker services", (client) =>
+      delegationChecks(client, versions),
+    );
     const failureTolerance = Number(state.failure_tolerance ?? 0);
     const plan = [...upgradePlan(program, { members, failureTolerance }), ...delegations];
     const { status } = groupOf("upgrade", plan);

@@ -1,4 +1,4 @@
-// Finds the grants and broker services of a 0.1.0 cluster that may stop after the upgrade. That version shows
+// Finds the grants and broker services that may stop or resume after the upgrade. Earlier versions show
 // only the author's display name, which starts with the path of the auth method.
 import type { Check } from "#lib/base/check.ts";
 import { type JsonObject, objectOf, textsOf } from "#lib/client/json-text.ts";
@@ -6,13 +6,45 @@ import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { escapeControls } from "../../output/text.ts";
 
-/** Coffer stores these accounts itself, so it can follow their policies without a token or a recent login. */
-const STORED_ACCOUNTS: readonly unknown[] = ["userpass", "approle"];
+interface Change {
+  /** The prefix of the running version. */
+  readonly from: string;
+  readonly grantState: string;
+  affects(method: string): boolean;
+  /** The author's name follows. */
+  readonly message: string;
+  readonly advice: string;
+}
+
+const CHANGES: readonly Change[] = [
+  {
+    from: "0.1.",
+    grantState: "granted",
+    // Coffer stores these accounts itself, so it can follow their policies without a token or a recent login.
+    affects: (method) => !["userpass", "approle"].includes(method),
+    message: "may stop, because it depends on a token or a recent login of",
+    advice: "Before the upgrade, write or grant it again after an AppRole or userpass login.",
+  },
+  {
+    from: "0.2.",
+    grantState: "stopped",
+    // Only here does an entity alias lead to the role or groups, which 0.1.0 did not store.
+    affects: (method) => ["approle", "github", "kerberos", "ldap", "okta", "radius"].includes(method),
+    message: "may resume if it was last written on 0.1.0 and stopped with the token of",
+    advice: "If it must stay stopped, delete the service or revoke the grant before the upgrade.",
+  },
+];
 
 type Fetch = (how: "read" | "list", path: string) => Promise<JsonObject>;
 
+/** @param versions of the members */
+export async function delegationChecks(client: VaultClient, versions: readonly string[]): Promise<Check[]> {
+  const change = CHANGES.find(({ from }) => versions.some((version) => version.startsWith(from)));
+  return change ? await checksIn(client, change, "") : [];
+}
+
 /** @param namespace relative to the client's, with a trailing slash. Its descendants are checked too */
-export async function delegationChecks(client: VaultClient, namespace = ""): Promise<Check[]> {
+async function checksIn(client: VaultClient, change: Change, namespace: string): Promise<Check[]> {
   const checks: Check[] = [];
   const fetch: Fetch = async (how, path) => {
     try {
@@ -25,26 +57,29 @@ export async function delegationChecks(client: VaultClient, namespace = ""): Pro
     }
   };
   const methods = await fetch("read", "sys/auth");
-  for await (const [path, author] of delegationsOf(fetch)) {
-    if (STORED_ACCOUNTS.includes(methodOf(author, methods))) continue;
+  for await (const [path, author] of delegationsOf(fetch, change)) {
+    if (!change.affects(String(methodOf(author, methods)))) continue;
     checks.push({
       name: escapeControls(namespace + path),
       status: "warn",
-      message: `may stop, because it depends on a token or a recent login of ${escapeControls(author)}`,
-      advice: "Before the upgrade, write or grant it again after an AppRole or userpass login.",
+      message: `${change.message} ${escapeControls(author)}`,
+      advice: change.advice,
     });
   }
   for (const child of textsOf((await fetch("list", "sys/namespaces")).keys))
-    for (const check of await delegationChecks(client, namespace + child)) checks.push(check);
+    for (const check of await checksIn(client, change, namespace + child)) checks.push(check);
   return checks;
 }
 
-async function* delegationsOf(fetch: Fetch): AsyncGenerator<readonly [path: string, author: string]> {
+async function* delegationsOf(
+  fetch: Fetch,
+  { grantState }: Change,
+): AsyncGenerator<readonly [path: string, author: string]> {
   const requests = objectOf((await fetch("list", "identity/access/request")).key_info);
   for (const [id, request] of Object.entries(requests)) {
     const { state, expire_time, decided_by } = objectOf(request);
     // A permanent grant is an ordinary policy or group membership.
-    if (state === "granted" && expire_time) yield [`identity/access/request/${id}`, String(decided_by)];
+    if (state === grantState && expire_time) yield [`identity/access/request/${id}`, String(decided_by)];
   }
   for (const [mount, settings] of Object.entries(await fetch("read", "sys/mounts"))) {
     if (objectOf(settings).type !== "broker") continue;

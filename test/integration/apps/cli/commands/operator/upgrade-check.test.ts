@@ -85,3 +85,22 @@ test("the command names the grants and broker services of 0.1.0 that may stop", 
   ]);
   assert.match(stdout, /sys\/mounts: cannot read it/);
 });
+
+test("the command names the grants and broker services of a 0.2.0 cluster that may resume", async () => {
+  const grant = { state: "stopped", expire_time: "2030-01-01T00:00:00Z", decided_by: "ci" };
+  const responses: Record<string, object> = {
+    "sys/storage/raft/autopilot/state": { servers: { n1: { name: "n1", version: "0.2.0", healthy: true } } },
+    "sys/auth": { "ci/": { type: "approle" } },
+    "identity/access/request": { key_info: { a: grant, b: { ...grant, state: "granted" } } },
+    "sys/mounts": { "apis/": { type: "broker" } },
+    "apis/services": { keys: ["mail", "shop"] },
+    "apis/services/mail": { author: "root" },
+    "apis/services/shop": { author: "ci" },
+  };
+  await using vault = await FakeVault.start(({ url }) => ({
+    json: { data: responses[url.replace(/^\/v1\/|\/?\?.*/g, "")] ?? {} },
+  }));
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
+  const { stdout } = await runCommand("operator upgrade-check", { environment });
+  assert.deepEqual(stdout.match(/\S+(?=: may resume)/g), ["identity/access/request/a", "apis/services/shop"]);
+});
