@@ -14,6 +14,10 @@ const COLUMN_WORDS = new Set(
   vendor version`.split(/\s+/),
 );
 
+/** Headings of password columns, beyond those of `isSecretLabel`. */
+const SECRET_HEADING =
+  /^(?:key|psk|mdp|clave|zugang|schlüssel|wachtwoord|hasło|heslo|jelszó|lösenord|passord|adgangskode|salasana|şifre|parola|口令|密碼|パスワード|비밀번호)$/;
+
 /** @param cells a first row in which nothing looks like a value */
 export function showsHeader(cells: Cells, below: readonly Cells[]): boolean {
   return cells.every(isFamiliar) || namesSecretColumn(cells, below) || standsOut(cells, below);
@@ -28,7 +32,7 @@ function isFamiliar(cell: string): boolean {
 
 function namesSecretColumn(cells: Cells, below: readonly Cells[]): boolean {
   return cells.some((cell, at) => {
-    if (!isSecretLabel(cell) && normalized(cell) !== "key") return false;
+    if (!isSecretLabel(cell) && !SECRET_HEADING.test(normalized(cell))) return false;
     // `supersecret` and `mypassword` are passwords.
     if (/^[a-z]+(?:secret|password)$/.test(cell)) return false;
     // In `db,password,swordfish`, the label belongs to the next cell.

@@ -110,12 +110,15 @@ function titleOf(name: string): string {
   return (isEnvVariant ? visible : visible.replace(/\.\w+$/, "")) || "env";
 }
 
+/** Marks a file for a shell, unless it continues a value. Java would name every such key `export`. */
+const SHELL_EXPORT = /^(?<!\\\n)export[ \t]+\w+=/m;
+
 /** The extension decides, unless the text is unmistakably a renamed export. */
 function formatOf(name: string, text: string): TextFormat {
   if (/^\s*<(?:\?xml|KeePassFile)/.test(text)) return "xml";
   if (YAML_NAME.test(name)) return isJson(text) ? "json" : "yaml";
   if (/^\s*\{\s*"/.test(text)) return "json";
-  if (PROPERTIES_NAME.test(name)) return "properties";
+  if (PROPERTIES_NAME.test(name)) return SHELL_EXPORT.test(text) ? "env" : "properties";
   if (TABLE_NAME.test(name) || DELIMITER_LINE.test(text)) return "csv";
   if (/^\s*</.test(text)) return "xml";
   if (/^\s*\{/.test(text) || (JSON_NAME.test(name) && /^\s*\//.test(text))) return "json";

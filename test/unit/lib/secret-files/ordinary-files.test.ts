@@ -12,6 +12,8 @@ const FILES: readonly (readonly [name: string, text: string, secrets: object, wa
   ["a.env", 'A="C:\\Users\\tom"', { a: { A: "C:\\Users\\tom" } }],
   ["a.properties", "u=a\\:b\nh[0]=\xfc", { a: { u: "a:b", "h[0]": "ü" } }],
   ["a.properties", 'p="x"\ndb.user app', { a: { p: '"x"', "db.user": "app" } }, "1 literal,2 separator"],
+  ["a.properties", "export A=1\nexport B='x'", { a: { A: "1", B: "x" } }],
+  ["a.csv", "nom;identifiant;mdp\nmail;u;p", { mail: { identifiant: "u", mdp: "p" } }],
   ["a.json", '// a\n{"M": {"u": "//,}", /* " */},}', { M: { u: "//,}" } }],
   ["a.json", '{"a": "1",\n"\\u0061": "2"}', { a: { a: "2" } }, "2 repeated"],
   ["a.yaml", "p: #later\nu: &user app", { a: { p: "", u: "app" } }, "1 comment,2 anchor"],
