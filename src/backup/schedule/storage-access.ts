@@ -17,7 +17,7 @@ const MAX_HANGING = 2;
 
 export class StorageAccess {
   readonly #options: StorageAccessOptions;
-  /** The local directories of work that has outlasted its deadline. */
+  /** The local directories of work that continues after its deadline or a change of leader. */
   readonly #hanging = new Map<Promise<unknown>, string>();
 
   constructor(options: StorageAccessOptions) {
@@ -72,7 +72,7 @@ export class StorageAccess {
     const hanging = [...this.#hanging.values()];
     if (hanging.includes(folder) || hanging.length >= MAX_HANGING)
       throw new Error(
-        `an earlier operation in ${hanging.join(" and ")} has not finished: check its file system`,
+        `an earlier snapshot run or check in ${hanging.join(" and ")} was canceled but is still running: the node may be overloaded, or the storage slow or unresponsive`,
       );
   }
 }

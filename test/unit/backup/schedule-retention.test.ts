@@ -216,7 +216,7 @@ test("a directory is not used again while a run that timed out hangs in it", asy
   stalled.resolve(1e10);
   assert.match(
     (await statusOf(core)).last_snapshot_error,
-    /an earlier operation in .*stuck has not finished/,
+    /in .*stuck was canceled but is still running: the node may be overloaded/,
   );
 });
 
