@@ -29,8 +29,8 @@ export interface RaftServiceOptions {
   readonly addressOf: (peer: number) => string;
   /** A process was rejected, since another one is connected as this peer. */
   readonly impostor: (peer: number, facts: PeerDescription | undefined) => void;
-  /** A stream of this peer was accepted. */
-  readonly opened: (peer: number) => void;
+  /** A stream of this peer was accepted. @param source its IP address, unless it has closed already */
+  readonly opened: (peer: number, source: string | undefined) => void;
   readonly received: (peer: number, batch: PeerBatch) => void;
   readonly learned: (peer: number, facts: PeerDescription) => void;
   readonly malformed: (peer: number, reason: string) => void;
@@ -127,7 +127,8 @@ export class RaftService {
       return false;
     }
     stream.write(Buffer.from(encodeResponse(own, this.#options.facts())));
-    this.#options.opened(peer);
+    // grpc-js appends the port, and puts no brackets around an IPv6 address.
+    this.#options.opened(peer, /^(.+):\d+$/.exec(stream.getPeer())?.[1]);
     return true;
   }
 

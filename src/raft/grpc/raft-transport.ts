@@ -54,7 +54,10 @@ export class RaftTransport implements Transport {
       },
       addressOf: (peer) => addressOf(peer) ?? "an unknown address",
       impostor: (peer, theirs) => events.impostor(peer, theirs),
-      opened: (peer) => this.#peers.get(peer)?.hurry(),
+      opened: (peer, source) => {
+        if (source !== undefined) events.accepted(peer, source);
+        this.#peers.get(peer)?.hurry();
+      },
       received: (peer, batch) => {
         this.#peers.get(peer)?.heard();
         events.received(peer, batch);

@@ -11,6 +11,8 @@ export interface TransportEvents {
   unreachable(peer: number): void;
   /** The peer has reported its cluster epoch, which may differ from this node's. */
   greeted(peer: number, theirs: Lineage): void;
+  /** The peer's greeting from this IP address was accepted. */
+  accepted(peer: number, source: string): void;
   facts(peer: number, facts: PeerDescription): void;
   /** The peer responds, but does not accept this node as a member: it may have been removed. */
   notAdmitted(peer: number): void;

@@ -81,7 +81,7 @@ export class PeerNetwork implements Transport {
   readonly #loggedUp = new Map<number, boolean>();
   /** Why each peer's last connection or dial failed. */
   readonly #failures = new Map<number, string>();
-  /** The IP address from which each peer last connected. */
+  /** The IP address of each peer's last accepted greeting. A rejected copy of it must attract no dials. */
   readonly #sources = new Map<number, string>();
   #credentials: NodeCredentials;
   #isClosed = false;
@@ -125,7 +125,6 @@ export class PeerNetwork implements Transport {
       isShared: false,
       credentials: options.credentials,
       memberOf: (pin) => this.#table.memberOf(pin),
-      memberAt: (peer, address) => this.#sources.set(peer, plainAddress(address)),
       services: this.#services(),
       clock,
       rejected: (rejection) => logger.warn("rejected a connection from another node", { ...rejection }),
@@ -262,7 +261,6 @@ export class PeerNetwork implements Transport {
     return { ...address, pins: contact.pins };
   }
 
-  /** Called once a peer's greeting is accepted, so that a copy of its data directory attracts no dials. */
   #suggestSource(member: number): void {
     const host = parseMemberAddress(this.#addressOf(member))?.host;
     const address = this.#sources.get(member);
@@ -317,6 +315,7 @@ export class PeerNetwork implements Transport {
       lost,
       unreachable,
       greeted,
+      accepted: (peer, source) => this.#sources.set(peer, plainAddress(source)),
       facts: (peer, facts) => {
         if (this.#changes(() => this.#table.report(peer, facts))) this.#follow();
         this.#alternatives.forget(peer);

@@ -34,8 +34,6 @@ export interface PinnedListenerOptions {
   readonly clock: Clock;
   /** Called for rejected connections, once per source and reason. */
   readonly rejected: (rejection: Rejection) => void;
-  /** A member has connected from this IP address. */
-  readonly memberAt?: (member: number, address: string) => void;
   readonly limits?: Partial<ListenerLimits>;
 }
 
@@ -142,10 +140,8 @@ export class PinnedListener {
       this.#reject(socket, "its certificate does not belong to a member");
       return;
     }
-    if (caller.member !== undefined && socket.remoteAddress !== undefined) {
+    if (caller.member !== undefined && socket.remoteAddress !== undefined)
       this.#handshakes.memberAt(socket.remoteAddress);
-      this.#options.memberAt?.(caller.member, socket.remoteAddress);
-    }
     this.#connections.add(socket, caller);
     injectInto(service, socket, caller);
   }

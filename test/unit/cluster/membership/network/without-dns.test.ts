@@ -1,9 +1,12 @@
 // Members that are recorded by name keep finding each other while DNS is silent or outdated.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { createConnection } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { connect } from "node:tls";
 import { HostLookups, type Lookup } from "#cluster/membership/network/host-lookups.ts";
 import { MemberDialer } from "#cluster/membership/network/member-dialer.ts";
 import { dialTimeouts } from "#cluster/membership/network/pinned-dial.ts";
@@ -42,6 +45,26 @@ test("a member is dialed where it called from while DNS returns its old address"
   pair[0].lookup = async () => ["127.0.0.2"];
   know(1, pair);
   await arrives(...pair, 2);
+});
+
+test("a copy of a member attracts no dials unless its greeting is accepted", async (t) => {
+  const pair = await namedPair(t);
+  const [first, second] = pair;
+  know(1, pair);
+  await connected(pair);
+  const suggest = t.mock.method(first.network.dialer, "suggest");
+  const copy = connect({
+    socket: createConnection({ host: "127.0.0.1", port: first.port, localAddress: "127.0.0.2" }),
+    cert: second.credentials.certificatePem,
+    key: second.credentials.keyPem,
+    ALPNProtocols: ["h2"],
+    rejectUnauthorized: false,
+  });
+  await once(copy, "data");
+  copy.destroy();
+  second.network.announce();
+  const call = await until("the original has reported again", () => suggest.mock.calls[0]);
+  assert.equal(call.arguments[0].address, "127.0.0.1");
 });
 
 test("stored addresses are used if DNS fails, but not against its answer", async (t) => {
