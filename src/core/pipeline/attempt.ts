@@ -21,6 +21,7 @@ import { AWAITS_APPROVAL } from "#lib/base/awaits-approval.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
+import { noteThreadProgress } from "#lib/base/thread-progress.ts";
 import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -295,6 +296,7 @@ export class Attempt {
   }
 
   #handle(): MaybePromise<CoreResponse> {
+    noteThreadProgress();
     const { route, path, declaration, fields, factors } = this.#authorization;
     const call = this.#callWith(route.mount, fields);
     if (factors) return this.#hold(call, factors);

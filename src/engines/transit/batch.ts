@@ -1,10 +1,10 @@
 // Parses batch items with the fields of a single request. A wrong type rejects the whole request, since its
 // item cannot get a result; other errors are reported per item.
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { nextSlice } from "#sdk/framework/time-slices.ts";
 import type { Field, Fields, FieldValues } from "#sdk/logical/fields/field.ts";
 import { json } from "#sdk/logical/fields/scalars.ts";
 
@@ -19,6 +19,8 @@ export interface BatchItem<F extends Fields> {
 
 const QUOTE = 0x22;
 const BYTES_PER_TURN = 512 * 1024;
+/** A larger batch waits for its first slice too, because hundreds can arrive in one turn. */
+const SMALL_BATCH_BYTES = 16 * 1024;
 
 export class BatchReader<F extends Fields> {
   readonly #fields: readonly (readonly [string, Field<unknown>])[];
@@ -38,10 +40,10 @@ export class BatchReader<F extends Fields> {
         if (!members) throw rejection(`expected an object in [${items.length}]`);
         items.push(this.#item(members, items.length));
       });
-      if (next !== undefined) return nextTurn().then(() => readFrom(next));
+      if (next !== undefined) return nextSlice().then(() => readFrom(next));
       return items.length > 0 ? items : throwInvalid("missing batch input to process");
     };
-    return readFrom(1);
+    return batch.bytes.length > SMALL_BATCH_BYTES ? nextSlice().then(() => readFrom(1)) : readFrom(1);
   }
 
   #item(members: ObjectMembers<string>, at: number): BatchItem<F> {

@@ -1,6 +1,32 @@
 // Splits long work into slices, so that the other requests of a thread are served in between.
+import { noteThreadProgress } from "#lib/base/thread-progress.ts";
 
 const SLICE_MS = 10;
+/** For all resumed slices of one turn. Otherwise a thousand jobs would block timers and sockets for 10 s. */
+const TURN_MS = 50;
+
+const waiting: (() => void)[] = [];
+let turnEndsAtMs: number | undefined;
+
+/** Scheduled once for each waiting job. Resumes the one that has waited longest. */
+function resumeNext(): void {
+  const nowMs = performance.now();
+  if (turnEndsAtMs === undefined) {
+    turnEndsAtMs = nowMs + TURN_MS;
+    setImmediate(() => {
+      turnEndsAtMs = undefined;
+    });
+  }
+  if (nowMs < turnEndsAtMs) waiting.shift()?.();
+  else setImmediate(resumeNext);
+}
+
+/** Resolves in a later turn that has time left for long work. */
+export function nextSlice(): Promise<void> {
+  noteThreadProgress();
+  setImmediate(resumeNext);
+  return new Promise((resolve) => waiting.push(resolve));
+}
 
 /** Await it between the steps of the work. It only waits when the current slice is used up. */
 export type Pause = () => Promise<void> | undefined;
@@ -9,7 +35,7 @@ export type Pause = () => Promise<void> | undefined;
 export function timeSlices(onResume?: () => void): Pause {
   let untilMs = performance.now() + SLICE_MS;
   const yieldThread = async (): Promise<void> => {
-    await new Promise((resolve) => setImmediate(resolve));
+    await nextSlice();
     onResume?.();
     untilMs = performance.now() + SLICE_MS;
   };

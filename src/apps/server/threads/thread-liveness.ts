@@ -4,6 +4,7 @@
 // process, which stops the ticks too.
 
 import { MAX_REQUEST_THREADS } from "#config/max-threads.ts";
+import { onThreadProgress } from "#lib/base/thread-progress.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 
@@ -17,6 +18,7 @@ export function reportLiveness(memory: SharedArrayBuffer, thread: number): void 
   const counts = new Int32Array(memory);
   const beat = (): void => void Atomics.add(counts, thread, 1);
   beat();
+  onThreadProgress(beat);
   alignedInterval(BEAT_MS, beat);
 }
 

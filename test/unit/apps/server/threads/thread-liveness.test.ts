@@ -6,6 +6,7 @@ import {
   requestFault,
   THREAD_LIVENESS_BYTES,
 } from "#apps/server/threads/thread-liveness.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
 
 function aNode(slackMs = 0) {
   const status = { get: (cell: string) => (cell === "slackMs" ? slackMs : 0) };
@@ -47,4 +48,14 @@ test("one busy thread is no stall while another answers; one that hangs is", () 
   assert.equal(stalled.indexOf(true), 25, "after ten seconds");
   beat(0);
   assert.deepEqual(ticks(4), [false, false, false, false]);
+});
+
+test("a thread that serves requests does not hang, even if its timers cannot run", async () => {
+  const core = await aCore();
+  const { beat, ticks } = aNode();
+  beat(0);
+  for (let request = 0; request < 5; request++) {
+    assert.equal((await core.get("auth/token/lookup-self")).status, 200);
+    assert.ok(!ticks(20).includes(true));
+  }
 });
