@@ -1,62 +1,53 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import { OLD_BATCH_KEY, oldBatchKeysOf, oldBatchRecord } from "#core/tokens/old-batch-tokens.ts";
-import { kvEngine } from "#engines/kv/kv-engine.ts";
-import { concatBytes, encodeBase64Url, setUint32At } from "#lib/base/bytes.ts";
-import { seal } from "#lib/crypto/aes-gcm.ts";
-import { aCore } from "#test/core-harness/a-core.ts";
+import { isBatchId } from "#core/tokens/batch-token.ts";
+import { decodeOldBatchToken, oldBatchKeysOf } from "#core/tokens/old-batch-tokens.ts";
+import { concatBytes, EMPTY_BYTES, encodeBase64Url } from "#lib/base/bytes.ts";
+import { sealAead } from "#lib/crypto/aead.ts";
 
 const KEY = new Uint8Array(32).fill(7);
-const TERM = 3;
+const IMPORTED_AT = 1_800_000_000;
+const keys = oldBatchKeysOf(new Map([[1, KEY]]), { nowMs: IMPORTED_AT * 1000, longestSeconds: 3600 });
 
-/** As OpenBao makes it. @param named the end of the id */
-function oldBatchToken({
-  namespace,
-  named,
-  createdAtMs,
-  inlinePolicy = "",
-}: Record<"namespace" | "named", string> & { createdAtMs: number; inlinePolicy?: string }) {
+/** Vault's TokenEntry message, encrypted by its barrier with key term 1 and format 2. */
+function oldToken({ policy = "app", createdAt = IMPORTED_AT, key = KEY } = {}): string {
   const message = new BinaryWriter();
-  message.tag(4, WireType.LengthDelimited).string("reader");
-  message.tag(5, WireType.LengthDelimited).string("auth/token/create");
-  message.tag(9, WireType.Varint).int64(Math.floor(createdAtMs / 1000));
-  message.tag(10, WireType.Varint).int64(3600 * 1e9);
-  message.tag(16, WireType.LengthDelimited).string(namespace);
-  message.tag(20, WireType.LengthDelimited).string(inlinePolicy);
-  const head = new Uint8Array([0, 0, 0, 0, 2]);
-  setUint32At(head, 0, TERM);
-  return `b.${encodeBase64Url(concatBytes(head, seal(KEY, message.finish(), new Uint8Array(0))))}${named}`;
+  message.tag(4, WireType.LengthDelimited).string(policy);
+  message.tag(9, WireType.Varint).int64(createdAt);
+  message.tag(10, WireType.Varint).int64(600e9);
+  const sealed = sealAead({ cipher: "aes-256-gcm", bytes: key }, message.finish(), EMPTY_BYTES);
+  return `b.${encodeBase64Url(concatBytes(Uint8Array.of(0, 0, 0, 1, 2), sealed))}`;
 }
 
-test("batch tokens of an imported server work in their namespace, and only there", async () => {
-  const reader = 'path "kv/*" { capabilities = ["read"] }';
-  const mounts = [{ path: "kv/", type: "kv" }];
-  const namespaces = ["shop/", "bank/"];
-  const core = await aCore({ namespaces, engines: [kvEngine], mounts, policyTexts: { reader } });
-  const createdAtMs = core.node.clock.logTimeMs();
-  const keep = core.thread.transactor.run((transaction) => {
-    const kept = oldBatchKeysOf(new Map([[TERM, KEY]]), { nowMs: createdAtMs, longestSeconds: 3600 });
-    transaction.write(oldBatchRecord, OLD_BATCH_KEY, kept);
-  });
-  await core.node.turns.during(keep);
-  const reads = async (path: string, namespace: string, named: string) => {
-    const { status } = await core.get(`${path}kv/absent`, oldBatchToken({ namespace, named, createdAtMs }));
-    return status === 404;
-  };
-  assert.equal(await reads("", "root", ""), true);
-  assert.equal(await reads("shop/", "shop", ".shop"), true);
-  assert.equal(await reads("bank/", "shop", ".shop"), false);
-  assert.equal(await reads("", "shop", ".shop"), false);
-  assert.equal(await reads("bank/", "shop", ".bank"), false);
-  assert.equal(await reads("", "gone", ".gone"), false);
-  const restricted = oldBatchToken({ namespace: "root", named: "", createdAtMs, inlinePolicy: reader });
-  assert.equal((await core.get("kv/absent", restricted)).status, 403, "Coffer has no inline policies");
-  const exclude = core.thread.transactor.run((transaction) => {
-    const kept = oldBatchKeysOf(new Map([[TERM, KEY]]), { nowMs: createdAtMs, longestSeconds: 3600 });
-    transaction.write(oldBatchRecord, OLD_BATCH_KEY, { ...kept, ownPolicies: { root: ["reader"] } });
-  });
-  await core.node.turns.during(exclude);
-  assert.equal(await reads("", "root", ""), false, "the old server had no such policy");
-  assert.equal(await reads("shop/", "shop", ".shop"), true);
+function policiesOf(id: string, now = IMPORTED_AT, stored = keys): readonly string[] | undefined {
+  return decodeOldBatchToken(stored, id, { nowMs: now * 1000, nameOf: String })?.policies;
+}
+
+test("a batch token of the imported server works with either prefix", () => {
+  for (const id of [oldToken(), `hv${oldToken()}`]) {
+    assert.ok(isBatchId(id));
+    assert.deepEqual(policiesOf(id), ["app"]);
+  }
 });
+
+test("the old keys cannot issue a token more than a minute after the import", () => {
+  assert.deepEqual(policiesOf(oldToken({ createdAt: IMPORTED_AT + 60 })), ["app"]);
+  assert.equal(policiesOf(oldToken({ createdAt: IMPORTED_AT + 61 })), undefined);
+});
+
+test("the old keys expire with the longest TTL", () => {
+  assert.equal(policiesOf(oldToken(), IMPORTED_AT + 3600), undefined);
+});
+
+test("an old token does not gain a policy that only this cluster had", () => {
+  assert.deepEqual(policiesOf(oldToken(), IMPORTED_AT, { ...keys, ownPolicies: { root: ["app"] } }), []);
+});
+
+for (const [fault, id] of Object.entries({
+  "the root policy": oldToken({ policy: "root" }),
+  "another key": oldToken({ key: new Uint8Array(32) }),
+  "another namespace's suffix": `${oldToken()}.team`,
+  "invalid base64": "b.A",
+}))
+  test(`an old batch token with ${fault} is rejected`, () => assert.equal(policiesOf(id), undefined));
