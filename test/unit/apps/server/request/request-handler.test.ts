@@ -45,6 +45,7 @@ test("a login counts once toward its quota, and takes no place in the queue if i
     thread: { status: { openLeaderTerm: 1 }, consensus: { readGate: () => true } },
     parts: { pipeline: core.thread.pipeline, paths: { isLogin: () => true } },
     logins: { run, requireRoom() {} },
+    forwarding: {},
     data: {},
   } as unknown as RequestHandlerOptions);
   const login = async () =>
@@ -87,6 +88,7 @@ test("a login that has waited in the queue is not executed in a later term", asy
     thread: { status, consensus: { readGate: () => true } },
     parts: { pipeline, paths: { isLogin: () => true } },
     logins: { run, requireRoom() {} },
+    forwarding: {},
     data: {},
   } as unknown as RequestHandlerOptions);
   const login = aRequest({ path: "auth/approle/login", operation: "update" });
