@@ -56,13 +56,6 @@ const texts: [id: string, says: string, text: string, status: number, reason: st
   ],
   [
     "A11",
-    "an unknown template",
-    'path "x/{{nonsense.y}}" { capabilities = ["deny"] }',
-    400,
-    'failed to parse policy: path "x/{{nonsense.y}}": failed to validate policy templating: unknown template on line 1',
-  ],
-  [
-    "A11",
     "a template without an end",
     'path "x/{{identity.entity.id" { capabilities = ["deny"] }',
     400,

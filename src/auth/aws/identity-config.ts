@@ -61,6 +61,7 @@ export const identityPath = definePath<AwsLogin>()(fields, {
   takesBounds: true,
   summary: "Entity alias and metadata settings for logins.",
   exists: (_aws, { storage }) => storage.has(IDENTITY),
+  createsWithUpdate: true,
   operations: {
     read: reads((_aws, { storage }) => ({ data: identity.describe(readIdentityConfig(storage)) }), {
       summary: "Read it.",

@@ -28,7 +28,8 @@ class AclOfOtherNamespace implements Acl {
 
   allows(question: AclQuestion): boolean {
     const path = this.#pathInOwn(question.path);
-    return path !== undefined && this.#acl.allows({ ...question, path });
+    const requestedPath = question.requestedPath && this.#pathInOwn(question.requestedPath);
+    return path !== undefined && this.#acl.allows({ ...question, path, requestedPath });
   }
 
   grantingPolicies(path: string): readonly string[] {

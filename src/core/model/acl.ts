@@ -10,6 +10,10 @@ export interface AclQuestion {
   operation: Operation;
   /** Canonical, with the mount, without leading slash. The path of a list ends in `/`. */
   path: string;
+  /** The request's own path, if `path` is another spelling of it. A rule for that may suffice for both. */
+  requestedPath?: string | undefined;
+  /** The `update` capability also allows this `create`. */
+  createsWithUpdate?: true;
   parameters: ReadonlyMap<string, Parameter>;
   /** The parameters have not been read yet, so policy rules about them are skipped. */
   isWithoutBody?: true;
@@ -114,7 +118,14 @@ export function requireStoredPath(
 ): void {
   const { acl, request } = call;
   if (path === request.path) return;
-  requireAllowed(acl, { ...questionAt(request, path), fields, needsSudo: call.needsSudo });
+  const question = { ...questionAt(request, request.path), fields, needsSudo: call.needsSudo };
+  requireAllowed(acl, respelled(question, path));
+}
+
+/** The same question for another spelling of its path. */
+export function respelled(question: AclQuestion, path: string): AclQuestion {
+  const requestedPath = path.endsWith("/") ? question.path : withoutLastSlashes(question.path);
+  return { ...question, path, requestedPath };
 }
 
 export function questionAt(request: Request, path: string): AclQuestion {

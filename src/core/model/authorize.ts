@@ -9,8 +9,8 @@ import { isListOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { isCoreMount } from "../state/mount-entry.ts";
-import type { Acl, AclQuestion, ListRule } from "./acl.ts";
-import { equivalentPath, withoutOwnSegment } from "./equivalent-paths.ts";
+import { type Acl, type AclQuestion, type ListRule, respelled } from "./acl.ts";
+import { equivalentFilters, equivalentPath, withoutOwnSegment } from "./equivalent-paths.ts";
 import { allListRules, hasFiltersOf } from "./list-rule.ts";
 import type { Principal } from "./principal.ts";
 import type { Route } from "./route.ts";
@@ -64,7 +64,8 @@ function listRuleIn(acl: Acl | undefined, check: AccessCheck): ListRule | undefi
   if (!acl?.listRule || !isListOperation(operation)) return undefined;
   const question = questionOf(check);
   const others = (route && otherSpellings(route, request.path, operation)) ?? [];
-  return allListRules([request.path, ...others].map((path) => acl.listRule?.({ ...question, path })));
+  const rules = [request.path, ...others].map((path) => acl.listRule?.({ ...question, path }));
+  return allListRules([...rules, equivalentFilters(acl, route, question)]);
 }
 
 /** The principal for the handler. If only grants allow the request, their delegators' deny rules apply. */
@@ -111,7 +112,7 @@ function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): str
   )
     return original;
   return otherSpellings(route, path, operation)?.find(
-    (other) => !principal.acl.allows({ ...question, path: other }),
+    (other) => !principal.acl.allows(respelled(question, other)),
   );
 }
 
@@ -128,6 +129,7 @@ function questionOf(check: AccessCheck, access = accessOf(check.route, check.req
     isApproved: declared?.needsNoApproval ? () => true : request.isApproved,
   };
   if (request.isWithoutBody) question.isWithoutBody = true;
+  if (question.operation === "create" && declared?.createsWithUpdate) question.createsWithUpdate = true;
   return question;
 }
 

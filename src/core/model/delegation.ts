@@ -54,7 +54,9 @@ export class DelegatedAcl implements Acl {
     this.#parts = parts;
   }
 
-  allows(question: AclQuestion): boolean {
+  allows(asked: AclQuestion): boolean {
+    // Each spelling needs its own rule, since the recipient's deny rules are matched only as written.
+    const question = { ...asked, requestedPath: undefined };
     if (this.lacksApproval(question)) return false;
     if (!this.scope.allows(question) || this.denies(question.path)) return false;
     return this.#parts.delegator.allows(question) || this.#mayGiveAll;

@@ -21,6 +21,9 @@ const CAPABILITY_BITS = {
 export const NOTHING: CapabilitySet = 0;
 export const DENY: CapabilitySet = CAPABILITY_BITS.deny;
 export const READ: CapabilitySet = CAPABILITY_BITS.read;
+export const LIST: CapabilitySet = CAPABILITY_BITS.list;
+export const SCAN: CapabilitySet = CAPABILITY_BITS.scan;
+export const UPDATE: CapabilitySet = CAPABILITY_BITS.update;
 export const SUDO: CapabilitySet = CAPABILITY_BITS.sudo;
 export const SUBSCRIBE: CapabilitySet = CAPABILITY_BITS.subscribe;
 /** Either reveals that a path exists. Without one of them, a caller receives no events about the path. */

@@ -3,7 +3,7 @@ import type { Check } from "#storage/consensus.ts";
 import type { TemplateContext } from "../model/caller-identity.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
 import { DENY } from "./capability-set.ts";
-import { renderTemplate } from "./document/path-template.ts";
+import { isUnknownTemplate, renderTemplate } from "./document/path-template.ts";
 import { POLICY_LIMITS } from "./document/policy-limits.ts";
 import type { Rule } from "./document/rule.ts";
 import type { PoliciesWith, RulePath } from "./matching/compiled-acl.ts";
@@ -125,7 +125,7 @@ function renderedLength(rules: readonly Rule[], templates: TemplateContext): num
   for (const { pattern } of rules) {
     for (const part of pattern.parts) {
       if (typeof part === "string") literals += part.length;
-      else values += templates.valueOf(part)?.length ?? 0;
+      else if (!isUnknownTemplate(part)) values += templates.valueOf(part)?.length ?? 0;
     }
     if (values > maxTemplateValuesOfSet) return undefined;
   }

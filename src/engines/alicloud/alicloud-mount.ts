@@ -183,6 +183,7 @@ export const configPath = definePath<AliCloudMount>()(fields, {
   takesBounds: true,
   summary: "Connection to Alibaba Cloud.",
   exists: (_mount, { cachedStorage }) => cachedStorage.has(CONFIG),
+  createsWithUpdate: true,
   operations: {
     read: reads(showConfig, { summary: "Read the configuration, without the secret." }),
     update: writes(saveConfig, { summary: "Set the access key and the endpoints." }),

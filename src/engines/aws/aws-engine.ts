@@ -84,7 +84,9 @@ export const awsEngine = defineEngine<AwsMount>({
     leasePath,
     ...rolePaths,
     ...credsPaths,
-    ...staticUserPaths(staticCredential, AWS),
+    ...staticUserPaths(staticCredential, AWS).map((path) =>
+      path.exists ? { ...path, createsWithUpdate: true as const } : path,
+    ),
   ],
   secrets: [iamUser, session],
   credentials: [rootCredential, staticCredential],

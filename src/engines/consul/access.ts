@@ -41,6 +41,7 @@ export const accessPath = definePath<ConsulMount>()(fields, {
   takesBounds: true,
   summary: "Access to Consul.",
   exists: (_mount, { cachedStorage }) => cachedStorage.has(KEY),
+  createsWithUpdate: true,
   operations: {
     read: reads(showAccess, { summary: "Read the address." }),
     update: writes(saveAccess, { summary: "Set the address and the token for Coffer." }),

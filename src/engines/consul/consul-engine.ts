@@ -63,6 +63,7 @@ const storedRoles = roleSettings.storedIn<RoleRecord>("role/", "consul-role");
 
 const rolePaths = defineRoles<ConsulMount>()({
   pattern: "roles/:name",
+  createsWithUpdate: true,
   fields: roleFields,
   summary: "A role for creating tokens.",
   listSummary: "Roles for creating tokens.",

@@ -86,6 +86,7 @@ export const configPath = definePath<KubernetesMount>()(fields, {
   takesBounds: true,
   summary: "Access to the cluster.",
   exists: (_mount, { cachedStorage }) => cachedStorage.has(CONFIG),
+  createsWithUpdate: true,
   operations: {
     read: reads(
       (_mount, { cachedStorage }) => {

@@ -36,6 +36,7 @@ type RoleFields = typeof roleFields;
 
 export const rolePaths = defineRoles<RabbitMqMount>()({
   pattern: "roles/:name",
+  createsWithUpdate: true,
   fields: roleFields,
   summary: "Manage a role, which defines the permissions of its users.",
   listSummary: "List roles.",

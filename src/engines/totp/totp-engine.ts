@@ -166,6 +166,7 @@ const keyPath = definePath<TotpMount>()(newKeyFields, {
   pattern: "keys/:name",
   summary: "Manage a TOTP key.",
   exists: (_mount, { storage, fields }) => storedKeys.has(storage, fields.name ?? ""),
+  createsWithUpdate: true,
   operations: {
     read: reads(showKey, { summary: "Read the settings of a key, without the key itself." }),
     update: writes(makeKey, { summary: "Generate a key, or import one from another service." }),

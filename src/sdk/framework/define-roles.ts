@@ -15,7 +15,10 @@ import { namesPath } from "./list-names.ts";
 import type { StoredFolder } from "./stored-folder.ts";
 
 export interface Roles<E, F extends Fields, T>
-  extends Pick<PathDeclaration<E, F>, "fields" | "defaults" | "keepsOmitted" | "caseless" | "summary"> {
+  extends Pick<
+    PathDeclaration<E, F>,
+    "fields" | "defaults" | "keepsOmitted" | "caseless" | "createsWithUpdate" | "summary"
+  > {
   /** Such as `roles/:name`. */
   readonly pattern: string;
   /** Where the names are listed. Default: at the pattern without its last part. */
@@ -52,6 +55,7 @@ export function defineRoles<E>(): <const F extends Fields, T>(roles: Roles<E, F,
         ...(roles.defaults && { defaults: roles.defaults }),
         ...(roles.keepsOmitted && { keepsOmitted: roles.keepsOmitted }),
         ...(roles.caseless && { caseless: roles.caseless }),
+        ...(roles.createsWithUpdate && { createsWithUpdate: true }),
         exists: (_mount, call) => stored.has(call[area], nameOf(call)),
         operations: {
           read: reads(

@@ -20,6 +20,7 @@ export function leasePath<Mount>(): AnyPath<Mount> {
     takesBounds: true,
     summary: "Lease settings for the secrets of all roles.",
     exists: (_mount, { cachedStorage }) => cachedStorage.has(KEY),
+    createsWithUpdate: true,
     operations: {
       read: reads(
         (_mount, { cachedStorage }) => {

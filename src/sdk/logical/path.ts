@@ -186,6 +186,8 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   whenSealed?: "refuse" | "serve";
   /** Makes a write of something new a "create" for policies. Otherwise every write is an "update". */
   exists?: (engine: E, call: ReadCall<F>) => MaybePromise<boolean>;
+  /** `update` also allows the first write, since policies for Vault or an earlier release grant only that. */
+  createsWithUpdate?: true;
   /**
    * The parameter that names the token to operate on. If omitted, that is the request's own token: the
    * handler checks it, and no policy applies.
@@ -272,7 +274,7 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   anyCase?: true;
   /**
    * Case-insensitive captured names (single segments or `printable`), lowercased once before authorization.
-   * Policies must allow the name both as written and in lowercase (GHSA-fg5x-7whg-6c28).
+   * Policies apply to the name both as written and in lowercase (GHSA-fg5x-7whg-6c28).
    */
   caseless?: readonly (keyof F & string)[];
   /** Marks a login path. Failures are counted, and users locked out, by the returned name. */

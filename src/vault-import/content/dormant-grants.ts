@@ -5,7 +5,7 @@ import { compileAcl } from "#core/policies/matching/compile-acl.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { grantsBelow } from "./policy-reach.ts";
 
-/** Paths whose first write needs `update` in Vault and `create` in Coffer. A name follows a final slash. */
+/** Paths where `create` allows the first write only in Coffer. A name follows a final slash. */
 const CREATED_BY_UPDATE: Readonly<Record<string, readonly string[]>> = {
   "auth/aws": ["config/identity"],
   "secret/alicloud": ["config"],

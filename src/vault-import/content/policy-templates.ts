@@ -6,7 +6,7 @@ import { IdentityTemplates } from "#core/identity/identity-templates.ts";
 import type { TemplateContext } from "#core/model/caller-identity.ts";
 import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
 import { DENY } from "#core/policies/capability-set.ts";
-import { renderTemplate } from "#core/policies/document/path-template.ts";
+import { isUnknownTemplate, renderTemplate } from "#core/policies/document/path-template.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { GroupGraph } from "./deleted-identities.ts";
 import { EntityPolicies } from "./entity-policies.ts";
@@ -139,6 +139,8 @@ function isDropped(
   if (rule.capabilities === DENY && allowsSlashes) return false;
   const { parts } = rule.pattern;
   // The old server also drops a rule whose value is missing.
-  const hasValues = parts.every((part) => typeof part === "string" || old.valueOf(part));
+  const hasValues = parts.every(
+    (part) => typeof part === "string" || (!isUnknownTemplate(part) && old.valueOf(part)),
+  );
   return hasValues && renderTemplate(parts, imported, allowsSlashes) === undefined;
 }

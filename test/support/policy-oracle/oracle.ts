@@ -36,11 +36,11 @@ function isAllowed({ policies, entityName, question }: PolicyCase): boolean {
   // §4.1.9
   if (question.operation === "help") return true;
   if (isStoppedByTemplate(policies, entityName, question.path)) return false;
-  const statement = decidingStatement(
-    statementsOf(policies, entityName),
-    question.path,
-    question.operation === "list",
-  );
+  const statements = statementsOf(policies, entityName);
+  const statement =
+    question.operation === "list"
+      ? listingStatement(statements, question.path, question.needsSudo ? ["list", "sudo"] : ["list"])
+      : decidingStatement(statements, question.path, false);
   if (statement === undefined) return false;
   const granted = grantedBy(statement);
   if (!granted.has(question.operation)) return false;
@@ -52,6 +52,8 @@ function capabilitiesOf(policies: DrawnPolicy[], entityName: string | undefined,
   if (isStoppedByTemplate(policies, entityName, path)) return ["deny"];
   const statement = decidingStatement(statementsOf(policies, entityName), path, true);
   const granted = statement === undefined ? new Set<string>() : grantedBy(statement);
+  const listing = listingStatement(statementsOf(policies, entityName), path, ["list"]);
+  if (listing && grantedBy(listing).has("list")) granted.add("list");
   const inOrder = ["sudo", "read", "list", "update", "delete", "create", "patch"].filter((word) =>
     granted.has(word),
   );
@@ -111,6 +113,16 @@ function decidingStatement(statements: Statement[], path: string, isList: boolea
     bestWild(wild, path) ??
     (isList && hasSlash ? bestWild(wild, bare) : undefined)
   );
+}
+
+/** A wildcard that neither grants nor denies a list yields to a more specific one for the bare folder. */
+function listingStatement(statements: Statement[], path: string, needed: string[]): Statement | undefined {
+  const usual = decidingStatement(statements, path, true);
+  const wild = statements.filter(({ path: own }) => own.endsWith("*") || plusSegments(own) > 0);
+  const suffices = (statement: Statement) => needed.every((word) => grantedBy(statement).has(word));
+  if (!usual || !wild.includes(usual) || suffices(usual) || grantedBy(usual).size === 0) return usual;
+  const folder = bestWild(wild, path.replace(/\/$/, ""));
+  return folder && suffices(folder) && preferred(folder, usual) < 0 ? folder : usual;
 }
 
 function bestWild(wild: Statement[], path: string): Statement | undefined {

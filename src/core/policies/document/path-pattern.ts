@@ -1,6 +1,6 @@
 // The path of a rule: literal text, `+` for one whole segment, and `*` as the last character for any
 // remainder. In other places both characters are literal.
-import { splitTemplate, type TemplatePart } from "./path-template.ts";
+import { isUnknownTemplate, splitTemplate, type TemplatePart } from "./path-template.ts";
 import { POLICY_LIMITS } from "./policy-limits.ts";
 
 export interface PathPattern {
@@ -29,11 +29,13 @@ export function parsePathPattern(written: string): PatternOrFault {
   const parts = splitTemplate(text);
   if ("fault" in parts) return { fault: `failed to validate policy templating: ${parts.fault}` };
   const isTemplate = parts.some((part) => typeof part !== "string");
-  return { pattern: { parts, isPrefix, isTemplate }, warning: warningOf(text) };
+  return { pattern: { parts, isPrefix, isTemplate }, warning: warningOf(text, parts) };
 }
 
 /** Warns about patterns that are valid but probably a mistake. */
-function warningOf(text: string): string | undefined {
+function warningOf(text: string, parts: readonly TemplatePart[]): string | undefined {
+  if (parts.some(isUnknownTemplate))
+    return "unknown template: the rule grants nothing, and a deny or control group in it applies to every value";
   if (text.includes("*"))
     return "'*' is a wildcard only as the last character of a path; it is taken literally here";
   if (text.includes("//") || text.startsWith("/"))

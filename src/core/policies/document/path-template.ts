@@ -4,7 +4,17 @@
 import type { TemplateContext, TemplateExpression } from "../../model/caller-identity.ts";
 import { parseTemplateExpression } from "../../model/template-expression.ts";
 
-export type TemplatePart = string | TemplateExpression;
+/** Vault accepts any text between the braces. Such a template has no value for any caller. */
+interface UnknownTemplate {
+  readonly of: "unknown";
+  readonly text: string;
+}
+
+export type TemplatePart = string | TemplateExpression | UnknownTemplate;
+
+export function isUnknownTemplate(part: TemplatePart): part is UnknownTemplate {
+  return typeof part !== "string" && part.of === "unknown";
+}
 
 /** Why the braces of a path are invalid. */
 interface TemplateFault {
@@ -29,10 +39,9 @@ export function splitTemplate(path: string): readonly TemplatePart[] | TemplateF
     if (!isBalanced || path.slice(opening + OPEN.length, end).includes(OPEN)) {
       return { fault: "unbalanced templating characters" };
     }
-    const expression = parseTemplateExpression(path.slice(opening + OPEN.length, end).trim());
-    if (!expression) return { fault: "unknown template" };
+    const text = path.slice(opening + OPEN.length, end).trim();
     if (opening > at) parts.push(path.slice(at, opening));
-    parts.push(expression);
+    parts.push(parseTemplateExpression(text) ?? { of: "unknown", text });
     at = end + CLOSE.length;
   }
   if (at < path.length || parts.length === 0) parts.push(path.slice(at));
@@ -47,6 +56,7 @@ export function renderTemplate(
 ): string | undefined {
   let path = "";
   for (const part of parts) {
+    if (isUnknownTemplate(part)) return undefined;
     const text = typeof part === "string" ? part : safeValue(context?.valueOf(part), allowsSlashes);
     if (text === undefined) return undefined;
     path += text;

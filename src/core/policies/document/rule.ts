@@ -21,6 +21,8 @@ export interface Constraints {
   /** A value must also match `allowed` as sent, not only item by item. */
   readonly matchesExactly?: boolean;
   readonly denied: ParameterValues;
+  /** If several rules were merged: those with denied parameters. */
+  readonly denying?: readonly Constraints[];
   readonly required: ReadonlySet<string>;
   /** 0: no bound. */
   readonly minWrappingTtlSeconds: number;

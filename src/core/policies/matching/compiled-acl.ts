@@ -1,5 +1,6 @@
 // The compiled rules of a caller's policies. One rule applies to a path: the exact one, or the wildcard rule
 // of highest priority. `allows` does not allocate, unless it also tries a list without its slash.
+
 import { MatchBudget } from "#lib/base/match-budget.ts";
 import type { Factor } from "#sdk/logical/control-group.ts";
 import { type Capability, isListOperation } from "#sdk/logical/operation.ts";
@@ -10,15 +11,19 @@ import {
   type CapabilitySet,
   DENY,
   grantsSomething,
+  LIST,
   NOTHING,
   READ,
+  SCAN,
   SHOWS_NAME,
   SUBSCRIBE,
   SUDO,
+  UPDATE,
   wordsOf,
 } from "../capability-set.ts";
 import { factorsOf, type Grant } from "./grant.ts";
 import { meetsConstraints } from "./meets-constraints.ts";
+import { grantsInAnyCase, otherCases } from "./other-cases.ts";
 import { ANY_PATH, type RuleOrigin, restrictingPolicies } from "./restricting-policies.ts";
 import {
   isCoveredByAny,
@@ -27,7 +32,7 @@ import {
   unresolvedFactors,
 } from "./unresolved-deny.ts";
 import { countUpTo, WildcardIndex } from "./wildcard-index.ts";
-import { bySpecificity, matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
+import { byPriority, matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
 
 /** Each pattern is parsed again for each event. */
 const STEPS_PER_EVENT_TYPE = 1024;
@@ -83,7 +88,7 @@ export class CompiledAcl implements Acl {
 
   /** Cached, since audit entries contain them for every request. */
   grantingPolicies(path: string): readonly string[] {
-    const grant = this.#forList(path);
+    const grant = this.#forListing(path, LIST);
     if (!grant || this.#isDeniedByTemplate(path)) return [];
     const known = this.#policiesOf.get(grant);
     if (known) return known;
@@ -94,13 +99,34 @@ export class CompiledAcl implements Acl {
   }
 
   allows(question: AclQuestion): boolean {
-    const { operation, path } = question;
-    if (operation === "help") return true;
-    const grant = isListOperation(operation) ? this.#forList(path) : this.#find(path);
-    if (!grant) return false;
-    const needed = bitOfOperation(operation) | (question.needsSudo ? SUDO : NOTHING);
-    if ((grant.capabilities & needed) !== needed) return false;
-    if (this.#isDeniedByTemplate(path)) return false;
+    if (question.operation === "help") return true;
+    if (this.#isDeniedByTemplate(question.path)) return false;
+    const grant = this.#deciding(question);
+    return (
+      (grant !== undefined && this.#permits(grant, question)) || this.#allowsAsRequested(grant, question)
+    );
+  }
+
+  /**
+   * As in Vault, a rule that spells a case-insensitive name as the request does is enough. It never overrides
+   * a deny rule or control group of the stored spelling, or an equally specific rule for any spelling.
+   */
+  #allowsAsRequested(stored: Grant | undefined, question: AclQuestion): boolean {
+    const { path, requestedPath } = question;
+    if (requestedPath === undefined || requestedPath.toLowerCase() !== path.toLowerCase()) return false;
+    const requested = { ...question, path: requestedPath };
+    const own = this.#deciding(requested);
+    if (!own || own === stored || (stored && !grantsSomething(stored.capabilities))) return false;
+    if (this.#lacksApproval(stored, question)) return false;
+    const denies = this.#rules.unresolvedDenies.map((deny) => deny.inLowerCase());
+    if (isCoveredByAny(denies, path.toLowerCase())) return false;
+    return [own, ...grantsInAnyCase(this.rules, requestedPath, own)].every((one) =>
+      this.#permits(one, requested),
+    );
+  }
+
+  #permits(grant: Grant, question: AclQuestion): boolean {
+    if (!hasCapability(grant, sufficientBits(question), question.needsSudo)) return false;
     if (this.#lacksApproval(grant, question)) return false;
     if (grant.constraints === undefined) return true;
     return question.isWithoutBody === true || meetsConstraints(grant.constraints, question);
@@ -110,8 +136,8 @@ export class CompiledAcl implements Acl {
     return this.#lacksApproval(this.#forList(question.path), question);
   }
 
-  listRule({ path }: AclQuestion): ListRule | undefined {
-    return this.#forList(path)?.constraints?.list;
+  listRule(question: AclQuestion): ListRule | undefined {
+    return this.#deciding(question)?.constraints?.list;
   }
 
   controllingPolicies(): ControllingPolicies | undefined {
@@ -139,7 +165,9 @@ export class CompiledAcl implements Acl {
     while (path[start] === "/") start++;
     const requested = path.slice(start);
     if (this.#isDeniedByTemplate(requested)) return ["deny"];
-    return wordsOf(this.#forList(requested)?.capabilities ?? NOTHING);
+    const listing = (bit: CapabilitySet) => (this.#forListing(requested, bit)?.capabilities ?? NOTHING) & bit;
+    const lists = requested.endsWith("/") ? listing(LIST) | listing(SCAN) : NOTHING;
+    return wordsOf((this.#forList(requested)?.capabilities ?? NOTHING) | lists);
   }
 
   denies(path: string, allowed?: string, ignoresControlGroups?: boolean): boolean {
@@ -169,7 +197,7 @@ export class CompiledAcl implements Acl {
   /** The path of the rule that applies; `undefined`: none, or a deny rule whose template has no value. */
   decidingRule(path: string): RulePath | undefined {
     const requested = path.replace(/^\/+/, "");
-    const grant = this.#isDeniedByTemplate(requested) ? undefined : this.#forList(requested);
+    const grant = this.#isDeniedByTemplate(requested) ? undefined : this.#forListing(requested, LIST);
     return grant && this.#pathOf(grant);
   }
 
@@ -241,9 +269,27 @@ export class CompiledAcl implements Acl {
     return (this.#wildcards.find(path) ?? this.#wildcards.find(bare))?.grant;
   }
 
-  #lacksApproval(grant: Grant | undefined, { operation, path, needsSudo, isApproved }: AclQuestion): boolean {
+  /** A more specific `+` rule for the folder can grant a list that the glob omits, but not one it denies. */
+  #forListing(path: string, bit: CapabilitySet, needsSudo = false): Grant | undefined {
+    const grant = this.#forList(path);
+    if (!grant || !path.endsWith("/") || !grantsSomething(grant.capabilities)) return grant;
+    if (hasCapability(grant, bit, needsSudo)) return grant;
+    const [glob, folder] = [this.#wildcards.find(path), this.#wildcards.find(path.slice(0, -1))];
+    if (glob?.grant !== grant || !folder || byPriority(folder, glob) > 0) return grant;
+    return hasCapability(folder.grant, bit, needsSudo) ? folder.grant : grant;
+  }
+
+  #deciding(question: AclQuestion): Grant | undefined {
+    const { operation, path, needsSudo } = question;
+    return isListOperation(operation)
+      ? this.#forListing(path, sufficientBits(question), needsSudo)
+      : this.#find(path);
+  }
+
+  #lacksApproval(grant: Grant | undefined, question: AclQuestion): boolean {
+    const { operation, path, needsSudo, isApproved } = question;
     if (operation === "help") return false;
-    const factors = this.#factorsAt(path, grant, bitOfOperation(operation) | (needsSudo ? SUDO : NOTHING));
+    const factors = this.#factorsAt(path, grant, sufficientBits(question) | (needsSudo ? SUDO : NOTHING));
     return factors.length > 0 && isApproved?.(factors) !== true;
   }
 
@@ -278,6 +324,15 @@ export class CompiledAcl implements Acl {
     const { unresolvedDenies } = this.#rules;
     return unresolvedDenies.length > 0 && isCoveredByAny(unresolvedDenies, path);
   }
+}
+
+/** Any of these capabilities allows the operation, and a control group on any of them holds it. */
+function sufficientBits({ operation, createsWithUpdate }: AclQuestion): CapabilitySet {
+  return operation === "help" ? NOTHING : bitOfOperation(operation) | (createsWithUpdate ? UPDATE : NOTHING);
+}
+
+function hasCapability({ capabilities }: Grant, anyOf: CapabilitySet, needsSudo: boolean): boolean {
+  return (capabilities & anyOf) !== NOTHING && (!needsSudo || (capabilities & SUDO) !== NOTHING);
 }
 
 function isSegmentDeny({ isPrefix, grant }: WildcardRule): boolean {
@@ -333,35 +388,3 @@ export const CLOSED_ACL: Acl = {
   pathPrefixes: [],
   mayReachBelow: () => false,
 };
-
-interface Rules {
-  readonly rules: AclRules;
-  decidingRule(path: string): RulePath | undefined;
-}
-
-/**
- * The other spellings of a case-insensitive last segment, such as a header name, that have their own rule.
- * Rules less specific than the one for `path` are ignored.
- */
-function otherCases(acl: Rules, path: string): string[] {
-  const start = path.lastIndexOf("/") + 1;
-  const name = path.slice(start);
-  const exact = [...acl.rules.exact.keys()].map((text): RulePath => ({ text, isPrefix: false }));
-  return [...exact, ...rivalWildcards(acl, path)].flatMap(({ text, isPrefix }) => {
-    const written = text.slice(text.lastIndexOf("/") + 1);
-    const given = isPrefix ? name.slice(0, written.length) : name;
-    if (written === given || written.toLowerCase() !== given.toLowerCase()) return [];
-    const other = path.slice(0, start) + written + name.slice(given.length);
-    return acl.decidingRule(other)?.text === text ? other : [];
-  });
-}
-
-function rivalWildcards(acl: Rules, path: string): readonly WildcardRule[] {
-  const { exact, wildcards } = acl.rules;
-  if (exact.has(path)) return [];
-  const deciding = acl.decidingRule(path);
-  const own = wildcards.find(
-    ({ text, isPrefix }) => text === deciding?.text && isPrefix === deciding.isPrefix,
-  );
-  return own ? wildcards.filter((rule) => bySpecificity(rule, own) <= 0) : wildcards;
-}

@@ -33,6 +33,7 @@ function mergeConstraints(all: readonly Constraints[]): Constraints | undefined 
   if (all.length <= 1) return all[0];
   const list = allListRules(all.map((one) => one.list));
   const factors = all.flatMap((one) => one.factors ?? []);
+  const denying = all.flatMap((one) => one.denying ?? (one.denied.size > 0 ? one : []));
   return {
     // As in OpenBao, the filter of the first policy applies.
     ...(list && { list: { limit: list.limit, filters: list.filters.slice(0, 1) } }),
@@ -40,6 +41,7 @@ function mergeConstraints(all: readonly Constraints[]): Constraints | undefined 
     allowed: mergeValues(all.flatMap(({ allowed }) => [...allowed])),
     ...(all.some((one) => one.matchesExactly) && { matchesExactly: true }),
     denied: mergeValues(all.flatMap(({ denied }) => [...denied])),
+    ...(denying.length > 0 && { denying }),
     required: new Set(all.flatMap(({ required }) => [...required])),
     minWrappingTtlSeconds: all.map((one) => one.minWrappingTtlSeconds).reduce(smallerBound),
     maxWrappingTtlSeconds: all.map((one) => one.maxWrappingTtlSeconds).reduce(smallerBound),

@@ -65,13 +65,40 @@ function meetsParameters(constraints: Constraints, question: AclQuestion): boole
     const given = { parameter, field: fieldOf(fields, name.toLowerCase()), budget, isPatch };
     const key = currentName(fields, name.toLowerCase());
     const rejected = denied.get(key);
-    if (rejected && (rejected.length === 0 || isDenied(given, rejected, textOf))) return false;
-    const accepted = allowed.get(key);
+    const listed =
+      rejected?.length === 0
+        ? listedByOwnName(constraints, fields, name.toLowerCase())
+        : { denied: rejected && [rejected], allowed: undefined };
+    if (!listed || listed.denied?.some((values) => isDenied(given, values, textOf))) return false;
+    const accepted = listed.allowed ?? allowed.get(key);
     const isImplied = startsRecovery && name === SNAPSHOT_PARAMETERS.recover;
     if (accepted === undefined && !isAnyNameAllowed && !isImplied) return false;
     if (accepted?.length && !meetsAllowed(constraints, key, given, accepted)) return false;
   }
   return true;
+}
+
+/**
+ * For a parameter that is denied outright under one of its names. Policies for Vault constrain one name and
+ * deny the other, so a rule that also lists `name` denies only the other. Denied values apply to all names.
+ * @returns undefined if `name` is denied outright
+ */
+function listedByOwnName(
+  constraints: Constraints,
+  fields: Fields,
+  name: string,
+): { denied: Values[]; allowed: Values | undefined } | undefined {
+  const key = currentName(fields, name);
+  const denied: Values[] = [];
+  for (const rule of constraints.denying ?? [constraints]) {
+    const isListed = rule.allowed.has(name) || rule.denied.has(name);
+    for (const [other, values] of rule.denied) {
+      if (currentName(fields, other) !== key) continue;
+      if (values.length > 0) denied.push(values);
+      else if (other === name || !isListed) return undefined;
+    }
+  }
+  return { denied, allowed: constraints.allowed.get(name) };
 }
 
 function meetsAllowed(constraints: Constraints, key: string, given: GivenParameter, values: Values): boolean {
@@ -199,7 +226,9 @@ function formsOf(
 ): readonly JsonValue[][] {
   const value = read ?? whole;
   if (Array.isArray(value)) return [[...value]];
-  if (typeof value !== "string") return [];
+  // A glob such as `*m` can match a duration or number only as it was sent.
+  if (typeof value !== "string")
+    return typeof value !== "object" && typeof whole === "string" ? [[whole]] : [];
   if (value === "") return [[]];
   if (field?.hasCommas) return [itemsIn(value)];
   return field ? [[value]] : [[value], itemsIn(value)];

@@ -43,14 +43,19 @@ export function unresolvedFactors(
 
 export class UnresolvedDeny {
   readonly #segments: readonly Segment[];
-  readonly #isPrefix: boolean;
+  readonly #pattern: PathPattern;
   /** Set if template values may contain slashes. */
   readonly #glob: string | undefined;
 
   constructor(pattern: PathPattern) {
     this.#glob = pattern.allowsSlashes ? globOf(pattern) : undefined;
     this.#segments = segmentsOf(pattern.parts);
-    this.#isPrefix = pattern.isPrefix;
+    this.#pattern = pattern;
+  }
+
+  inLowerCase(): UnresolvedDeny {
+    const parts = this.#pattern.parts.map((part) => (typeof part === "string" ? part.toLowerCase() : part));
+    return new UnresolvedDeny({ ...this.#pattern, parts });
   }
 
   get segmentCount(): number {
@@ -61,9 +66,9 @@ export class UnresolvedDeny {
     if (this.#glob !== undefined) return matchesGlob(this.#glob, path);
     const last = this.#segments.length - 1;
     const words = path.split("/", last + 2);
-    if (this.#isPrefix ? words.length <= last : words.length !== last + 1) return false;
+    if (this.#pattern.isPrefix ? words.length <= last : words.length !== last + 1) return false;
     return this.#segments.every((segment, at) =>
-      fits(segment, words[at] ?? "", this.#isPrefix && at === last),
+      fits(segment, words[at] ?? "", this.#pattern.isPrefix && at === last),
     );
   }
 }

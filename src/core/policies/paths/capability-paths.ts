@@ -53,7 +53,7 @@ interface RequestedPaths {
 /** @param path relative to the request's namespace; it may start with a namespace below that one */
 export type RouteOf = (request: Request, path: string) => Route | undefined;
 
-/** The spelling under which the path's object is stored, if it differs. Policies must allow both. */
+/** The spelling under which the path's object is stored, if it differs. Policies apply to both. */
 export function storedPathOf(route: Route | undefined, path: string): string | undefined {
   const stored = route?.match?.normalizedPath;
   return route && stored !== undefined

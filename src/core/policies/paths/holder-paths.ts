@@ -66,6 +66,15 @@ export interface SubjectSource {
 }
 
 const MAX_HOLDERS = 1000;
+const OPERATIONS = ["create", "read", "update", "patch", "delete", "list", "scan", "recover"] as const;
+/** Holders are listed regardless of constraints and approvals. */
+const ANY_REQUEST = {
+  parameters: new Map<string, never>(),
+  isWithoutBody: true,
+  wrapTtlSeconds: undefined,
+  needsSudo: false,
+  isApproved: () => true,
+} as const;
 const MAX_CHECKED = 50_000;
 
 const whoFields = {
@@ -197,7 +206,10 @@ class FoundHolders {
     const own = paths.given.slice(namespacePath.length);
     const row = { kind, name, path, ...(namespace !== this.#namespace && { namespace_path: namespacePath }) };
     await this.#policies.load(holder);
-    if (!this.#allows(holder, own) || !this.#allows(holder, paths.stored.slice(namespacePath.length))) {
+    if (
+      !this.#allows(holder, own) ||
+      !this.#allowsStored(holder, own, paths.stored.slice(namespacePath.length))
+    ) {
       // Limited separately, so that these rows do not displace known holders.
       if (this.#undecided.size < MAX_HOLDERS && this.#isUndecided(known, own)) this.#undecided.set(key, row);
       return;
@@ -231,6 +243,15 @@ class FoundHolders {
       .aclOf(holder)
       .capabilities(path)
       .some((word) => word === "root" || word === this.#capability);
+  }
+
+  #allowsStored(holder: PolicySubject, requestedPath: string, path: string): boolean {
+    if (this.#allows(holder, path)) return true;
+    const operation = OPERATIONS.find((one) => one === this.#capability);
+    return (
+      operation !== undefined &&
+      this.#policies.aclOf(holder).allows({ ...ANY_REQUEST, operation, path, requestedPath })
+    );
   }
 
   #isUndecided({ isDecidedAtLogin, lacksEntity, holder }: KnownSubject, path: string): boolean {

@@ -39,7 +39,7 @@ export const policyFields = {
   ttl: seconds("Duration after which the policy expires."),
   allow_wildcards_in_identity_templates: boolean("Only false is supported."),
   allow_slashes_in_identity_templates: boolean(
-    "Allow slashes in template values, such as the path of a GitLab project. The value a/b then gives access to paths under a.",
+    "Allow slashes in template values, such as the path of a GitLab project. The value a/b then gives access to paths under a. If omitted, the current setting is kept.",
   ),
   exact_allowed_parameters: narrowing(
     boolean(
@@ -76,7 +76,6 @@ export function replacePolicy({ name, stored, sent, nowMs }: ChangeInput): Promi
     {
       casRequired: isCasRequired,
       text: sent.policy ?? "",
-      allowsSlashes: sent.allow_slashes_in_identity_templates ?? false,
     },
   );
 }
@@ -92,7 +91,6 @@ export function patchPolicy({ name, stored, sent, nowMs }: ChangeInput): Promise
     {
       casRequired: sent.cas_required ?? stored.casRequired,
       text: sent.policy ?? stored.text,
-      allowsSlashes: sent.allow_slashes_in_identity_templates ?? stored.allowsSlashes ?? false,
       ...(kept !== undefined && { expiresAtMs: kept }),
     },
   );
@@ -100,7 +98,7 @@ export function patchPolicy({ name, stored, sent, nowMs }: ChangeInput): Promise
 
 async function changed(
   { name, stored, sent, nowMs }: ChangeInput,
-  content: Pick<PolicyRecord, "text" | "casRequired" | "expiresAtMs" | "allowsSlashes">,
+  content: Pick<PolicyRecord, "text" | "casRequired" | "expiresAtMs">,
 ): Promise<PolicyChange> {
   if (sent.allow_wildcards_in_identity_templates) {
     throwInvalid(
@@ -112,7 +110,8 @@ async function changed(
   const { warnings, isTemplated, rules } = await parsePolicyInSlices(text);
   const expiresAtMs = content.expiresAtMs ?? endOf(sent, nowMs);
   if (expiresAtMs !== undefined) rejectEnd(name, expiresAtMs, nowMs);
-  // `vault policy write` cannot send this setting, and must not widen the policy by omitting it.
+  // `vault policy write` cannot send these settings, and must not change access by omitting them.
+  const allowsSlashes = sent.allow_slashes_in_identity_templates ?? stored?.allowsSlashes;
   const matchesExactly = sent.exact_allowed_parameters ?? stored?.matchesExactly;
   const record = {
     name,
@@ -120,14 +119,14 @@ async function changed(
     version: (stored?.version ?? 0) + 1,
     casRequired: content.casRequired,
     modifiedAtMs: nowMs,
-    ...(content.allowsSlashes && { allowsSlashes: true }),
+    ...(allowsSlashes && { allowsSlashes: true }),
     ...(matchesExactly && { matchesExactly }),
     ...(expiresAtMs !== undefined && { expiresAtMs }),
   };
   return {
     record,
     newFeature: newFeatureOf(record, rules),
-    warnings: content.allowsSlashes && isTemplated ? [...warnings, SLASHES] : warnings,
+    warnings: allowsSlashes && isTemplated ? [...warnings, SLASHES] : warnings,
   };
 }
 

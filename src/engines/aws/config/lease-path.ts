@@ -22,6 +22,7 @@ export const leasePath = definePath<AwsMount>()(fields, {
   takesBounds: true,
   summary: "Lease settings for the IAM users of all roles.",
   exists: (_mount, { cachedStorage }) => cachedStorage.has(LEASE_KEY),
+  createsWithUpdate: true,
   operations: {
     read: reads(showLease, { summary: "Read the lease settings." }),
     update: writes(saveLease, { summary: "Set the lease settings." }),

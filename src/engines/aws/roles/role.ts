@@ -117,6 +117,7 @@ type RoleFields = typeof fields;
 
 export const rolePaths = defineRoles<AwsMount>()({
   pattern: "roles/:name",
+  createsWithUpdate: true,
   keepsOmitted: true,
   fields,
   summary: "Manage a role, which defines the permissions of its credentials.",

@@ -43,6 +43,7 @@ const rolePath = definePath<PkiMount>()(roleFields, {
   summary: "A role for issuing certificates.",
   defaults: { ...DEFAULT_ROLE },
   exists: (_mount, { cachedStorage, fields }) => storedRoles.has(cachedStorage, fields.name ?? ""),
+  createsWithUpdate: true,
   operations: {
     read: reads(showRole, { summary: "Show a role." }),
     update: writes((mount, call) => storeRole(mount, call, DEFAULT_ROLE), {

@@ -135,6 +135,7 @@ const rolePath = definePath<SshMount>()(roleFields, {
   summary: "A role for signing keys or issuing one-time passwords.",
   defaults: { algorithm_signer, issuer_ref, not_before_duration },
   exists: (_mount, { cachedStorage, fields }) => storedRoles.has(cachedStorage, fields.role ?? ""),
+  createsWithUpdate: true,
   operations: {
     read: reads(showRole, { summary: "Show a role." }),
     update: writes(makeRole, { summary: "Create or replace a role." }),

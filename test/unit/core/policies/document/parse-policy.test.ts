@@ -92,12 +92,9 @@ test("A9: a path that stands twice is two rules", () => {
   ]);
 });
 
-test("A11: a template that nobody knows is refused", () => {
+test("A11: an unknown template gets a warning, and unbalanced braces are rejected", () => {
   for (const path of ["{{identity.entity.nope}}", "x/{{foo}}", "a/{{}}", "{{identity.entity.metadata.}}"]) {
-    assert.match(
-      rejection(`path "${path}" {}`).message,
-      /failed to validate policy templating: unknown template/,
-    );
+    assert.match(parsePolicy(`path "${path}" {}`).warnings.join(), /unknown template/);
   }
   for (const path of ["{{identity.entity.id", "x}}", "{{a {{identity.entity.id}}"]) {
     assert.match(rejection(`path "${path}" {}`).message, /unbalanced templating characters/);

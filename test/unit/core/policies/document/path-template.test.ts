@@ -67,7 +67,7 @@ test("anything else is a fault", () => {
     "time.now",
   ];
   for (const text of unknown)
-    assert.deepEqual(splitTemplate(`x/{{${text}}}`), { fault: "unknown template" }, text);
+    assert.deepEqual(splitTemplate(`x/{{${text}}}`), ["x/", { of: "unknown", text }], text);
   for (const text of [
     "{{",
     "}}",
