@@ -200,8 +200,9 @@ export class MountEgress implements Egress {
 
   async #follow(request: EgressExchangeRequest, signal: AbortSignal): Promise<EgressExchangeResponse> {
     let url = request.url;
+    const { namedBy = request.url } = request;
     for (let redirects = 0; ; redirects++) {
-      const response = await this.#send({ ...request, url }, signal);
+      const response = await this.#send({ ...request, url, namedBy }, signal);
       const { location } = response.headers;
       if (response.status < 300 || response.status >= 400 || typeof location !== "string") {
         const { method, maxResponseBytes = MAX_RESPONSE_BYTES } = request;
@@ -270,11 +271,13 @@ function isOnAnotherHost(hostname: string, namedBy: string | undefined): boolean
   return namedBy !== undefined && (namedBy === "" || new URL(namedBy).hostname !== hostname);
 }
 
-/** A response must not choose the server: it could name an internal one. @throws EgressError */
-function redirectTarget({ method }: EgressExchangeRequest, from: string, location: string): string {
-  const { origin } = new URL(from);
+/** A response must not send credentials to another server, or turn off TLS. @throws EgressError */
+function redirectTarget({ method, isPublic }: EgressExchangeRequest, from: string, location: string): string {
+  const { origin, protocol } = new URL(from);
   const target = URL.canParse(location, from) ? new URL(location, from) : undefined;
   if (method === "GET" && target?.origin === origin) return target.href;
+  if (method === "GET" && isPublic && target && [protocol, "https:"].includes(target.protocol))
+    return target.href;
   const place = target?.origin ?? "nowhere";
   throw new EgressError(
     "redirected",

@@ -14,6 +14,8 @@ export interface EgressRequest {
    * it, as with a certificate's OCSP server.
    */
   readonly namedBy?: string | undefined;
+  /** A GET without credentials, which may be redirected to any address that `namedBy` would permit. */
+  readonly isPublic?: true;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
   /** Trusted CAs as PEM. Absent or empty: the system's. */
@@ -238,7 +240,7 @@ export interface Egress extends EgressExchange {
    * @throws EgressError
    */
   readProof(proof: HostProof, rules: ProofRules): Promise<readonly Uint8Array[]>;
-  /** One time-limited exchange. A GET follows redirects on the configured origin only. @throws EgressError */
+  /** One time-limited exchange. Only a public GET is redirected to another origin. @throws EgressError */
   request(request: EgressRequest): Promise<EgressResponse>;
   /** Resends the request while there is no response. @throws EgressError */
   exchangeDatagrams(exchange: DatagramExchange): Promise<Uint8Array>;

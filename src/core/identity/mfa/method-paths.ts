@@ -1,4 +1,5 @@
 // identity/mfa/method: MFA methods and the users' TOTP enrollments.
+
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
@@ -34,6 +35,7 @@ import {
   type TotpMethod,
   writeMfaSettings,
 } from "./factor-settings.ts";
+import { methodToUpdate, requireType } from "./method-lookup.ts";
 import { describeService, servicePaths } from "./services/service-paths.ts";
 
 const methodFields = {
@@ -98,11 +100,12 @@ function methodPath(pattern: string): AnyPath<unknown> {
     summary: "An MFA method.",
     operations: {
       read: systemReads((call) => {
+        if (pattern.includes("totp")) requireType(call, call.fields.method_id, "totp");
         const method = pattern.includes("totp") ? methodOf(call) : anyMethodOf(call);
         return method && { data: describe(method, call.request) };
       }),
       ...(pattern.includes("totp") && {
-        update: systemWrites(changeMethod, {
+        update: systemWrites((call: MethodWrite) => changeMethod(call, methodOf(call)), {
           summary: "Update an MFA method. Enrolled authenticator apps stay valid.",
         }),
         delete: systemWrites(deleteMethod),
@@ -205,8 +208,13 @@ function inheritedMethods({ transaction, request }: Omit<AnyCall, "fields">): re
 }
 
 function createMethod(call: MethodWrite): Response {
-  const method = checked({ ...NEW_METHOD, id: randomUuid() }, call.fields);
   const settings = readMfaSettings(call.transaction, call.request.namespace);
+  const named = methodToUpdate(call, settings.methods, call.fields.method_name);
+  if (named) {
+    changeMethod(call, named);
+    return { data: { method_id: named.id } };
+  }
+  const method = checked({ ...NEW_METHOD, id: randomUuid() }, call);
   if (settings.methods.length >= MAX_METHODS) throwInvalid(`at most ${MAX_METHODS} MFA methods are allowed`);
   if (method.name !== "" && findMethod(settings, method.name)) throwInvalid("method_name is already in use");
   writeMfaSettings(call.transaction, call.request.namespace, {
@@ -216,11 +224,10 @@ function createMethod(call: MethodWrite): Response {
   return { data: { method_id: method.id } };
 }
 
-function changeMethod(call: MethodWrite): undefined {
-  const before = methodOf(call);
+function changeMethod(call: MethodWrite, before: TotpMethod | undefined): undefined {
   if (!before) throw new VaultError("not_found", "MFA method not found");
   const settings = readMfaSettings(call.transaction, call.request.namespace);
-  const after = checked(before, call.fields);
+  const after = checked(before, call);
   const named = after.name === "" ? undefined : findMethod(settings, after.name);
   if (named && named.id !== after.id) throwInvalid("method_name is already in use");
   const methods = settings.methods.map((one) => (one.id === after.id ? after : one));
@@ -248,7 +255,9 @@ const NEW_METHOD: Omit<TotpMethod, "id"> = {
   maxAttempts: 5,
 };
 
-function checked(before: TotpMethod, fields: MethodWrite["fields"]): TotpMethod {
+function checked(before: TotpMethod, { fields, warn }: MethodWrite): TotpMethod {
+  if (fields.key_size !== undefined && fields.key_size < 16)
+    warn("key_size is below the 16 bytes that RFC 4226 requires");
   const algorithm = (fields.algorithm ?? before.algorithm).toUpperCase().replace("SHA-", "SHA");
   const digits = fields.digits ?? before.digits;
   const skew = fields.skew ?? before.skew;
@@ -264,7 +273,7 @@ function checked(before: TotpMethod, fields: MethodWrite["fields"]): TotpMethod 
     digits: digits === 6 || digits === 8 ? digits : throwInvalid("digits must be 6 or 8"),
     skew: skew === 0 || skew === 1 ? skew : throwInvalid("skew must be 0 or 1"),
     periodSeconds: within("period", fields.period ?? before.periodSeconds, 1, 3600),
-    keyBytes: within("key_size", fields.key_size ?? before.keyBytes, 16, 512),
+    keyBytes: within("key_size", fields.key_size ?? before.keyBytes, 10, 512),
     qrPixels: within("qr_size", fields.qr_size ?? before.qrPixels, 0, 2048),
     maxAttempts: within(
       "max_validation_attempts",

@@ -100,7 +100,12 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
           if (!into) throwInvalid("missing entity id to merge to");
           if (from.length === 0) throwInvalid("missing entity ids to merge from");
           const aliasesToKeep = call.fields.conflicting_alias_ids_to_keep ?? [];
-          await mergeEntities(recordsOf(identity, call), { into, from, aliasesToKeep });
+          await mergeEntities(recordsOf(identity, call), {
+            into,
+            from,
+            aliasesToKeep,
+            describeMount: mountsOf(identity, call),
+          });
         }),
       },
     }),

@@ -79,6 +79,7 @@ function write(identity: Identity, call: WriteAlias): Response | undefined {
   requireName(name);
   const mount = identity.mountOf(call.transaction, call.request.namespace, accessor);
   if (!mount) throwInvalid(`invalid mount accessor ${JSON.stringify(accessor)}`);
+  if (mount.local) call.warn("mount_accessor is that of a local mount, on which Vault rejects group aliases");
   const holder = records.groupByAlias(mount.uuid, name);
   if (holder && holder.id !== owner?.id)
     throwInvalid("combination of mount and group alias name is already in use");

@@ -121,7 +121,13 @@ export class KeySet {
 
   async #ask({ url, caPem, namedBy }: KeySetPlace, place: string): Promise<Kept> {
     try {
-      const { status, text } = await this.#egress.request({ method: "GET", url, caPem, namedBy });
+      const { status, text } = await this.#egress.request({
+        method: "GET",
+        url,
+        caPem,
+        namedBy,
+        isPublic: true,
+      });
       if (status !== 200) throw new Error(`the JWKS server responded with ${status}`);
       const published = JSON.parse(text, withoutEmptyMembers) as JSONWebKeySet;
       const all = createLocalJWKSet(published).jwks().keys.map(asSigningKey);

@@ -53,6 +53,19 @@ test("a redirect is followed on the configured server, and leads to no other", a
   egress.close();
 });
 
+test("a public request follows a redirect to another port, but not to another local host", async () => {
+  await using other = await Fake.start((_incoming, outgoing) => outgoing.end("keys"));
+  await using named = await Fake.start(({ url }, outgoing) => {
+    const location = url === "/port" ? other.url : other.url.replace("127.0.0.1", "localhost");
+    outgoing.writeHead(301, { location }).end();
+  });
+  const egress = new MountEgress();
+  const get = (path: string) => egress.request({ method: "GET", url: named.url + path, isPublic: true });
+  assert.equal((await get("/port")).text, "keys");
+  await assert.rejects(get("/host"), failure("forbidden"));
+  egress.close();
+});
+
 test("a request says who asks, unless it says so itself", async () => {
   await using fake = await Fake.start((incoming, outgoing) => outgoing.end(incoming.headers["user-agent"]));
   const egress = new MountEgress();

@@ -46,7 +46,7 @@ const deleteBob = ({ entities }: IdentityRecords) => entities.save(entities.byId
 
 test("-since keeps the groups of a user whose entity was merged in this cluster", async () => {
   const merge = (records: IdentityRecords) =>
-    mergeEntities(records, { into: "ada", from: ["bob"], aliasesToKeep: [] });
+    mergeEntities(records, { into: "ada", from: ["bob"], aliasesToKeep: [], describeMount: () => ({}) });
   assert.deepEqual(await groupsAfter(merge, UNRELATED), ["team"]);
 });
 
@@ -90,7 +90,12 @@ function logIn({ entities }: IdentityRecords, mount: string, name: string): void
 
 const mergeLocal = (records: IdentityRecords) => {
   logIn(records, "a", "robert");
-  return mergeEntities(records, { into: "bob", from: ["local"], aliasesToKeep: [] });
+  return mergeEntities(records, {
+    into: "bob",
+    from: ["local"],
+    aliasesToKeep: [],
+    describeMount: () => ({}),
+  });
 };
 
 test("each -since keeps an alias of this cluster that was merged into an imported entity", async () => {

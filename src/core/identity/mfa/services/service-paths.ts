@@ -1,4 +1,5 @@
 // identity/mfa/method/duo, /okta and /pingid: MFA methods of external services.
+
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
@@ -22,6 +23,7 @@ import {
   requireUnused,
   writeMfaSettings,
 } from "../factor-settings.ts";
+import { methodToUpdate, requireType } from "../method-lookup.ts";
 import { duoAddress } from "./duo.ts";
 import { pingidKey } from "./pingid.ts";
 import type { DuoMethod, OktaMethod, PingidMethod, ServiceMethod, ServiceType } from "./service-method.ts";
@@ -93,10 +95,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
           const methods = all.filter((method) => method.type === type);
           return namesWithInfo(methods.map((method) => [method.id, describeService(method, request)]));
         }),
-        update: systemWrites((call) => {
-          const method = save(call, type, { id: randomUuid(), name: "", usernameFormat: "" });
-          return { data: { method_id: method.id } };
-        }),
+        update: systemWrites((call) => ({ data: { method_id: saveByName(call, type).id } })),
       },
     }),
     systemPath(fields, {
@@ -107,6 +106,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
       summary: "Manage an MFA method of an external provider.",
       operations: {
         read: systemReads((call) => {
+          requireType(call, call.fields.method_id, type);
           const method = methodOf(call, type);
           return method && { data: describeService(method, call.request), secretsSet: SECRETS_OF[type] };
         }),
@@ -133,6 +133,12 @@ function methodOf(
 ): ServiceMethod | undefined {
   const { method_id: id } = call.fields;
   return settingsOf(call).serviceMethods.find((method) => method.id === id && method.type === type);
+}
+
+function saveByName(call: WriteMethod, type: ServiceType): ServiceMethod {
+  const methods = settingsOf(call).serviceMethods.filter((method) => method.type === type);
+  const before = methodToUpdate(call, methods, call.fields.method_name);
+  return save(call, type, before ?? { id: randomUuid(), name: "", usernameFormat: "" }, before);
 }
 
 function save(call: WriteMethod, type: ServiceType, common: Common, before?: ServiceMethod): ServiceMethod {

@@ -45,7 +45,7 @@ describe("reading and writing", () => {
     assert.equal(reads("secret/shop/other/db"), false);
     await patch(harness, "ci", { cas_required: false });
     assert.equal((await read(harness, "policies/acl/ci"))?.[slashes], true);
-    await write(harness, "ci", { policy });
+    await write(harness, "ci", { policy, [slashes]: false });
     assert.equal((await read(harness, "policies/acl/ci"))?.[slashes], false);
     assert.equal(reads("secret/shop/web/db"), false);
     await assert.rejects(
