@@ -46,7 +46,7 @@ const rolePath = definePath<PkiMount>()(roleFields, {
   createsWithUpdate: true,
   operations: {
     read: reads(showRole, { summary: "Show a role." }),
-    update: writes((mount, call) => storeRole(mount, call, DEFAULT_ROLE), {
+    update: writes((mount, call) => storeRole(mount, call, { ...DEFAULT_ROLE, ...keptRestrictions(call) }), {
       summary: "Create or replace a role.",
     }),
     patch: writes(changeRole, { summary: "Change some settings of a role." }),
@@ -68,6 +68,21 @@ function shown(role: Role): JsonObject {
 function showRole(_mount: PkiMount, { cachedStorage, fields }: RoleCall): Response | undefined {
   const role = storedRoles.find(cachedStorage, fields.name ?? "");
   return role && { data: shown(role) };
+}
+
+/** An import sets these to match Vault, whose clients cannot send them when they replace the role. */
+function keptRestrictions({ cachedStorage, fields, request, warn }: RoleWrite): Partial<Role> {
+  const before = request.recovery ? undefined : storedRoles.find(cachedStorage, fields.name ?? "");
+  const kept = {
+    ...(before?.not_before_bound === "duration" &&
+      fields.not_before_bound === undefined && { not_before_bound: "duration" }),
+    ...(before?.require_csr &&
+      fields.key_type === "any" &&
+      fields.require_csr === undefined && { require_csr: true }),
+  };
+  for (const [name, value] of Object.entries(kept))
+    warn(`The role keeps ${name}=${value}: send ${name} to change it`);
+  return kept;
 }
 
 function changeRole(mount: PkiMount, call: RoleWrite): Response {

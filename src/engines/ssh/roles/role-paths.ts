@@ -166,8 +166,20 @@ function showRole(_mount: SshMount, { cachedStorage, fields }: RoleCall): Respon
   return { data: settings };
 }
 
-function makeRole(_mount: SshMount, { cachedStorage, fields }: WriteCall<typeof roleFields>): undefined {
-  storedRoles.write(cachedStorage, fields.role ?? "", checkedRole(fields));
+function makeRole(
+  _mount: SshMount,
+  { cachedStorage, fields, request }: WriteCall<typeof roleFields>,
+): undefined {
+  const name = fields.role ?? "";
+  const before = request.recovery ? undefined : storedRoles.find(cachedStorage, name);
+  storedRoles.write(cachedStorage, name, withImportedRules(checkedRole(fields), before, fields));
+}
+
+/** An imported role keeps Vault's handling of templates, which Vault's clients cannot ask for. */
+function withImportedRules(role: Role, before: Role | undefined, fields: Values): Role {
+  if (role.key_type !== "ca" || before?.key_type !== "ca" || !before.requiresValues) return role;
+  const { allow_commas_in_identity_templates = before.allow_commas_in_identity_templates } = fields;
+  return { ...role, requiresValues: true, allow_commas_in_identity_templates };
 }
 
 function removeRole(_mount: SshMount, { cachedStorage, fields }: WriteCall<typeof roleFields>): undefined {
