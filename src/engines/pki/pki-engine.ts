@@ -1,6 +1,8 @@
 // pki: X.509 certificates for servers, clients and CAs, with CRLs, OCSP and ACME.
+
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
+import type { TaskViews } from "#sdk/logical/engine.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { definePath, reads } from "#sdk/logical/path.ts";
 import { acmeConfigPath } from "./acme/acme-config.ts";
@@ -25,6 +27,7 @@ import { listPaths as revocationListPaths } from "./revocation/crl-paths.ts";
 import { ocspPaths } from "./revocation/ocsp-paths.ts";
 import { certificateSecret, revokePaths } from "./revocation/revoke-paths.ts";
 import { signListPaths } from "./revocation/sign-crl-paths.ts";
+import { storeNextCrl } from "./revocation/stored-crls.ts";
 import { rolePaths } from "./roles/role-paths.ts";
 import { tidyJob, tidyStep } from "./tidy/tidy.ts";
 import { tidyPaths } from "./tidy/tidy-paths.ts";
@@ -85,10 +88,23 @@ export const pkiEngine = defineEngine<PkiMount>({
   ],
   secrets: [certificateSecret],
   vaultImport,
-  periodicTask: { isDeferrable: true, step: (mount, views) => tidyStep(mount, views) },
+  periodicTask: { isDeferrable: true, step: periodicStep },
   jobs: [tidyJob],
   open: (context) => new PkiMount(context, context.keyWork ?? ownKeyWork),
 });
+
+const AFTER_ISSUER = "crl/";
+
+/** Tidying has its own steps, so that an HSM that hangs cannot delay it. */
+async function periodicStep(
+  mount: PkiMount,
+  views: TaskViews,
+  after: string | undefined,
+): Promise<string | undefined> {
+  if (!after?.startsWith(AFTER_ISSUER)) return (await tidyStep(mount, views)) ?? AFTER_ISSUER;
+  const issuerId = await storeNextCrl(mount, views, after.slice(AFTER_ISSUER.length));
+  return issuerId && AFTER_ISSUER + issuerId;
+}
 
 function rejectUnified(): never {
   throwInvalid("unified revocation is not supported: it requires performance replication. See crl and ocsp");

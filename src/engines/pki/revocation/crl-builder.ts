@@ -29,7 +29,7 @@ export const LATE_MS = 60_000;
 const PAGE = 5000;
 const MAX_CHUNKS = 64;
 
-interface ListRequest {
+export interface ListRequest {
   readonly cachedStorage: ReadStorageView;
   readonly storage: ReadStorageView;
   readonly nowMs: number;

@@ -1,4 +1,5 @@
 // Serves CRLs as DER, PEM or JSON, without a token.
+
 import { utf8 } from "#lib/base/bytes.ts";
 import { pemOf } from "#lib/base/pem.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -15,6 +16,7 @@ import type { PkiMount } from "../pki-mount.ts";
 import { currentContents, currentList, LATE_MS } from "./crl-builder.ts";
 import { crlConfigOf, type ListKind, rotateLists } from "./crl-config.ts";
 import { clockSkewMs } from "./crl-times.ts";
+import { storedCrl } from "./stored-crls.ts";
 
 type Form = "der" | "pem" | "certificate" | "crl";
 
@@ -131,10 +133,18 @@ async function showList(
   const leadMs = clockSkewMs(mount.wallMs(), nowMs);
   const modifiedMs = changedMs && leadMs + (kind === "delta" ? deltaMs : completeMs);
   const now = { request: asked, nowMs: nowMs + leadMs };
-  return unlessNotModified(now, { modifiedMs, lateMs: LATE_MS }, async () =>
-    // Per-issuer CRLs have a trailing newline, like certificates, so they can be concatenated.
-    shown(await currentList(mount, request, contents), form, fields.issuer_ref === undefined ? "" : "\n"),
-  );
+  // Per-issuer CRLs have a trailing newline, like certificates, so they can be concatenated.
+  const end = fields.issuer_ref === undefined ? "" : "\n";
+  try {
+    return await unlessNotModified(now, { modifiedMs, lateMs: LATE_MS }, async () =>
+      shown(await currentList(mount, request, contents), form, end),
+    );
+  } catch (error) {
+    const stored =
+      error instanceof VaultError && error.code === "upstream_failed" && storedCrl(request, contents);
+    if (!stored) throw error;
+    return shown(stored, form, end);
+  }
 }
 
 /** `vault pki health-check` skips issuers without CRLs by this message's prefix. */
