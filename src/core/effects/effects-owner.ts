@@ -46,6 +46,8 @@ export interface EffectsOwnerOptions {
   isRestorePending(): boolean;
   /** `originalDataId` before the last restore, if the snapshot had this cluster's root key. */
   replacedDataId(): string | undefined;
+  /** Identifies a recent DR failover, which may have lost rotations and check-outs. */
+  failoverId?(): string | undefined;
 }
 
 export class EffectsOwner {
@@ -124,11 +126,28 @@ export class EffectsOwner {
     return owner !== undefined && owner.clusterId === this.#options.clusterId();
   }
 
-  /** Whether the data was restored from a snapshot, and passwords have not been applied again yet. */
+  /** Whether the data was restored from a snapshot, and this cluster has not claimed it yet. */
   get isRestored(): boolean {
     const { cache, oldestVersion } = this.#options;
     const { value, version } = cache.read(ownerRecord, OWNER_KEY);
     return value !== undefined && version === oldestVersion();
+  }
+
+  /** Whether external systems may have newer passwords than the data. */
+  get hasStalePasswords(): boolean {
+    const owner = this.#read();
+    if (!owner) return false;
+    const failoverId = this.#options.failoverId?.() ?? owner.failoverId;
+    return this.isRestored || owner.hasStalePasswords === true || failoverId !== owner.failoverId;
+  }
+
+  /** Only a restore extends leases, so the time of the last one is kept otherwise. */
+  notePasswordsQueued(transaction: Transaction): void {
+    const owner = transaction.read(ownerRecord, OWNER_KEY);
+    if (owner && !this.isRestored) {
+      const { hasStalePasswords: _, ...rest } = owner;
+      transaction.write(ownerRecord, OWNER_KEY, { ...rest, failoverId: this.#options.failoverId?.() });
+    } else this.claim(transaction);
   }
 
   /** Log time of the last restore, or of its release in another cluster; until then, now. 0: none. */
@@ -156,11 +175,14 @@ export class EffectsOwner {
   /** Releases a hold. Without one, it keeps the time of the last restore, which restored leases need. */
   release(transaction: Transaction): void {
     const owner = transaction.read(ownerRecord, OWNER_KEY);
-    if (!owner || owner.clusterId !== this.#options.clusterId()) this.claim(transaction);
+    if (owner && owner.clusterId === this.#options.clusterId()) return;
+    // A large import is committed like a restore, but has the old server's final passwords.
+    const isStale = this.isRestored && (owner?.importedAtMs === undefined || this.copyReason() !== undefined);
+    this.claim(transaction, isStale);
   }
 
   /** Makes this cluster the owner, so that its effects are carried out. */
-  claim(transaction: Transaction): void {
+  claim(transaction: Transaction, hasStalePasswords = false): void {
     const { clusterId, wasRestored } = this.#options;
     // A snapshot from before the first effect has no owner record.
     const isRestored = this.#read() ? this.isRestored : wasRestored();
@@ -171,6 +193,8 @@ export class EffectsOwner {
     transaction.write(ownerRecord, OWNER_KEY, {
       clusterId: clusterId() ?? "",
       versionOffset: 0,
+      failoverId: this.#options.failoverId?.(),
+      ...(hasStalePasswords && { hasStalePasswords }),
       ...(isRestored && { lateUntilMs: restoredMs + LATE_MS }),
     });
   }

@@ -61,7 +61,7 @@ export class Effects implements EffectService {
       namespace,
       mount,
       wallMs: wallMs(),
-      isJustRestored: () => effectsOwner.isRestored && effectsOwner.holdReason() === undefined,
+      isJustRestored: () => effectsOwner.hasStalePasswords && effectsOwner.holdReason() === undefined,
       waitWhile: (name, isBusy) =>
         this.#waitWhile({ namespace, mount, name }, isBusy, () => transaction.nowMs + WAIT_MS - logTimeMs()),
     });

@@ -1,5 +1,5 @@
-// After a restore, external systems may have newer passwords than the data. The passwords of managed accounts
-// are applied again. An engine's own login password is not: it is only reported if the system rejects it.
+// After a restore or DR failover, external systems may have newer passwords than the data. The passwords of
+// managed accounts are applied again. An engine's own login password is only reported if it is rejected.
 import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { bumpWorkGeneration, type FindMountOf } from "../model/external-work.ts";
@@ -21,10 +21,10 @@ export interface RestoredPasswordsOptions extends Pick<CoreThread, "transactor" 
   findMount: FindMountOf;
 }
 
-/** Does nothing unless a snapshot was restored since the last call. For a leader. @throws VaultError */
+/** Does nothing without a restore or DR failover since the last call. For a leader. @throws VaultError */
 export async function applyRestoredPasswords(options: RestoredPasswordsOptions): Promise<void> {
   const { effectsOwner, transactor, logger } = options;
-  if (!effectsOwner.isRestored) return;
+  if (!effectsOwner.hasStalePasswords) return;
   const { result: namespaces } = await transactor.run(namespaceIds);
   for (const namespace of namespaces) {
     let after: string | undefined;
@@ -34,8 +34,8 @@ export async function applyRestoredPasswords(options: RestoredPasswordsOptions):
       after = result;
     } while (after !== undefined);
   }
-  await transactor.run((transaction) => effectsOwner.claim(transaction));
-  logger.info("a snapshot was restored: reapplying its passwords in external systems");
+  await transactor.run((transaction) => effectsOwner.notePasswordsQueued(transaction));
+  logger.info("reapplying passwords in external systems after a restore or DR failover");
 }
 
 async function applySome(

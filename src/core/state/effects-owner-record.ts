@@ -11,6 +11,10 @@ export interface OwnerRecord {
   readonly lateUntilMs?: number;
   /** Log time of the last import, until the release. */
   readonly importedAtMs?: number;
+  /** A restored copy was released, and its passwords have not been applied again yet. */
+  readonly hasStalePasswords?: true;
+  /** The last DR failover after which passwords were applied again. */
+  readonly failoverId?: string | undefined;
 }
 
 export const OWNER_KEY = clusterKey("core", "effects-home");

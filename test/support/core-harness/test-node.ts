@@ -26,6 +26,7 @@ export interface Disk {
   keyring: Keyring;
   clock: TestClock;
   clusterId: string;
+  lastFailover?: { id: string; atMs: number };
 }
 
 export class TestNode {

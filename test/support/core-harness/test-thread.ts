@@ -252,7 +252,7 @@ export class TestThread {
         logTimeMs: () => clock.logTimeMs(),
         monotonicMs: () => clock.monotonicMs(),
       },
-      { mounts, router, jobs, clusterId: () => clusterId },
+      { mounts, router, jobs, clusterId: () => clusterId, lastFailover: () => disk.lastFailover },
     );
   }
 

@@ -98,7 +98,8 @@ export function assemble(options: AssembleOptions): ServerServices {
   const measuring = (externalCalls: ExternalCallRunner) =>
     options.telemetry.instruments.externalCalls(externalCalls);
   const clusterId = () => options.members.ids?.clusterId;
-  const effectServices = createEffectServices(thread, { ...routing, clusterId, measuring });
+  const lastFailover = () => options.members.ids?.replaced?.at(-1);
+  const effectServices = createEffectServices(thread, { ...routing, clusterId, lastFailover, measuring });
   const tokenParts = { policies, effectServices, ...routing, idHasher, identities: identity };
   const tokens = createTokens(options, tokenParts);
   const controlGroups = createControlGroups({ cache, logTimeMs, tokens, identity, pipeline: () => pipeline });

@@ -34,6 +34,8 @@ export interface EffectCollaborators {
   jobs: JobService;
   /** The id of this node's cluster, which a restore does not change. `undefined`: not known yet. */
   clusterId(): string | undefined;
+  /** The epoch that the last DR failover replaced, and the wall time of that. */
+  lastFailover?(): { readonly id: string; readonly atMs: number } | undefined;
   /** Wraps the runner with metrics. */
   measuring?(externalCalls: ExternalCallRunner): ExternalCallRunner;
 }
@@ -42,21 +44,10 @@ export type EffectServices = Readonly<ReturnType<typeof createEffectServices>>;
 
 export function createEffectServices(
   dependencies: EffectDependencies,
-  { mounts, router, jobs, clusterId, measuring = (externalCalls) => externalCalls }: EffectCollaborators,
+  { mounts, router, jobs, clusterId, lastFailover, measuring = (externalCalls) => externalCalls }: EffectCollaborators,
 ) {
-  const { status, logger, cache } = dependencies;
-  const effectsOwner = new EffectsOwner({
-    cache,
-    clusterId,
-    oldestVersion: () => oldestVersion(dependencies.store),
-    wasRestored: () => status.get("restoredAt") > 0,
-    wasMigrated: () => dependencies.store.get(MIGRATED_KEY) !== undefined,
-    isRestorePending: () => isRestorePendingIn(cache),
-    replacedDataId: () => {
-      const stored = dependencies.store.get(REPLACED_ID_KEY);
-      return stored && utf8Text(stored.value);
-    },
-  });
+  const { logger, cache } = dependencies;
+  const effectsOwner = createOwner(dependencies, clusterId, lastFailover);
   const holdReason = (): string | undefined => effectsOwner.holdReason();
   const findMount: FindMountOf = (transaction, within, accessor) => {
     const path = mounts.pathOfAccessor(transaction, within, accessor);
@@ -103,4 +94,27 @@ export function createEffectServices(
       mounts.whoseEngine(transaction, ({ secrets = [] }) => secrets.some(({ isExternal }) => isExternal)),
   });
   return { leases, effects, effectsOwner, queues, comparison };
+}
+
+/** An upgrade must not reapply passwords for a failover that an earlier release ran long ago. */
+const RECENT_FAILOVER_MS = 7 * 86_400_000;
+
+function createOwner(dependencies: EffectDependencies, clusterId: EffectCollaborators["clusterId"], lastFailover: EffectCollaborators["lastFailover"]): EffectsOwner {
+  const { status, cache, clock } = dependencies;
+  return new EffectsOwner({
+    cache,
+    clusterId,
+    oldestVersion: () => oldestVersion(dependencies.store),
+    wasRestored: () => status.get("restoredAt") > 0,
+    wasMigrated: () => dependencies.store.get(MIGRATED_KEY) !== undefined,
+    isRestorePending: () => isRestorePendingIn(cache),
+    replacedDataId: () => {
+      const stored = dependencies.store.get(REPLACED_ID_KEY);
+      return stored && utf8Text(stored.value);
+    },
+    failoverId: () => {
+      const last = lastFailover?.();
+      return last && clock.wallMs() - last.atMs < RECENT_FAILOVER_MS ? last.id : undefined;
+    },
+  });
 }

@@ -116,7 +116,7 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     patches: [
       {
         file: `${EFFECTS}/restored-passwords.ts`,
-        find: "if (!effectsOwner.isRestored) return;",
+        find: "if (!effectsOwner.hasStalePasswords) return;",
         replace: "return;",
       },
     ],

@@ -245,3 +245,23 @@ for (const isOwn of [true, false])
     const releaseMs = await timeOf((now) => owner.release(now));
     assert.equal(owner.restoredAtMs(laterMs), isOwn ? restoreMs : releaseMs);
   });
+
+for (const event of ["the release of a restored copy", "a DR failover"])
+  test(`${event} undoes a rotation that the data lacks`, async () => {
+    const { core, server, restart } = await accountsCore({ periodMs: 3_600_000 });
+    server.accounts.set("robot", "first");
+    await core.post("app/static/robot");
+    const { password } = (await core.get("app/static/robot")).data;
+    server.accounts.set("robot", "lost");
+    const isFailover = event === "a DR failover";
+    if (isFailover) core.node.disk.lastFailover = { id: "old", atMs: core.clock.wallMs() };
+    else Object.assign(core.node.disk, { store: core.store.restored(), clusterId: "copy" });
+    const next = await restart(core);
+    if (!isFailover) await next.post("sys/leases/release");
+    next.startLeaderTasks();
+    await next.until(() => server.accounts.get("robot") === password, "the password is applied again");
+    const { effectsOwner } = next.thread.effectServices;
+    assert.equal(effectsOwner.hasStalePasswords, false);
+    assert.equal(effectsOwner.restoredAtMs(1) === 0, isFailover, "only a restore extends leases");
+    await next.node.turns.during(next.stopLeaderTasks());
+  });
