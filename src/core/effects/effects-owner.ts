@@ -121,6 +121,12 @@ export class EffectsOwner {
     return version > oldestVersion() ? value?.restoredAtMs : undefined;
   }
 
+  /** Whether the only reason for the hold is a migration whose source never changed an external system. */
+  get isHeldAsPrecaution(): boolean {
+    const { wasMigrated, clusterId } = this.#options;
+    return !this.#read() && clusterId() !== undefined && wasMigrated() && this.copyReason() === undefined;
+  }
+
   get #isOwner(): boolean {
     const owner = this.#read();
     return owner !== undefined && owner.clusterId === this.#options.clusterId();

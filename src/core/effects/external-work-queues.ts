@@ -28,6 +28,8 @@ export interface ExternalWorkQueuesOptions
   status: Pick<NodeStatus, "get">;
   workers: readonly ExternalWorker[];
   holdReason(): string | undefined;
+  /** Called when the leader finds a new hold, which it may release. */
+  reviewHold?(): Promise<void>;
   /** Called before each scan for due tasks. */
   prepare(): Promise<void>;
 }
@@ -70,6 +72,7 @@ export class ExternalWorkQueues {
     while (!signal.aborted) {
       this.#hasNewWork = false;
       try {
+        if (this.#options.holdReason() !== logged) await this.#options.reviewHold?.();
         const held = this.#options.holdReason();
         if (held !== undefined && held !== logged)
           logger.warn("changes in external systems are on hold", { reason: held });

@@ -87,56 +87,59 @@ test("data move from disks into PostgreSQL and back", { skip: postgresqlMissing(
   );
 });
 
-test("a migrated cluster is on hold until its release, even if the source had no external effects", async (t) => {
-  await using cluster = await startCluster({ nodes: 1 });
-  const { folder, rootToken } = cluster;
-  await cluster.node(0).end("SIGTERM");
-  const file = join(folder, "migrate.hcl");
-  writeFileSync(
-    file,
-    `storage_source "raft" { path = "${cluster.node(0).dataDirectory}" }
+for (const type of ["database", "transit"])
+  test(`a migrated cluster with an unused ${type} mount is ${type === "database" ? "" : "not "}on hold`, async (t) => {
+    await using cluster = await startCluster({ nodes: 1 });
+    const { folder, rootToken } = cluster;
+    await writeUntilTaken(cluster.root(cluster.node(0)), "/v1/sys/mounts/unused", { type });
+    await cluster.node(0).end("SIGTERM");
+    const file = join(folder, "migrate.hcl");
+    writeFileSync(
+      file,
+      `storage_source "raft" { path = "${cluster.node(0).dataDirectory}" }
      storage_destination "raft" { path = "${join(folder, "copy")}" }`,
-  );
-  assert.equal((await runCommand(`operator migrate -config=${file}`)).code, 0);
-  const config = `seal "static" {\n  current_key_id = "test"\n  current_key = "file://${join(folder, "seal.key")}"\n}`;
-  const node = new ClusterNode({ name: "copy", folder, port: await freePort(), config, storage: "" });
-  t.after(() => node.end("SIGKILL"));
-  await node.start();
-  const isHeld = () =>
-    until("the hold", async () => {
-      const response = await node.as(rootToken).get("/v1/sys/leases/release");
-      return response.status === 200 ? { held: response.json.data.held } : undefined;
-    });
-  assert.deepEqual(await isHeld(), { held: true });
+    );
+    assert.equal((await runCommand(`operator migrate -config=${file}`)).code, 0);
+    const config = `seal "static" {\n  current_key_id = "test"\n  current_key = "file://${join(folder, "seal.key")}"\n}`;
+    const node = new ClusterNode({ name: "copy", folder, port: await freePort(), config, storage: "" });
+    t.after(() => node.end("SIGKILL"));
+    await node.start();
+    const isHeld = () =>
+      until("the hold", async () => {
+        const response = await node.as(rootToken).get("/v1/sys/leases/release");
+        return response.status === 200 ? { held: response.json.data.held } : undefined;
+      });
+    if (type === "transit") return void (await until("no hold", async () => !(await isHeld()).held));
+    assert.deepEqual(await isHeld(), { held: true });
 
-  const environment = { VAULT_ADDR: node.address, VAULT_TOKEN: rootToken };
-  for (const action of ["save", "restore"]) {
-    const { code, stderr } = await runCommand(`operator raft snapshot ${action} ${folder}/own.snap`, {
-      environment,
-    });
-    assert.equal(code, 0, stderr);
-    assert.equal(/WARNING! .* on hold/.test(stderr), action === "restore");
-  }
-  assert.deepEqual(await isHeld(), { held: true }, "after a restore");
+    const environment = { VAULT_ADDR: node.address, VAULT_TOKEN: rootToken };
+    for (const action of ["save", "restore"]) {
+      const { code, stderr } = await runCommand(`operator raft snapshot ${action} ${folder}/own.snap`, {
+        environment,
+      });
+      assert.equal(code, 0, stderr);
+      assert.equal(/WARNING! .* on hold/.test(stderr), action === "restore");
+    }
+    assert.deepEqual(await isHeld(), { held: true }, "after a restore");
 
-  await writeUntilTaken(node.as(rootToken), "/v1/sys/leases/release", {});
-  assert.deepEqual(await isHeld(), { held: false });
+    await writeUntilTaken(node.as(rootToken), "/v1/sys/leases/release", {});
+    assert.deepEqual(await isHeld(), { held: false });
 
-  await t.test(
-    "a later import is not on hold, which would skip connections",
-    { skip: archivesMissing },
-    async () => {
-      const vault = await OldVault.open();
-      const connection_details = {
-        connection_url: "postgresql://127.0.0.1:1/app",
-        username: "u",
-        password: "p",
-      };
-      const connection = { plugin_name: "postgresql-database-plugin", connection_details };
-      vault.mount("core/mounts", "database", { "config/app": connection }, "sql");
-      const root = node.as(rootToken);
-      await bringEntries({ root } as UnsealedServer, vault.entries, { only: ["sql/"] });
-      assert.equal((await root.get("/v1/sql/config/app")).status, 200);
-    },
-  );
-});
+    await t.test(
+      "a later import is not on hold, which would skip connections",
+      { skip: archivesMissing },
+      async () => {
+        const vault = await OldVault.open();
+        const connection_details = {
+          connection_url: "postgresql://127.0.0.1:1/app",
+          username: "u",
+          password: "p",
+        };
+        const connection = { plugin_name: "postgresql-database-plugin", connection_details };
+        vault.mount("core/mounts", "database", { "config/app": connection }, "sql");
+        const root = node.as(rootToken);
+        await bringEntries({ root } as UnsealedServer, vault.entries, { only: ["sql/"] });
+        assert.equal((await root.get("/v1/sql/config/app")).status, 200);
+      },
+    );
+  });

@@ -1,5 +1,6 @@
 // Wires up leases and effects on external systems, which depend on each other.
 
+import { releaseUnneededHold } from "#core/effects/unneeded-hold.ts";
 import { isRestorePendingIn } from "#cluster/membership/restore-ticket.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { CredentialWork, retryCredential } from "#core/effects/credential-work.ts";
@@ -86,6 +87,7 @@ export function createEffectServices(
     cache,
     holdReason,
     workers: [...leases.work, new CredentialWork(shared)],
+    reviewHold: () => releaseUnneededHold({ ...shared, effectsOwner, mounts }),
     prepare: () => applyRestoredPasswords({ ...shared, effectsOwner }),
   });
   const comparison = new AccountComparison({
