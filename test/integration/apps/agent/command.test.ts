@@ -185,7 +185,13 @@ test("the launcher does not overwrite variables that the child process inherits"
   assert.ok(stdout.includes(names.join("\n")), stdout);
 });
 
-test("NODE_OPTIONS and NODE_DEBUG apply only to the child process", async () => {
+test("the agent applies the TLS, network and memory options in NODE_OPTIONS", async () => {
+  const env = { PATH: process.env.PATH, NODE_OPTIONS: "-r ./missing.js --use-openssl-ca --use-bundled-ca" };
+  const started = promisify(execFile)(LAUNCHER, ["agent", "-help"], { env, timeout: START_MS });
+  await assert.rejects(started, /either --use-openssl-ca or --use-bundled-ca/);
+});
+
+test("hooks in NODE_OPTIONS, and NODE_DEBUG, apply only to the child process", async () => {
   configure(
     'env_template "URL" { contents = "x" } exec { command = ["printenv", "NODE_OPTIONS", "NODE_DEBUG"] }',
   );
