@@ -23,6 +23,8 @@ export interface Member extends MemberContact {
   readonly joinedAtMs: number;
   /** Log time. The record of a removed member stays, so that the node can be told of its removal. */
   readonly removedAtMs?: number;
+  /** Set once its site is retired. `pins` is then empty, so that earlier releases also ignore the node. */
+  readonly retiredPins?: readonly string[];
 }
 
 export const memberRecord = jsonRecord<Member>("member", 1);

@@ -44,7 +44,7 @@ export class MembershipOperations {
 
   constructor(options: MembershipOperationsOptions) {
     this.#options = options;
-    this.sites = new SiteOperations(options.cluster.consensus);
+    this.sites = new SiteOperations(options.cluster.consensus, options.thread);
     this.changes = new MembershipChanges(options.thread, options.cluster.consensus);
     this.#admission = new Admission({ ...options, changes: this.changes });
   }

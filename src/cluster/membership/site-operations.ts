@@ -1,8 +1,10 @@
 // Lists the cluster's sites and starts a move of the votes to another one. Runs on the unsealed leader;
 // autopilot carries out the move.
+
 import type { Transaction } from "#core/state/transaction.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import type { KvReader } from "#storage/kv-store.ts";
 import { DEFAULT_AUTOPILOT } from "./autopilot/autopilot-config.ts";
 import { healthOf, type MemberHealth, observedMembers } from "./autopilot/autopilot-plan.ts";
 import { type SiteMoveStep, siteMoveStep } from "./autopilot/site-move-plan.ts";
@@ -16,6 +18,7 @@ import {
   siteMoveRecord,
   unlessRestoredOver,
 } from "./main-site.ts";
+import { retireSite } from "./retire-site.ts";
 
 interface Seen {
   readonly status: ClusterStatus;
@@ -25,8 +28,10 @@ interface Seen {
 
 export class SiteOperations {
   readonly #consensus: ConsensusCaller;
+  readonly #thread: { readonly store: Pick<KvReader, "get"> };
 
-  constructor(consensus: ConsensusCaller) {
+  constructor(consensus: ConsensusCaller, thread: { readonly store: Pick<KvReader, "get"> }) {
+    this.#thread = thread;
     this.#consensus = consensus;
   }
 
@@ -83,6 +88,11 @@ export class SiteOperations {
       unlessRestoredOver(() => transaction.read(siteMoveRecord, SITE_MOVE_KEY)) !== undefined;
     if (site === mainSite && !isUnderWay) return;
     transaction.write(siteMoveRecord, SITE_MOVE_KEY, { to: site, sinceMs: transaction.nowMs });
+  }
+
+  async retire(transaction: Transaction, site: string): Promise<string[]> {
+    const { members } = await this.#consensus.call("clusterView");
+    return await retireSite(transaction, { store: this.#thread.store, members }, site);
   }
 
   async #see(): Promise<Seen> {

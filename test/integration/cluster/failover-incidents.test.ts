@@ -211,6 +211,17 @@ test("sites that have removed each other leave one primary, and the old one stil
   (await zurich.get("/v1/sys/health")).expect(200);
 });
 
+test("a retired secondary learns of its removal, and its site can be retired only after that removal", async (t) => {
+  const { geneva, zurich, ...sites } = await twoSites(t);
+  await sites.partition();
+  const retire = () => geneva.put("/v1/sys/site/retire", { site: "zurich" });
+  assert.match((await retire()).expect(400).text, /first remove node2/);
+  await writeUntilTaken(geneva, REMOVE, { server_id: "node2" });
+  assert.deepEqual((await retire()).expect(200).data.nodes, ["node2"]);
+  sites.heal();
+  await until("zurich seals", async () => (await zurich.get("/v1/sys/seal-status")).json.sealed === true);
+});
+
 test("an old primary that has restored another cluster's snapshot follows too", async (t) => {
   await using other = await startCluster({ nodes: 1, seal: SEAL });
   const { bytes } = (await other.root(other.node(0)).get(SNAPSHOT)).expect(200);

@@ -52,7 +52,9 @@ export interface PeerNetworkOptions extends MemberDialerOptions {
   /** A peer has reported new facts about itself. */
   readonly learned: (peer: number, facts: PeerDescription) => void;
   /** Also finds former members. */
-  readonly recordOf: (incarnation: number) => Pick<Member, "pins" | "removedAtMs"> | undefined;
+  readonly recordOf: (
+    incarnation: number,
+  ) => Pick<Member, "pins" | "removedAtMs" | "retiredPins"> | undefined;
   /** A member has responded that this node was removed from the cluster. */
   readonly removed: () => void;
   /** A member rejects this process, because another one runs with a copy of the same data directory. */

@@ -20,7 +20,9 @@ export interface StandingExchangeOptions {
   readonly cluster: () => Lineage | undefined;
   readonly earlierFailovers?: readonly Lineage[] | undefined;
   /** Also finds former members. */
-  readonly recordOf: (incarnation: number) => Pick<Member, "pins" | "removedAtMs"> | undefined;
+  readonly recordOf: (
+    incarnation: number,
+  ) => Pick<Member, "pins" | "removedAtMs" | "retiredPins"> | undefined;
   readonly dialer: MemberDialer;
   readonly dial: () => DialOptions;
   /**
@@ -48,6 +50,9 @@ export class StandingExchange {
     };
     if (requester.known && requester.lineage.replaced) introduced(question.incarnation, question);
     const own = cluster();
+    // It still learns of its removal, so that it seals unless it has already failed over.
+    if (own && this.#retiredPins(question.incarnation)?.includes(question.pin))
+      return { status: "removed", lineage: { clusterId: own.clusterId, lineageId: own.lineageId } };
     if (own === undefined || table.members.size === 0) return { status: "undecided" };
     // The records of a superseded table are those of the replaced lineage.
     const status = table.isSuperseded ? "undecided" : standingOf(own, requester);
@@ -73,7 +78,7 @@ export class StandingExchange {
   async ask(peer: number, target: () => DialTarget): Promise<MemberStatusResponse | undefined> {
     const { self, table, cluster, dial, dialer, introduced } = this.#options;
     const lineage = cluster();
-    if (lineage === undefined || this.#asking.has(peer)) return undefined;
+    if (lineage === undefined || this.#asking.has(peer) || this.#retiredPins(peer)) return undefined;
     this.#asking.add(peer);
     let response: MemberStatusResponse | undefined;
     try {
@@ -87,9 +92,15 @@ export class StandingExchange {
       // The caller asks again.
     }
     this.#asking.delete(peer);
-    if (response?.lineage?.replaced)
+    if (response?.lineage?.replaced && !this.#retiredPins(peer))
       introduced(peer, { lineage: response.lineage, members: response.members });
     return response;
+  }
+
+  /** The records of a superseded table are those of the replaced lineage, and no longer count. */
+  #retiredPins(incarnation: number): readonly string[] | undefined {
+    const { table, recordOf } = this.#options;
+    return table.isSuperseded ? undefined : recordOf(incarnation)?.retiredPins;
   }
 
   #knownAs(incarnation: number, pin: string): Requester["known"] {

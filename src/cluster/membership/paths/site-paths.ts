@@ -5,6 +5,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { SiteOperations } from "../site-operations.ts";
 
 const MOVE = { site: text("The site that becomes the primary.") };
+const RETIRE = { site: text("A site whose nodes have all been removed.") };
 
 export function sitePaths(sites: SiteOperations): AnyPath<unknown>[] {
   return [
@@ -21,6 +22,16 @@ export function sitePaths(sites: SiteOperations): AnyPath<unknown>[] {
         update: systemWrites(async ({ transaction, fields }) => {
           await sites.move(transaction, fields.site);
         }),
+      },
+    }),
+    systemPath(RETIRE, {
+      pattern: "site/retire",
+      access: "sudo",
+      summary: "Reject all later failovers by the removed nodes of a site.",
+      operations: {
+        update: systemWrites(async ({ transaction, fields: { site = "" } }) => ({
+          data: { nodes: await sites.retire(transaction, site) },
+        })),
       },
     }),
   ];
