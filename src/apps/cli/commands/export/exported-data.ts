@@ -23,6 +23,7 @@ import {
   type KnownFields,
   namesOfSet,
   omittedSettings,
+  SLASHES,
   settingsToSet,
 } from "./exported-settings.ts";
 import { versionedSecrets } from "./exported-versions.ts";
@@ -76,14 +77,24 @@ function policyWrite(
   { what, wanted }: ReadBack,
   there: JsonObject | undefined,
 ): Pick<ExportItem, "replaces" | "writes"> {
-  // Unlike the other settings, a write keeps this one if it is omitted.
-  const cleared = there?.[EXACT_MATCHING] ? { [EXACT_MATCHING]: false } : {};
-  const write = put(path, { ...cleared, ...onlySet(wanted), ...checkAndSet(there) });
+  const write = put(path, { ...cleared(there), ...onlySet(wanted), ...checkAndSet(there) });
   if (!there) return { writes: [{ ...write, readBack: { what, wanted } }] };
   return {
     replaces: there.policy === wanted.policy ? "different settings" : "different rules",
-    writes: [{ ...write, readBack: { what, wanted, previous: onlySet(policySettings(there)) } }],
+    writes: [
+      {
+        ...write,
+        readBack: { what, wanted, previous: { ...cleared(wanted), ...onlySet(policySettings(there)) } },
+      },
+    ],
   };
+}
+
+/** Turns off the settings that a write would keep if it omitted them. */
+function cleared(policy: JsonObject | undefined): JsonObject {
+  return Object.fromEntries(
+    [EXACT_MATCHING, SLASHES].filter((name) => policy?.[name]).map((name) => [name, false]),
+  );
 }
 
 function policySettings(stored: JsonObject): JsonObject {

@@ -73,8 +73,9 @@ async function* certificateRoles(
     const rolePath = `${path}roles/${name}`;
     const item = { kind: "certificate roles", what: `the role ${path}${name}` };
     const role = roleSettings(dataOf(await source.read(rolePath)));
-    const there = present.has(name) ? roleSettings(dataOf(await target.read(rolePath))) : undefined;
-    const reason = reasonAgainstTtl(role, path, missingLimit) ?? (await features.reasonAgainstRole(role));
+    const { there, unreadable } = await targetRole(target, rolePath, present.has(name));
+    const reason =
+      unreadable ?? reasonAgainstTtl(role, path, missingLimit) ?? (await features.reasonAgainstRole(role));
     // Issuer IDs differ between the servers.
     const wanted = {
       ...(there?.require_csr === true && { require_csr: false }),
@@ -98,6 +99,18 @@ async function* certificateRoles(
     if (role.issuer_ref && role.issuer_ref !== "default" && wanted.issuer_ref === "default")
       yield settingsToSet(item.what, ["issuer_ref"]);
   }
+}
+
+async function targetRole(
+  target: VaultClient,
+  path: string,
+  isPresent: boolean,
+): Promise<{ there?: JsonObject; unreadable?: string }> {
+  if (!isPresent) return {};
+  const stored = await readIfAllowed(target, path);
+  return stored
+    ? { there: roleSettings(stored) }
+    : { unreadable: "it exists on the target server, and the target token may not read it" };
 }
 
 /** @param limit the source mount's `max_lease_ttl` if the target mount allows more; otherwise 0 */

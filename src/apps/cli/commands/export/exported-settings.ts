@@ -7,6 +7,7 @@ import { CliError } from "../../cli-error.ts";
 import { contentText, type ExportItem, type ReadBack, readIfAllowed } from "./export-item.ts";
 
 export const EXACT_MATCHING = "exact_allowed_parameters";
+export const SLASHES = "allow_slashes_in_identity_templates";
 const UNSET = new Set(["null", "false", "0", '""', '"0s"', "[]", "{}"]);
 /** A server without such a field may allow it. Servers handle templates without a setting. */
 const PERMISSION = /^allow_(?!.*_in_identity_templates$)/;
@@ -91,6 +92,25 @@ export function checkAndSet(stored: JsonObject | undefined): JsonObject {
   return stored?.cas_required ? { cas_required: true, cas: stored.version ?? 0 } : {};
 }
 
+/** Restrictions that some versions of Vault or OpenBao accept but ignore. */
+const MAY_BE_IGNORED = new Set([
+  ...Object.keys(IMPLIED),
+  "allowed_ip_sans_cidr",
+  EXACT_MATCHING,
+  "expiration",
+  "not_after",
+  "not_before",
+  "require_csr",
+]);
+
+/** A token that may only write can export all other records. */
+function needsVerification(wanted: JsonObject): boolean {
+  return (
+    wanted.allow_wildcard_certificates === false ||
+    namesOfSet(wanted).some((name) => MAY_BE_IGNORED.has(name))
+  );
+}
+
 /** Undoes a write unless the target has stored every setting. @returns why it was undone */
 export async function verifyWrite(
   target: VaultClient,
@@ -98,6 +118,7 @@ export async function verifyWrite(
   { what, wanted, previous }: ReadBack,
 ): Promise<string | undefined> {
   const stored = await readIfAllowed(target, path);
+  if (!stored && !needsVerification(wanted)) return undefined;
   const lost = stored && differences(wanted, stored);
   if (lost?.length === 0) return undefined;
   const reason = lost

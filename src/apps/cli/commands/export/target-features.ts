@@ -6,7 +6,7 @@ import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { dataOf } from "./export-item.ts";
-import { EXACT_MATCHING, namesOfSet } from "./exported-settings.ts";
+import { EXACT_MATCHING, namesOfSet, SLASHES } from "./exported-settings.ts";
 
 interface Product {
   readonly name: string;
@@ -24,7 +24,6 @@ const FILTER = "list_scan_response_keys_filter_path";
 const FILTER_WITHOUT_LIST = `${FILTER} without the list capability`;
 /** Every template value but an ID can contain a slash. */
 const FREE_TEXT_TEMPLATE = /\{\{\s*identity\.[^}]*(?:\.name\s*\}\}|metadata\.)/;
-const SLASHES = "allow_slashes_in_identity_templates";
 const TEMPLATES_WITHOUT_SLASHES = `${SLASHES}=false`;
 const LIST_RULES = [FILTER, "pagination_limit"];
 const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", "require_csr", EXACT_MATCHING, ...LIST_RULES];

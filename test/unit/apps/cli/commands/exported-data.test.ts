@@ -375,3 +375,13 @@ test("export adds no versions to a secret whose numbers Vault has reformatted", 
   assert.equal(await countFor('{"a":1,"b":[1000,-0],"c":12345678901234567000}'), 0);
   assert.equal(await countFor('{"a":1.0,"b":[1e3,-0.0],"c":12345678901234567892}'), 1);
 });
+
+test("export turns off slashes in template values if only the target allows them", async () => {
+  const { policy } = TEMPORARY;
+  const slashes = "allow_slashes_in_identity_templates";
+  const [item] = await exportOfPolicy(
+    { policy, [slashes]: false },
+    { "sys/policies/acl/p": { policy, [slashes]: true } },
+  );
+  assert.deepEqual(parametersOf(item), { policy, [slashes]: false });
+});

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { differences, verifyWrite } from "#apps/cli/commands/export/exported-settings.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 
 const ROLE = { what: "the role r", wanted: { ttl: 1, new_limit: 5 } };
@@ -29,4 +30,25 @@ test("export stops if it cannot undo a write that lost a setting", async () => {
 
 test("a permission that is off counts as lost if the target lacks the field", () => {
   assert.deepEqual(differences({ allow_ip_sans: false, use_pss: false }, {}), ["allow_ip_sans"]);
+});
+
+test("export needs no read permission, except for a restriction that the target may ignore", async () => {
+  const denied = new ApiError({
+    method: "GET",
+    url: "r",
+    status: 403,
+    errors: [],
+    warnings: [],
+    rawBody: undefined,
+    data: undefined,
+  });
+  const target = aTarget({ read: () => Promise.reject(denied), delete: () => {} });
+  assert.equal(
+    await verifyWrite(target, "r", { ...ROLE, wanted: { ttl: 1, not_after_bound: "permit" } }),
+    undefined,
+  );
+  assert.match(
+    (await verifyWrite(target, "r", { ...ROLE, wanted: { not_after_bound: "forbid" } })) ?? "",
+    /may not read/,
+  );
 });
