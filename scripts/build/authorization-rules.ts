@@ -91,6 +91,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       "core/leases/": "a mount's own leases",
       "core/pipeline/login-renewals.ts": "an auth method renews its own tokens",
       "core/model/login-records.ts": "the current policies of a giver's login",
+      "core/router/lowercase-names.ts": "the stored spelling of a name, which policies then check",
       "core/quotas/rate-limits.ts": "the role of a login, to select a quota",
       "core/mounts/mount-upgrade.ts": "converts a mount",
       "core/mounts/mount-removal.ts": "deletes a disabled mount",

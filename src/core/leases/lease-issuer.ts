@@ -33,12 +33,19 @@ export class LeaseIssuer {
   /** Requests whose secret an external system has created, only for a full quota to reject it. */
   readonly #rejected = new Set<string>();
 
-  constructor(limitsOf: (entry: MountEntry) => MountLimits) {
+  readonly #pathOf: (origin: LeaseOrigin) => string;
+
+  constructor(
+    limitsOf: (entry: MountEntry) => MountLimits,
+    pathOf = ({ requestPath }: LeaseOrigin) => requestPath,
+  ) {
+    this.#pathOf = pathOf;
     this.#limitsOf = limitsOf;
   }
 
   /** For a secret that the same transaction writes, or that an external system has already created. */
-  grant(transaction: Transaction, secret: SecretGrant, origin: LeaseOrigin): GrantedLease {
+  grant(transaction: Transaction, secret: SecretGrant, asked: LeaseOrigin): GrantedLease {
+    const origin = this.#stored(asked);
     const { entry, warnings } = this.#newEntry(transaction, secret, origin);
     const id = newId(origin);
     const { kind, internal, connection } = secret;
@@ -65,7 +72,8 @@ export class LeaseIssuer {
   }
 
   /** Keeps a looping client from creating secrets that would be revoked at once. @throws VaultError */
-  requireRoom(transaction: Transaction, origin: LeaseOrigin): void {
+  requireRoom(transaction: Transaction, asked: LeaseOrigin): void {
+    const origin = this.#stored(asked);
     if (this.#rejected.size === 0 || !this.#rejected.has(nameOf(origin))) return;
     if (!hasRoom(transaction, sourceOf(origin))) throw quotaExceeded(sourceOf(origin));
   }
@@ -74,8 +82,9 @@ export class LeaseIssuer {
   prepare(
     transaction: Transaction,
     { secret, account, dueAtMs }: { secret: string; account: NewAccount; dueAtMs: number },
-    origin: LeaseOrigin,
+    asked: LeaseOrigin,
   ): GrantedLease {
+    const origin = this.#stored(asked);
     const { namespace, mount } = origin;
     const { connection, width, account: name, internal } = account;
     const server = { connection, account: name, ...(width !== undefined && { width }) };
@@ -101,6 +110,10 @@ export class LeaseIssuer {
     }
     const { dueAtMs: _, ...live } = entry;
     changeLease(transaction, { namespace, id, entry }, { ...live, state: "live" });
+  }
+
+  #stored(origin: LeaseOrigin): LeaseOrigin {
+    return { ...origin, requestPath: this.#pathOf(origin) };
   }
 
   #newEntry(

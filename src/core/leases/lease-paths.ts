@@ -305,6 +305,7 @@ class LeaseHandlers {
     if (stored !== typed)
       requireStoredPath(call, withoutLastSlashes(request.path).slice(0, -typed.length) + stored);
     const route = call.findRoute(typed);
+    if (route?.match?.path.orLowercase) return [...new Set([prefix, `${stored}/`])];
     if (route?.mount.entry.kind !== "secret" || !route.match?.path.caseless) return [prefix];
     const parent = typed.slice(0, typed.lastIndexOf("/") + 1);
     const spellings = new Set([prefix]);

@@ -39,6 +39,8 @@ export interface LeasesOptions
     LeaseRenewalOptions,
     LeaseWaitsOptions,
     RejectedWorkOptions {
+  /** The path in a new lease's ID. Default: the request's. */
+  readonly leasedPath?: (origin: LeaseOrigin) => string;
   jobs: JobService;
   mountOfAccessor: MountOfAccessor;
 }
@@ -56,7 +58,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
   constructor(options: LeasesOptions) {
     this.#options = options;
     this.#revoker = new LeaseRevoker(options);
-    this.#issuer = new LeaseIssuer((entry) => options.limitsOf(entry));
+    this.#issuer = new LeaseIssuer((entry) => options.limitsOf(entry), options.leasedPath);
     this.#renewal = new LeaseRenewal(options);
     this.#waits = new LeaseWaits(options);
     this.rangeRevocation = new LeaseRangeRevocation(this.#revoker, options.jobs);

@@ -1,11 +1,13 @@
 // Routes a request path to its mount, and opens the mount's engine on this thread. The router tries prefixes
 // of increasing length. Mounts never overlap, so the first match is the only one.
+
 import type { Engine } from "#sdk/logical/engine.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import type { EngineCatalog } from "../model/engine-catalog.ts";
 import { MAX_MOUNT_SEGMENTS, type OpenMount, type Route } from "../model/route.ts";
 import { engineKey, type MountEntry, mountKey, mountRecord } from "../state/mount-entry.ts";
 import type { CachedRecord, StateCache } from "../state/state-cache.ts";
+import { withStoredName } from "./lowercase-names.ts";
 import { PathMatcher } from "./match-path.ts";
 import { offlineContext } from "./offline-context.ts";
 
@@ -44,7 +46,10 @@ export class Router {
     if (!mount) return undefined;
     // A request for the mount itself may omit the trailing slash.
     const relative = path.slice(mount.entry.path.length);
-    return { mount, relative, match: this.#matcherOf(mount.engine).match(relative) };
+    return withStoredName(
+      { mount, relative, match: this.#matcherOf(mount.engine).match(relative) },
+      this.#options.cache,
+    );
   }
 
   findMount(namespace: string, path: string): OpenMount | undefined {

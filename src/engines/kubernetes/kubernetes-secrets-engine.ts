@@ -103,6 +103,7 @@ const operation: OperationDeclaration<KubernetesMount, CredsFields> = {
 
 const credsPath = definePath<KubernetesMount>()(fields, {
   pattern: "creds/:name",
+  orLowercase: (view, name) => storedRoles.find(view, name),
   summary: "Generate a token for a role.",
   operations: { update: operation },
 });

@@ -12,7 +12,7 @@ export class StoredFolder<T> {
     this.#record = record;
   }
 
-  find(view: ReadStorageView, name: string): T | undefined {
+  find(view: Pick<ReadStorageView, "read">, name: string): T | undefined {
     return view.read(this.#record, this.folder + name);
   }
 

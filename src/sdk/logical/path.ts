@@ -277,6 +277,11 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
    * Policies apply to the name both as written and in lowercase (GHSA-fg5x-7whg-6c28).
    */
   caseless?: readonly (keyof F & string)[];
+  /**
+   * Reads the record of the captured `name` from `cachedStorage`. If only the lowercase name has one, the
+   * name is treated as `caseless`: Vault lowercases these names, but Coffer may have stored both spellings.
+   */
+  orLowercase?: (cachedStorage: Pick<ReadStorageView, "read">, name: string) => unknown;
   /** Marks a login path. Failures are counted, and users locked out, by the returned name. */
   lockoutName?: (fields: FieldValues<F>) => string;
   /** Marks the login of a method with roles. Rate limits can count the logins of one role. */

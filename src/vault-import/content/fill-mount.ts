@@ -147,7 +147,7 @@ async function warnAboutCase(
   for (const folder of lowercasedFolders) {
     if ((await vault.names(old.prefix + folder).next()).done) continue;
     report.warning(
-      `the names in ${core.namespacePath}${entry.path}${folder} are case-sensitive in Coffer, unlike on the old server: clients and policies must use the lowercase names`,
+      `the names in ${core.namespacePath}${entry.path}${folder} are case-sensitive in Coffer, unlike on the old server: use the lowercase names to manage them. Credential requests accept any case`,
     );
   }
 }

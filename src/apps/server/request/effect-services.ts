@@ -1,6 +1,5 @@
 // Wires up leases and effects on external systems, which depend on each other.
 
-import { releaseUnneededHold } from "#core/effects/unneeded-hold.ts";
 import { isRestorePendingIn } from "#cluster/membership/restore-ticket.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { CredentialWork, retryCredential } from "#core/effects/credential-work.ts";
@@ -9,12 +8,14 @@ import { EffectsOwner } from "#core/effects/effects-owner.ts";
 import { ExternalCalls } from "#core/effects/external-calls.ts";
 import { ExternalWorkQueues } from "#core/effects/external-work-queues.ts";
 import { applyRestoredPasswords } from "#core/effects/restored-passwords.ts";
+import { releaseUnneededHold } from "#core/effects/unneeded-hold.ts";
 import { AccountComparison } from "#core/leases/account-comparison.ts";
 import { Leases } from "#core/leases/leases.ts";
 import type { ExternalCallRunner, FindMountOf } from "#core/model/external-work.ts";
 import type { OpenMount } from "#core/model/route.ts";
 import type { JobService } from "#core/model/services.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
+import { leasedPath } from "#core/router/lowercase-names.ts";
 import type { Router } from "#core/router/router.ts";
 import { oldestVersion } from "#core/sealing/seal-records.ts";
 import type { CoreThread } from "#core/state/core-thread.ts";
@@ -45,7 +46,14 @@ export type EffectServices = Readonly<ReturnType<typeof createEffectServices>>;
 
 export function createEffectServices(
   dependencies: EffectDependencies,
-  { mounts, router, jobs, clusterId, lastFailover, measuring = (externalCalls) => externalCalls }: EffectCollaborators,
+  {
+    mounts,
+    router,
+    jobs,
+    clusterId,
+    lastFailover,
+    measuring = (externalCalls) => externalCalls,
+  }: EffectCollaborators,
 ) {
   const { logger, cache } = dependencies;
   const effectsOwner = createOwner(dependencies, clusterId, lastFailover);
@@ -76,6 +84,7 @@ export function createEffectServices(
     ...shared,
     jobs,
     retryCredential,
+    leasedPath: ({ namespace, requestPath }) => leasedPath(router.find(namespace, requestPath), requestPath),
     mountOfAccessor: (...of) => mounts.byAccessor(...of),
     limitsOf: (entry) => mounts.limitsOf(entry),
     restoredAtMs: (nowMs) => effectsOwner.restoredAtMs(nowMs),
@@ -101,7 +110,11 @@ export function createEffectServices(
 /** An upgrade must not reapply passwords for a failover that an earlier release ran long ago. */
 const RECENT_FAILOVER_MS = 7 * 86_400_000;
 
-function createOwner(dependencies: EffectDependencies, clusterId: EffectCollaborators["clusterId"], lastFailover: EffectCollaborators["lastFailover"]): EffectsOwner {
+function createOwner(
+  dependencies: EffectDependencies,
+  clusterId: EffectCollaborators["clusterId"],
+  lastFailover: EffectCollaborators["lastFailover"],
+): EffectsOwner {
   const { status, cache, clock } = dependencies;
   return new EffectsOwner({
     cache,

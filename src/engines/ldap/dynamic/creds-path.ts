@@ -98,6 +98,7 @@ export const account = defineExternalSecret<LdapMount>()({
 
 export const credsPath = definePath<LdapMount>()(nameFields, {
   pattern: "creds/:name*",
+  orLowercase: (view, name) => storedRoles.find(view, name),
   summary: "Generate dynamic credentials for a role.",
   operations: {
     read: makesSecret(account, { prepare }, { summary: "Create an account. It is deleted with its lease." }),

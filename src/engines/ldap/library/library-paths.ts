@@ -47,6 +47,10 @@ export const libraryRecord = jsonRecord<LibraryRecord>("ldap-library", 1, {
 });
 export const LIBRARIES = "library/";
 
+export function findLibrary(view: Pick<ReadStorageView, "read">, name: string): LibraryRecord | undefined {
+  return view.read(libraryRecord, LIBRARIES + name);
+}
+
 export const libraryPath = definePath<LdapMount>()(fields, {
   pattern: "library/:name*",
   keepsOmitted: true,
@@ -66,22 +70,20 @@ export const libraryPath = definePath<LdapMount>()(fields, {
 
 export const statusPath = definePath<LdapMount>()(nameFields, {
   pattern: "library/:name*/status",
+  orLowercase: findLibrary,
   summary: "Check-out status of a library's accounts.",
   operations: { read: reads(showStatus, { summary: "Read which accounts are available." }) },
 });
 
 export function requireLibrary(cachedStorage: ReadStorageView, name: string): LibraryRecord {
-  return (
-    cachedStorage.read(libraryRecord, LIBRARIES + name) ??
-    throwInvalid(`${JSON.stringify(name)} doesn't exist`)
-  );
+  return findLibrary(cachedStorage, name) ?? throwInvalid(`${JSON.stringify(name)} doesn't exist`);
 }
 
 function showLibrary(
   _mount: LdapMount,
   { cachedStorage, fields: { name = "" } }: ReadCall<LibraryFields>,
 ): Response | undefined {
-  const library = cachedStorage.read(libraryRecord, LIBRARIES + name);
+  const library = findLibrary(cachedStorage, name);
   return library && { data: librarySettings.describe(library) };
 }
 
@@ -109,7 +111,7 @@ function changed({ cachedStorage, fields: sent }: ReadCall<LibraryFields>): {
 } {
   const { name = "" } = sent;
   if (name === "") throwInvalid("missing library name");
-  const before = cachedStorage.read(libraryRecord, LIBRARIES + name) ?? librarySettings.first;
+  const before = findLibrary(cachedStorage, name) ?? librarySettings.first;
   const library = librarySettings.after(before, sent);
   if (library.accounts.length === 0) throwInvalid('"service_account_names" must be provided');
   if (library.maxTtlSeconds > 0 && library.maxTtlSeconds < library.ttlSeconds) {
@@ -175,7 +177,7 @@ function saveLibrary(
 function deleteLibrary(_mount: LdapMount, call: WriteCall<LibraryFields>): Response | undefined {
   const { cachedStorage, fields } = call;
   const { name = "" } = fields;
-  const { accounts = [] } = cachedStorage.read(libraryRecord, LIBRARIES + name) ?? {};
+  const { accounts = [] } = findLibrary(cachedStorage, name) ?? {};
   requireReturned(cachedStorage, accounts);
   cachedStorage.delete(LIBRARIES + name);
   return forget(call, accounts);

@@ -11,7 +11,7 @@ import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type OperationDeclaration, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { LdapMount } from "../ldap-mount.ts";
-import { type LibraryRecord, requireLibrary } from "./library-paths.ts";
+import { findLibrary, type LibraryRecord, requireLibrary } from "./library-paths.ts";
 import {
   accountKey,
   accountRecord,
@@ -34,6 +34,7 @@ type CheckInFields = typeof checkInFields;
 
 export const checkOutPath = definePath<LdapMount>()(checkOutFields, {
   pattern: "library/:name*/check-out",
+  orLowercase: findLibrary,
   summary: "Check out an account.",
   operations: {
     update: {
@@ -107,6 +108,7 @@ export const checkInPaths = [
 ].map(({ pattern, summary, isForAll }) =>
   definePath<LdapMount>()(checkInFields, {
     pattern,
+    orLowercase: findLibrary,
     summary,
     operations: { update: checkIn(isForAll) },
   }),

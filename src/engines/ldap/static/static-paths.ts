@@ -48,7 +48,10 @@ const staticRoleRecord = jsonRecord<StaticRoleRecord>("ldap-static-role", 1);
 const STATIC_ROLES = "static-role/";
 export const STATIC = "static";
 
-function readStaticRole(cachedStorage: ReadStorageView, name: string): StaticRoleRecord | undefined {
+function readStaticRole(
+  cachedStorage: Pick<ReadStorageView, "read">,
+  name: string,
+): StaticRoleRecord | undefined {
   return cachedStorage.read(staticRoleRecord, STATIC_ROLES + name);
 }
 
@@ -100,11 +103,13 @@ export const staticPaths = [
   }),
   definePath<LdapMount>()(nameFields, {
     pattern: "static-cred/:name*",
+    orLowercase: readStaticRole,
     summary: "Read the current credentials of a static role.",
     operations: { read: reads(showCredential, { summary: "Read the username and password." }) },
   }),
   definePath<LdapMount>()(nameFields, {
     pattern: "rotate-role/:name*",
+    orLowercase: readStaticRole,
     summary: "Rotate the password of a static role.",
     operations: {
       update: changesCredential<LdapMount, typeof nameFields>(

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { policyPaths } from "#core/policies/paths/policy-paths.ts";
 import { replacePolicy } from "#core/policies/paths/policy-change.ts";
+import { policyPaths } from "#core/policies/paths/policy-paths.ts";
 import { ENGINES } from "#test/all-engines.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { aclOf, may, policyText } from "#test/policies/acl-of.ts";
@@ -11,6 +11,7 @@ const ROLE = "auth/approle/role/";
 const MOUNTS = [
   { path: "sys/", type: "system" },
   { path: "kv/", type: "kv", options: { version: "2" } },
+  { path: "kubernetes/", type: "kubernetes" },
   { path: "pki/", type: "pki" },
   ...["approle", "github", "radius"].map((type) => ({ path: `auth/${type}/`, type })),
 ];
@@ -20,7 +21,8 @@ async function callerWith(...texts: string[]) {
   const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
   const policyTexts = Object.fromEntries(texts.map((text, at) => [`p${at}`, text]));
   const core = await aCore({ engines: [system, ...ENGINES], mounts: MOUNTS, policyTexts });
-  const token = (await core.post("auth/token/create", { policies: Object.keys(policyTexts) })).auth.client_token;
+  const token = (await core.post("auth/token/create", { policies: Object.keys(policyTexts) })).auth
+    .client_token;
   const writes = async (path: string, body = {}) => {
     const { status } = await core.request({ method: "POST", path, body, token });
     assert.ok(status < 300 || status === 403, `${path}: ${status}`);
@@ -31,7 +33,14 @@ async function callerWith(...texts: string[]) {
 
 test("a policy keeps allowing slashes in template values until a write turns that off", async () => {
   const policy = policyText({ "kv/{{identity.entity.name}}": "read" });
-  const stored = { name: "p", text: policy, version: 1, casRequired: false, modifiedAtMs: 0, allowsSlashes: true };
+  const stored = {
+    name: "p",
+    text: policy,
+    version: 1,
+    casRequired: false,
+    modifiedAtMs: 0,
+    allowsSlashes: true,
+  };
   const after = async (sent: object) =>
     (await replacePolicy({ name: "p", stored, sent: { policy, ...sent }, nowMs: 0 })).record.allowsSlashes;
   assert.equal(await after({}), true);
@@ -62,7 +71,9 @@ for (const [rules, name, isAllowed] of SPELLINGS)
   });
 
 test("a rule with capitals suffices for a policy's name", async () => {
-  const { writes } = await callerWith(policyText({ "sys/policies/acl/My*": "update", "sys/policies/acl/myadmin": "deny" }));
+  const { writes } = await callerWith(
+    policyText({ "sys/policies/acl/My*": "update", "sys/policies/acl/myadmin": "deny" }),
+  );
   assert.equal(await writes("sys/policies/acl/MyApp", { policy: "# empty" }), true);
   assert.equal(await writes("sys/policies/acl/MyAdmin", { policy: "# empty" }), false);
 });
@@ -80,7 +91,10 @@ for (const capability of ["create", "update"])
 test("update allows the first write on every path where Vault needs it", () => {
   for (const engine of ENGINES.filter(({ type }) => type !== "github" && type !== "radius")) {
     const declared = engine.paths.filter((path) => path.createsWithUpdate);
-    assert.deepEqual(declared.map(({ pattern }) => pattern.replace(/:.*/, "")).sort(), createdByUpdate(engine));
+    assert.deepEqual(
+      declared.map(({ pattern }) => pattern.replace(/:.*/, "")).sort(),
+      createdByUpdate(engine),
+    );
   }
 });
 
@@ -93,7 +107,14 @@ for (const controlled of ["create", "update"])
         identity { group_names = ["g"] approvals = 1 }
       } }
     }`);
-    const question = { operation: "create", path: "a", createsWithUpdate: true, parameters: new Map(), wrapTtlSeconds: undefined, needsSudo: false } as const;
+    const question = {
+      operation: "create",
+      path: "a",
+      createsWithUpdate: true,
+      parameters: new Map(),
+      wrapTtlSeconds: undefined,
+      needsSudo: false,
+    } as const;
     assert.equal(acl.allows(question), false);
     assert.equal(acl.allows({ ...question, isApproved: () => true }), true);
   });
@@ -107,12 +128,16 @@ test("a + rule grants a list beside a less specific glob, unless that denies it"
   assert.deepEqual(beside({ "kv/*": "read" }).capabilities("kv/a/b/"), ["read", "list"]);
 });
 
-const constrained = (constraints: string) => `path "${ROLE}a" { capabilities = ["create", "update"]\n${constraints} }`;
+const constrained = (constraints: string) =>
+  `path "${ROLE}a" { capabilities = ["create", "update"]\n${constraints} }`;
 const ONLY_APP = 'allowed_parameters = { token_policies = ["app"], "*" = [] }\n';
 const NO_OLD_NAME = "denied_parameters = { policies = [] }";
 
 test("a rule can constrain one name of a parameter and deny the other", async () => {
-  for (const text of [ONLY_APP + NO_OLD_NAME, 'denied_parameters = { policies = [], token_policies = ["admin"] }']) {
+  for (const text of [
+    ONLY_APP + NO_OLD_NAME,
+    'denied_parameters = { policies = [], token_policies = ["admin"] }',
+  ]) {
     const { writes } = await callerWith(constrained(text));
     assert.equal(await writes(`${ROLE}a`, { token_policies: "app" }), true);
     assert.equal(await writes(`${ROLE}a`, { token_policies: "admin" }), false);
@@ -144,9 +169,23 @@ test("detailed-metadata hides what the filter of metadata hides, unless a rule n
     capabilities = ["read", "list"]
     list_scan_response_keys_filter_path = "{{ .path }}{{ .key }}"
   }`;
-  for (const [rule, keys] of [["kv/*", ["open"]], ["kv/detailed-metadata/*", ["hidden", "open"]]] as const) {
-    const { core, list } = await callerWith(filtered, policyText({ [rule]: "list", "kv/metadata/a/hidden": "deny" }));
+  for (const [rule, keys] of [
+    ["kv/*", ["open"]],
+    ["kv/detailed-metadata/*", ["hidden", "open"]],
+  ] as const) {
+    const { core, list } = await callerWith(
+      filtered,
+      policyText({ [rule]: "list", "kv/metadata/a/hidden": "deny" }),
+    );
     for (const name of ["hidden", "open"]) await core.post(`kv/data/a/${name}`, { data: {} });
     assert.deepEqual((await list("kv/detailed-metadata/a/")).data.keys, keys);
   }
+});
+
+test("a deny rule for a Kubernetes role covers the spellings that find it", async () => {
+  const { core, writes } = await callerWith(
+    policyText({ "kubernetes/creds/*": "update", "kubernetes/creds/web": "deny" }),
+  );
+  await core.post("kubernetes/roles/web", { allowed_kubernetes_namespaces: "a", service_account_name: "b" });
+  assert.equal(await writes("kubernetes/creds/Web"), false);
 });

@@ -135,3 +135,11 @@ test("an empty list of audiences selects the role's default", async () => {
   await core.post("kubernetes/creds/web", { audiences: [] });
   assert.match(JSON.stringify(bodies), /"audiences":\["web"\]/);
 });
+
+test("a name with capitals finds the lowercase role, unless it has its own", async () => {
+  const core = await configured();
+  const role = { allowed_kubernetes_namespaces: "apps", service_account_name: "deployer" };
+  for (const name of ["web", "WEB"]) await core.post(`kubernetes/roles/${name}`, role);
+  assert.match((await core.post("kubernetes/creds/Web")).body.lease_id, /creds\/web\//);
+  assert.match((await core.post("kubernetes/creds/WEB")).body.lease_id, /creds\/WEB\//);
+});

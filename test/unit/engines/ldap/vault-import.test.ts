@@ -45,3 +45,8 @@ test("an imported check-out is renewed with the current TTLs of its library set"
   );
   assert.deepEqual(terms, { ttlSeconds: 3600, maxTtlSeconds: 7200 });
 });
+
+test("as in Vault, clients reach a library set by any case of its name", async () => {
+  const { core } = await imported(ldapSecretsEngine, { "library/team": { service_account_names: ["bob"] } });
+  assert.deepEqual(Object.keys((await core.get("old/library/Team/status")).data), ["bob"]);
+});

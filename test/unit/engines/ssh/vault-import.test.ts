@@ -138,3 +138,15 @@ test("a role without templates is stored as a write stores it, so that it can be
   );
   assert.deepEqual(a, b);
 });
+
+test("replacing an imported role keeps Vault's handling of its templates", async () => {
+  const templated = { allowed_users: "{{identity.entity.name}}", allowed_users_template: true };
+  const { core, mount } = await imported(sshEngine, { "roles/a": { ...CA, ...templated } });
+  await core.post("old/roles/a", { key_type: "ca", allow_user_certificates: true, ttl: 77, ...templated });
+  const role = await mount.change(({ cachedStorage }) => storedRoles.find(cachedStorage, "a"));
+  assert.partialDeepStrictEqual(role, {
+    ttl: 77,
+    requiresValues: true,
+    allow_commas_in_identity_templates: true,
+  });
+});
