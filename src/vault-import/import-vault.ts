@@ -41,11 +41,12 @@ import { checkOwnAccess } from "./content/own-access.ts";
 import type { ImportedNamespace } from "./content/path-check.ts";
 import { checkPolicyNames, ownPolicies } from "./content/policy-names.ts";
 import { checkPolicyPaths } from "./content/policy-paths.ts";
-import { checkPolicySpellings } from "./content/policy-spellings.ts";
 import { checkPolicyTemplates } from "./content/policy-templates.ts";
+import { checkPolicyVerdicts } from "./content/policy-verdicts.ts";
 import { checkPolicyVersions } from "./content/policy-versions.ts";
 import { checkSharedCredentials } from "./content/shared-credentials.ts";
 import { checkSystemData } from "./content/unknown-data.ts";
+import { warnOfWiderAccess } from "./content/wider-access.ts";
 import { EVERY_MOUNT, type ImportChoice } from "./import-choice.ts";
 
 /** Mounts with their paths on both servers, by the path of their namespace. */
@@ -108,6 +109,7 @@ async function importMounts(
   if (isWhole) await listWorkflows(part);
   if (isWhole) await listTaintedMounts(part);
   for (const one of copied) await fillMount({ ...part, server }, one, former);
+  for (const one of copied) await warnOfWiderAccess(part, one);
   return copied;
 }
 
@@ -154,7 +156,7 @@ async function importCallers(
   await importTokenRoles(part);
   await importLockouts(part, copied);
   await checkPolicyNames(common, copied);
-  await checkPolicySpellings(part);
+  await checkPolicyVerdicts(part);
   await checkSystemData(part, identity?.prefix);
 }
 

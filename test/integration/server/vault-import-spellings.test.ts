@@ -11,11 +11,10 @@ test("the plan warns about names that need their lowercase spelling", { skip: ar
   vault.mount("core/auth", "approle", {}, "apps");
   const paths = ["Web/secret-id", "Batch/*", "Both/*", "both/*"].map((path) => `auth/apps/role/${path}`);
   const rules = [...paths, "kv/Web"].map((path) => `path "${path}" { capabilities = ["update"] }`);
-  vault.put("sys/policy/spelled", { Raw: rules.join("\n") });
+  vault.put("sys/policy/spelled", {
+    Raw: [...rules, 'path "auth/apps/role/web/*" { capabilities = ["deny"] }'].join("\n"),
+  });
   const warnings = String((await bringEntries(server, vault.entries)).warnings);
   assert.match(warnings, /names in cluster\/roles\/ are case-sensitive/);
-  assert.deepEqual(warnings.match(/(?<=also allows )[^:]+/g), [
-    "auth/apps/role/web/secret-id",
-    "auth/apps/role/batch",
-  ]);
+  assert.deepEqual(warnings.match(/\S+(?= is the same object)/g), ["auth/apps/role/web/secret-id"]);
 });

@@ -180,7 +180,7 @@ test("a later import takes the place of an earlier one", { skip: archivesMissing
   const written = writtenTo(NEWEST);
   const entries = await entriesOf(NEWEST);
   const bring = (kept: readonly VaultEntry[]) => bringEntries(server, kept);
-  const first = await bring(entries);
+  const { warnings: _warnings, ...first } = await bring(entries);
   (await root.put("/v1/secret/data/made/here", { data: { a: "b" } })).expect(200);
   const { warnings, ...second } = await bring(entries);
   assert.match(String(warnings), /without -since, this import restores/);
