@@ -35,6 +35,7 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
     "": ["scripts/test/compare.ts"],
     policies: ["scripts/test/policy-oracle.ts"],
     transit: ["scripts/test/transit-oracle.ts"],
+    verdicts: ["scripts/test/compare-verdicts.ts"],
   },
 };
 
