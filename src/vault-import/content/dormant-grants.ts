@@ -2,30 +2,10 @@
 import { bitOfOperation } from "#core/policies/capability-set.ts";
 import type { ParameterValue, Rule } from "#core/policies/document/rule.ts";
 import { compileAcl } from "#core/policies/matching/compile-acl.ts";
-import type { MountEntry } from "#core/state/mount-entry.ts";
 import { grantsBelow } from "./policy-reach.ts";
-
-/** Paths where `create` allows the first write only in Coffer. A name follows a final slash. */
-const CREATED_BY_UPDATE: Readonly<Record<string, readonly string[]>> = {
-  "auth/aws": ["config/identity"],
-  "secret/alicloud": ["config"],
-  "secret/aws": ["config/lease", "roles/", "static-roles/"],
-  "secret/consul": ["config/access", "roles/"],
-  "secret/kubernetes": ["config"],
-  "secret/nomad": ["config/lease"],
-  "secret/pki": ["roles/"],
-  "secret/rabbitmq": ["config/lease", "roles/"],
-  "secret/ssh": ["roles/"],
-  "secret/totp": ["keys/"],
-};
 
 /** Stands for the text that a wildcard matches. */
 const SAMPLE = "NAME";
-
-/** @returns mount-relative paths, for `dormantCreate` */
-export function createdByUpdate({ kind, type }: Pick<MountEntry, "kind" | "type">): readonly string[] {
-  return CREATED_BY_UPDATE[`${kind}/${type}`] ?? [];
-}
 
 /** @returns a path at or below `target` on which the rules grant `create` but not `update` */
 export function dormantCreate(rules: readonly Rule[], target: string): string | undefined {

@@ -1,12 +1,14 @@
 // Policies are imported unchanged. The import stops if their paths would mean something else in this cluster:
 // because a mount has another path here, this cluster has its own object there, or a write needs
 // another capability.
+
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { type MountEntry, pathFromRoot } from "#core/state/mount-entry.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { createdByUpdate } from "#sdk/vault-format/created-by-update.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
-import { createdByUpdate, dormantCreate } from "./dormant-grants.ts";
+import { dormantCreate } from "./dormant-grants.ts";
 import { FormerMounts } from "./former-mounts.ts";
 import type { ImportPart } from "./import-part.ts";
 import { POLICIES } from "./imported-settings.ts";

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { replacePolicy } from "#core/policies/paths/policy-change.ts";
 import { policyPaths } from "#core/policies/paths/policy-paths.ts";
+import { createdByUpdate } from "#sdk/vault-format/created-by-update.ts";
 import { ENGINES } from "#test/all-engines.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { aclOf, may, policyText } from "#test/policies/acl-of.ts";
-import { createdByUpdate } from "#vault-import/content/dormant-grants.ts";
 
 const ROLE = "auth/approle/role/";
 const MOUNTS = [

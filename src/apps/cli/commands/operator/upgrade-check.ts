@@ -10,11 +10,12 @@ import { plainText } from "../../output/text.ts";
 import { exitCodeOf, linesOf } from "./diagnose.ts";
 import { delegationChecks } from "./upgrade-delegations.ts";
 import { type RunningMember, upgradePlan } from "./upgrade-plan.ts";
+import { settingChecks } from "./upgrade-settings.ts";
 
 export const upgradeCheck = defineCommand({
   summary: "Check whether this version can join or replace members",
   description: [
-    "Shows the version of each member and checks whether this binary can join the cluster or replace a member, which requires it to read every format that the members write. Then prints the upgrade order, and the grants and broker services that may stop or resume. Nothing is changed.",
+    "Shows the version of each member and checks whether this binary can join the cluster or replace a member, which requires it to read every format that the members write. Then prints the upgrade order, the grants and broker services that may stop or resume, and the affected snapshot schedules and policies. Nothing is changed.",
     "The exit code is 0 if it is safe to upgrade, 1 if it is not, and 2 if there are warnings.",
   ],
   examples: [["Check before an upgrade, using the new binary:", "operator upgrade-check"]],
@@ -30,8 +31,11 @@ export const upgradeCheck = defineCommand({
     const delegations = await call.request("Error reading grants and broker services", (client) =>
       delegationChecks(client, versions),
     );
+    const settings = await call.request("Error reading schedules and policies", (client) =>
+      settingChecks(client, versions),
+    );
     const failureTolerance = Number(state.failure_tolerance ?? 0);
-    const plan = [...upgradePlan(program, { members, failureTolerance }), ...delegations];
+    const plan = [...upgradePlan(program, { members, failureTolerance }), ...delegations, ...settings];
     const { status } = groupOf("upgrade", plan);
     if (call.format === "table")
       for (const check of plan) for (const line of linesOf(check, call.terminal, 0)) call.say(line);
