@@ -1,7 +1,7 @@
 // Members that are recorded by name keep finding each other while DNS is silent or outdated.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { createConnection } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -98,4 +98,12 @@ test("routes survive a restart, and a damaged file counts as empty", async () =>
   assert.deepEqual(new RouteFile(directory.path).read(), routes);
   writeFileSync(join(directory.path, "routes.json"), "[{");
   assert.deepEqual(new RouteFile(directory.path).read(), []);
+});
+
+test("a copied data directory has no routes to the original cluster", async () => {
+  using original = mkdtempDisposableSync(join(tmpdir(), "coffer-routes-"));
+  using copy = mkdtempDisposableSync(join(tmpdir(), "coffer-routes-"));
+  await new RouteFile(original.path).write([{ member: 2, host: "a", address: "::1" }]);
+  cpSync(original.path, copy.path, { recursive: true, preserveTimestamps: true });
+  assert.deepEqual(new RouteFile(copy.path).read(), []);
 });
