@@ -10,7 +10,7 @@ const SUDO_PATHS = [
   /^sys\/plugins\/(catalog\/.*|(pins|runtimes\/catalog)(\/.*)?)$/,
   /^sys\/(leases(\/(release|lookup\/.*))?|(leases\/)?revoke-(prefix|force)\/.*)$/,
   /^sys\/(internal\/(inspect\/.*|ui\/activity)|import(\/.*)?|namespaces\/api-lock\/(un)?lock(\/.*)?)$/,
-  /^sys\/(site\/(move|take-over|missing-writes)|replication\/dr\/secondary\/promote)$/,
+  /^sys\/(site\/(move|retire|take-over|missing-writes)|replication\/dr\/secondary\/promote)$/,
   /^sys\/storage\/raft\/snapshot-(force|auto\/config(\/.*)?)$/,
   /^auth\/token\/(accessors\/?|revoke-orphan)$/,
   /\/root\/sign-self-issued$/,
