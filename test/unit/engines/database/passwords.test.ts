@@ -199,7 +199,7 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
     core.consensus.stepDown();
     const restored = await core.succeeded({ ...core.node.disk, store: core.store.restored() });
     restored.startLeaderTasks();
-    const isSaid = () => restored.logger.lines.some(({ message }) => /snapshot was restored/.test(message));
+    const isSaid = () => restored.logger.lines.some(({ message }) => /reapplying passwords/.test(message));
     await restored.until(isSaid, "passwords are set again");
     await restored.node.turns.during(restored.clock.pause(2000));
     await server.query("SELECT 1", { username: "kept", password: "kept-pw" });
