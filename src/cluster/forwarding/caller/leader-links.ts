@@ -64,7 +64,7 @@ interface Held {
 
 /** Time for a former leader to complete its in-flight requests. */
 const GRACE_MS = 1000;
-/** A running process responds to a ping within this time, plus the slack. */
+/** A running process responds to a ping within this time, unless the cluster is slow. */
 const HANG_MS = 400;
 /** Interval of the checks while requests are in flight. */
 const CHECK_INTERVAL_MS = 100;
@@ -266,7 +266,11 @@ function watchIdle(held: Held, isWanted: boolean): void {
 function watchBusy(held: Held, { isLeading, nowMs }: { isLeading: boolean; nowMs: number }): void {
   held.replacedAtMs = isLeading ? undefined : (held.replacedAtMs ?? nowMs);
   if (held.replacedAtMs === undefined) return;
-  const timeoutMs = held.link.isAliveSince(held.replacedAtMs, nowMs) ? GRACE_MS : HANG_MS;
-  if (nowMs - held.replacedAtMs > timeoutMs + held.link.slackMs)
-    held.link.close("another node is the leader now");
+  const { link } = held;
+  const waitedMs = nowMs - held.replacedAtMs;
+  // The silence that caused the election counts toward the slack, or a lost host would be awaited twice.
+  const isOver = link.isAliveSince(held.replacedAtMs, nowMs)
+    ? waitedMs > GRACE_MS + link.slackMs
+    : waitedMs > HANG_MS && link.lastSilentMs >= link.slackMs;
+  if (isOver) link.close("another node is the leader now");
 }
