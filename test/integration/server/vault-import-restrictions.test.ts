@@ -83,7 +83,7 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
 
   test("each one that cannot be imported stops the import by name", async () => {
     const vault = await OldVault.open();
-    vault.put("sys/policy/limits", { Raw: 'path "kv/{{stage}}/db" { capabilities = ["read"] }' });
+    vault.put("sys/policy/limits", { Raw: 'path "kv/{{stage/db" { capabilities = ["read"] }' });
     vault.put("sys/policy-egp/office-hours", {});
     vault.put("sys/quotas/lease-count/few", { max_leases: 5, per_entity: true });
     vault.put("sys/quotas/rate-limit/odd", { rate: 5, group_by: "moon-phase" });
