@@ -90,7 +90,7 @@ export class MysqlSession extends StatementSession {
 
   /** @returns whether an account was dropped */
   async #dropAt(name: string, hosts: readonly string[]): Promise<boolean> {
-    // A name without a random part may belong to somebody else at another host.
+    // A name without a random part may belong to another user at another host.
     const listed = isGeneratedName(name)
       ? await this.#visibleRows("SELECT host AS host FROM mysql.user WHERE user = ?", name)
       : [];
