@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import type { Pool, PoolOptions, ResultSetHeader, RowDataPacket } from "mysql2/promise";
-import { MYSQL_OPTIONS, namedForMysql } from "#lib/base/mysql-driver.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
 import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
 import { mysqlAuthPlugins } from "#lib/crypto/mysql-auth-plugins.ts";
+import { MYSQL_OPTIONS, namedForMysql } from "#lib/sql/mysql-driver.ts";
 import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
 import { classifyBy } from "../fault-of.ts";
 import { MissingTableError } from "../missing-table.ts";

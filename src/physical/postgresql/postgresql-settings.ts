@@ -1,9 +1,9 @@
 // storage "postgresql": the log is in a database. Same keys as in Vault.
 import { utf8Text } from "#lib/base/bytes.ts";
-import { storageAddressWords } from "#lib/base/postgresql-address.ts";
 import { ignored, overriddenBy, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Environment } from "#lib/config-reader/read-context.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
+import { storageAddressWords } from "#lib/sql/postgresql-address.ts";
 import { COMMON_KEYS, readMaxConnections } from "../store-keys.ts";
 import { restrictionsOf } from "./restrictions.ts";
 

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import type { ConnectionOptions } from "node:tls";
 import type { Pool, PoolConfig } from "pg";
-import { storageAddressWords } from "#lib/base/postgresql-address.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
 import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
+import { storageAddressWords } from "#lib/sql/postgresql-address.ts";
 import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
 import { classifyBy } from "../fault-of.ts";
 import { MissingTableError } from "../missing-table.ts";

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { type ConnectionOptions, createSecureContext } from "node:tls";
 import type { Client, ClientBase, ClientConfig } from "pg";
-import { loginRequirements, WatchedLogin } from "#lib/base/postgresql-login.ts";
+import { loginRequirements, WatchedLogin } from "#lib/sql/postgresql-login.ts";
 
 const VARIABLES = {
   channel_binding: "PGCHANNELBINDING",

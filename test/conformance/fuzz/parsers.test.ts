@@ -12,7 +12,7 @@ import { KmipRejection } from "#integrations/kmip/message/rejection.ts";
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import { pemBlocks } from "#lib/base/pem.ts";
-import { allowsRequest, namesRequest } from "#lib/base/request-pattern.ts";
+import { allowsRequest, namesRequest } from "#lib/broker/request-pattern.ts";
 import { derOf } from "#lib/crypto/x509/ber.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { readOcspRequest, readOcspResponse } from "#lib/crypto/x509/ocsp.ts";

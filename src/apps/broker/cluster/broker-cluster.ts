@@ -1,7 +1,7 @@
 // The proxy's interface to the cluster, which stores all services, credentials and permissions.
 import type { SecureContext } from "node:tls";
 import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
-import type { RequestRules } from "#lib/base/request-pattern.ts";
+import type { RequestRules } from "#lib/broker/request-pattern.ts";
 import type { BrokerRejection } from "../broker-rejection.ts";
 
 /** The client of a request, identified by a token that may be bound to addresses. */

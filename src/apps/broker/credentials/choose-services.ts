@@ -1,6 +1,6 @@
 // Decides which services' credentials a request may get.
-import { MAX_COMBINED_SERVICES, TOO_MANY_SERVICES } from "#lib/base/broker-policies.ts";
-import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
+import { MAX_COMBINED_SERVICES, TOO_MANY_SERVICES } from "#lib/broker/broker-policies.ts";
+import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/broker/request-pattern.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 import type { Service } from "../cluster/broker-cluster.ts";
 import {

@@ -1,5 +1,5 @@
 // The forms in which a response may contain a credential, each with the text that overwrites it.
-import { innerSecretsOf } from "#lib/base/stored-credential.ts";
+import { innerSecretsOf } from "#lib/broker/stored-credential.ts";
 import { type Filling, withCredentials } from "./fill-in.ts";
 import { basicOf, inUrlOf, type RequestHead } from "./place-credential.ts";
 

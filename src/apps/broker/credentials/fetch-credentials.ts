@@ -1,5 +1,5 @@
 // Gets the credentials of a request's services from the cluster.
-import { namesRequest } from "#lib/base/request-pattern.ts";
+import { namesRequest } from "#lib/broker/request-pattern.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 import type { BrokerCluster, Credential, OnWait, Use } from "../cluster/broker-cluster.ts";
 import type { Filling } from "./fill-in.ts";

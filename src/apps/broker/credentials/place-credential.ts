@@ -1,6 +1,6 @@
 // Replaces placeholders with credentials, only in the location that the service names: a client could read
 // back what it writes elsewhere.
-import { basicPairOf, bearerTokenOf } from "#lib/base/stored-credential.ts";
+import { basicPairOf, bearerTokenOf } from "#lib/broker/stored-credential.ts";
 import type { Service } from "../cluster/broker-cluster.ts";
 
 /** The outgoing request. Header names are lowercase. */

@@ -1,5 +1,5 @@
 // Makes Git send a placeholder without a prompt or credential helper, and use HTTPS instead of SSH.
-import { matchesHost } from "#lib/base/request-pattern.ts";
+import { matchesHost } from "#lib/broker/request-pattern.ts";
 
 export interface GitService {
   readonly hosts: readonly string[];

@@ -1,5 +1,5 @@
 // The environment that makes a child process use the proxy, trust its certificates, and send placeholders.
-import { variableProblem } from "#lib/base/placeholder-variable.ts";
+import { variableProblem } from "#lib/broker/placeholder-variable.ts";
 import { type GitService, gitSettings } from "./git-settings.ts";
 
 export interface UsableService extends GitService {

@@ -3,7 +3,7 @@ import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
 import type { HclItem, HclObject, HclValue } from "#lib/base/hcl/ast.ts";
 import { toList, unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
-import { PATH_LIST, UNSUPPORTED_PARAMETER } from "#lib/base/request-pattern.ts";
+import { PATH_LIST, UNSUPPORTED_PARAMETER } from "#lib/broker/request-pattern.ts";
 import { bitOfWord, bitsOfLegacyWord, type CapabilitySet, DENY, NOTHING, unite } from "../capability-set.ts";
 import { parseControlGroup } from "./parse-control-group.ts";
 import { parseListRule } from "./parse-list-rule.ts";

@@ -1,8 +1,9 @@
 // broker/proxy/session, fetch and approval: the proxy presents the token of the application that it serves.
 // Both tokens must allow the use; neither alone gets a credential.
-import { MAX_COMBINED_SERVICES, TOO_MANY_SERVICES } from "#lib/base/broker-policies.ts";
+
 import { INVALID_TOKEN, isPlainDenial, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { MAX_COMBINED_SERVICES, TOO_MANY_SERVICES } from "#lib/broker/broker-policies.ts";
 import { fieldsIn } from "#sdk/framework/secret-fields.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, secret, text } from "#sdk/logical/fields/scalars.ts";

@@ -1,8 +1,8 @@
 // broker/services/:name and the service templates.
 import { isHeaderValue } from "#lib/base/header-value.ts";
-import { variableProblem } from "#lib/base/placeholder-variable.ts";
-import { basicPairOf } from "#lib/base/stored-credential.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { variableProblem } from "#lib/broker/placeholder-variable.ts";
+import { basicPairOf } from "#lib/broker/stored-credential.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";

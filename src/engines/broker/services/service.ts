@@ -1,8 +1,8 @@
 // A brokered service: its allowed hosts, how the credential is injected, and its source.
 import { encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { PATH_LIST, pathProblem, UNSUPPORTED_PARAMETER } from "#lib/base/request-pattern.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { PATH_LIST, pathProblem, UNSUPPORTED_PARAMETER } from "#lib/broker/request-pattern.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";

@@ -1,7 +1,7 @@
 // broker/use/:name: the path on which policies grant use of a service. It never returns a credential.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { allowsEveryReading, deniesSomeReading, namesRequest } from "#lib/base/request-pattern.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { allowsEveryReading, deniesSomeReading, namesRequest } from "#lib/broker/request-pattern.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";

@@ -1,10 +1,10 @@
 // An application's use of a service, and whether the service allows it.
 
-import { SERVICES_METADATA } from "#lib/base/broker-policies.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
 import { truncated } from "#lib/base/truncated.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { SERVICES_METADATA } from "#lib/broker/broker-policies.ts";
+import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/broker/request-pattern.ts";
 import type { Caller } from "#sdk/logical/request.ts";
 import type { Settings } from "../services/service.ts";
 

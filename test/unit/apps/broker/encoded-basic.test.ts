@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formsOfAll } from "#apps/broker/credentials/credential-forms.ts";
 import { withCredential } from "#apps/broker/credentials/place-credential.ts";
-import { innerSecretsOf } from "#lib/base/stored-credential.ts";
+import { innerSecretsOf } from "#lib/broker/stored-credential.ts";
 import { aService, PLACEHOLDER } from "#test/broker/fake-broker-cluster.ts";
 
 const service = aService({ placeFormat: "Basic {credential}" });

@@ -1,10 +1,10 @@
 // `broker`: lets applications use secrets without seeing them. `broker add` stores a credential and describes
 // the API that accepts it, enabling the engine and the credential mount if needed.
 
-import { DEFAULT_MOUNT } from "#lib/base/broker-policies.ts";
 import { type FlagSet, textFlag } from "#lib/base/flags/flag.ts";
 import { PLAIN_NAME } from "#lib/base/plain-name.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
+import { DEFAULT_MOUNT } from "#lib/broker/broker-policies.ts";
 import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../../call.ts";

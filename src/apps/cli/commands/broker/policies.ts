@@ -1,6 +1,7 @@
 // Finds the broker's policies on the server.
-import { brokerPolicies, PolicyNameError, scopedName } from "#lib/base/broker-policies.ts";
+
 import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { brokerPolicies, PolicyNameError, scopedName } from "#lib/broker/broker-policies.ts";
 import { textOf, textsOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";

@@ -17,10 +17,10 @@ import {
 } from "#apps/broker/program/program-environment.ts";
 import { Relay } from "#apps/broker/program/relay.ts";
 import { isOfSameUser } from "#apps/broker/program/same-user.ts";
-import { DEFAULT_MOUNT, PROXY_POLICY, SERVICES_METADATA, usePolicyOf } from "#lib/base/broker-policies.ts";
 import { namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
-import { variableProblem } from "#lib/base/placeholder-variable.ts";
+import { DEFAULT_MOUNT, PROXY_POLICY, SERVICES_METADATA, usePolicyOf } from "#lib/broker/broker-policies.ts";
+import { variableProblem } from "#lib/broker/placeholder-variable.ts";
 import { setting } from "#lib/client/environment.ts";
 import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";

@@ -1,6 +1,7 @@
 // The last step of setting up a brokered service: its policies, and the command that uses it.
-import { brokerPolicies, DEFAULT_MOUNT, usePolicyOf } from "#lib/base/broker-policies.ts";
+
 import { shellWord } from "#lib/base/shell-word.ts";
+import { brokerPolicies, DEFAULT_MOUNT, usePolicyOf } from "#lib/broker/broker-policies.ts";
 import { namespaceFor, send } from "../../api/client.ts";
 import { textOf } from "../../api/json.ts";
 import { dataAt, hasStatus, unless } from "../../api/read.ts";

@@ -1,9 +1,9 @@
 // MySQL and MariaDB. The driver is loaded with the first connection, since few clusters need it.
 import type { Connection, QueryError } from "mysql2/promise";
-import { MYSQL_OPTIONS, namedForMysql } from "#lib/base/mysql-driver.ts";
 import { cleanPem } from "#lib/base/pem.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
 import { mysqlAuthPlugins } from "#lib/crypto/mysql-auth-plugins.ts";
+import { MYSQL_OPTIONS, namedForMysql } from "#lib/sql/mysql-driver.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import {

@@ -2,9 +2,9 @@
 import type { Duplex } from "node:stream";
 import type { Client, DatabaseError } from "pg";
 import { cleanPem } from "#lib/base/pem.ts";
-import { WatchedLogin } from "#lib/base/postgresql-login.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { WatchedLogin } from "#lib/sql/postgresql-login.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import {

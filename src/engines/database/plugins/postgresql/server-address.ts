@@ -1,8 +1,9 @@
 // connection_url of PostgreSQL: a URL, or `host=… user=…` as libpq reads it
 // (https://www.postgresql.org/docs/current/libpq-connect.html#LIBPQ-CONNSTRING).
-import { addressWords } from "#lib/base/postgresql-address.ts";
-import { type LoginRequirements, loginRequirements } from "#lib/base/postgresql-login.ts";
+
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { addressWords } from "#lib/sql/postgresql-address.ts";
+import { type LoginRequirements, loginRequirements } from "#lib/sql/postgresql-login.ts";
 import type { SocketPlace } from "#sdk/logical/egress.ts";
 import { type ConnectionDetails, type LoginTemplate, loginOf, textIn } from "../plugin.ts";
 

@@ -2,9 +2,9 @@
 import { connect } from "node:net";
 import type { Connection, QueryOptions, RowDataPacket } from "mysql2/promise";
 import { utf8Text } from "#lib/base/bytes.ts";
-import { MYSQL_OPTIONS, namedForMysql } from "#lib/base/mysql-driver.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
 import { mysqlAuthPlugins } from "#lib/crypto/mysql-auth-plugins.ts";
+import { MYSQL_OPTIONS, namedForMysql } from "#lib/sql/mysql-driver.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { fileIn, PAGE_ENTRIES, type StorageAccess } from "./storage-settings.ts";
 

@@ -2,8 +2,8 @@
 // (https://developer.hashicorp.com/vault/docs/configuration/storage/postgresql).
 import type { Client, ClientConfig } from "pg";
 import { cleanPem } from "#lib/base/pem.ts";
-import { storageAddressWords } from "#lib/base/postgresql-address.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
+import { storageAddressWords } from "#lib/sql/postgresql-address.ts";
 import {
   connectionChecks,
   type Restrictions,

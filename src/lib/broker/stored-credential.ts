@@ -1,5 +1,5 @@
 // Finds the secret inside a broker credential that is stored as a whole header value or an encoded pair.
-import { decodeBase64Url, utf8Text } from "./bytes.ts";
+import { decodeBase64Url, utf8Text } from "#lib/base/bytes.ts";
 
 interface Placement {
   readonly place: string;

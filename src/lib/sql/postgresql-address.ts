@@ -1,5 +1,5 @@
 // Parses a PostgreSQL connection_url to libpq's keywords. Hosts and ports are comma-separated lists.
-import { throwInvalid } from "./vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 const URL_FORM =
   /^postgres(?:ql)?:\/\/(?:(?<user>[^:@/?]*)(?::(?<password>[^@/?]*))?@)?(?<hosts>[^/?@]*)(?:\/(?<database>[^?]*))?(?:\?(?<query>.*))?$/;

@@ -1,7 +1,7 @@
 // Matches HTTP requests against rules such as `POST /repos/*/merges`. Servers disagree on how often they
 // decode a path and on the meaning of `%2F`, `//` and `;`, so a rule is checked against every interpretation.
 // Rules, interpretations and path length multiply, so each function throws a VaultError above a budget.
-import { MatchBudget } from "./match-budget.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
 
 /** Empty lists allow everything. */
 export interface RequestRules {

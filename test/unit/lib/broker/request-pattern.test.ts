@@ -8,7 +8,7 @@ import {
   namesRequest,
   pathProblem,
   pathToCheck,
-} from "#lib/base/request-pattern.ts";
+} from "#lib/broker/request-pattern.ts";
 
 const asks = (method: string, path: string) => ({ method, path });
 

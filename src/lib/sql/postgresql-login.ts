@@ -1,6 +1,6 @@
 // What a connection_url requires of the login (https://www.postgresql.org/docs/current/libpq-connect.html):
 // if a server does not meet these requirements, no password is sent.
-import { throwInvalid } from "./vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 /** Login methods that servers request. `none`: no password, as with `trust` or a certificate. */
 const METHODS = ["none", "password", "md5", "scram-sha-256"] as const;
