@@ -40,6 +40,11 @@ groups:
         expr: increase(vault_audit_log_request_failure[5m]) + increase(vault_audit_log_response_failure[5m]) > 0
         annotations:
           summary: "{{ $labels.instance }} is rejecting requests because no audit device can write"
+      - alert: CofferAuditVolumeFilling
+        expr: coffer_audit_volume_free_bytes < 0.15 * coffer_audit_volume_size_bytes
+        for: 5m
+        annotations:
+          summary: "The volume of audit device {{ $labels.device }} on {{ $labels.instance }} has less than 15% free"
       - alert: CofferNoAudit
         expr: coffer_audit_devices == 0
         for: 1h
@@ -88,6 +93,11 @@ groups:
         for: 15m
         annotations:
           summary: "Dynamic credentials could not be revoked: run vault read sys/leases type=irrevocable"
+      - alert: CofferOnHold
+        expr: max by (job, namespace) (coffer_leases_on_hold) == 1
+        for: 1h
+        annotations:
+          summary: "Revocations and rotations are on hold: run vault read sys/leases/release"
       - alert: CofferManyBarrierKeys
         expr: coffer_barrier_keys > 6000
         annotations:

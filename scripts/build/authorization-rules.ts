@@ -63,6 +63,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       "core/mounts/ui-mounts-paths.ts": "the same, for callers without a token too",
       "core/pipeline/audit-trail.ts": "records the granting policies",
       "core/tokens/": "computes the ACL of tokens and delegations; sudo on token creation",
+      "core/sealing/quorum/rekey-paths.ts": "sudo for the first recovery keys",
       "core/model/delegation.ts": "what a giver may do now",
       "core/model/access-grant.ts": "what a giver may do now",
       "core/model/given-policies.ts": "users may delegate only their own permissions",

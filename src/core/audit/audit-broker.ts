@@ -29,6 +29,7 @@ export interface AuditBrokerOptions extends Pick<CoreThread, "cache" | "logger" 
 }
 
 export interface WrittenLog {
+  readonly device: string;
   /** Undefined: not a file device. */
   readonly file: string | undefined;
   /** Encodes a value as the device does. */
@@ -77,7 +78,7 @@ export class AuditBroker implements AuditLog {
       if (!stored) return [];
       const file = this.#options.factory.fileOf(readDeviceSettings(request), isDeclared);
       const values = hashedValuesOf(stored);
-      return [{ file, hash: (text) => values.hash(text) }];
+      return [{ device: request.path, file, hash: (text) => values.hash(text) }];
     });
   }
 

@@ -20,7 +20,7 @@ import {
   SALT_BYTES,
   type StoredDevice,
 } from "./device-record.ts";
-import { readDeviceSettings, unknownOptions } from "./device-settings.ts";
+import { checkRotation, readDeviceSettings, unknownOptions } from "./device-settings.ts";
 import { modeProblem } from "./devices/file-device.ts";
 
 /** Limited, since every request is written to each device. */
@@ -94,6 +94,11 @@ function enable(
   const { target } = readDeviceSettings(device);
   const problem = target.kind === "file" ? modeProblem(target) : undefined;
   if (problem) throwInvalid(problem);
+  checkRotation(device);
+  if (type === "file" && Number(options.rotate_max_files) > 0)
+    warn(
+      'audit device option "rotate_max_files" is ignored: only an audit block of the configuration can delete logs',
+    );
   for (const name of unknownOptions(device)) warn(`audit device option ${JSON.stringify(name)} is ignored`);
   const testId = dependencies.writesTestEntry === false ? undefined : request.id;
   return andThen(probe(broker, device, testId), () => {

@@ -3,10 +3,11 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { booleanOf } from "#sdk/logical/fields/scalars.ts";
 import { devicePath } from "./device-path.ts";
 import type { DeviceRequest } from "./device-record.ts";
+import { type RotationLimits, readRotation } from "./devices/file-rotation.ts";
 import { type SocketTarget, type SyslogTarget, socketTarget, syslogTarget } from "./devices/socket-target.ts";
 
 export type DeviceTarget =
-  | { kind: "file"; path: string; mode: number; keepsMode: boolean }
+  | { kind: "file"; path: string; mode: number; keepsMode: boolean; rotation?: RotationLimits }
   | { kind: "stdout" }
   | { kind: "discard" }
   | SocketTarget
@@ -23,7 +24,7 @@ export interface DeviceSettings {
 const COMMON = ["format", "prefix", "log_raw", "hmac_accessor", "elide_list_responses"];
 /** By type. */
 const OWN: Readonly<Record<string, readonly string[]>> = {
-  file: ["path", "file_path", "mode"],
+  file: ["path", "file_path", "mode", "rotate_bytes", "rotate_max_files"],
   stdout: ["path", "file_path", "mode"],
   socket: ["address", "socket_type", "write_timeout"],
   syslog: ["facility", "tag"],
@@ -88,7 +89,14 @@ function fileTarget(options: DeviceRequest["options"]): DeviceTarget {
   const word = path.toLowerCase();
   if (word === "stdout" || path === "/dev/stdout") return { kind: "stdout" };
   if (word === "discard" || path === "/dev/null") return { kind: "discard" };
-  return { kind: "file", path, ...readMode(options.mode) };
+  const rotation = readRotation(options);
+  return { kind: "file", path, ...readMode(options.mode), ...(typeof rotation === "object" && { rotation }) };
+}
+
+/** Not for stored devices: they must keep working with whatever 0.2.0 accepted. @throws VaultError */
+export function checkRotation({ type, options }: Pick<DeviceRequest, "type" | "options">): void {
+  const rotation = type === "file" ? readRotation(options) : undefined;
+  if (typeof rotation === "string") throwInvalid(rotation);
 }
 
 /** Mode 0000 leaves a file's permissions as they are. */
@@ -130,5 +138,6 @@ export interface DeclaredBlock {
 export function declaredDevice({ path, options, ...block }: DeclaredBlock): DeviceRequest {
   const device = { ...block, path: devicePath(path), options: Object.fromEntries(options) };
   readDeviceSettings(device);
+  checkRotation(device);
   return device;
 }

@@ -41,6 +41,12 @@ export function oldestVersion(store: Pick<KvReader, "get">): number {
   return store.get(CLUSTER_KEY)?.version ?? 0;
 }
 
+/** Only a cluster with auto-unseal can have no key holders. */
+export function lacksRecoveryKeys(store: Pick<KvReader, "get">): boolean {
+  const stored = store.get(SEAL_CONFIG_KEY);
+  return stored !== undefined && sealConfigRecord.decode(stored.value).threshold === 0;
+}
+
 /**
  * Whether `key` is the stored recovery key.
  * @throws DamagedRecordError, VaultError sealed

@@ -14,6 +14,7 @@ export interface ClusterFacts {
   readonly irrevocableLeases: number;
   /** Why changes on external systems are on hold; `undefined`: they are not. */
   readonly holdReason: string | undefined;
+  readonly lacksRecoveryKeys: boolean;
   readonly nowMs: number;
   /** Absent if the schedules are unavailable. */
   readonly snapshots?: readonly ScheduledSnapshots[];
@@ -204,8 +205,17 @@ function ofSettings(reports: Reports, members: ClusterFacts["members"]): readonl
   });
 }
 
-function ofCluster({ irrevocableLeases, holdReason, snapshots }: ClusterFacts): readonly Check[] {
+function ofCluster({
+  irrevocableLeases,
+  holdReason,
+  lacksRecoveryKeys,
+  snapshots,
+}: ClusterFacts): readonly Check[] {
   const checks = snapshots ? [...ofSnapshots(snapshots)] : [];
+  if (lacksRecoveryKeys) {
+    const message = "there are no recovery keys, so losing the administrator login would be permanent";
+    checks.push(found("warn", "seal", message, "Create them: coffer operator rekey -target=recovery -init"));
+  }
   if (irrevocableLeases > 0) {
     const message = `${irrevocableLeases} leases could not be revoked: their accounts may still exist`;
     const advice =

@@ -149,6 +149,9 @@ const NODE_GAUGES = {
   "coffer.barrier_keys":
     "Barrier keys. At 7168 or more, rotation waits until a key reaches the cipher's limit",
   "coffer.audit_devices": "Enabled audit devices",
+  "coffer.audit_volume_free_bytes": "Free space on the volume of a file audit device in bytes",
+  "coffer.audit_volume_size_bytes": "Size of the volume of a file audit device in bytes",
+  "coffer.leases_on_hold": "Whether a hold suspends revocations and rotations; reported by the active node",
   "coffer.kv_next_secret_expiration_time_seconds":
     "Earliest expires_at of the secrets in a KV mount, as a Unix timestamp; may be in the past",
   "coffer.pki_next_certificate_end_time_seconds":

@@ -9,6 +9,7 @@ import { promisify } from "node:util";
 import { FakeAws } from "#test/aws/fake-aws.ts";
 import { startCluster } from "#test/cluster/start-cluster.ts";
 import { UnsealPeer } from "#test/cluster/unseal-peer.ts";
+import { runCommand } from "#test/run-command.ts";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf } from "#test/server/unsealed-server.ts";
 import { until } from "#test/until.ts";
@@ -149,14 +150,45 @@ test("where nobody chose so, recovery keys unseal nothing, and say why", async (
   assert.match(rejected.expect(400).errors[0] ?? "", /it was initialized without recovery_unseals/);
 });
 
-test("the rotation overview lists no recovery keys if the cluster has none", async () => {
+test("a cluster without recovery keys", async (t) => {
   await using server = await ServerProcess.start({ tls: false, config: STATIC });
   const client = clientOf(server);
   const none = { recovery_shares: 0, recovery_threshold: 0 };
   const { root_token: token } = (await client.put("/v1/sys/init", none)).expect(200).json;
   await until("it serves", async () => (await client.get("/v1/sys/health")).status === 200, 20_000);
-  const { data } = (await client.with({ token }).get("/v1/sys/internal/ui/credentials")).expect(200);
-  assert.deepEqual(JSON.stringify(data).match(/"kind":"(barrier|recovery)"/g), ['"kind":"barrier"']);
+  const root = client.with({ token });
+  const cli = async (command: string): Promise<string> =>
+    (await runCommand(command, { environment: { VAULT_ADDR: server.address, VAULT_TOKEN: token } })).stdout;
+  const INIT = "/v1/sys/rotate/recovery/init";
+  const counts = { secret_shares: 1, secret_threshold: 1 };
+
+  await t.test("lists none in the rotation overview", async () => {
+    const { data } = (await root.get("/v1/sys/internal/ui/credentials")).expect(200);
+    assert.deepEqual(JSON.stringify(data).match(/"kind":"(barrier|recovery)"/g), ['"kind":"barrier"']);
+  });
+
+  await t.test(
+    "creates none without sudo, on the bare path, or before a requested verification",
+    async () => {
+      const policy = 'path "sys/rotate/*" { capabilities = ["update"] }';
+      (await root.put("/v1/sys/policies/acl/holder", { policy })).expect(204);
+      const { auth } = (await root.put("/v1/auth/token/create", { policies: ["holder"] })).json;
+      (await client.with({ token: auth.client_token }).put(INIT, counts)).expect(403);
+      (await root.put("/v1/sys/rekey-recovery-key/init", counts)).expect(400);
+      assert.match(await cli("operator rekey -target=recovery -init -verify"), /NOT valid yet/);
+      assert.match(await cli("operator rekey -target=recovery -cancel"), /Success/);
+      assert.match(await cli("operator verify"), /no recovery keys/);
+    },
+  );
+
+  await t.test("creates the first ones, which then authorize any others", async () => {
+    const { keys } = JSON.parse(await cli("operator rekey -target=recovery -init -n 1 -t 1 -format=json"));
+    assert.doesNotMatch(await cli("operator verify -last"), /no recovery keys/);
+    const { data } = (await root.put(INIT, counts)).expect(200);
+    assert.deepEqual([data.keys, data.required], [undefined, 1]);
+    const updated = await root.put("/v1/sys/rotate/recovery/update", { key: keys[0], nonce: data.nonce });
+    assert.equal(updated.expect(200).data.complete, true);
+  });
 });
 
 test("a drill retries after the KMS fails once", async () => {

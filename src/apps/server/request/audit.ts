@@ -47,6 +47,8 @@ export function createAuditBroker(
       openSyslog: (target) => openSyslog(target, logger),
       scheduler,
       policy,
+      clock,
+      rotationLock: data.memory.auditRotationLock,
       monotonicMs,
       logger: auditLogger,
     }),

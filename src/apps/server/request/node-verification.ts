@@ -105,9 +105,12 @@ export class NodeVerification {
     const { thread, membership, parts } = this.#options;
     if (!thread.status.isOpenLeader || thread.barrier.isSealed) return [];
     const last = thread.cache.read(verificationRecord, VERIFICATION_KEY).value;
-    if (!last) return [];
-    const counts = countFindings(last, clusterFacts({ thread, membership }, parts));
+    const facts = clusterFacts({ thread, membership }, parts);
+    const hold = gauge("coffer.leases_on_hold", facts.holdReason === undefined ? 0 : 1);
+    if (!last) return [hold];
+    const counts = countFindings(last, facts);
     return [
+      hold,
       gauge("coffer.verification_start_time_seconds", last.startedAtMs / 1000),
       ...Object.entries(counts).map(([severity, count]) =>
         gauge("coffer.verification_findings", count, { severity }),

@@ -55,6 +55,7 @@ import { rekeyPaths } from "#core/sealing/quorum/rekey-paths.ts";
 import { rootPaths } from "#core/sealing/quorum/root-paths.ts";
 import { rotationPaths } from "#core/sealing/rotation-paths.ts";
 import { sealPaths } from "#core/sealing/seal-paths.ts";
+import { lacksRecoveryKeys } from "#core/sealing/seal-records.ts";
 import { siteRootKeyPath } from "#core/sealing/site-root-key.ts";
 import { namespacesDownTo } from "#core/state/namespace-record.ts";
 import type { Transaction } from "#core/state/transaction.ts";
@@ -235,6 +236,7 @@ export function clusterFacts(
     members: membership.nodes,
     irrevocableLeases: thread.status.get("irrevocable"),
     holdReason: effectServices.effectsOwner.holdReason(),
+    lacksRecoveryKeys: lacksRecoveryKeys(thread.store),
     nowMs: thread.clock.wallMs(),
   };
 }

@@ -2,6 +2,7 @@
 
 import { availableParallelism } from "node:os";
 import { DescriptorSink } from "#core/audit/devices/descriptor-sink.ts";
+import { FileRotation } from "#core/audit/devices/file-rotation.ts";
 import { KEY_MEMORY_BYTES } from "#core/barrier/key-memory.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
@@ -57,5 +58,6 @@ export function createSharedMemory() {
     /** Which request thread writes audit entries to standard output. */
     stdoutTurns: DescriptorSink.makeTurns(),
     stderrTurns: DescriptorSink.makeTurns(),
+    auditRotationLock: FileRotation.makeLock(),
   };
 }

@@ -5,12 +5,15 @@ import type { DeviceSettings, DeviceTarget } from "../device-settings.ts";
 import { type AuditLink, openLink } from "./audit-link.ts";
 import { declaredTarget, followLinks } from "./declared-file.ts";
 import { FileDevice } from "./file-device.ts";
+import { FileRotation, type FileRotationOptions, type RotationLimits } from "./file-rotation.ts";
 import { LinkDevice } from "./link-device.ts";
 import type { SyslogTarget } from "./socket-target.ts";
 import { type ByteSink, StreamDevice } from "./stream-device.ts";
 import type { AuditFiles } from "./torn-line.ts";
 
 export interface DeviceFactoryOptions extends Pick<CoreThread, "monotonicMs" | "logger"> {
+  clock: FileRotationOptions["clock"];
+  rotationLock: SharedArrayBuffer;
   files: AuditFiles;
   stdout: ByteSink;
   stderr: ByteSink;
@@ -66,6 +69,13 @@ export class DeviceFactory {
     const admit = () => (isDeclared ? followLinks(path, files) : policy.admit(path, prefix));
     const onRemoved = (file: string): void =>
       logger.warn("the audit file was moved or deleted: created a new one", { file });
-    return new FileDevice({ mode, keepsMode, prefix, files, monotonicMs, admit, onRemoved });
+    const rotation = target.rotation && this.#rotation(target.rotation, isDeclared);
+    return new FileDevice({ mode, keepsMode, prefix, files, rotation, monotonicMs, admit, onRemoved });
+  }
+
+  /** Only the configuration can have logs deleted. Otherwise, a token could erase its own trail. */
+  #rotation({ maxBytes, maxFiles }: RotationLimits, isDeclared: boolean): FileRotation {
+    const { files, rotationLock: lock, clock, logger } = this.#options;
+    return new FileRotation({ maxBytes, maxFiles: isDeclared ? maxFiles : 0, files, lock, clock, logger });
   }
 }

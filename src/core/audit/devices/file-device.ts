@@ -5,6 +5,7 @@ import { constants, type Stats } from "node:fs";
 import { dirname } from "node:path";
 import { makeDirectories } from "#lib/base/make-directories.ts";
 import type { AuditDevice } from "../audit-device.ts";
+import type { FileRotation } from "./file-rotation.ts";
 import { type AuditFiles, lineStart, repairTornLine } from "./torn-line.ts";
 
 export interface FileDeviceOptions {
@@ -13,6 +14,7 @@ export interface FileDeviceOptions {
   keepsMode: boolean;
   prefix: string;
   files: AuditFiles;
+  rotation: FileRotation | undefined;
   monotonicMs(): number;
   /** The file was renamed without a signal, and a new one was created. */
   onRemoved(path: string): void;
@@ -86,7 +88,11 @@ export class FileDevice implements AuditDevice {
   }
 
   append(lines: Uint8Array): void {
-    const file = this.#current();
+    let file = this.#current();
+    if (this.#options.rotation?.rotate(file.path, file.descriptor)) {
+      this.close();
+      file = this.#current();
+    }
     if (lines.length === 0 && this.#wasFull) this.#expectRoom(file);
     const bytes = this.#needsNewline ? Buffer.concat([NEWLINE, lines]) : lines;
     let written = 0;

@@ -17,6 +17,8 @@ const METHODS = {
   rekeyStatus: ({ rekeys }: QuorumOperations, { target }: OfRekey) => rekeys[target].status(),
   startRekey: ({ rekeys }: QuorumOperations, { target, request }: OfRekey & { request: RekeyRequest }) =>
     rekeys[target].start(request),
+  createRecoveryKeys: ({ rekeys }: QuorumOperations, request: RekeyRequest) =>
+    rekeys.recovery.createFirst(request),
   cancelRekey: ({ rekeys }: QuorumOperations, { target }: OfRekey) => rekeys[target].cancel(),
   updateRekey: ({ rekeys }: QuorumOperations, { target, ...given }: OfRekey & GivenKey) =>
     rekeys[target].update(given),

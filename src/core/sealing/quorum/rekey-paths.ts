@@ -1,15 +1,23 @@
 // sys/rekey…, sys/rekey-recovery-key… and their enveloped forms under sys/rotate/.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { deniedByPolicy } from "#lib/base/permission-denied.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import { systemPath, systemReads, systemWrites } from "../../model/system-path.ts";
+import { hasSudo } from "../../model/given-policies.ts";
+import { type SystemReadCall, systemPath, systemReads, systemWrites } from "../../model/system-path.ts";
 import { keyBackupKey, keyBackupRecord } from "./new-keys.ts";
 import { GIVEN_KEY, givenKey, type QuorumForm, responseIn } from "./quorum-form.ts";
 import type { QuorumPort } from "./quorum-methods.ts";
-import type { RekeyResult, RekeyStatus, RekeyTarget, VerificationStatus } from "./rekey-request.ts";
+import type {
+  RekeyRequest,
+  RekeyResult,
+  RekeyStatus,
+  RekeyTarget,
+  VerificationStatus,
+} from "./rekey-request.ts";
 
 // The rekey status. The classic form always has all members, the enveloped form only those that apply.
 function statusBody(status: RekeyStatus, form: QuorumForm): JsonObject {
@@ -91,13 +99,17 @@ function openingOf(form: QuorumForm): { opening?: "rekey" } {
 }
 
 function initPath({ quorum, target, form, prefix }: Route): AnyPath<unknown> {
+  // Clients of the bare form expect a status, and would discard the keys.
+  const createsFirstKeys = target === "recovery" && form === "enveloped";
   return systemPath(START, {
     ...openingOf(form),
+    ...(createsFirstKeys && { carriesKeys: true }),
     pattern: `${prefix}/init`,
     summary: "Create new keys with a quorum of the old ones.",
     operations: {
       read: systemReads(async () => responseIn(form, statusBody(await quorum.rekeyStatus({ target }), form))),
-      update: systemReads(async ({ fields }) => {
+      update: systemReads(async (call) => {
+        const { fields } = call;
         const request = {
           shares: fields.secret_shares ?? 0,
           threshold: fields.secret_threshold ?? 0,
@@ -105,6 +117,8 @@ function initPath({ quorum, target, form, prefix }: Route): AnyPath<unknown> {
           backup: fields.backup ?? false,
           requiresVerification: fields.require_verification ?? false,
         };
+        if (createsFirstKeys && (await quorum.rekeyStatus({ target })).required === 0)
+          return createRecoveryKeys(quorum, call, request);
         return responseIn(form, statusBody(await quorum.startRekey({ target, request }), form));
       }),
       delete: systemReads(async ({ fields }) => {
@@ -113,6 +127,18 @@ function initPath({ quorum, target, form, prefix }: Route): AnyPath<unknown> {
       }),
     },
   });
+}
+
+/** Requires sudo, because the caller receives a quorum, which can generate a root token. */
+async function createRecoveryKeys(
+  quorum: QuorumPort,
+  call: SystemReadCall<typeof START>,
+  request: RekeyRequest,
+): Promise<Response> {
+  if (!hasSudo(call.ownAcl, call, START)) throw deniedByPolicy(`no sudo on ${call.request.path}`);
+  const result = await quorum.createRecoveryKeys(request);
+  const body = { ...resultBody(result, "enveloped"), n: request.shares, t: request.threshold };
+  return responseIn("enveloped", body, result.warning);
 }
 
 /** A nonce ensures that the request cancels only its own operation. Older clients do not send one. */

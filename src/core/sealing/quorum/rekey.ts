@@ -9,7 +9,6 @@ import type { Seal } from "#seals/seal.ts";
 import { joinShares, splitKey } from "#seals/shamir-seal.ts";
 import type { ShareTexts } from "#seals/shares.ts";
 import type { RootKeyDependencies } from "../root-key-change.ts";
-import { RECOVERY_KEY_KEY } from "../seal-records.ts";
 import { deliverShares, readPgpKeys } from "../share-delivery.ts";
 import {
   backupOf,
@@ -38,6 +37,8 @@ export interface RekeyDependencies extends RootKeyDependencies {
 }
 
 interface Operation {
+  /** An administrator can authorize only the first recovery keys. */
+  authorizedBy: "quorum" | "administrator";
   request: RekeyRequest;
   pgpKeys: readonly PgpKey[];
   progress: QuorumProgress;
@@ -84,14 +85,32 @@ export class Rekey {
     this.#requireTarget();
     this.#requireNone();
     this.#dependencies.authority.required;
+    await this.#begin(request, "quorum");
+    return this.status();
+  }
+
+  /** Creates keys where no quorum exists to authorize them. The caller has authorized the request. */
+  async createFirst(request: RekeyRequest): Promise<RekeyResult> {
+    this.#requireNoKeys();
+    const operation = await this.#begin(request, "administrator");
+    try {
+      return await this.#make(operation);
+    } catch (error) {
+      if (this.#operation === operation) this.cancel();
+      throw error;
+    }
+  }
+
+  async #begin(request: RekeyRequest, authorizedBy: Operation["authorizedBy"]): Promise<Operation> {
     const effective = this.#makesShares
       ? request
       : { ...request, shares: 0, threshold: 0, ...WITHOUT_SHARES };
     if (this.#makesShares) checkRekeyRequest(request);
     const pgpKeys = await readPgpKeys(effective.pgpKeys);
     this.#requireNone();
-    this.#operation = { request: effective, pgpKeys, progress: new QuorumProgress("rekey"), made: undefined };
-    return this.status();
+    const progress = new QuorumProgress("rekey");
+    this.#operation = { authorizedBy, request: effective, pgpKeys, progress, made: undefined };
+    return this.#operation;
   }
 
   cancel(): void {
@@ -141,6 +160,8 @@ export class Rekey {
 
   /** @throws VaultError: the old keys are still valid */
   async #install(operation: Operation, made: NewKey): Promise<{ warning?: string }> {
+    // Another leader may have created keys while these waited for verification.
+    if (operation.authorizedBy === "administrator") this.#requireNoKeys();
     try {
       await this.#write(operation, made);
       this.cancel();
@@ -212,11 +233,13 @@ export class Rekey {
   }
 
   #requireTarget(): void {
-    const { authority, store } = this.#dependencies;
-    if (this.#target === "barrier") return;
-    if (authority.isShamir) throwInvalid("recovery rekeying not supported");
-    if (!store.get(RECOVERY_KEY_KEY))
-      throwInvalid("this cluster has no recovery keys: it was initialized without them");
+    if (this.#target === "recovery" && this.#dependencies.authority.isShamir)
+      throwInvalid("recovery rekeying not supported");
+  }
+
+  #requireNoKeys(): void {
+    if (this.#dependencies.authority.config.threshold > 0)
+      throwInvalid("this cluster already has recovery keys: only a quorum of them can replace them");
   }
 
   #requireNone(): void {

@@ -36,7 +36,10 @@ export class ShareAuthority {
   /** The number of keys needed. @throws VaultError invalid_request when no such keys exist */
   get required(): number {
     const { threshold } = this.config;
-    if (threshold < 1) throwInvalid("this cluster has no recovery keys: it was initialized without them");
+    if (threshold < 1)
+      throwInvalid(
+        "this cluster has no recovery keys: an administrator can create them with sys/rotate/recovery/init",
+      );
     return threshold;
   }
 

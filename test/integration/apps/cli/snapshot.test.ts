@@ -280,6 +280,26 @@ test("restore checks the file first, sends it to the leader a standby names, and
   assert.equal(leader.requests.length, 1);
 });
 
+test("restore reads a pipe, and sends nothing if the pipe ends early", async (t) => {
+  const path = join(await aDirectory(t), "pipe");
+  execFileSync("mkfifo", [path]);
+  const archive = archiveOf(snapshotFiles());
+  await using vault = await FakeVault.start(() => ({}));
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
+  for (const [bytes, code] of [
+    [archive, 0],
+    [archive.subarray(0, 100), 2],
+  ] as const) {
+    const running = runCommand(`operator raft snapshot restore -force ${path}`, { environment });
+    await writeFile(path, bytes);
+    assert.equal((await running).code, code);
+  }
+  assert.deepEqual(
+    vault.requests.map(({ body }) => body),
+    [archive.toString()],
+  );
+});
+
 test("a load that times out is not reported as a restore", async (t) => {
   const file = join(await aDirectory(t), "backup.snap");
   await writeFile(file, archiveOf(snapshotFiles()));

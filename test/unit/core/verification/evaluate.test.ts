@@ -27,6 +27,7 @@ const facts: ClusterFacts = {
   members: new Map(["one", "two", "three"].map((node) => [node, { isSealed: false }])),
   irrevocableLeases: 0,
   holdReason: undefined,
+  lacksRecoveryKeys: false,
   nowMs: NOW_MS,
 };
 

@@ -8,6 +8,7 @@ import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { promptHidden, readOneValue, warnOfSecretInArguments } from "../../input/prompt.ts";
+import { plainText } from "../../output/text.ts";
 
 /** Paths by step: `status` starts, reports and cancels the operation, `update` accepts a key. */
 export type QuorumPaths = Readonly<Record<"status" | "update" | "verify" | "backup", string>>;
@@ -15,6 +16,8 @@ export type QuorumPaths = Readonly<Record<"status" | "update" | "verify" | "back
 export interface QuorumRoutes {
   readonly bare: QuorumPaths;
   readonly enveloped: QuorumPaths;
+  /** Whether a server with this status supports the operation only on the enveloped paths. */
+  needsEnvelope?(status: JsonObject): boolean;
 }
 
 export interface QuorumRequest {
@@ -38,7 +41,7 @@ export class QuorumRoute {
   static async choose(call: Call<FlagSet>, routes: QuorumRoutes, what: string): Promise<QuorumRoute> {
     const client = await call.preflightClient();
     const asking = client.json({ method: "GET", path: routes.bare.status }).then(
-      () => false,
+      (status) => isJsonObject(status) && routes.needsEnvelope?.(status) === true,
       (error: unknown) => {
         if (error instanceof ApiError && [403, 404, 405].includes(error.status)) return true;
         throw error;
@@ -58,6 +61,8 @@ export class QuorumRoute {
       }),
     );
     if (!isJsonObject(response)) return {};
+    if (Array.isArray(response.warnings))
+      for (const warning of response.warnings) this.#call.warn(`WARNING! ${plainText(warning)}`);
     if (!this.#isEnveloped) return response;
     if (!isJsonObject(response.data))
       throw new CliError(`${what}: the server's response contains no data`, 2);

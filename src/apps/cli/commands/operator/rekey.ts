@@ -25,6 +25,7 @@ function rekeyRoutes(target: "barrier" | "recovery"): QuorumRoutes {
       verify: `${enveloped}/verify`,
       backup: `${enveloped}/backup`,
     },
+    needsEnvelope: ({ required }) => target === "recovery" && required === 0,
   };
 }
 
@@ -60,7 +61,7 @@ function rekeyCommand(word: string, summary: string): Command {
     summary,
     usage: "[options] [KEY]",
     description:
-      "Generates new unseal keys, or with -target=recovery new recovery keys, with a quorum of the old ones. Start with -init, then each key holder enters a key. The last one receives the new keys. The server stays available.",
+      "Generates new unseal keys, or with -target=recovery new recovery keys, with a quorum of the old ones. Start with -init, then each key holder enters a key. The last one receives the new keys. If there are no recovery keys yet, -init prints the first ones. The server stays available.",
     examples: [
       [
         "Start, for 5 new keys, 3 of which are required:",
@@ -100,6 +101,7 @@ async function start(call: RekeyCall, route: QuorumRoute): Promise<undefined> {
     require_verification: call.flags.verify,
   };
   const started = await route.ask({ method: "PUT", step: "status", body }, "Error initializing rekey");
+  if (started.complete === true) return await showNewKeys(call, route, started, started);
   if (files === undefined) {
     call.warn(`WARNING! The new keys are printed only once and cannot be recovered if they are lost.
 Consider canceling with -cancel and starting again with -pgp-keys and -backup.
@@ -140,7 +142,16 @@ async function submitKey(call: RekeyCall, route: QuorumRoute, name: string): Pro
       await route.ask({ method: "GET", step: "status" }, "Error getting rekey status"),
     );
   }
-  await printNewKeys(call, { response, shares: current.n ?? "", threshold: current.t ?? "" });
+  await showNewKeys(call, route, response, current);
+}
+
+async function showNewKeys(
+  call: RekeyCall,
+  route: QuorumRoute,
+  response: JsonObject,
+  { n, t }: JsonObject,
+): Promise<undefined> {
+  await printNewKeys(call, { response, shares: n ?? "", threshold: t ?? "" });
   if (call.isHumanReadable && response.verification_required === true) await showVerification(call, route);
 }
 

@@ -1,6 +1,6 @@
 // `operator raft snapshot`: save and restore. Files are verified before they are used.
 
-import { createReadStream, type ReadStream } from "node:fs";
+import { createReadStream } from "node:fs";
 import { type FileHandle, open, realpath, rename, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Readable } from "node:stream";
@@ -19,7 +19,8 @@ import { printData } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
 import { temporaryPath } from "../../temporary-path.ts";
 import { inspect } from "./inspect-snapshot.ts";
-import { checkArchive, findFile } from "./snapshot-file.ts";
+import { checkArchive } from "./snapshot-file.ts";
+import { SnapshotSource } from "./snapshot-source.ts";
 
 const save = defineCommand({
   summary: "Save a snapshot of the cluster to a file",
@@ -131,7 +132,8 @@ const RELEASE_NOTICE = `WARNING! If this snapshot is from another cluster, snaps
 const restore = defineCommand({
   summary: "Restore a snapshot",
   usage: "[options] SNAPSHOT_FILE",
-  description: "Replaces all data of the cluster with a snapshot. The file is verified before it is sent.",
+  description:
+    "Replaces all data of the cluster with a snapshot. The file is verified before it is sent. A pipe, such as /dev/stdin, is first copied to TMPDIR.",
   examples: [
     ["Restore the data:", "operator raft snapshot restore backup.snap"],
     [
@@ -148,11 +150,10 @@ const restore = defineCommand({
   predict: ["file"],
   async run(call) {
     const path = call.argument(0);
-    const found = await findFile(path, 2);
-    if (!found.isFile()) throw new CliError(`Error opening snapshot file: ${path} is not a file`, 2);
-    await checkFile(call, path, found.size);
+    await using source = await SnapshotSource.open(path);
+    await checkSource(call, path, source);
     const to = `sys/storage/raft/snapshot${call.flags.force ? "-force" : ""}`;
-    await upload(call, path, { size: found.size, to, action: "installing" });
+    await upload(call, source, { to, action: "installing" });
     call.say(`Success! Restored the snapshot: ${path}`);
     // After -force, the server may be sealed, and the token may not exist in the restored data.
     if (call.flags.force) call.warn(RELEASE_NOTICE);
@@ -181,12 +182,8 @@ const load = defineCommand({
   predict: ["file"],
   async run(call) {
     const path = call.argument(0);
-    const { size } = await findFile(path, 2);
-    const { bytes } = await upload(call, path, {
-      size,
-      to: "sys/storage/raft/snapshot-load",
-      action: "loading",
-    });
+    await using source = await SnapshotSource.open(path);
+    const { bytes } = await upload(call, source, { to: "sys/storage/raft/snapshot-load", action: "loading" });
     const { data } = parseJson(new TextDecoder().decode(bytes)) as { readonly data: JsonObject };
     return await printData(call, data);
   },
@@ -208,16 +205,19 @@ const unload = defineCommand({
 });
 
 interface Upload {
-  readonly size: number;
   readonly to: string;
   /** Installing replaces the data of the cluster, and loading does not. */
   readonly action: "installing" | "loading";
 }
 
-async function upload(call: Call<FlagSet>, path: string, { size, to, action }: Upload): Promise<ApiResponse> {
-  let file: ReadStream | undefined;
+async function upload(
+  call: Call<FlagSet>,
+  source: SnapshotSource,
+  { to, action }: Upload,
+): Promise<ApiResponse> {
+  source.bytesRead = 0;
   using _progress = new Progress(call.terminal, () => {
-    const sentBytes = file?.bytesRead ?? 0;
+    const { bytesRead: sentBytes, size } = source;
     if (sentBytes === size) return `The server is ${action} the snapshot`;
     return `Sending the snapshot: ${megabytes(sentBytes)} of ${megabytes(size)}`;
   });
@@ -227,19 +227,15 @@ async function upload(call: Call<FlagSet>, path: string, { size, to, action }: U
       method: "POST",
       path: to,
       headers: [["Content-Type", "application/gzip"]],
-      body: () => {
-        file = createReadStream(path);
-        return file;
-      },
+      body: () => source.read(),
     }),
   );
 }
 
-async function checkFile(call: Call<FlagSet>, path: string, size: number): Promise<void> {
-  const file = createReadStream(path);
-  const text = () => `Checking the snapshot: ${megabytes(file.bytesRead)} of ${megabytes(size)}`;
+async function checkSource(call: Call<FlagSet>, path: string, source: SnapshotSource): Promise<void> {
+  const text = () => `Checking the snapshot: ${megabytes(source.bytesRead)} of ${megabytes(source.size)}`;
   using _progress = new Progress(call.terminal, text);
-  await checkArchive(file).catch((error: unknown) => {
+  await checkArchive(source.read()).catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : error;
     throw new CliError(`Error checking the snapshot ${path}: ${reason}`, 2, error);
   });

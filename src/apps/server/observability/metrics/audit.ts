@@ -1,6 +1,9 @@
 // Metrics of audit, under Vault's names. The failures show a 0 from the start, for alerts.
+import { statfsSync } from "node:fs";
+import type { WrittenLog } from "#core/audit/audit-broker.ts";
 import type { AuditMeter } from "#core/audit/audit-device.ts";
 import type { Meter } from "#lib/metrics/meter.ts";
+import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 
 type EntryKind = Parameters<AuditMeter["entries"]>[0];
 
@@ -33,5 +36,19 @@ export class AuditMeters implements AuditMeter {
     this.#meter.timer("coffer.audit_device_write", { device: path }).observe(tookMs);
     const outcome = isKept ? "kept" : "failed";
     this.#meter.counter("coffer.audit_device_entries", { device: path, outcome }).add(count);
+  }
+}
+
+export function auditVolumeGauges({ device, file }: WrittenLog): GaugeReading[] {
+  if (file === undefined) return [];
+  try {
+    const { bavail, blocks, bsize } = statfsSync(file);
+    return [
+      gauge("coffer.audit_volume_free_bytes", bavail * bsize, { device }),
+      gauge("coffer.audit_volume_size_bytes", blocks * bsize, { device }),
+    ];
+  } catch {
+    // The device reports a file that it cannot open. Other devices keep their gauges.
+    return [];
   }
 }

@@ -1,5 +1,6 @@
 // Telemetry of a request thread: the node's API paths, its part of a scrape, and the leader's usage counts.
 import type { OpenAccess } from "#config/listener/open-access.ts";
+import type { AuditBroker } from "#core/audit/audit-broker.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import { LeaderTask } from "#core/state/leader-task.ts";
@@ -24,6 +25,7 @@ import { LogLevels } from "../../logging/log-levels.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
 import { ListenerAccess } from "../../request/listener-access.ts";
 import { LogMonitors } from "../log-monitors.ts";
+import { auditVolumeGauges } from "../metrics/audit.ts";
 import { CertificateFigures } from "../metrics/certificates.ts";
 import { SecretExpiryFigures } from "../metrics/secret-expiry.ts";
 import { meterCache } from "../metrics/storage.ts";
@@ -108,7 +110,7 @@ export interface RequestTelemetryOptions {
   main: Rpc<MainMethods>;
   thread: CoreResources;
   instruments: RequestInstruments;
-  audit: { readonly deviceCount: number };
+  audit: Pick<AuditBroker, "deviceCount" | "logs">;
   verifier: { readonly forgeries: number };
 }
 
@@ -237,7 +239,9 @@ export class RequestTelemetry {
     const { maximumGaugeCardinality: maxSeries, labelsLeaseNamespaces } = data.telemetry;
     instruments.meter.gauges(() => [gauge("coffer.raft_forged_members", verifier.forgeries)]);
     instruments.meter.gauges(() =>
-      thread.barrier.isSealed ? [] : [gauge("coffer.audit_devices", audit.deviceCount)],
+      thread.barrier.isSealed
+        ? []
+        : [gauge("coffer.audit_devices", audit.deviceCount), ...audit.logs.flatMap(auditVolumeGauges)],
     );
     instruments.meter.gauges(() => mountGauges(mounts.latest));
     instruments.meter.gauges(() => jobGauges(jobs.latest));

@@ -7,6 +7,7 @@ import { auditPaths } from "#core/audit/audit-paths.ts";
 import { storeDeclaredSalts } from "#core/audit/declared-salts.ts";
 import type { DeviceRequest } from "#core/audit/device-record.ts";
 import { DeviceFactory } from "#core/audit/devices/device-factory.ts";
+import { FileRotation } from "#core/audit/devices/file-rotation.ts";
 import { type AuditFiles, NODE_AUDIT_FILES } from "#core/audit/devices/torn-line.ts";
 import type { MountConfig } from "#core/state/mount-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
@@ -145,6 +146,8 @@ export function brokerOf(
       openSyslog: noSyslog,
       scheduler,
       policy,
+      clock,
+      rotationLock: FileRotation.makeLock(),
       monotonicMs,
       logger,
     }),

@@ -1,11 +1,13 @@
 import fs from "node:fs";
 import { resolveAuditPath } from "#core/audit/audit-path-policy.ts";
 import { FileDevice } from "#core/audit/devices/file-device.ts";
+import type { FileRotation } from "#core/audit/devices/file-rotation.ts";
 import type { AuditFiles } from "#core/audit/devices/torn-line.ts";
 
 /** Settings that a test changes. */
 export interface FileDeviceOverrides {
   files?: Partial<AuditFiles>;
+  rotation?: FileRotation;
   mode?: number;
   keepsMode?: boolean;
   prefix?: string;
@@ -20,6 +22,7 @@ export function fileDevice(path: string, overrides: FileDeviceOverrides = {}): F
     keepsMode: overrides.keepsMode ?? false,
     prefix: overrides.prefix ?? "",
     files,
+    rotation: overrides.rotation,
     monotonicMs: overrides.monotonicMs ?? (() => 0),
     onRemoved: overrides.onRemoved ?? (() => {}),
     admit: () => resolveAuditPath(path, files),
