@@ -14,6 +14,7 @@ import { buildPage } from "./build-ui.ts";
 import { builtInPackages, isBuiltIn } from "./built-in-packages.ts";
 import { bundledLicenses } from "./bundled-licenses.ts";
 import { currentCommit } from "./current-commit.ts";
+import { optionalAtStartup } from "./server-core.ts";
 
 const isPackage = process.argv.includes("--package");
 const root = join(import.meta.dirname, "../..");
@@ -66,16 +67,17 @@ function inAscii({ path, contents }: { path: string; contents: Uint8Array }) {
 function withNamedEngines(outputs: readonly { path: string; contents: Uint8Array }[]) {
   const names = new Map<string, string>();
   for (const { path, contents } of outputs) {
-    const [, engine] = /\b((?:auth|engines)\/[^/]+\/[^/]+-engine)\.js$/.exec(relative(folder, path)) ?? [];
+    const [, engine] =
+      /\b((?:auth|engines|plugins)\/[^/]+\/[^/]+-engine)\.js$/.exec(relative(folder, path)) ?? [];
     if (engine)
       names.set(engine, `${engine}-${createHash("sha256").update(contents).digest("hex").slice(0, 8)}`);
   }
   const rename = (text: string, pattern: RegExp): string =>
     text.replace(pattern, (name) => names.get(name) ?? name);
   return outputs.map(({ path, contents }) => ({
-    path: rename(path, /(?:auth|engines)\/[^/]+\/[^/]+-engine(?=\.js$)/),
+    path: rename(path, /(?:auth|engines|plugins)\/[^/]+\/[^/]+-engine(?=\.js$)/),
     contents: utf8.encode(
-      rename(utf8Text.decode(contents), /(?<=["'`])(?:auth|engines)\/[^/]+\/[^/]+-engine(?=["'`])/g),
+      rename(utf8Text.decode(contents), /(?<=["'`])(?:auth|engines|plugins)\/[^/]+\/[^/]+-engine(?=["'`])/g),
     ),
   }));
 }
@@ -113,11 +115,17 @@ const built = await Promise.all([
       "src/apps/server/threads/*-thread.ts",
       "src/apps/server/threads/*-process.ts",
       // Loaded by those who need them (src/apps/server/engines/load-engine.ts).
-      ...globSync("src/{auth,engines}/*/*-engine.ts", { cwd: root }),
+      ...globSync("src/{auth,engines,plugins}/*/*-engine.ts", { cwd: root }),
     ],
     plugins: [builtInPackages, packages],
   }),
 ]);
+
+if (process.argv.includes("--check")) {
+  const loaded = optionalAtStartup(Object.assign({}, ...built.map(({ metafile }) => metafile.outputs)));
+  for (const file of loaded) console.error(`every server loads ${file}: import it on first use`);
+  process.exit(loaded.length === 0 ? 0 : 1);
+}
 
 // Several may do this at once, and nodes may start meanwhile: whole files appear, and last the one that is asked for
 // first.

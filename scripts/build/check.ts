@@ -34,6 +34,7 @@ const steps: Step[] = [
     args: ["node_modules/knip/bin/knip.js", "--config", "scripts/build/knip.json"],
   },
   { name: "one authorization path", args: ["scripts/build/check-authorization.ts"] },
+  { name: "optional features load on first use", args: ["scripts/build/bundle.ts", "--check"] },
   { name: "generated code is up to date", args: ["scripts/build/generate-proto.ts", "--check"] },
   { name: "the list of engines is up to date", args: ["scripts/build/generate-engines.ts", "--check"] },
 ];

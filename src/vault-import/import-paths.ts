@@ -7,7 +7,8 @@ import type { ImportService } from "./import-service.ts";
 
 const ID = { id: text("ID of the plan.") };
 
-export function importPaths(service: ImportService): AnyPath<unknown>[] {
+/** @param service loads the import code, which most servers never need */
+export function importPaths(service: () => Promise<ImportService>): AnyPath<unknown>[] {
   return [
     systemPath({
       rawBody: {},
@@ -16,7 +17,7 @@ export function importPaths(service: ImportService): AnyPath<unknown>[] {
       summary: "Convert the data of another Vault and return a plan. Does not change the cluster.",
       operations: {
         update: systemReads(async ({ request }) => ({
-          data: await service.prepare(request),
+          data: await (await service()).prepare(request),
         })),
       },
     }),
@@ -28,16 +29,16 @@ export function importPaths(service: ImportService): AnyPath<unknown>[] {
       access: "sudo",
       summary: "Apply or discard converted data, or read the progress.",
       operations: {
-        read: systemReads(({ fields }) => {
-          const data = service.progress(fields.id ?? "");
+        read: systemReads(async ({ fields }) => {
+          const data = (await service()).progress(fields.id ?? "");
           if (!data) throw new VaultError("not_found", "import not found");
           return { data };
         }),
         update: systemReads(async (call) => {
-          await service.finish(call.fields.id ?? "", call.request, () => call.authorizeAgain());
+          await (await service()).finish(call.fields.id ?? "", call.request, () => call.authorizeAgain());
         }),
         delete: systemReads(async ({ fields }) => {
-          await service.discard(fields.id ?? "");
+          await (await service()).discard(fields.id ?? "");
         }),
       },
     }),
@@ -49,7 +50,7 @@ export function importPaths(service: ImportService): AnyPath<unknown>[] {
       summary: "List what changed in this cluster since the plan and would be overwritten.",
       operations: {
         read: systemReads(async ({ fields }) => ({
-          data: { overwritten: await service.changesSincePlan(fields.id ?? "") },
+          data: { overwritten: await (await service()).changesSincePlan(fields.id ?? "") },
         })),
       },
     }),

@@ -10,8 +10,6 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
 import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
 import { recountAllLeases } from "#core/quotas/mount-quotas.ts";
-import { confirmCurrentState } from "#core/state/current-state.ts";
-import { OWNER_KEY } from "#core/state/effects-owner-record.ts";
 import { EMPTY_BYTES, encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -56,6 +54,8 @@ import { commitIfSmall } from "./staged/small-import.ts";
 
 export interface ImportServiceOptions {
   readonly thread: CoreResources;
+  /** The mounts of the running cluster. */
+  readonly mounts: Mounts;
   readonly dataDirectory: string;
   readonly maxEntryBytes: number;
   readonly record: { readonly nodeId: string };
@@ -95,12 +95,11 @@ interface CommitOptions {
   authorizeAgain(): void;
 }
 
+/** Keeps its state on disk, since any request thread may serve the next step. */
 export class ImportService {
   readonly #options: ImportServiceOptions;
   readonly #plans: PlanDirectories;
   readonly #kept: KeptSource;
-  /** The mounts of the running cluster. */
-  #mounts: Mounts | undefined;
 
   constructor(options: ImportServiceOptions) {
     this.#options = options;
@@ -228,12 +227,11 @@ export class ImportService {
 
   /** What was created or changed after the plan, and `finish` would overwrite. @throws VaultError */
   async changesSincePlan(id: string): Promise<readonly string[]> {
-    const { thread } = this.#options;
+    const { thread, mounts } = this.#options;
     return await this.#withCompletePlan(id, async () => {
-      if (!this.#mounts) return [];
       await using staged = await this.#open(id, true);
       await using base = await this.#open(id, true, BASE);
-      return await changesSincePlan({ thread, mounts: this.#mounts, staged, base });
+      return await changesSincePlan({ thread, mounts, staged, base });
     });
   }
 
@@ -304,25 +302,6 @@ export class ImportService {
     await this.#plans.inTurn(async () => {
       if (this.#plans.isComplete(id)) await this.#plans.discard(id);
       else this.#rejectIfPendingOrApplied(id);
-    });
-  }
-
-  /** Once this cluster manages the external systems, no more changes are imported from the old server. */
-  watch(parts: CoreServices): void {
-    const { barrier, cache, logger } = this.#options.thread;
-    this.#mounts = parts.mounts;
-    const isReleased = (): boolean => !barrier.isSealed && !parts.effectServices.effectsOwner.holdReason();
-    const removeKept = async (): Promise<void> => {
-      // An import may follow the release: in the log that a restarted node replays, or while this waited.
-      const isCurrent = await confirmCurrentState(this.#options.thread);
-      cache.refresh();
-      if (isCurrent && isReleased()) await this.#kept.removeOthers();
-    };
-    cache.onChange("core", (key) => {
-      if (key !== OWNER_KEY || !isReleased()) return;
-      this.#plans.inTurn(removeKept).catch((error: unknown) => {
-        logger.warn("cannot delete the data of an earlier import", { error: String(error) });
-      });
     });
   }
 

@@ -187,12 +187,7 @@ const handled = delegates<PluginMount, typeof fields, Received>({
   withdraw: (mount, received, externalCall) => mount.withdraw(received, externalCall),
 });
 
-/** One for secrets engines, one for auth methods. */
-export function pluginEngines(port: PluginPort): readonly Engine<PluginMount>[] {
-  return [pluginEngine("secret", port), pluginEngine("auth", port)];
-}
-
-function pluginEngine(kind: "secret" | "auth", port: PluginPort): Engine<PluginMount> {
+export function pluginEngine(kind: "secret" | "auth", port: PluginPort): Engine<PluginMount> {
   return defineEngine<PluginMount>({
     type: "plugin",
     kind,

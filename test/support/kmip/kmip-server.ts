@@ -1,6 +1,6 @@
 // The engine `kmip` of a core in this process, behind a real port.
 import assert from "node:assert/strict";
-import { respondToMessage, tlsOf } from "#apps/server/request/kmip/kmip-listeners.ts";
+import { respondToMessage, tlsOf } from "#apps/server/request/kmip/serve-clients.ts";
 import { localMountData } from "#apps/server/request/local-mount-data.ts";
 import type { RequestOfNode } from "#apps/server/request/requests-of-node.ts";
 import { listenerSpecs } from "#engines/kmip/listeners/wanted-listeners.ts";

@@ -7,8 +7,9 @@ import { test } from "node:test";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
 import { OWNER_KEY } from "#core/state/effects-owner-record.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
-import { ImportService, type ImportServiceOptions } from "#vault-import/import-service.ts";
+import type { ImportServiceOptions } from "#vault-import/import-service.ts";
 import { PlanDirectories } from "#vault-import/plan-directories.ts";
+import { cleanUpOnRelease } from "#vault-import/release-cleanup.ts";
 
 const KEPT = "imported-0123456789abcdef";
 
@@ -35,7 +36,7 @@ async function filesAfterRelease({ hold, followerGate }: Standby): Promise<strin
   };
   const options = { thread, dataDirectory, record: { nodeId: "n1" } } as unknown as ImportServiceOptions;
   const parts = { effectServices: { effectsOwner: { holdReason: () => hold.reason } } };
-  new ImportService(options).watch(parts as unknown as CoreServices);
+  cleanUpOnRelease(options, parts as unknown as CoreServices);
   for (const changed of listeners) changed(OWNER_KEY);
   return await new PlanDirectories(dataDirectory).inTurn(async () => readdirSync(dataDirectory));
 }

@@ -62,7 +62,7 @@ export interface ListenerCertificatesOptions {
   readonly apiAddr: string;
   readonly isSealed: () => boolean;
   /** @returns what is missing, if it cannot issue. @throws VaultError */
-  readonly findAuthority: (issuer: TlsIssuer) => IssuingAuthority | string;
+  readonly findAuthority: (issuer: TlsIssuer) => Promise<IssuingAuthority | string>;
   readonly write: WriteAsNode;
   readonly clock: Clock;
   readonly pause: Pause;
@@ -156,7 +156,7 @@ class ManagedCertificate {
     const { clock, findAuthority } = this.#options;
     if (clock.monotonicMs() < this.#nextTryMs) return;
     try {
-      const authority = findAuthority(this.#kept.issuer);
+      const authority = await findAuthority(this.#kept.issuer);
       if (typeof authority === "string") this.#complain(authority);
       else await this.#renewIfDue(authority);
     } catch (error) {

@@ -54,7 +54,6 @@ import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
-import { pluginEngines } from "#plugins/mount/plugin-engine.ts";
 import type { PluginPort } from "#plugins/mount/plugin-port.ts";
 import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
@@ -63,11 +62,12 @@ import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { timeForExpiry } from "#storage/shared/log-time.ts";
 import { ENGINES } from "../engines/engine-list.ts";
+import { pluginEngines } from "../engines/load-engine.ts";
 import { allowedEntryBytes } from "../links/proposal-channel.ts";
 import { createControlGroups } from "./control-group-wiring.ts";
 import { createEffectServices } from "./effect-services.ts";
 import { hasIdentityKey, type IdentityTokens, identityTokens } from "./identity-tokens.ts";
-import { listenProblem, otherListeners } from "./kmip/mount-listeners.ts";
+import { listenProblem } from "./kmip/node-ports.ts";
 import { ownCloudIdentity } from "./own-cloud-identity.ts";
 import { lastCleanup } from "./plugins/last-cleanup.ts";
 import type { AssembleOptions, ServerServices, SystemPathServices } from "./server-services.ts";
@@ -262,7 +262,10 @@ function mountContext(
     egress,
     ownIdentity: ownCloudIdentity({ egress, pause, wallMs }),
     identityToken: (wanted) => tokensOf(entry, wanted),
-    otherListeners: () => otherListeners({ thread, mounts, namespacePorts: data.kmipNamespacePorts }, entry),
+    otherListeners: async () => {
+      const { otherListeners } = await import("./kmip/mount-listeners.ts");
+      return await otherListeners({ thread, mounts, namespacePorts: data.kmipNamespacePorts }, entry);
+    },
     listenProblem: (address) => listenProblem(data, entry, address),
     managedKey: (reference) => managedKeys.find(entry, reference),
     requireUpgraded: () => requireUpgraded(membership.below(KNOWS_V0_2)),

@@ -9,7 +9,6 @@ import { LeaderTask } from "#core/state/leader-task.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
-import { findAuthority } from "../listener-certificates/issuing-authority.ts";
 import { ListenerCertificates } from "../listener-certificates/listener-certificates.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
@@ -144,7 +143,10 @@ export class NodeTasks {
       dataDirectory,
       apiAddr: facts.apiAddress,
       isSealed: () => thread.barrier.isSealed,
-      findAuthority: (issuer) => findAuthority(thread, parts.mounts, issuer),
+      findAuthority: async (issuer) => {
+        const { findAuthority } = await import("../listener-certificates/issuing-authority.ts");
+        return findAuthority(thread, parts.mounts, issuer);
+      },
       write: writeAsNode,
       random: () => (secureRandom.bytes(1)[0] ?? 0) / 255,
       logger: thread.logger.named("tls"),

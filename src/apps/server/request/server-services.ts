@@ -18,7 +18,7 @@ import type { RequestTelemetry } from "../observability/threads/request-telemetr
 import type { ActivitySearch } from "./activity-search.ts";
 import type { EffectServices } from "./effect-services.ts";
 import type { IdentityTokens } from "./identity-tokens.ts";
-import type { NodePorts } from "./kmip/mount-listeners.ts";
+import type { NodePorts } from "./kmip/node-ports.ts";
 
 export interface AssembleOptions {
   data: NodePorts & Pick<RequestThreadData, "record" | "dataDirectory" | "maxEntryBytes">;

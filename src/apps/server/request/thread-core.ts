@@ -26,7 +26,7 @@ import type { KeyWork, PasswordHasher } from "#sdk/logical/mount-context.ts";
 import type { Consensus } from "#storage/consensus.ts";
 import type { KvStore } from "#storage/kv-store.ts";
 import { importPaths } from "#vault-import/import-paths.ts";
-import { ImportService } from "#vault-import/import-service.ts";
+import { cleanUpOnRelease } from "#vault-import/release-cleanup.ts";
 import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
 import { openSeal } from "../main/open-seals.ts";
@@ -41,7 +41,6 @@ import { confirmedStateOf } from "./forwarding/confirmed-state.ts";
 import { SiteSteps } from "./forwarding/failover-steps.ts";
 import { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import { KeyThreads } from "./key-threads.ts";
-import { requireFreePorts } from "./kmip/mount-listeners.ts";
 import { createMembership } from "./membership-parts.ts";
 import { serverCloudAccess } from "./own-cloud-identity.ts";
 import { PluginLink } from "./plugins/plugin-link.ts";
@@ -174,15 +173,19 @@ function withArchives(
       assemble({ ...options, thread: staged, archivePaths: [], isAudited: false }),
     outdatedMembers: () => membership.below(KNOWS_V0_2),
   };
-  const imports = new ImportService({
-    ...archives,
-    peers,
-    openSeal: (named) => openSeal(named, thread.logger),
-  });
+  const imports = async () => {
+    const { ImportService } = await import("#vault-import/import-service.ts");
+    return new ImportService({
+      ...archives,
+      peers,
+      mounts: parts.mounts,
+      openSeal: (named) => openSeal(named, thread.logger),
+    });
+  };
   const loaded = new LoadedSnapshots({
     ...archives,
-    requireFreePorts: (snapshot, entry) =>
-      requireFreePorts(
+    requireFreePorts: async (snapshot, entry) =>
+      (await import("./kmip/mount-listeners.ts")).requireFreePorts(
         { thread, mounts: parts.mounts, namespacePorts: options.data.kmipNamespacePorts },
         snapshot,
         entry,
@@ -198,7 +201,7 @@ function withArchives(
     ...importPaths(imports),
   ];
   const parts: ServerServices = assemble({ ...options, archivePaths, loadedSnapshots: loaded });
-  imports.watch(parts);
+  cleanUpOnRelease(archives, parts);
   return { parts, loaded };
 }
 

@@ -5,7 +5,7 @@ import {
   pathFromRoot,
   storedMounts,
 } from "#core/state/mount-entry.ts";
-import { type NextExpirations, nextExpirations } from "#engines/pki/next-expirations.ts";
+import type { NextExpirations } from "#engines/pki/next-expirations.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { GaugeName } from "#lib/metrics/catalogue.ts";
@@ -83,6 +83,7 @@ export class CertificateFigures {
     const { wallMs } = this.#options;
     const found: (readonly [string, NextExpirations])[] = [];
     for (const entry of await this.#pkiMounts()) {
+      const { nextExpirations } = await import("#engines/pki/next-expirations.ts");
       found.push([
         pathFromRoot(entry),
         await nextExpirations(localMountData(this.#options, entry), wallMs()),

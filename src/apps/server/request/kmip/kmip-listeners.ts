@@ -6,29 +6,12 @@ import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
-import type { ListenerSpec } from "#engines/kmip/listeners/wanted-listeners.ts";
-import { decimalSerial } from "#engines/kmip/scopes/credentials.ts";
-import { type KmipRequest, readRequest, writeRejection } from "#integrations/kmip/message/messages.ts";
-import { KmipRejection } from "#integrations/kmip/message/rejection.ts";
-import { onlyReads, operationName } from "#integrations/kmip/message/vocabulary.ts";
-import { KmipListener } from "#integrations/kmip/server/kmip-listener.ts";
+import type { KmipListener } from "#integrations/kmip/server/kmip-listener.ts";
 import { parseHostPort } from "#lib/address/host-port.ts";
-import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
-import type { Connection } from "#lib/base/connection.ts";
-import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { trustAnchors } from "#lib/base/trust-anchors.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
-import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { NodeRequester } from "../requests-of-node.ts";
-import { clientCheck } from "./client-check.ts";
-import {
-  assignPorts,
-  listenersOf,
-  listenProblem,
-  type MountListener,
-  type NodePorts,
-} from "./mount-listeners.ts";
+import type { MountListener } from "./mount-listeners.ts";
+import { listenProblem, type NodePorts } from "./node-ports.ts";
 
 export interface KmipListenersOptions {
   readonly thread: CoreResources;
@@ -49,7 +32,6 @@ const AGAIN_MS = 5000;
 const DRAIN_MS = 5000;
 /** Limits logging, since clients with a wrong certificate retry constantly. */
 const COMPLAINT_MS = 60_000;
-const TLS = { tls12: "TLSv1.2", tls13: "TLSv1.3" } as const;
 
 interface Running {
   /** All settings, as text. */
@@ -160,6 +142,8 @@ export class KmipListeners {
       const { namespace, uuid } = storedAt(entry);
       return storageKey("settings", namespace, `${uuid}/`);
     });
+    if (entries.length === 0) return new Map();
+    const { assignPorts, listenersOf } = await import("./mount-listeners.ts");
     const { granted, denied } = assignPorts(await listenersOf(thread, entries));
     for (const { wanted } of denied) this.#warn(wanted.address, "another KMIP listener uses this port");
     return new Map(granted.map((one) => [one.wanted.address, one]));
@@ -198,11 +182,9 @@ export class KmipListeners {
     }
     const from = { ask, mountPath: pathFromRoot(entry), wallMs: () => thread.clock.wallMs() };
     try {
-      const listener = new KmipListener({
+      const { kmipListener } = await import("./serve-clients.ts");
+      const listener = await kmipListener(wanted, from, {
         ...place,
-        tls: tlsOf(wanted),
-        verify: wanted.hasImports ? await clientCheck(wanted.clientAuthorities, from.wallMs) : undefined,
-        respond: (message, client) => respondToMessage(from, message, client),
         rejected: (reason, { remoteAddress }) => this.#complain(address, reason, remoteAddress),
       });
       await listener.listen();
@@ -230,67 +212,4 @@ export class KmipListeners {
     this.#complainedAtMs.set(reason, nowMs);
     this.#options.thread.logger.warn("rejected a KMIP client", { address, client, reason });
   }
-}
-
-export function tlsOf({ identity, clientAuthorities, minVersion, maxVersion, ciphers }: ListenerSpec) {
-  return {
-    cert: identity.certificate,
-    key: identity.key,
-    ca: trustAnchors(clientAuthorities.join("\n")),
-    minVersion: TLS[minVersion],
-    maxVersion: TLS[maxVersion],
-    ...(ciphers !== undefined && { ciphers }),
-  };
-}
-
-interface ResponseOptions {
-  readonly ask: NodeRequester;
-  /** Of the mount, as the root namespace sees it, with a trailing slash. */
-  readonly mountPath: string;
-  readonly wallMs: () => number;
-}
-
-/**
- * Passes a KMIP message to the core. This node serves read-only messages; the leader serves all others.
- * @returns the response; `undefined`: it is not known whether the message was executed
- */
-export async function respondToMessage(
-  { ask, mountPath, wallMs }: ResponseOptions,
-  message: Uint8Array,
-  client: Connection,
-): Promise<Uint8Array | undefined> {
-  const seconds = Math.floor(wallMs() / 1000);
-  let request: KmipRequest | undefined;
-  try {
-    request = readRequest(message);
-    const { operations } = request;
-    const { message: response } = await ask({
-      operation: onlyReads(operations) ? "read" : "update",
-      path: `${mountPath}message/${serialOf(client)}/${namesOf(operations)}`,
-      parameters: { message: encodeBase64(message) },
-      connection: client,
-    });
-    return decodeBase64(String(response));
-  } catch (error) {
-    if (error instanceof VaultError && error.code === "outcome_unknown") return undefined;
-    const { message: response } = ((error instanceof VaultError && error.data) || {}) as JsonObject;
-    if (typeof response === "string") return decodeBase64(response);
-    const rejection =
-      error instanceof KmipRejection ? error : new KmipRejection("generalFailure", reasonOf(error));
-    return writeRejection(rejection, seconds, request);
-  }
-}
-
-function serialOf({ clientCertificate }: Connection): string {
-  const certificate = clientCertificate && readCertificate(clientCertificate);
-  return certificate ? decimalSerial(certificate) : "none";
-}
-
-/** Each operation once. */
-function namesOf(operations: KmipRequest["operations"]): string {
-  return [...new Set(operations.map(({ number }) => operationName(number) ?? "unknown"))].join("-");
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof VaultError && error.code !== "internal" ? error.message : "internal server error";
 }

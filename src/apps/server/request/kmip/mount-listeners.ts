@@ -5,10 +5,9 @@ import type { MountEntry } from "#core/state/mount-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { UsedPorts } from "#engines/kmip/listeners/shared-ports.ts";
 import { type ListenerSpec, listenerSpecs } from "#engines/kmip/listeners/wanted-listeners.ts";
-import { parseHostPort } from "#lib/address/host-port.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import type { RequestThreadData } from "../../main/thread-data.ts";
 import { type LocalMountDependencies, localMountData } from "../local-mount-data.ts";
+import { mayListen } from "./node-ports.ts";
 
 export interface MountListener {
   readonly entry: MountEntry;
@@ -24,28 +23,6 @@ export async function listenersOf(
     for (const wanted of await listenerSpecs(localMountData(thread, entry).cachedStorage))
       all.push({ entry, wanted });
   return all;
-}
-
-/** Whether `kmip_namespace_ports` lets the mount listen there. It does not limit the root namespace. */
-function mayListen(ports: readonly PortRange[], { namespacePath }: MountEntry, address: string): boolean {
-  const place = parseHostPort(address);
-  if (!namespacePath || typeof place === "string") return true;
-  return ports.some(([first, last]) => first <= place.port && place.port <= last);
-}
-
-export type NodePorts = Pick<RequestThreadData, "listeners" | "addresses" | "kmipNamespacePorts">;
-
-/** Why this node does not let the mount listen there. */
-export function listenProblem(node: NodePorts, entry: MountEntry, address: string): string | undefined {
-  const place = parseHostPort(address);
-  const { listen, listenForwarding } = node.addresses;
-  const own = [...node.listeners.map((one) => one.address), listen, listenForwarding];
-  // A mount that shared one of these ports would receive the server's connections.
-  if (typeof place !== "string" && own.some(({ port }) => port === place.port))
-    return "the server itself uses this port";
-  return mayListen(node.kmipNamespacePorts, entry, address)
-    ? undefined
-    : "kmip_namespace_ports does not include this port";
 }
 
 interface LiveMounts {

@@ -3,7 +3,6 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { type MountEntry, pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
 import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import type { PluginPort } from "#plugins/mount/plugin-port.ts";
-import { requireRolledBack, rollbackRequest } from "#plugins/mount/rollback.ts";
 
 /** Other jobs wait meanwhile. */
 const TIMEOUT_MS = 10_000;
@@ -19,9 +18,10 @@ export function lastCleanup(
   return async (entry) => {
     if (!entry.plugin) return;
     const mount = { namespace: storedAt(entry).namespace, accessor: entry.accessor };
-    const asked = port
-      .handle({ mount, request: rollbackRequest(true), timeoutMs: TIMEOUT_MS })
-      .then(requireRolledBack)
+    const asked = import("#plugins/mount/rollback.ts")
+      .then(({ requireRolledBack, rollbackRequest }) =>
+        port.handle({ mount, request: rollbackRequest(true), timeoutMs: TIMEOUT_MS }).then(requireRolledBack),
+      )
       .catch((error: Error) => {
         const what =
           "a plugin could not clean up before its mount was removed, so unused accounts may remain";

@@ -12,7 +12,6 @@ import { RejectedCallError, type Rejection } from "#sdk/logical/effects/external
 import { EgressError, type EgressFailure } from "#sdk/logical/egress.ts";
 import { Rpc } from "../../links/rpc.ts";
 import type { BackgroundTask } from "../leader-task-runner.ts";
-import { changedPlugins, hostedMounts } from "./hosted-mounts.ts";
 import type { HostedMountsInput } from "./hosted-services.ts";
 
 /** Thrown errors would reach another thread as internal errors. */
@@ -99,8 +98,14 @@ export class PluginLink implements PluginPort, PluginPrograms {
       const { directory, user, files } = options;
       return { directory, files, users: findPluginUsers(user, logger) };
     });
+    const mounts = import("./hosted-mounts.ts");
     const host = import("#plugins/host/plugin-host.ts").then(async ({ PluginHost }) =>
-      PluginHost.make({ ...input.thread, plugins: await folder, logger, ...hostedMounts(input) }),
+      PluginHost.make({
+        ...input.thread,
+        plugins: await folder,
+        logger,
+        ...(await mounts).hostedMounts(input),
+      }),
     );
     host.then(this.#host.resolve, this.#host.reject);
     const methods: HostMethods = {
@@ -116,7 +121,7 @@ export class PluginLink implements PluginPort, PluginPrograms {
         ...input.thread,
         plugins: await folder,
         logger,
-        changedPlugins: changedPlugins(input),
+        changedPlugins: (await mounts).changedPlugins(input),
       };
       return watchFiles(watched, this.#closing.signal);
     });
