@@ -5,6 +5,7 @@ import { type LeaderChange, watchLeader } from "./cluster-watch.ts";
 import type { FaultDriver, FaultRecord } from "./faults/fault-driver.ts";
 import { Findings } from "./history/findings.ts";
 import { type Call, RunHistory, seconds } from "./history/run-history.ts";
+import { isUnsent, tunnelAmong } from "./history/tunnel.ts";
 import { probeIntervalMs, RATE_SHARES, Workload } from "./load/workload.ts";
 import { pause } from "./pause.ts";
 import { RECOVERY_MS, type Requester } from "./requester.ts";
@@ -157,6 +158,7 @@ export class ChaosRun {
 
   async #verify(): Promise<void> {
     try {
+      this.#requireOpenTunnel();
       if (await this.#scratch.exists()) await this.#workload.verifyState();
       else return this.#findings.invalidate(`${this.#scratch.name} was deleted or lost during the run`);
     } catch (error) {
@@ -164,6 +166,17 @@ export class ChaosRun {
       this.#findings.isIncomplete = true;
     }
     this.#workload.verifyHistory();
+  }
+
+  /** The load has already waited for it to reopen. @throws ChaosError */
+  #requireOpenTunnel(): void {
+    const tunnel = tunnelAmong(
+      this.#control.endpoints.map(({ name }) => name),
+      this.#leaders,
+    );
+    if (tunnel === undefined || !isUnsent([...this.#workload.probes.calls.values()].at(-1))) return;
+    this.#note(`${tunnel} refuses connections: if it is a tunnel, reopen it now for the cleanup`);
+    throw new ChaosError(`${tunnel} refuses connections`);
   }
 
   #leaderChanged(address: string): void {

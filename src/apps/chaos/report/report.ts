@@ -4,6 +4,7 @@ import type { FaultRecord } from "../faults/fault-driver.ts";
 import type { CheckResult } from "../history/findings.ts";
 import { gapsOf, type Outage, outagesAmong, probesPerOutage } from "../history/outages.ts";
 import { type Call, seconds } from "../history/run-history.ts";
+import { isUnsent, tunnelAmong } from "../history/tunnel.ts";
 import { probeIntervalMs } from "../load/workload.ts";
 import { type Outcome, summaryOf } from "../requester.ts";
 import type { Observations } from "../run-chaos.ts";
@@ -69,7 +70,10 @@ export function outageResolutionMs(rate: number, addresses: number): number {
 
 export function buildReport(facts: RunFacts, observed: Observations): Report {
   const { calls, faults, leaders, endMs, findings } = observed;
-  const gaps = gapsOf(observed.probes, facts.addresses.length, endMs);
+  const isCutOff = wasCutOff(facts, observed);
+  const gaps = gapsOf(observed.probes, facts.addresses.length, endMs).filter(
+    ({ hasEnded }) => hasEnded || !isCutOff,
+  );
   const changesMs = leaders.slice(1).map(({ atMs }) => atMs);
   const outages = outagesAmong(gaps, changesMs, facts.maxOutageMs).map((outage) => ({
     ...outage,
@@ -97,6 +101,18 @@ export function buildReport(facts: RunFacts, observed: Observations): Report {
   return { ...judge(details, observed), ...details };
 }
 
+function wasCutOff({ addresses }: RunFacts, { leaders, probes }: Observations): boolean {
+  return tunnelAmong(addresses, leaders) !== undefined && isUnsent(probes.at(-1));
+}
+
+function tunnelCaveats({ addresses }: RunFacts, { leaders, probes }: Observations): string[] {
+  const tunnel = tunnelAmong(addresses, leaders);
+  if (tunnel === undefined || !probes.some(isUnsent)) return [];
+  return [
+    `${tunnel} refused connections. If it is a tunnel, such as kubectl port-forward, the cluster may have stayed available: use a Service or load balancer address instead.`,
+  ];
+}
+
 type Details = Omit<Report, "verdict" | "summary">;
 
 function judge(details: Details, observed: Observations): Pick<Report, "verdict" | "summary"> {
@@ -116,7 +132,9 @@ function judge(details: Details, observed: Observations): Pick<Report, "verdict"
     doubts.push("No write was acknowledged.");
   else if (outages.some(({ hasEnded }) => !hasEnded))
     doubts.push("Writes had not resumed when the load stopped.");
-  const notes = [outageSentence(details, longestMs), ...caveatsOf(details)];
+  const notes = tunnelCaveats(details, observed);
+  if (wasCutOff(details, observed)) doubts.push("The only address was lost, so availability is unknown.");
+  else notes.unshift(outageSentence(details, longestMs), ...caveatsOf(details));
   if (requests.unexpected > 0)
     (details.isLocal ? failures : notes).push(`${counted(requests.unexpected, "response")} unexpected.`);
   if (failures.length > 0) return { verdict: "failed", summary: [...failures, ...doubts, ...notes] };

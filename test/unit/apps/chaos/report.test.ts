@@ -63,6 +63,18 @@ test("unreachable nodes are no outage while another one accepts writes", () => {
   assert.equal(reportOf(probes((_, address) => address > 0)).longestGapMs, 0);
 });
 
+test("a tunnel that closes is no outage, unlike a node that stays down", () => {
+  const calls = probes((atMs) => atMs > 1000).map(
+    (call): Call => (call.status === 0 ? { ...call, outcome: "not executed" } : call),
+  );
+  const reportWith = (leader: string): Report =>
+    reportOf(calls, { addresses: ["127.0.0.1:8200"], maxOutageMs: 1000 }, { leaders: [{ atMs: 0, leader }] });
+  const { verdict, outages, summary } = reportWith("vault-0");
+  assert.deepEqual([verdict, outages], ["inconclusive", []]);
+  assert.match(summary.join(" "), /availability is unknown.*port-forward/);
+  assert.equal(reportWith("127.0.0.1:8200").verdict, "failed");
+});
+
 test("a stall of the command itself is no outage", () => {
   assert.equal(
     reportOf(probes(() => false).filter(({ atMs }) => atMs < 1000 || atMs > 3000)).longestGapMs,
