@@ -31,7 +31,10 @@ export const AWS_CREDENTIAL_KEYS = {
     secret: true,
     ...filledByForeign("AWS_SESSION_TOKEN"),
   }),
-  role_arn: used("Role to assume with `web_identity_token_file`.", filledByForeign("AWS_ROLE_ARN")),
+  role_arn: used(
+    "Role to assume with `web_identity_token_file`, or else with the other credentials.",
+    filledByForeign("AWS_ROLE_ARN"),
+  ),
   role_session_name: used("Session name shown in CloudTrail.", {
     defaultValue: '"coffer-seal"',
     ...filledByForeign("AWS_ROLE_SESSION_NAME"),
@@ -66,8 +69,8 @@ type Key = keyof typeof AWS_CREDENTIAL_KEYS;
 
 /** @param sessionName default for role_session_name */
 export function readAwsCredentials(stanza: Stanza<Key>, sessionName: string): AwsCredentialSettings {
-  const keys = readKeys(stanza);
-  const webIdentity = readWebIdentity(stanza, sessionName);
+  const roles = readRole(stanza, sessionName);
+  const keys = readKeys(stanza, roles.webIdentity ? ["role_arn", ...OTHER_SOURCES] : OTHER_SOURCES);
   const { environment } = stanza.context;
   const home = environment.exactly("HOME")?.value;
   const inHome = (name: string) => (home === undefined ? undefined : `${home}/.aws/${name}`);
@@ -77,7 +80,7 @@ export function readAwsCredentials(stanza: Stanza<Key>, sessionName: string): Aw
     metadata?.toLowerCase() === "off" || environment.exactly("AWS_EC2_METADATA_DISABLED")?.value === "true";
   return {
     keys,
-    webIdentity,
+    ...roles,
     sharedFile: {
       credentialsPath: stanza.word("shared_creds_filename") ?? inHome("credentials"),
       configPath: environment.exactly("AWS_CONFIG_FILE")?.value ?? inHome("config"),
@@ -90,22 +93,17 @@ export function readAwsCredentials(stanza: Stanza<Key>, sessionName: string): Aw
   };
 }
 
-const OTHER_SOURCES = [
-  "role_arn",
-  "shared_creds_filename",
-  "shared_creds_profile",
-  "container_credentials_url",
-] as const;
+const OTHER_SOURCES = ["shared_creds_filename", "shared_creds_profile", "container_credentials_url"] as const;
 
 /**
  * Never mixes keys from the configuration and the environment. Other configured sources override the latter.
  */
-function readKeys(stanza: Stanza<Key>): AwsCredentialSettings["keys"] {
+function readKeys(stanza: Stanza<Key>, otherSources: readonly Key[]): AwsCredentialSettings["keys"] {
   const id = readSecretSource(stanza, "access_key", undefined);
   const secret = readSecretSource(stanza, "secret_key", undefined);
   const sessionToken = readSecretSource(stanza, "session_token", undefined);
   const isWritten = (key: Key) => stanza.has(key) && !stanza.isFromOutside(key);
-  if (!isWritten("access_key") && OTHER_SOURCES.some(isWritten)) return undefined;
+  if (!isWritten("access_key") && otherSources.some(isWritten)) return undefined;
   if (id !== undefined && secret !== undefined) {
     const isMixed = stanza.isFromOutside("session_token") && !stanza.isFromOutside("access_key");
     return { id, secret, sessionToken: isMixed ? undefined : sessionToken };
@@ -115,22 +113,26 @@ function readKeys(stanza: Stanza<Key>): AwsCredentialSettings["keys"] {
   return undefined;
 }
 
-function readWebIdentity(stanza: Stanza<Key>, defaultName: string): AwsCredentialSettings["webIdentity"] {
+function readRole(
+  stanza: Stanza<Key>,
+  defaultName: string,
+): Pick<AwsCredentialSettings, "webIdentity" | "role"> {
   const roleArn = stanza.word("role_arn");
   const tokenFile = stanza.word("web_identity_token_file");
   const sessionName = stanza.word("role_session_name") ?? defaultName;
   if (!/^[\w+=,.@-]{2,64}$/.test(sessionName)) {
     stanza.error("role_session_name", "must be 2 to 64 letters, digits or any of _+=,.@-");
   }
-  if (roleArn !== undefined && tokenFile !== undefined) return { roleArn, tokenFile, sessionName };
+  if (roleArn !== undefined && tokenFile !== undefined)
+    return { webIdentity: { roleArn, tokenFile, sessionName } };
   // One of the variables alone is ignored: AWS tools set them for other purposes too.
   if (roleArn !== undefined && !stanza.isFromOutside("role_arn")) {
-    stanza.error("web_identity_token_file", "is required together with role_arn");
+    return { webIdentity: undefined, role: { roleArn, sessionName } };
   }
   if (tokenFile !== undefined && !stanza.isFromOutside("web_identity_token_file")) {
     stanza.error("role_arn", "is required together with web_identity_token_file");
   }
-  return undefined;
+  return { webIdentity: undefined };
 }
 
 function readContainer(stanza: Stanza<Key>): AwsCredentialSettings["container"] {

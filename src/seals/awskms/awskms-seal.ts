@@ -105,7 +105,7 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
   }
 
   #sourceOf({ credentials: settings }: AwsKmsSettings): CredentialSource<AwsCredentials> {
-    return awsCredentialSource(settings, () => this.#regionFor(undefined), this.#context);
+    return awsCredentialSource(settings, (own) => this.#regionFor(own), this.#context);
   }
 
   #regionFor(credentials: AwsCredentials | undefined): string {

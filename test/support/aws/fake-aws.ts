@@ -111,7 +111,7 @@ export class FakeAws implements AsyncDisposable {
         status: 400,
         text: "<ErrorResponse><Error><Code>IDPCommunicationError</Code></Error></ErrorResponse>",
       };
-    if (request.body.startsWith("Action=")) return this.#assumeRole(new URLSearchParams(request.body));
+    if (request.body.startsWith("Action=")) return this.#assumeRole(request);
     const wrong = signatureFault(request, this.accounts, this.#nowMs);
     if (wrong) return rejected(wrong, "The request signature is not accepted");
     const operation = String(request.headers["x-amz-target"]).replace("TrentService.", "");
@@ -160,19 +160,23 @@ export class FakeAws implements AsyncDisposable {
       : invalid();
   }
 
-  #assumeRole(form: URLSearchParams): FakeResponse {
+  #assumeRole(request: FakeRequest): FakeResponse {
+    const form = new URLSearchParams(request.body);
+    const action = form.get("Action");
     const isKnown =
-      form.get("RoleArn") === ROLE_ARN && form.get("WebIdentityToken") === this.webIdentityToken;
-    if (form.get("Action") !== "AssumeRoleWithWebIdentity" || !isKnown) {
+      action === "AssumeRole"
+        ? !signatureFault(request, this.accounts, this.#nowMs)
+        : action === "AssumeRoleWithWebIdentity" && form.get("WebIdentityToken") === this.webIdentityToken;
+    if (form.get("RoleArn") !== ROLE_ARN || !isKnown) {
       const error =
         "<Error><Code>InvalidIdentityToken</Code><Message>The token is not valid</Message></Error>";
       return { status: 400, text: `<ErrorResponse>${error}</ErrorResponse>` };
     }
     const { AccessKeyId, SecretAccessKey, Token, Expiration } = this.#grant();
-    const text = `<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+    const text = `<${action}Response><${action}Result><Credentials>
       <AccessKeyId>${AccessKeyId}</AccessKeyId><SecretAccessKey>${SecretAccessKey}</SecretAccessKey>
       <SessionToken>${Token}</SessionToken><Expiration>${Expiration}</Expiration>
-    </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>`;
+    </Credentials></${action}Result></${action}Response>`;
     return { status: 200, text, headers: { "Content-Type": "text/xml" } };
   }
 

@@ -49,6 +49,13 @@ test("a role in the block comes before keys of the environment; half a role of t
   assert.equal(half.credentials.webIdentity, undefined);
 });
 
+test("a role without a web identity is assumed with the environment's keys", () => {
+  const keys = { AWS_ACCESS_KEY_ID: "AKIA2", AWS_SECRET_ACCESS_KEY: "s" };
+  const { credentials } = read('kms_key_id = "k" role_arn = "arn:aws:iam::1:role/r"', keys);
+  assert.deepEqual(credentials.role, { roleArn: "arn:aws:iam::1:role/r", sessionName: "coffer-seal" });
+  assert.equal(textOf(credentials.keys?.id), "AKIA2");
+});
+
 test("metadata services: at their default address, at another, and disabled", () => {
   const container = { AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: "/v2/credentials/1" };
   const plain = read('kms_key_id = "k"', container).credentials;

@@ -8,9 +8,10 @@ import {
   type SecretLocation,
 } from "#sdk/framework/secret-location.ts";
 import type { EgressExchange } from "#sdk/logical/egress.ts";
-import type { CredentialSource, Granted } from "../cloud-account.ts";
+import { CloudAccount, type CredentialSource, type Granted } from "../cloud-account.ts";
 import { fetchLocal, jsonObjectOf, openMetadata } from "../metadata-service.ts";
 import { type CloudContext, callService, type ServiceCall, type ServiceRejection } from "../service-call.ts";
+import { queryAws, stsApi } from "./aws-query.ts";
 import { type AwsCredentials, awsRejection, endpointOf } from "./aws-request.ts";
 import type {
   AwsCredentialSettings,
@@ -42,14 +43,27 @@ type Found = Granted<AwsCredentials> | undefined;
 /** @param region of the token service. `obtain` throws CredentialError, ServiceRejection and EgressError */
 export function awsCredentialSource(
   settings: AwsCredentialSettings,
-  region: () => string,
+  region: (credentials?: AwsCredentials) => string,
   context: CloudContext,
 ): CredentialSource<AwsCredentials> {
-  return {
+  const source: CredentialSource<AwsCredentials> = {
     obtain: () => findCredentials(settings, region, context),
     files: credentialFiles(settings),
     isAboutCredentials: isAboutAwsCredentials,
   };
+  const { role, stsEndpoint = "" } = settings;
+  if (!role) return source;
+  const account = new CloudAccount(source, context);
+  const parameters = { RoleArn: role.roleArn, RoleSessionName: role.sessionName };
+  const assume = async (own: AwsCredentials): Promise<Granted<AwsCredentials>> => {
+    const query = { action: "AssumeRole", parameters, isRepeatable: true };
+    const { value, endsAtMs } = stsCredentials(
+      await queryAws(account, stsApi(region(own), stsEndpoint), query),
+    );
+    // The instance's region stays the default.
+    return { value: { ...value, ...(own.region && { region: own.region }) }, endsAtMs };
+  };
+  return { ...source, obtain: () => account.use(assume) };
 }
 
 async function findCredentials(

@@ -10,6 +10,8 @@ export interface AwsCredentialSettings {
   readonly metadataAddress: string | undefined;
   /** URL of the token service; `undefined`: that of the region. */
   readonly stsEndpoint: string | undefined;
+  /** A role to assume with the credentials of that source. */
+  readonly role?: Omit<WebIdentity, "tokenFile">;
 }
 
 export interface AwsKeyLocations {

@@ -128,6 +128,15 @@ test("a pod's role: its token is exchanged for keys, again when the token or the
   await seal.close();
 });
 
+test("a role is assumed with the node's own keys, which never replace it", async () => {
+  const withRole = (roleArn: string) =>
+    openSeal(aws, { keys: keys(), role: { roleArn, sessionName: "coffer" } });
+  const before = aws.grants;
+  assert.equal(await reasonOf(withRole(ROLE_ARN)), "healthy");
+  assert.equal(aws.grants, before + 1);
+  assert.match(await reasonOf(withRole(`${ROLE_ARN}-other`)), /STS at .* 400/);
+});
+
 test("a shared file: its profile counts, and a changed file is read again", async () => {
   const credentialsPath = join(folder, "credentials");
   const sharedFile = { credentialsPath, configPath: undefined, profile: "seal", isRequired: true };
