@@ -18,6 +18,7 @@ export interface LoadConfigInputs {
   readonly environment: EnvironmentVariables;
   readonly flags?: Readonly<Record<string, string | undefined>>;
   readonly reloading?: boolean;
+  readonly isDev?: boolean;
   readonly files: FileAccess;
   readonly networkAddresses: readonly NetworkAddress[];
   readonly nowMs: number;

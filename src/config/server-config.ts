@@ -45,6 +45,7 @@ export interface ConfigInputs {
   readonly networkAddresses: readonly NetworkAddress[];
   /** Whether a running server reads its files again (SIGHUP). */
   readonly reloading?: boolean;
+  readonly isDev?: boolean;
 }
 
 export interface ConfigDecision {
@@ -76,7 +77,10 @@ export function decideConfig(inputs: ConfigInputs): ConfigDecision {
   // After a syntax error, many keys would be reported as missing.
   const isReadable = problems.of("error").length === 0;
   const config = isReadable
-    ? readServer(new Stanza(TOP_LEVEL, { object: withStorageAddresses(tree), path: "", field: "" }, context))
+    ? readServer(
+        new Stanza(TOP_LEVEL, { object: withStorageAddresses(tree), path: "", field: "" }, context),
+        inputs.isDev ?? false,
+      )
     : undefined;
   const errors = problems.of("error");
   return {
@@ -89,7 +93,7 @@ export function decideConfig(inputs: ConfigInputs): ConfigDecision {
   };
 }
 
-function readServer(root: Stanza<TopLevelKey>) {
+function readServer(root: Stanza<TopLevelKey>, isDev: boolean) {
   const openWithoutToken = readOpenWithoutToken(root);
   const declared = readStorage(root);
   // File storage opens no cluster port, and its Vault configurations often repeat the API address there.
@@ -117,7 +121,7 @@ function readServer(root: Stanza<TopLevelKey>) {
     /** `undefined`: no plugin may run. */
     plugins: readPlugins(root),
     kmsLibraries: readKmsLibraries(root),
-    selfInit: readSelfInit(root, { storage: declared, sealType: seals?.seal.type }),
+    selfInit: readSelfInit(root, { storage: declared, sealType: seals?.seal.type, isDev }),
   };
   const isAlone = rest.addresses.clusteringDisabled && declared?.sharedStore !== undefined;
   const storage = declared && isAlone ? { ...declared, cluster: undefined } : declared;

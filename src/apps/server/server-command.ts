@@ -101,7 +101,9 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   const systemd = new ServiceManager({ environment: process.env, logger: logger.named("systemd") });
   const departure = podDeparture(server, { config, dataDirectory: directory.path, logger });
   const stopServer = (whileMember?: () => Promise<void>) => server.stop(DRAIN_MS, whileMember);
+  const stopping = new AbortController();
   const stop = async (): Promise<void> => {
+    stopping.abort();
     const stopped = departure ? departure.around(stopServer) : stopServer();
     await Promise.all([systemd.stopping(), stopped, ...registrations.map((one) => one?.close())]);
   };
@@ -110,13 +112,12 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   watchSignals({ logger, stop, abandon, ended: ended.resolve });
   startReloading(reloadOf({ flags, dev, loaded, config, server, log, systemd }));
   process.stdout.write(banner(config, settings));
-  const stopping = new AbortController();
   if (server.cluster.membership.isRemoved) logger.error(REMOVED);
   else void reportStart(startReport(server, { config, dev, logger }), stopping.signal);
   void systemd.ready();
   directory.tidy();
   void departure?.deleteFormerData(stopping.signal);
-  await Promise.race([dev?.begin(server, config), ended.promise]);
+  await Promise.race([dev?.begin(server, config, stopping.signal), ended.promise]);
   const code = await ended.promise;
   stopping.abort();
   removePidFile();
@@ -176,7 +177,7 @@ function podState({ status, cluster }: RunningServer): PodState {
 function load(flags: ServerFlags, dev: DevMode | undefined, reloading: boolean): LoadedConfig {
   return loadConfigHere({
     paths: flags.config,
-    ...(dev && { sources: [dev.source] }),
+    ...(dev && { sources: [dev.source], isDev: true }),
     environment: process.env,
     flags: flags.settings,
     reloading,

@@ -25,6 +25,8 @@ export interface RecoveryOptions {
 
 export interface SelfInitOptions {
   readonly requests: readonly DeclaredRequest[];
+  /** Development mode initializes the cluster, and only the requests remain. */
+  readonly isDev?: true;
   /** `undefined`: no recovery keys. */
   readonly recovery: RecoveryOptions | undefined;
 }
@@ -76,7 +78,11 @@ const MAX_SHARES = 255;
  */
 export function readSelfInit(
   root: Root,
-  node: { readonly storage: StorageOptions | undefined; readonly sealType: string | undefined },
+  node: {
+    readonly storage: StorageOptions | undefined;
+    readonly sealType: string | undefined;
+    readonly isDev: boolean;
+  },
 ): SelfInitOptions | undefined {
   const blocks = root.blocks("initialize", 1);
   const recovery = readRecovery(root);
@@ -84,7 +90,9 @@ export function readSelfInit(
     if (recovery) root.error("initialize_recovery", "requires an initialize block");
     return undefined;
   }
-  if (node.sealType === "shamir") root.error("initialize", "requires auto-unseal: add a seal block");
+  if (node.isDev && recovery) root.warn("initialize_recovery", "is ignored with -dev");
+  if (node.sealType === "shamir" && !node.isDev)
+    root.error("initialize", "requires auto-unseal: add a seal block");
   if (node.storage?.cluster?.retryJoin.some(({ leader }) => !("apiAddr" in leader))) {
     root.error(
       "initialize",
@@ -106,7 +114,7 @@ export function readSelfInit(
       });
     }),
   );
-  return { requests, recovery };
+  return { requests, recovery, ...(node.isDev && { isDev: true }) };
 }
 
 function uniquelyNamed<Key extends string>(

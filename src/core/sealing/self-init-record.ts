@@ -16,6 +16,8 @@ export interface FinishedRequest {
 export interface SelfInitProgress {
   readonly rootToken: string;
   readonly finished: readonly FinishedRequest[];
+  /** In development mode, users log in with it. */
+  readonly keepsRootToken?: true;
   /** All requests have run. The root token may already be revoked. */
   readonly isRevoking?: true;
 }

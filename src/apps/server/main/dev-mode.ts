@@ -2,9 +2,11 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { type DevSettings, devSettings } from "#config/dev.ts";
 import type { ConfigSource } from "#config/files/config-sources.ts";
 import type { ServerConfig } from "#config/server-config.ts";
+import { isSelfInitPending } from "#core/sealing/self-init-record.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { singleQuotedWord } from "#lib/base/shell-word.ts";
 import type { ConfigProblem } from "#lib/config-reader/config-problem.ts";
@@ -13,6 +15,8 @@ import type { ServerFlags } from "../server-flags.ts";
 import type { RunningServer } from "./running-server.ts";
 
 type DevTls = Readonly<Awaited<ReturnType<typeof makeTls>>>;
+
+const SELF_INIT_POLL_MS = 50;
 
 export class DevMode {
   readonly #settings: DevSettings;
@@ -40,9 +44,16 @@ export class DevMode {
   }
 
   /** Also prints the next steps. */
-  async begin(server: RunningServer, config: ServerConfig): Promise<void> {
+  async begin(server: RunningServer, config: ServerConfig, stopping: AbortSignal): Promise<void> {
     const rootTokenId = this.#settings.rootToken && utf8Text(this.#settings.rootToken.reveal());
-    const { rootToken, unsealKey } = await server.initializeForDev({ rootTokenId, kv: this.#flags.devKv });
+    const { rootToken, unsealKey } = await server.initializeForDev({
+      rootTokenId,
+      kv: this.#flags.devKv,
+      selfInit: config.selfInit && { keepsRootToken: true },
+    });
+    // Scripts take the start message as the sign that the server is ready.
+    while (!stopping.aborted && isSelfInitPending(server.cluster.store)) await delay(SELF_INIT_POLL_MS);
+    if (stopping.aborted) return;
     if (this.#flags.devStoresToken) storeToken(rootToken);
     process.stdout.write(this.#startMessage({ address: config.addresses.apiAddr, rootToken, unsealKey }));
   }

@@ -16,7 +16,7 @@ import type { SelfInitializer } from "../self-init/self-initializer.ts";
 import { systemClock } from "../system-clock.ts";
 import type { SharedMemory } from "../threads/shared-memory.ts";
 import { tokenModules } from "../token-modules.ts";
-import { type FirstRecords, seedDevKv } from "./cluster/first-records.ts";
+import { type FirstRecords, type FirstRecordsAdditions, seedDevKv } from "./cluster/first-records.ts";
 import type { NodeCluster } from "./cluster/node-cluster.ts";
 import type { NodeJoining } from "./cluster/node-joining.ts";
 import type { NodeSeal } from "./node-seal.ts";
@@ -24,7 +24,7 @@ import { type AuditSettings, reportAuditProblems } from "./node-settings.ts";
 import type { NodeThreads } from "./node-threads.ts";
 import { lowerPriority } from "./process.ts";
 
-export interface DevInitOptions {
+export interface DevInitOptions extends Pick<FirstRecordsAdditions, "selfInit"> {
   rootTokenId: string | undefined;
   kv: "1" | "2" | undefined;
 }

@@ -186,7 +186,7 @@ function createSelfInit(
   { identity, store, threads }: OpenedState,
   { firstRecords, targets }: { firstRecords: FirstRecords; targets: readonly JoinTarget[] },
 ): SelfInitializer | undefined {
-  if (!config.selfInit || config.storage.cluster?.joinsAsNonVoter) return undefined;
+  if (!config.selfInit || config.selfInit.isDev || config.storage.cluster?.joinsAsNonVoter) return undefined;
   return new SelfInitializer({
     declared: config.selfInit,
     peers: targets,
@@ -195,8 +195,7 @@ function createSelfInit(
     site: settings.site,
     store,
     inputs: { environment: process.env, files: nodeFiles },
-    initialize: async (request) =>
-      threads.commitInit(await firstRecords.prepare(request, { isSelfInit: true })),
+    initialize: async (request) => threads.commitInit(await firstRecords.prepare(request, { selfInit: {} })),
     logger: logger.named("self-init"),
   });
 }

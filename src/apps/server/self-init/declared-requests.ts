@@ -92,14 +92,14 @@ export class DeclaredRequests {
     const { transactor, logger } = this.#options;
     const progress = await this.#read((transaction) => transaction.read(selfInitRecord, SELF_INIT_KEY));
     if (!progress) return;
-    const { rootToken } = progress;
+    const { rootToken, keepsRootToken } = progress;
     if (!progress.isRevoking) {
       await this.#runRequests(progress, signal);
-      await this.#store({ rootToken, finished: [], isRevoking: true });
+      await this.#store({ ...progress, finished: [], isRevoking: true });
     }
-    await this.#revoke(rootToken);
+    if (!keepsRootToken) await this.#revoke(rootToken);
     await transactor.run((transaction) => transaction.delete(SELF_INIT_KEY));
-    logger.info("self-initialization finished, and the root token is revoked");
+    logger.info(`self-initialization finished${keepsRootToken ? "" : ", and the root token is revoked"}`);
   }
 
   async #runRequests(stored: SelfInitProgress, signal: AbortSignal): Promise<void> {

@@ -9,7 +9,7 @@ import type { InitRequest } from "#core/sealing/init-request.ts";
 import { type Initialization, initialize, type Seed } from "#core/sealing/initialize.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
 import { alreadyInitialized } from "#core/sealing/seal-paths.ts";
-import { SELF_INIT_KEY, selfInitRecord } from "#core/sealing/self-init-record.ts";
+import { SELF_INIT_KEY, type SelfInitProgress, selfInitRecord } from "#core/sealing/self-init-record.ts";
 import { seedTokens } from "#core/tokens/token-issuer.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
@@ -53,7 +53,7 @@ export interface FirstRecordsAdditions {
   readonly rootTokenId?: string | undefined;
   readonly seeds?: readonly Seed[];
   /** Stores the root token for the declared requests. */
-  readonly isSelfInit?: true;
+  readonly selfInit?: Pick<SelfInitProgress, "keepsRootToken"> | undefined;
 }
 
 export class FirstRecords {
@@ -81,8 +81,12 @@ export class FirstRecords {
       ],
       seedRootToken: (transaction) => {
         const rootToken = seedTokens(transaction, additions.rootTokenId);
-        if (additions.isSelfInit)
-          transaction.write(selfInitRecord, SELF_INIT_KEY, { rootToken, finished: [] });
+        if (additions.selfInit)
+          transaction.write(selfInitRecord, SELF_INIT_KEY, {
+            ...additions.selfInit,
+            rootToken,
+            finished: [],
+          });
         return rootToken;
       },
     });
