@@ -16,8 +16,8 @@ export function importPaths(service: () => Promise<ImportService>): AnyPath<unkn
       access: "sudo",
       summary: "Convert the data of another Vault and return a plan. Does not change the cluster.",
       operations: {
-        update: systemReads(async ({ request }) => ({
-          data: await (await service()).prepare(request),
+        update: systemReads(async ({ request, token }) => ({
+          data: await (await service()).prepare(request, token),
         })),
       },
     }),

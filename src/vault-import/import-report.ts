@@ -1,6 +1,7 @@
 // What an import contains and what it leaves out: names and numbers, never a value.
 import type { NamespaceRecord } from "#core/state/namespace-record.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { CallerLogin } from "./caller-login.ts";
 
 interface LeftBehind {
   readonly what: string;
@@ -24,11 +25,13 @@ interface Found {
 }
 
 export class ImportReport {
+  readonly login: CallerLogin;
   readonly #found: Found;
   /** Added to each name. */
   readonly #place: string;
 
-  constructor(found?: Found, place = "") {
+  constructor(login = new CallerLogin(), found?: Found, place = "") {
+    this.login = login;
     this.#found = found ?? {
       came: new Map(),
       removed: new Map(),
@@ -45,7 +48,7 @@ export class ImportReport {
 
   /** A view of the same report for one namespace. */
   in({ path }: Pick<NamespaceRecord, "path">): ImportReport {
-    return new ImportReport(this.#found, ` in the namespace ${path}`);
+    return new ImportReport(this.login, this.#found, ` in the namespace ${path}`);
   }
 
   /** @param kind in the plural, such as `secrets` */
@@ -120,7 +123,8 @@ export class ImportReport {
   }
 
   describe(): JsonObject {
-    const { came, removed, overwritten, left, obstacles, warnings, unlisted } = this.#found;
+    const { came, removed, overwritten, left, obstacles, unlisted } = this.#found;
+    const warnings = [...this.#found.warnings, ...(this.isBlocked ? this.login.cautions : [])];
     return {
       imported: sorted(came),
       ...(removed.size > 0 && { removed: sorted(removed) }),

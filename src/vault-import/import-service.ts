@@ -26,6 +26,7 @@ import {
 } from "#storage/snapshot/state-content.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
 import { DamagedEntryError, type StoredVault } from "#vault-import/reader/stored-vault.ts";
+import { CallerLogin, type CallerToken } from "./caller-login.ts";
 import { lostLimits } from "./content/server-limits.ts";
 import { ImportProgress, progressAt } from "./import-progress.ts";
 import { ImportReport } from "./import-report.ts";
@@ -108,7 +109,7 @@ export class ImportService {
   }
 
   /** Converts the data in the body. @returns the plan, and the ID for `finish` @throws VaultError */
-  async prepare(request: Caller): Promise<JsonObject> {
+  async prepare(request: Caller, token?: CallerToken): Promise<JsonObject> {
     requireUpgraded(this.#options.outdatedMembers());
     await this.#plans.removeForgotten();
     const received = await readImportRequest(request.rawBody ?? nothing());
@@ -121,7 +122,8 @@ export class ImportService {
     try {
       using progress = this.#progressOf(id, request, origin);
       progress.begin("receiving", 0);
-      const report = await this.#convert(received, { id, before, progress });
+      const report = new ImportReport(new CallerLogin(token));
+      await this.#convert(received, { id, before, progress }, report);
       if (report.isBlocked) await this.#plans.discard(id);
       else await this.#complete({ id, before, progress });
       return { ...report.describe(), ...(!report.isBlocked && { id }) };
@@ -133,10 +135,13 @@ export class ImportService {
     }
   }
 
-  async #convert(received: ImportRequest, { id, before, progress }: Conversion): Promise<ImportReport> {
+  async #convert(
+    received: ImportRequest,
+    { id, before, progress }: Conversion,
+    report: ImportReport,
+  ): Promise<void> {
     const { thread, assemble, openSeal } = this.#options;
     const { since } = received.keys;
-    const report = new ImportReport();
     const place = { directory: this.#plans.path(id, "source"), before, openSeal, progress };
     await using source = await receiveVault(received, place);
     await using staged = await this.#open(id);
@@ -157,7 +162,6 @@ export class ImportService {
     await core.run(recountAllLeases);
     await core.end();
     if (!report.isBlocked) await recordBase({ live, staged, base }, core.dependencies);
-    return report;
   }
 
   async #complete({ id, before, progress }: Conversion): Promise<void> {

@@ -39,7 +39,7 @@ import { checkOidcNames } from "./content/name-clashes.ts";
 import { type OldServer, oldServerOf } from "./content/old-server.ts";
 import { checkOwnAccess } from "./content/own-access.ts";
 import type { ImportedNamespace } from "./content/path-check.ts";
-import { checkPolicyNames, ownPolicies } from "./content/policy-names.ts";
+import { checkPolicyNames, extendedDenylists, ownPolicies } from "./content/policy-names.ts";
 import { checkPolicyPaths } from "./content/policy-paths.ts";
 import { checkPolicyTemplates } from "./content/policy-templates.ts";
 import { checkPolicyVerdicts } from "./content/policy-verdicts.ts";
@@ -153,7 +153,7 @@ async function importCallers(
   const leases = { ...common, above, mountAt: (path: string) => mountAt(copied, path) };
   await importLeases(leases);
   for (const { old, entry } of copied) await repeatRevocations(leases, { entry, oldPath: old.entry.path });
-  await importTokenRoles(part);
+  await importTokenRoles(part, await extendedDenylists(part));
   await importLockouts(part, copied);
   await checkPolicyNames(common, copied);
   await checkPolicyVerdicts(part);

@@ -43,7 +43,11 @@ export async function entriesOf(name: string): Promise<VaultEntry[]> {
 }
 
 /** Plans an import of these entries of the newest archive. */
-export async function planEntries({ root }: UnsealedServer, kept: readonly VaultEntry[], keys = {}) {
+export async function planEntries(
+  { root }: Pick<UnsealedServer, "root">,
+  kept: readonly VaultEntry[],
+  keys = {},
+) {
   const { keys_base64: shares } = writtenTo(NEWEST).init;
   const body = concatBytes(withLength({ shares, format: "entries", ...keys }), ...kept.map(encodeEntry));
   const plan = (await root.send({ method: "POST", path: "/v1/sys/import", body })).expect(200).json;
@@ -51,7 +55,11 @@ export async function planEntries({ root }: UnsealedServer, kept: readonly Vault
 }
 
 /** Imports these entries of the newest archive. */
-export async function bringEntries(server: UnsealedServer, kept: readonly VaultEntry[], keys = {}) {
+export async function bringEntries(
+  server: Pick<UnsealedServer, "root">,
+  kept: readonly VaultEntry[],
+  keys = {},
+) {
   const { id, ...shown } = await planEntries(server, kept, keys);
   assert.deepEqual(shown.obstacles, []);
   (await server.root.put(`/v1/sys/import/${id}`, {})).expect(204);

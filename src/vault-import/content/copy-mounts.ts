@@ -11,7 +11,7 @@ import type { FormerMounts } from "./former-mounts.ts";
 import { failureOf } from "./import-part.ts";
 import { forgetLeasesOf } from "./imported-leases.ts";
 import { adoptAccessor, pathConflict, type VaultMount, writeImportedMount } from "./imported-mounts.ts";
-import { reportLostWrites, reportReplacement } from "./replaced-mounts.ts";
+import { removeEmptyMount, reportLostWrites, reportReplacement } from "./replaced-mounts.ts";
 
 export interface CopiedMount {
   readonly old: VaultMount;
@@ -88,8 +88,18 @@ async function importMount(
   if (present && !presentData && (await isBlockedByUpgrade(options, present, old))) return undefined;
   if (present && !presentData && former.hasTable(old.entry)) return { old, entry: present };
   if (present && presentData) await reportReplacement(options, present);
+  if (!present && mayReplaceEmpty(options, path, choice)) await removeEmptyMount(options, old.entry);
   const entry = await copyMount(options, old.entry, present, choice);
   return entry && { old, entry, presentData };
+}
+
+/** This cluster's policies for the path will apply to the imported data, which `-allow-merge` confirms. */
+function mayReplaceEmpty(
+  { vault }: Options,
+  path: string,
+  { allowsMerge, only, renamed }: ImportChoice,
+): boolean {
+  return allowsMerge && !vault.before && only.length === 0 && !renamed.has(path);
 }
 
 /** The mount serves no requests until its leases are revoked, which waits for the release. */
@@ -185,7 +195,7 @@ async function copyMount(
       `the old server's mount ${core.namespacePath}${path} stays at ${entry.path} in this cluster`,
     );
   const wasThere = former.isIncremental && former.get(old) !== undefined;
-  const problem = await problemOf(core, entry, { present, wasThere });
+  const problem = await problemOf(options, entry, { present, wasThere });
   if (kind === "auth" && wasThere && !present)
     report.warning(
       `${core.namespacePath}${path} is not imported, but the tokens that the old server has issued through it since the last import are: to exclude them, disable it there too`,
@@ -224,7 +234,7 @@ async function isBlockedByUpgrade(
 
 /** Writes the mount. @returns why it cannot be imported, if so */
 async function problemOf(
-  core: StagedCore,
+  { core, report }: Options,
   entry: MountEntry,
   { present, wasThere }: { readonly present: MountEntry | undefined; readonly wasThere: boolean },
 ): Promise<string | undefined> {
@@ -232,7 +242,7 @@ async function problemOf(
     return `Coffer does not support ${entry.type}${INSTEAD[entry.type] ?? ""}`;
   if (present && present.path !== entry.path) return `it already exists at ${present.path}`;
   const { result } = await core.run(async (transaction) => {
-    const conflict = await pathConflict(transaction, entry);
+    const conflict = await pathConflict(transaction, entry, report.login);
     if (conflict !== undefined) return conflict;
     if (wasThere && !present)
       return "it was removed in this cluster, or was not part of the last import: run a full import";

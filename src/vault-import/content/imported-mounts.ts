@@ -14,6 +14,7 @@ import type { Transaction } from "#core/state/transaction.ts";
 import { tokenType } from "#sdk/framework/token-settings.ts";
 import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import type { StoredJson, StoredVault } from "#vault-import/reader/stored-vault.ts";
+import type { CallerLogin } from "../caller-login.ts";
 import type { ImportPart } from "./import-part.ts";
 import { mountedPluginOf } from "./imported-plugins.ts";
 import { MOUNT_FIELDS, TUNING_FIELDS } from "./known-system-data.ts";
@@ -122,7 +123,11 @@ function configOf(config: StoredJson): MountConfig {
 }
 
 /** Why a mount's path is taken; `undefined`: it is free, or an earlier import added this mount. */
-export async function pathConflict(transaction: Transaction, entry: MountEntry): Promise<string | undefined> {
+export async function pathConflict(
+  transaction: Transaction,
+  entry: MountEntry,
+  login: CallerLogin,
+): Promise<string | undefined> {
   const { path, uuid, namespacePath = "" } = entry;
   const { namespace } = storedAt(entry);
   const advice = namespacePath === "" ? "give it a new path with -rename" : "move one of them";
@@ -136,7 +141,9 @@ export async function pathConflict(transaction: Transaction, entry: MountEntry):
     below?.slice(mountKey(namespace, "").length);
   if (taken === undefined) return undefined;
   const present = transaction.read(mountRecord, mountKey(namespace, taken));
-  return present?.uuid === uuid ? undefined : `another mount is at ${taken}: ${advice}`;
+  if (present?.uuid === uuid) return undefined;
+  const removal = `${advice}, or disable this cluster's mount if it is unused`;
+  return `another mount is at ${taken}: ${login.adviceOnMount(namespacePath + taken, removal)}`;
 }
 
 export function writeImportedMount(transaction: Transaction, entry: MountEntry): void {

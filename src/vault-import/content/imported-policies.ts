@@ -60,6 +60,8 @@ export function expirationConflict(
   return `the policy ${name} has a different expiration on the old server (${there}): set the same expiration on both servers, or rename the policy in this cluster`;
 }
 
+const DELETE_POLICY = "unassign the policy here, revoke its tokens and delete it. Then import again";
+
 /** Replacing a policy that this cluster created would change the access of its holders. */
 async function checkSameNames(part: ImportPart, version: ServerVersion): Promise<void> {
   const { core, vault, report } = part;
@@ -76,7 +78,7 @@ async function checkSameNames(part: ImportPart, version: ServerVersion): Promise
       checkMatching(part, present, matchesExactly(vault.json(key), version));
     } else if (name !== "default")
       report.obstacle(
-        `the policy ${core.namespacePath}${name} differs between this cluster and the old server, and replacing it would change existing access. Make the rules identical, or unassign the policy here, revoke its tokens and delete it. Then import again`,
+        `the policy ${core.namespacePath}${name} differs between this cluster and the old server, and replacing it would change existing access. Make the rules identical, or ${report.login.adviceOnPolicy(core.namespacePath + name, DELETE_POLICY)}`,
       );
     else if (present.version > 1) report.overwritten("the policy default");
   }

@@ -109,12 +109,17 @@ export const POLICIES: Omit<SettingKind, "parametersOf"> = {
   },
 };
 
-export function importTokenRoles(part: ImportPart): Promise<void> {
+/** @param denylists replace the `disallowed_policies` of these roles */
+export function importTokenRoles(part: ImportPart, denylists?: ReadonlyMap<string, string[]>): Promise<void> {
   return importKind(part, {
     folder: "sys/token/roles/",
     path: "auth/token/roles/",
     one: "the token role",
     parametersOf: tokenRole,
+    async presentParameters(_, name) {
+      const denylist = denylists?.get(name);
+      return denylist ? { disallowed_policies: denylist } : {};
+    },
     isMerged: true,
     stopsAtClash: true,
   });

@@ -16,7 +16,7 @@ import { grantsBelow, grantsByName, isForAnyMount, systemFoldersOf } from "./pol
 
 export type OwnKind = "mount" | "namespace" | "policy" | "token role";
 /** What the operator can do about an object. */
-export type Remedy = (kind: OwnKind) => string;
+export type Remedy = (kind: OwnKind, name: string) => string;
 
 interface OwnObject {
   readonly kind: OwnKind;
@@ -139,5 +139,5 @@ function isNamed(
 }
 
 function faultFor({ kind, namespacePath, name }: OwnObject, remedy: Remedy): string {
-  return `would grant access to this cluster's own ${kind} ${namespacePath}${name}: ${remedy(kind)}`;
+  return `would grant access to this cluster's own ${kind} ${namespacePath}${name}: ${remedy(kind, namespacePath + name)}`;
 }

@@ -9,7 +9,7 @@ import { resolvePolicyName } from "#sdk/logical/policy-names.ts";
 import { listOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
-import { failureOf, type ImportPart } from "./import-part.ts";
+import { failureOf, type ImportPart, readData } from "./import-part.ts";
 import { type IdentityImportOptions, storedGroups, storedIdentities } from "./imported-identity.ts";
 import { POLICIES } from "./imported-settings.ts";
 import { isExplicitRestriction, mayOverride } from "./policy-reach.ts";
@@ -39,7 +39,7 @@ export async function checkPolicyNames(options: Options, copied: readonly Copied
     : new Set();
   for (const name of named.difference(known))
     report.obstacle(
-      `tokens, roles, users, entities or groups of the old server name the policy ${core.namespacePath}${name}, which only this cluster has, and would get its access: rename it in this cluster, then import again`,
+      `tokens, roles, users, entities or groups of the old server name the policy ${core.namespacePath}${name}, which only this cluster has, and would get its access: ${report.login.adviceOnPolicy(core.namespacePath + name, "rename it in this cluster, then import again")}`,
     );
   await checkTokenRoles(options, own.difference(named));
   await checkDeletedPolicies(options, copied);
@@ -51,11 +51,44 @@ async function checkTokenRoles({ core, vault, report }: Options, own: ReadonlySe
     if (isGone) continue;
     const [now, before] = [roleOf(vault, role), roleOf(vault.before, role)];
     for (const name of own)
-      if (givesPolicy(now, name) && !givesPolicy(before, name))
+      if (
+        givesPolicy(now, name) &&
+        !givesPolicy(before, name) &&
+        !report.login.hasPolicy(core.namespacePath + name)
+      )
         report.obstacle(
           `the token role ${role} could issue the policy ${core.namespacePath}${name}, which only this cluster has: add the policy to the role's disallowed_policies on the old server, or delete it in this cluster, then import again`,
         );
   }
+}
+
+/**
+ * New `disallowed_policies` by token role. The caller cannot delete a policy of their own login, so roles
+ * that could issue it disallow it instead, also in later imports. Call before the roles are imported.
+ */
+export async function extendedDenylists(part: ImportPart): Promise<Map<string, string[]>> {
+  const { core, vault, report } = part;
+  const own = await ownPolicies(part);
+  const lists = new Map<string, string[]>();
+  for await (const { name: role } of vault.changes(TOKEN_ROLES)) {
+    const [now, before] = [roleOf(vault, role), roleOf(vault.before, role)];
+    const issued = own.filter((name) => givesPolicy(now, name));
+    if (issued.length === 0) continue;
+    const present = (await readData(core, `auth/token/roles/${role}`)) as
+      | { disallowed_policies?: string[] }
+      | undefined;
+    const added = issued.filter((name) =>
+      givesPolicy(before, name)
+        ? (present?.disallowed_policies?.includes(name) ?? true)
+        : report.login.hasPolicy(core.namespacePath + name),
+    );
+    if (added.length === 0) continue;
+    lists.set(role, [...now.disallowedPolicies, ...added]);
+    report.warning(
+      `the token role ${core.namespacePath}${role} also disallows this cluster's own policies: ${added.join(", ")}`,
+    );
+  }
+  return lists;
 }
 
 function roleOf(vault: StoredVault | undefined, name: string): TokenRole {

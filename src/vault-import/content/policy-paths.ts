@@ -23,7 +23,13 @@ const REMEDIES: Readonly<Record<OwnKind, string>> = {
   policy: "rename it in this cluster, then import again",
   "token role": "rename it in this cluster, then import again",
 };
-const remedy: Remedy = (kind) => REMEDIES[kind];
+
+function remedyFor({ report: { login } }: ImportPart): Remedy {
+  return (kind, name) => {
+    if (kind === "policy") return login.adviceOnPolicy(name, REMEDIES.policy);
+    return kind === "mount" ? login.adviceOnMount(name, REMEDIES.mount) : REMEDIES[kind];
+  };
+}
 
 export async function checkPolicyPaths(root: ImportPart, all: readonly ImportedNamespace[]): Promise<void> {
   const checks = await checksFor(root, all);
@@ -48,6 +54,7 @@ export async function checkPolicyPaths(root: ImportPart, all: readonly ImportedN
 
 async function checksFor(root: ImportPart, all: readonly ImportedNamespace[]): Promise<PathCheck[]> {
   const checks: PathCheck[] = [];
+  const remedy = remedyFor(root);
   for (const { part, namespace, copied } of all) {
     const former = await FormerMounts.of(part.vault, namespace);
     checks.push(...copied.flatMap((one) => mountChecks(one, !former.hasTable(one.old.entry))));

@@ -2,6 +2,7 @@
 import { searchedNamesOf } from "#core/mounts/secret-names-path.ts";
 import { mountAccessorKey } from "#core/mounts/write-mount.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
+import { isKvType } from "#sdk/logical/kv-type.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { ImportPart } from "./import-part.ts";
 
@@ -43,4 +44,23 @@ export async function reportLostWrites(
     if (page.length < PAGE) return;
     after = page.at(-1);
   }
+}
+
+/** Frees the path of an old KV mount if an empty one is there, such as the Helm chart's `secret/`. */
+export async function removeEmptyMount(
+  { core, report }: Pick<ImportPart, "core" | "report">,
+  old: MountEntry,
+): Promise<void> {
+  const present = core.parts.mounts.at(core.namespace, old.path);
+  if (!present || present.isClosing || present.isMoving || !isKvType(present.type) || !isKvType(old.type))
+    return;
+  const prefix = storageKey("logical", core.namespace, `${present.uuid}/`);
+  if ((await core.thread.store.keys({ prefix, limit: 1 })).length > 0) return;
+  core.dependOn(prefix);
+  await core.run((transaction) =>
+    core.parts.removal.beginWithoutLeases(transaction, core.namespace, present),
+  );
+  report.warning(
+    `the old server's ${core.namespacePath}${old.path} replaces this cluster's empty mount and its settings`,
+  );
 }

@@ -46,6 +46,8 @@ const SECRET_ID = /^logical\/[^/]+\/[^/]+\/secret-id\/[\da-f]{32}\//;
 const REVOCABLE = /^(?:settings\/[^/]+\/[^/]+\/issuer|logical\/[^/]+\/[^/]+\/acme\/account)\//;
 /** These set a CRL's time. The plan's earlier time would drop later revocations from it. */
 const CRL_TIME = /^(?:logical|settings)\/[^/]+\/[^/]+\/(?:crl-(?:latest\/|tidied\/|rotated$)|catalogue$)/;
+/** A dependency on a mount's prefix means that the mount must stay empty. */
+const EMPTY_MOUNT = /^logical\/[^/]+\/[^/]+\/$/;
 /** Indexes, and generation keys that each new child token or lease rewrites. */
 const DERIVED = /^(?:token-(?:accessor|parent|login)|lease-index)\//;
 
@@ -106,6 +108,7 @@ async function scan(thread: Thread, plan: Plan): Promise<Set<string>> {
     for (const [key] of page) {
       if (TIMED.test(key)) continue;
       currentCheck(thread, plan, key);
+      if (EMPTY_MOUNT.test(key)) await requireEmpty(thread.store, key);
       const area = SECRET_ID.test(key) ? "secret-id" : key.slice(0, key.indexOf("/"));
       const count = (counts.get(area) ?? 0) + 1;
       counts.set(area, count);
@@ -114,6 +117,10 @@ async function scan(thread: Thread, plan: Plan): Promise<Set<string>> {
   for await (const key of sharedKeys(thread.store, plan.staged, ""))
     if (!TIMED.test(key)) currentCheck(thread, plan, key);
   return keys;
+}
+
+async function requireEmpty(store: KvReader, prefix: string): Promise<void> {
+  if ((await store.keys({ prefix, limit: 1 })).length > 0) rejectChanged(prefix);
 }
 
 /** The record's present version. @throws VaultError if the plan does not hold for it */
