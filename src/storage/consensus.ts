@@ -21,6 +21,10 @@ export interface Proposal {
   events?: Uint8Array | undefined;
   /** The encrypted request note (entry-payload.ts). */
   request?: Uint8Array | undefined;
+  /** For the standby that forwarded the request (shared/receipts.ts). */
+  receipt?: Uint8Array | undefined;
+  /** The only term in which it may be appended. Absent: any. */
+  term?: number | undefined;
   /** The same for all attempts of a request: after a conflict, or at a new leader. */
   id: ProposalId;
   /** Allowed beyond `max_entry_size`, for existing records that a small request has to rewrite. */

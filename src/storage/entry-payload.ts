@@ -16,6 +16,8 @@ const OP_DELETE = 2;
 const MAX_WRITES = 65_535;
 const PART_EVENTS = 1;
 const PART_REQUEST = 2;
+const PART_RECEIPT = 3;
+export const PART_HEADER_BYTES = 5;
 
 export interface EntryPayload {
   logTimeMs: number;
@@ -25,6 +27,8 @@ export interface EntryPayload {
   events?: Uint8Array | undefined;
   /** Encrypted path and caller of the request. Present while a DR failover could lose the entry. */
   request?: Uint8Array | undefined;
+  /** For the standby that forwarded the request (shared/receipts.ts). */
+  receipt?: Uint8Array | undefined;
 }
 
 /** An entry, record or file in a format that this version does not know: the node must stop. */
@@ -51,7 +55,7 @@ export function encodePayload(
 
 export function writePayload(
   out: ByteWriter,
-  { id, writes, events, request }: Omit<EntryPayload, "logTimeMs">,
+  { id, writes, events, request, receipt }: Omit<EntryPayload, "logTimeMs">,
 ): void {
   if (writes.length > MAX_WRITES) throw new RangeError(`a proposal holds at most ${MAX_WRITES} writes`);
   out.u8(VERSION).u8(KIND_WRITES).u64(0).u64(id.origin).u64(id.sequence).u64(id.sentAtMs).u16(writes.length);
@@ -62,6 +66,7 @@ export function writePayload(
   }
   if (events) out.u8(PART_EVENTS).u32(events.length).raw(events);
   if (request) out.u8(PART_REQUEST).u32(request.length).raw(request);
+  if (receipt) out.u8(PART_RECEIPT).u32(receipt.length).raw(receipt);
 }
 
 /** Writes the leader's time into an encoded payload, in place. */
@@ -80,18 +85,18 @@ export function decodePayload(payload: Uint8Array): EntryPayload {
   const id = { origin: input.u64(), sequence: input.u64(), sentAtMs: input.u64() };
   const writes: Write[] = [];
   for (let left = input.u16(); left > 0; left--) writes.push(decodeWrite(input));
-  return input.remaining === 0 ? { logTimeMs, id, writes } : { logTimeMs, id, writes, ...readParts(input) };
+  return withParts({ logTimeMs, id, writes }, input);
 }
 
-function readParts(input: ByteReader): Pick<EntryPayload, "events" | "request"> {
-  const parts: Pick<EntryPayload, "events" | "request"> = {};
+function withParts(payload: EntryPayload, input: ByteReader): EntryPayload {
   while (input.remaining > 0) {
     const part = input.u8();
     const bytes = input.raw(input.u32());
-    if (part === PART_EVENTS) parts.events = bytes;
-    if (part === PART_REQUEST) parts.request = bytes;
+    if (part === PART_EVENTS) payload.events = bytes;
+    if (part === PART_REQUEST) payload.request = bytes;
+    if (part === PART_RECEIPT) payload.receipt = bytes;
   }
-  return parts;
+  return payload;
 }
 
 function decodeWrite(input: ByteReader): Write {

@@ -3,12 +3,14 @@
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import type { Check, Proposal } from "./consensus.ts";
-import { writePayload } from "./entry-payload.ts";
+import { PART_HEADER_BYTES, writePayload } from "./entry-payload.ts";
 
 export interface ReceivedProposal {
   /** Identifies the call on the requesting thread. */
   call: number;
   epoch: number;
+  /** The only term in which it may be appended; 0: any. */
+  term: number;
   checks: Check[];
   /** An encoded entry payload without log time; shares memory with the received buffer. */
   payload: Uint8Array;
@@ -23,18 +25,19 @@ export class ProposalBatch {
     return this.#end === 0;
   }
 
-  /** @returns the size of the entry, for the caller's limit */
+  /** @returns the size for the caller's limit, which must not depend on whether the request was forwarded */
   add(call: number, proposal: Proposal, maxPayloadBytes: number): number {
     const out = this.#out;
     out.cutTo(this.#end);
-    out.u32(call).u32(proposal.epoch).u32(proposal.checks.length);
+    out.u32(call).u32(proposal.epoch).u64(proposal.term ?? 0).u32(proposal.checks.length);
     for (const check of proposal.checks) out.text16(check.key).u64(check.version);
     const lengthAt = out.length;
     writePayload(out.u32(0), proposal);
     const payloadBytes = out.length - lengthAt - 4;
     out.setU32(lengthAt, payloadBytes);
-    if (payloadBytes <= maxPayloadBytes) this.#end = out.length;
-    return payloadBytes;
+    const counted = payloadBytes - (proposal.receipt ? PART_HEADER_BYTES + proposal.receipt.length : 0);
+    if (counted <= maxPayloadBytes) this.#end = out.length;
+    return counted;
   }
 
   /** The buffer to transfer; the batch is empty afterwards. */
@@ -52,9 +55,10 @@ export function readProposals(bytes: Uint8Array): ReceivedProposal[] {
   while (input.remaining > 0) {
     const call = input.u32();
     const epoch = input.u32();
+    const term = input.u64();
     const checks: Check[] = [];
     for (let left = input.u32(); left > 0; left--) checks.push({ key: input.text16(), version: input.u64() });
-    proposals.push({ call, epoch, checks, payload: input.raw(input.u32()) });
+    proposals.push({ call, epoch, term, checks, payload: input.raw(input.u32()) });
   }
   return proposals;
 }

@@ -158,7 +158,12 @@ export class ProposalService {
     this.#uncertain.tick(nowMs);
   }
 
-  #take({ call, epoch, checks, payload: data }: ReceivedProposal, listener: OutcomeListener): void {
+  #take({ call, epoch, term, checks, payload: data }: ReceivedProposal, listener: OutcomeListener): void {
+    // An open leader's state is of its own term, and `close` drops what waits when that term ends.
+    if (term !== 0 && term !== this.#options.machine().applied.term) {
+      listener.other(call, NOT_LEADER);
+      return;
+    }
     const payload = decodePayload(data);
     const name = proposalName(payload.id);
     this.#consider(

@@ -17,6 +17,7 @@ export interface ReplicatedNodeOptions<L extends OrderedLog> {
   readonly status: NodeStatus;
   readonly changes: ChangeRingWriter;
   readonly events: EventRingWriter;
+  readonly receipts: EventRingWriter;
   readonly limits: NodeLimits;
   readonly meter?: NodeMeter;
   readonly start: NodeStart;

@@ -5,10 +5,10 @@ import type { Entry } from "#raft/core/entry.ts";
 import { diskSpaceOf } from "../disk/disk-space.ts";
 import { isAnnounced } from "../key-areas.ts";
 import type { AppendOutcome, LogRole, LogUser, OrderedLog } from "../ordered-log.ts";
-import type { EntryEvents } from "../shared/event-ring.ts";
+import { publishToRings, resetRings } from "./state/ring-publisher.ts";
 import { setLogTime } from "../shared/log-time.ts";
 import type { NodeStatus } from "../shared/node-status.ts";
-import type { StateMachine } from "../state/state-machine.ts";
+import type { CommittedEntry, StateMachine } from "../state/state-machine.ts";
 import { LogClock } from "./log-clock.ts";
 import { MembershipService } from "./membership-service.ts";
 import type { OutcomeListener } from "./pending-proposals.ts";
@@ -110,7 +110,7 @@ export class ReplicatedNode<L extends OrderedLog> {
     });
     this.checkpoints = this.#makeCheckpoints();
     this.#publisher.applied(start.machine);
-    options.events.reset(start.machine.position);
+    resetRings(options, start.machine.position);
     this.#publisher.membership(start.membership);
     this.#publisher.role(this.log.role);
   }
@@ -266,7 +266,7 @@ export class ReplicatedNode<L extends OrderedLog> {
       isAwaited: () => this.log.role.role === "leader" || this.pendingReads.awaitsState,
       payloadOf: (index, term) => this.proposals.payloadOf(index, term),
       onWriting: () => this.#publisher.applying(),
-      onVisible: (entries, changed, events) => this.#visible(entries, changed, events),
+      onVisible: (entries, changed, decoded) => this.#visible(entries, changed, decoded),
       onReplacing: () => this.#publisher.replaced(),
       onReplaced: (machine) => this.#replaced(machine),
       onSound: () => {
@@ -281,7 +281,7 @@ export class ReplicatedNode<L extends OrderedLog> {
   }
 
   /** Called once readers see these entries. Updates the shared status first, then notifies callers. */
-  #visible(entries: readonly Entry[], changed: readonly string[], events: readonly EntryEvents[]): void {
+  #visible(entries: readonly Entry[], changed: readonly string[], decoded: readonly CommittedEntry[]): void {
     const { changes } = this.#options;
     for (const key of changed) if (isAnnounced(key)) changes.append(key);
     if (entries.some(({ kind }) => kind === "conf-change") || changed.some(isMembers))
@@ -289,7 +289,7 @@ export class ReplicatedNode<L extends OrderedLog> {
     changes.publish();
     const { machine } = this.#applier;
     this.#publisher.applied(machine);
-    this.#options.events.publish(events, machine.position);
+    publishToRings(this.#options, decoded, machine);
     this.#options.meter?.applied(entries.length);
     this.clock.applied(machine.applied.logTimeMs);
     this.proposals.applied(entries);
@@ -316,7 +316,7 @@ export class ReplicatedNode<L extends OrderedLog> {
     this.#publisher.replaced();
     this.#publisher.applied(machine);
     this.#options.changes.replaced();
-    this.#options.events.reset(machine.position);
+    resetRings(this.#options, machine.position);
     this.clock.applied(machine.applied.logTimeMs);
     this.checkpoints.replaced(machine.position);
     this.proposals.replaced(machine.position);

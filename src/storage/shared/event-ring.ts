@@ -1,5 +1,6 @@
 // The newest events of this node: a ring in shared memory that the applying thread fills with whole entries
 // and all request threads read. No thread waits for another: a reader that falls behind too far is told so.
+// A second ring holds receipts (receipts.ts).
 import { assert } from "#lib/base/assert.ts";
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { setUint32At, setUint64At, uint32At } from "#lib/base/bytes.ts";

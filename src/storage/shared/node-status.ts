@@ -12,6 +12,8 @@ const ROLES: readonly Role[] = ["follower", "candidate", "leader"];
 /** Eight-byte cells, in order. */
 const CELLS = [
   "appliedIndex",
+  /** Term of the last entry that the ring of receipts covers; 0: none. */
+  "appliedTerm",
   /** 1: a batch is being written, so readers may already see entries after `appliedIndex`. */
   "applying",
   /** 1: a replay is writing old values again, so the state does not match its hash. */

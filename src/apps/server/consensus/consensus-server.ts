@@ -62,7 +62,6 @@ export class ConsensusServer {
   #statePort: LevelStatePort | undefined;
   readonly #room: RoomForRestore;
   readonly #changes: ChangeRingWriter;
-  readonly #events: EventRingWriter;
   #lineages: LineageChanges | undefined;
   #repair: StateRepair | undefined;
   #isHalted: boolean;
@@ -79,7 +78,6 @@ export class ConsensusServer {
     this.#threads = new ClusterRpc(clusterPorts, { status: this.#status, meters: telemetry.meters });
     this.#room = new RoomForRestore({ ...data, status: this.#status, logger });
     this.#changes = new ChangeRingWriter(memory.changes);
-    this.#events = new EventRingWriter(memory.events);
     this.#isHalted = data.record.halt !== undefined;
   }
 
@@ -260,7 +258,8 @@ export class ConsensusServer {
       state: this.#makeStatePort(state),
       status: this.#status,
       changes: this.#changes,
-      events: this.#events,
+      events: new EventRingWriter(data.memory.events),
+      receipts: new EventRingWriter(data.memory.receipts),
       meter: telemetry.meters,
       start,
       ...nodeReports({

@@ -1,6 +1,7 @@
 // The memory that all threads of a node share. The main thread allocates it and passes it to each worker.
 
 import { availableParallelism } from "node:os";
+import { RECEIPT_RING_BYTES } from "#storage/shared/receipts.ts";
 import { DescriptorSink } from "#core/audit/devices/descriptor-sink.ts";
 import { FileRotation } from "#core/audit/devices/file-rotation.ts";
 import { KEY_MEMORY_BYTES } from "#core/barrier/key-memory.ts";
@@ -31,6 +32,8 @@ export function createSharedMemory() {
     state: LevelStore.memory(),
     /** The newest events for subscribers. */
     events: new SharedArrayBuffer(EVENT_RING_BYTES),
+    /** The outcomes of the latest requests that this node forwarded. */
+    receipts: new SharedArrayBuffer(RECEIPT_RING_BYTES),
     /** Log levels by logger, and the levels that monitors listen to. */
     logLevels: new SharedArrayBuffer(LOG_LEVELS_BYTES),
     /** The number of the log file in use, which rotation increases. */

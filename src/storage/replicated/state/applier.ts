@@ -5,7 +5,6 @@ import { decodeConfChange } from "#raft/core/confchange/conf-change-codec.ts";
 import { type Entry, entryBytes } from "#raft/core/entry.ts";
 import { decodePayload, type EntryPayload } from "../../entry-payload.ts";
 import type { StagedState } from "../../ordered-log.ts";
-import { type EntryEvents, UNANNOUNCED } from "../../shared/event-ring.ts";
 import { switchOf } from "../../snapshot/restore-progress.ts";
 import { SetHash } from "../../state/set-hash.ts";
 import type { CommittedEntry, StateMachine } from "../../state/state-machine.ts";
@@ -74,7 +73,7 @@ export interface ApplierOptions {
   readonly onVisible: (
     entries: readonly Entry[],
     changed: readonly string[],
-    events: readonly EntryEvents[],
+    decoded: readonly CommittedEntry[],
   ) => void;
   /** Another state is about to replace the whole one. Threads begin to read it one after the other. */
   readonly onReplacing: () => void;
@@ -200,14 +199,15 @@ export class Applier {
   }
 
   #write(entries: readonly ReadEntry[], done: () => void): void {
-    const { writes, changed } = this.#machine.stage(entries.map(({ committed }) => committed));
+    const decoded = entries.map(({ committed }) => committed);
+    const { writes, changed } = this.#machine.stage(decoded);
     this.#options.onWriting();
     this.#options.port.write(writes, () => {
       this.#machine.written();
       this.#options.onVisible(
         entries.map(({ entry }) => entry),
         changed,
-        eventsOf(entries, this.#machine.restoredAt),
+        decoded,
       );
       done();
     });
@@ -292,17 +292,6 @@ export class Applier {
       },
     }).run();
   }
-}
-
-function eventsOf(entries: readonly ReadEntry[], restoredAt: number): EntryEvents[] {
-  const events: EntryEvents[] = [];
-  for (const { committed } of entries) {
-    const { index, payload } = committed;
-    // A replay does not repeat a restore, but must still invalidate the cursors from before it.
-    const bytes = index === restoredAt ? UNANNOUNCED : payload?.events;
-    if (payload && bytes) events.push({ index, logTimeMs: payload.logTimeMs, bytes });
-  }
-  return events;
 }
 
 /** The data of a membership change for the state machine: a payload like any other entry's, or nothing. */

@@ -10,6 +10,7 @@ export class ClientHistory {
   readonly #operations = new Map<string, Operation[]>();
   readonly #cluster: ClusterHistory;
   readonly #notExecuted: string[] = [];
+  readonly #forwarded: (readonly string[])[] = [];
   /** Writes whose client still waits: they may have happened. */
   readonly #open = new Set<readonly Omit<Operation, "endedAt">[]>();
   #order = 0;
@@ -84,7 +85,16 @@ export class ClientHistory {
     this.#notExecuted.push(name);
   }
 
+  /** @param attempts the proposals of one write; more may be added */
+  forwarded(attempts: readonly string[]): void {
+    this.#forwarded.push(attempts);
+  }
+
   check(): void {
+    for (const attempts of this.#forwarded) {
+      const executed = attempts.filter((name) => this.#cluster.reference.executed.has(name));
+      if (executed.length > 1) throw new Violation("a forwarded write runs once", executed.join(" and "));
+    }
     for (const writes of [...this.#open]) this.end(writes, Number.POSITIVE_INFINITY);
     for (const name of this.#notExecuted) {
       const index = this.#cluster.reference.executed.get(name);

@@ -2,6 +2,7 @@
 // node it thinks leads, reads to any. It is patient only so long, and sends again what may not have been executed, under the same id.
 
 import type { Operation } from "#apps/chaos/history/operation.ts";
+import { ForwardedWrite } from "./forwarded-write.ts";
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
@@ -110,13 +111,26 @@ export class Client {
       value,
       begunAt,
     }));
-    this.#attempt(
-      this.#attempts(
-        distinct.map((key) => this.#writeOf(key, value)),
-        [],
-        operations,
-      ),
+    const attempts = this.#attempts(
+      distinct.map((key) => this.#writeOf(key, value)),
+      [],
+      operations,
     );
+    if (this.#random.chance(0.25)) this.#forward(attempts);
+    else this.#attempt(attempts);
+  }
+
+  /** Does not wait for the outcome, so that lost requests do not reduce the load. */
+  #forward({ proposal, operations }: Attempts): void {
+    const { history, number: origin } = this.#options;
+    const standby = this.#anyMachine()?.process;
+    const done = (result: string): void => {
+      if (result !== "unknown") history.end(operations, result === "committed" ? history.next() : undefined);
+    };
+    const nextId = () => ({ origin, sequence: ++this.#sequence, sentAtMs: 0 });
+    if (standby) new ForwardedWrite({ ...this.#options, standby, random: this.#random, proposal, nextId, done }).send();
+    else done("not-executed");
+    this.#think();
   }
 
   /** Read, then write only if nobody else has meanwhile. */

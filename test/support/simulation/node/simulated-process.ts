@@ -27,6 +27,8 @@ const RING_BYTES = 8 + 64 * 1024;
 export class SimulatedProcess {
   readonly machine: SimulatedMachine;
   readonly threads: ProcessThreads;
+  /** Small enough to overflow. */
+  readonly receiptMemory = new SharedArrayBuffer(512);
   readonly requestService = new RequestService(this);
   #log: CheckedLogPort | undefined;
   readonly status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
@@ -103,6 +105,7 @@ export class SimulatedProcess {
       status: this.status,
       changes: new ChangeRingWriter(new SharedArrayBuffer(RING_BYTES)),
       events: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
+receipts: new EventRingWriter(this.receiptMemory),
       limits: { ...limits, core: { ...limits.core, leadsFrom } },
       start,
       onRole: ({ role, term, leader, reason }) =>

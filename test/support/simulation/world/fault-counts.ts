@@ -53,6 +53,8 @@ export const FAULTS = [
   "sealed",
   "unsealed",
   "request sent again",
+  "forwarded write resent",
+  "response read from a receipt",
 ] as const;
 
 export type FaultKind = (typeof FAULTS)[number];
