@@ -985,6 +985,9 @@ export namespace coffer {
                 /** ReadIndex context. */
                 context: number;
 
+                /** ReadIndex askedInTerm. */
+                askedInTerm: number;
+
                 /**
                  * Creates a new ReadIndex instance using the specified properties.
                  * @param [properties] Properties to set
@@ -1019,6 +1022,9 @@ export namespace coffer {
 
                     /** ReadIndex context */
                     context?: number;
+
+                    /** ReadIndex askedInTerm */
+                    askedInTerm?: number;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

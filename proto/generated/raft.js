@@ -1353,6 +1353,8 @@ export const coffer = $root.coffer = (() => {
 
                 ReadIndex.prototype.context = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
+                ReadIndex.prototype.askedInTerm = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
                 ReadIndex.create = function(properties) {
                     return new ReadIndex(properties);
                 };
@@ -1366,6 +1368,8 @@ export const coffer = $root.coffer = (() => {
                         throw $Error("max depth exceeded");
                     if (message.context != null && $Object.hasOwnProperty.call(message, "context") && (typeof message.context === "object" ? message.context.low || message.context.high : message.context !== 0))
                         writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.context);
+                    if (message.askedInTerm != null && $Object.hasOwnProperty.call(message, "askedInTerm") && (typeof message.askedInTerm === "object" ? message.askedInTerm.low || message.askedInTerm.high : message.askedInTerm !== 0))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.askedInTerm);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -1406,6 +1410,15 @@ export const coffer = $root.coffer = (() => {
                                     message.context = value;
                                 else
                                     delete message.context;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.askedInTerm = value;
+                                else
+                                    delete message.askedInTerm;
                                 continue;
                             }
                         }

@@ -98,6 +98,8 @@ interface ReadIndexRequest extends Envelope {
   readonly kind: "read-index";
   /** Chosen by the asking node, which never uses it for another request. */
   readonly context: number;
+  /** The asking node's term after the read began. It confirms that term's leader. */
+  readonly askedInTerm?: number;
 }
 
 interface ReadIndexResponse extends TermedEnvelope {

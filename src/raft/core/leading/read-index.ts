@@ -1,5 +1,7 @@
 // Reads without writing to the log (thesis §6.4): the leader notes its commit index and proves, by a round of
 // heartbeats or by a lease, that it was still leader when the read came.
+
+import { jointCommitted } from "../quorum.ts";
 import { send } from "../state/outbox.ts";
 import type { RaftState } from "../state/raft-state.ts";
 import type { ReadRequest } from "../state/read-queue.ts";
@@ -33,11 +35,17 @@ export function handleReadRound(state: RaftState, from: number, round: number): 
 
 function serveRead(state: RaftState, request: ReadRequest): void {
   const index = state.log.committed;
-  if (state.tracker.isSoleVoter(state.id) || mayUseLease(state)) {
+  if (state.tracker.isSoleVoter(state.id) || mayUseLease(state) || isConfirmedByAsker(state, request)) {
     respondToRead(state, request, index);
   } else {
     state.reads.wait({ request, index, round: broadcastHeartbeat(state) });
   }
+}
+
+/** Both were in this term after the read began. If they are a quorum, no later leader existed by then. */
+function isConfirmedByAsker(state: RaftState, { from, askedInTerm }: ReadRequest): boolean {
+  if (askedInTerm !== state.term) return false;
+  return jointCommitted(state.tracker.membership, (id) => Number(id === state.id || id === from)) > 0;
 }
 
 function mayUseLease(state: RaftState): boolean {

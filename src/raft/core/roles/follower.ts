@@ -22,6 +22,8 @@ export function stepFollower(state: RaftState, message: Message): void {
       forwardRead(state, message);
       return;
     case "read-index-response":
+      // No heartbeat may bring this commit index. Up to an entry of this term, the log is the leader's.
+      if (state.log.term(message.index) === message.term) state.log.commitTo(message.index);
       state.readStates.push({ context: message.context, index: message.index });
       return;
     default:
@@ -53,7 +55,14 @@ export function forwardTransfer(state: RaftState, transferee: number): boolean {
 /** Forwards a request to the leader. False when none is known. */
 export function forwardRead(state: RaftState, read: { from: number; context: number }): boolean {
   if (state.leader === 0) return false;
-  send(state, { kind: "read-index", from: read.from, to: state.leader, context: read.context });
+  const { from, context } = read;
+  send(state, {
+    kind: "read-index",
+    from,
+    to: state.leader,
+    context,
+    ...(from === state.id && { askedInTerm: state.term }),
+  });
   return true;
 }
 

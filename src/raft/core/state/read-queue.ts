@@ -8,6 +8,7 @@ export interface ReadRequest {
   /** The node that asked, perhaps this one. */
   readonly from: number;
   readonly context: number;
+  readonly askedInTerm?: number;
 }
 
 export interface WaitingRead {

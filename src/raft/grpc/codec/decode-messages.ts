@@ -68,8 +68,10 @@ function rareMessageOf(message: ProtoMessage): Message {
       return { kind: "transfer-leader", from, to, term, transferee: message.transferLeader?.transferee ?? 0 };
     case "propose":
       return { kind: "propose", from, to, entries: (message.propose?.entries ?? []).map(proposedOf) };
-    case "readIndex":
-      return { kind: "read-index", from, to, context: message.readIndex?.context ?? 0 };
+    case "readIndex": {
+      const { context = 0, askedInTerm } = message.readIndex ?? {};
+      return { kind: "read-index", from, to, context, ...(askedInTerm && { askedInTerm }) };
+    }
     case "readIndexResponse": {
       const { context = 0, index = 0 } = message.readIndexResponse ?? {};
       return { kind: "read-index-response", from, to, term, context, index };

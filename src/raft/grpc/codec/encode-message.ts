@@ -62,7 +62,7 @@ function rareBodyOf(message: Rare): ProtoMessage {
     case "propose":
       return { propose: { entries: message.entries.map(proposedOf) } };
     case "read-index":
-      return { readIndex: { context: message.context } };
+      return { readIndex: { context: message.context, askedInTerm: message.askedInTerm ?? 0 } };
     case "read-index-response":
       return { readIndexResponse: { context: message.context, index: message.index } };
   }

@@ -20,7 +20,18 @@ export const STATE_BUGS: readonly PlantedBug[] = [
   {
     name: "resend after a state transfer",
     story: "a standby resends a write although a snapshot has hidden its receipt",
-    patches: [{ file: "src/storage/replicated/state/ring-publisher.ts", find: "  receipts.reset(index);\n", replace: "" }],
+    patches: [
+      {
+        file: "src/storage/replicated/state/ring-publisher.ts",
+        find: "  receipts.reset(index);\n",
+        replace: "",
+      },
+    ],
+  },
+  {
+    name: "read confirmed by any asker",
+    story: "a leader takes a learner, or one follower of five, for a quorum",
+    patches: [{ file: READ_INDEX, find: "id === from)) > 0", replace: "id === from)) >= 0" }],
   },
   {
     name: "read without an own-term commit",

@@ -58,6 +58,23 @@ describe("reads through a quorum", () => {
     assert.deepEqual(leader.reads, []);
   });
 
+  for (const [asker, members, termsBehind, needsRound] of [
+    ["one of three voters", { voters: [1, 2, 3] }, 0, false],
+    ["a voter in an earlier term", { voters: [1, 2, 3] }, 1, true],
+    ["one of four voters", { voters: [1, 2, 3, 4] }, 0, true],
+    ["a learner", { voters: [1, 2, 4], learners: [3] }, 0, true],
+  ] as const) {
+    test(`of ${asker} need ${needsRound ? "a" : "no"} round of heartbeats`, () => {
+      const cluster = new RaftCluster(members);
+      const leader = cluster.elect(1);
+      cluster.settle();
+      const askedInTerm = leader.raft.status().term - termsBehind;
+      leader.raft.step({ kind: "read-index", from: 3, to: 1, context: 7, askedInTerm });
+      const kinds = new Set(leader.settle().map(({ kind }) => kind));
+      assert.deepEqual([...kinds], [needsRound ? "heartbeat" : "read-index-response"]);
+    });
+  }
+
   test("an answer to an earlier round proves nothing about a later read", () => {
     const leader = anEstablishedLeader();
     leader.tick(1);
