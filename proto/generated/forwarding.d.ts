@@ -126,6 +126,9 @@ export namespace coffer {
                 /** Opening proof. */
                 proof: Uint8Array;
 
+                /** Opening writesReceipts. */
+                writesReceipts: boolean;
+
                 /**
                  * Creates a new Opening instance using the specified properties.
                  * @param [properties] Properties to set
@@ -166,6 +169,9 @@ export namespace coffer {
 
                     /** Opening proof */
                     proof?: Uint8Array;
+
+                    /** Opening writesReceipts */
+                    writesReceipts?: boolean;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -337,6 +343,9 @@ export namespace coffer {
                 /** Request siteStep. */
                 siteStep: string;
 
+                /** Request ticket. */
+                ticket: coffer.forwarding.v1.Ticket;
+
                 /**
                  * Creates a new Request instance using the specified properties.
                  * @param [properties] Properties to set
@@ -423,6 +432,9 @@ export namespace coffer {
                     /** Request siteStep */
                     siteStep?: string;
 
+                    /** Request ticket */
+                    ticket?: coffer.forwarding.v1.Ticket.$Properties;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
@@ -447,8 +459,86 @@ export namespace coffer {
                   admits?: string;
                   target?: string;
                   siteStep?: string;
+                  ticket?: coffer.forwarding.v1.Ticket.$Shape;
                   $unknowns?: Uint8Array[];
                 };
+            }
+
+            /**
+             * Properties of a Ticket.
+             * @deprecated Use coffer.forwarding.v1.Ticket.$Properties instead.
+             */
+            interface ITicket extends coffer.forwarding.v1.Ticket.$Properties {
+            }
+
+            /** Represents a Ticket. */
+            class Ticket {
+
+                /**
+                 * Constructs a new Ticket.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: coffer.forwarding.v1.Ticket.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Ticket id. */
+                id: Uint8Array;
+
+                /** Ticket term. */
+                term: number;
+
+                /** Ticket key. */
+                key: Uint8Array;
+
+                /**
+                 * Creates a new Ticket instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Ticket instance
+                 */
+                static create(properties: coffer.forwarding.v1.Ticket.$Shape): coffer.forwarding.v1.Ticket & coffer.forwarding.v1.Ticket.$Shape;
+                static create(properties?: coffer.forwarding.v1.Ticket.$Properties): coffer.forwarding.v1.Ticket;
+
+                /**
+                 * Encodes the specified Ticket message. Does not implicitly {@link coffer.forwarding.v1.Ticket.verify|verify} messages.
+                 * @param message Ticket message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: coffer.forwarding.v1.Ticket.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Ticket message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {coffer.forwarding.v1.Ticket & coffer.forwarding.v1.Ticket.$Shape} Ticket
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): coffer.forwarding.v1.Ticket & coffer.forwarding.v1.Ticket.$Shape;
+            }
+
+            namespace Ticket {
+
+                /** Properties of a Ticket. */
+                interface $Properties {
+
+                    /** Ticket id */
+                    id?: Uint8Array;
+
+                    /** Ticket term */
+                    term?: number;
+
+                    /** Ticket key */
+                    key?: Uint8Array;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Ticket. */
+                type $Shape = coffer.forwarding.v1.Ticket.$Properties;
             }
 
             /**

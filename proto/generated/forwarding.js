@@ -172,6 +172,8 @@ export const coffer = $root.coffer = (() => {
 
                 Opening.prototype.proof = $util.newBuffer([]);
 
+                Opening.prototype.writesReceipts = false;
+
                 Opening.create = function(properties) {
                     return new Opening(properties);
                 };
@@ -189,6 +191,8 @@ export const coffer = $root.coffer = (() => {
                         writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.nonce);
                     if (message.proof != null && $Object.hasOwnProperty.call(message, "proof") && message.proof.length)
                         writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.proof);
+                    if (message.writesReceipts != null && $Object.hasOwnProperty.call(message, "writesReceipts") && message.writesReceipts !== false)
+                        writer.uint32(/* id 4, wireType 0 =*/32).bool(message.writesReceipts);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -247,6 +251,15 @@ export const coffer = $root.coffer = (() => {
                                     message.proof = value;
                                 else
                                     delete message.proof;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.writesReceipts = value;
+                                else
+                                    delete message.writesReceipts;
                                 continue;
                             }
                         }
@@ -455,6 +468,8 @@ export const coffer = $root.coffer = (() => {
 
                 Request.prototype.siteStep = "";
 
+                Request.prototype.ticket = null;
+
                 Request.create = function(properties) {
                     return new Request(properties);
                 };
@@ -505,6 +520,8 @@ export const coffer = $root.coffer = (() => {
                         writer.uint32(/* id 17, wireType 2 =*/138).string(message.target);
                     if (message.siteStep != null && $Object.hasOwnProperty.call(message, "siteStep") && message.siteStep !== "")
                         writer.uint32(/* id 18, wireType 2 =*/146).string(message.siteStep);
+                    if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket"))
+                        $root.coffer.forwarding.v1.Ticket.encode(message.ticket, writer.uint32(/* id 19, wireType 2 =*/154).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -697,6 +714,12 @@ export const coffer = $root.coffer = (() => {
                                     delete message.siteStep;
                                 continue;
                             }
+                        case 19: {
+                                if (wireType !== 2)
+                                    break;
+                                message.ticket = $root.coffer.forwarding.v1.Ticket.decode(reader, reader.size(), $undefined, _depth + 1, message.ticket);
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -715,6 +738,118 @@ export const coffer = $root.coffer = (() => {
                 };
 
                 return Request;
+            })();
+
+            v1.Ticket = (function() {
+
+                const Ticket = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                Ticket.prototype.id = $util.newBuffer([]);
+
+                Ticket.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                Ticket.prototype.key = $util.newBuffer([]);
+
+                Ticket.create = function(properties) {
+                    return new Ticket(properties);
+                };
+
+                Ticket.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id.length)
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.id);
+                    if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.term);
+                    if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                        writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.key);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                Ticket.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.coffer.forwarding.v1.Ticket();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.id = value;
+                                else
+                                    delete message.id;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.term = value;
+                                else
+                                    delete message.term;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.key = value;
+                                else
+                                    delete message.key;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Ticket;
             })();
 
             v1.Parameter = (function() {

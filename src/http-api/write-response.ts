@@ -2,6 +2,7 @@
 import { Redirection, RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { CoreResponse, MintedToken, WrapInfo } from "#core/model/core-response.ts";
 import { JsonText } from "#lib/base/json/json-text.ts";
+import { pooledJson } from "#lib/base/json/pooled-json.ts";
 import { quoted } from "#lib/base/json/quoted.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
@@ -115,7 +116,7 @@ function isNothing({ response, auth, wrap, operation }: CoreResponse): boolean {
 }
 
 function bare(data: JsonObject): Uint8Array {
-  return jsonBody(new JsonText().value(data).literal("\n"));
+  return pooledJson(new JsonText().value(data).literal("\n"));
 }
 
 /** The error's message without its cause, which is for the log only. @param target of the request line */
@@ -136,23 +137,6 @@ export function writeError(error: unknown, target = "/"): HttpResponse {
   return { status: statusOf(rejection.code), contentType: JSON_TYPE, body, headers };
 }
 
-/** The bytes come from Node's pool: an allocation for each response would double the cost. */
-function jsonBody(text: JsonText): Uint8Array {
-  const pieces = text.pieces();
-  let length = 0;
-  for (const piece of pieces) length += typeof piece === "string" ? Buffer.byteLength(piece) : piece.length;
-  const whole = Buffer.allocUnsafe(length);
-  let at = 0;
-  for (const piece of pieces) {
-    if (typeof piece === "string") at += whole.write(piece, at);
-    else {
-      whole.set(piece, at);
-      at += piece.length;
-    }
-  }
-  return whole;
-}
-
 function envelope(result: CoreResponse): Uint8Array {
   const { response, lease, auth, wrap, warnings } = result;
   const data = response?.data;
@@ -171,7 +155,7 @@ function envelope(result: CoreResponse): Uint8Array {
     .literal(`,"mount_type":${quoted(result.mountType)}`);
   if (response?.secretsSet?.length) text.literal(',"secrets_set":').value(response.secretsSet);
   if (data && result.dataAtTop) text.furtherMembers(data);
-  return jsonBody(text.literal("}\n"));
+  return pooledJson(text.literal("}\n"));
 }
 
 function wrapInfoOf(wrap: WrapInfo): JsonValue {

@@ -29,7 +29,11 @@ export class ProposalBatch {
   add(call: number, proposal: Proposal, maxPayloadBytes: number): number {
     const out = this.#out;
     out.cutTo(this.#end);
-    out.u32(call).u32(proposal.epoch).u64(proposal.term ?? 0).u32(proposal.checks.length);
+    out
+      .u32(call)
+      .u32(proposal.epoch)
+      .u64(proposal.term ?? 0)
+      .u32(proposal.checks.length);
     for (const check of proposal.checks) out.text16(check.key).u64(check.version);
     const lengthAt = out.length;
     writePayload(out.u32(0), proposal);

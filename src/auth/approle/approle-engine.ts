@@ -183,6 +183,7 @@ const tidyPath = definePath<Approle>()({
 export const approleEngine = defineEngine<Approle>({
   type: "approle",
   kind: "auth",
+  isTransactional: true,
   grantedLogins: [
     grantedRoles({
       folder: "role",

@@ -30,6 +30,7 @@ const loginFields = {
 
 const loginPath = definePath<Cert>()(loginFields, {
   pattern: "login",
+  isTransactional: true,
   loginRole: { parameter: "name" },
   access: "none",
   summary: "Log in with a TLS client certificate.",

@@ -25,6 +25,7 @@ export const loginRole = {
 
 export const loginPath = definePath<Jwt>()(loginFields, {
   pattern: "login",
+  isTransactional: true,
   loginRole,
   access: "none",
   summary: "Log in with a JWT.",

@@ -89,6 +89,7 @@ const vaultImport: VaultImport = {
 export const kubernetesEngine = defineEngine<Kubernetes>({
   type: "kubernetes",
   kind: "auth",
+  isTransactional: true,
   grantedLogins: [grantedRoles({ folder: "role", storedBelow: "role/", area: "storage", read: readRole })],
   paths: [loginPath, configPath, ...rolePaths],
   vaultImport,

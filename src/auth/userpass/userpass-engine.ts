@@ -150,6 +150,7 @@ const vaultImport: VaultImport = {
 export const userpassEngine = defineEngine<Userpass>({
   type: "userpass",
   kind: "auth",
+  isTransactional: true,
   grantedLogins: [
     grantedRoles({
       folder: "users",

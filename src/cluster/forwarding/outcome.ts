@@ -24,11 +24,14 @@ export class Redirection {
 }
 
 /**
- * The leader did not respond. `not-executed`: the request had no effect and may be retried. `unknown`: it may
- * have reached the leader.
+ * The leader did not respond. The outcomes:
+ * - `not-executed`: the request was not sent, or was declined. It may be retried.
+ * - `not-committed`: the leader was lost, and the log proves that the request had no effect.
+ * - `unknown`: it may have reached the leader.
+ * - `in-log`: the same, but the request has a ticket, which that leader honors.
  */
 export class ForwardError extends Error {
-  readonly outcome: "not-executed" | "unknown";
+  readonly outcome: "not-executed" | "not-committed" | "unknown" | "in-log";
 
   constructor(outcome: ForwardError["outcome"], reason: string) {
     super(reason);

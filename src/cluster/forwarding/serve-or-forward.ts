@@ -28,8 +28,8 @@ export interface ServeOrForwardOptions<Served> {
   readonly forward: (leader: Leader, request: Request) => Promise<RelayedResponse | Served>;
   /** Serves a read from a standby's own state. `undefined`: the leader must serve it. */
   readonly readHere?: (request: Request) => MaybePromise<Served | undefined>;
-  /** Default: no read has effects. */
-  readonly readHasEffects?: (request: Request) => boolean;
+  /** Default: all requests but reads have effects. */
+  readonly hasEffects?: (request: Request) => boolean;
   /** Whether a request that a lost leader may have executed can be resent. Default: never. */
   readonly isRepeatable?: (request: Request) => boolean;
   /** Why no node can lead, for the error message. */
@@ -45,6 +45,8 @@ export const LEADER_WAIT_MS = 2000;
 /** Longer than the lease of a leader that was killed, and the start of the next one. */
 export const LEASED_LEADER_WAIT_MS = 3000;
 const RECHECK_MS = 5;
+/** The request itself may be what stops the leaders. */
+const MAX_RESENDS = 2;
 
 export class ServeOrForward<Served> {
   readonly #options: ServeOrForwardOptions<Served>;
@@ -66,12 +68,15 @@ export class ServeOrForward<Served> {
   }
 
   async #elsewhere(request: Request): Promise<Served | RelayedResponse | Redirection> {
-    const { clock, pause, leader, isSealed, readHere } = this.#options;
-    const read = readHere?.(request);
-    const own = read && (await read);
-    if (own !== undefined) return own;
+    const read = this.#options.readHere?.(request);
+    return (read && (await read)) ?? (await this.#atLeader(request));
+  }
+
+  async #atLeader(request: Request): Promise<Served | RelayedResponse | Redirection> {
+    const { clock, pause, leader, isSealed } = this.#options;
     const waitMs = this.#options.leaderWaitMs?.() ?? LEADER_WAIT_MS;
     let untilMs = clock.monotonicMs() + waitMs;
+    let losses = 0;
     const first = leader()?.id;
     let isSame = true;
     for (let isFirst = true; ; isFirst = false) {
@@ -79,22 +84,28 @@ export class ServeOrForward<Served> {
       if (isSealed()) throw new VaultError("sealed", "Vault is sealed");
       requireAwaited(request);
       const response = await this.#attempt(request);
-      if (response !== undefined) return response;
+      if (response === "lost") {
+        if (++losses > MAX_RESENDS)
+          throw new VaultError("not_executed", "the leader was lost before it responded; try again");
+        untilMs = clock.monotonicMs() + waitMs;
+      } else if (response !== undefined) return response;
       isSame &&= leader()?.id === first;
       // The time in a former leader's queue does not count as waiting for the next leader.
       if (isFirst && !isSame) untilMs = clock.monotonicMs() + waitMs;
-      if (clock.monotonicMs() >= untilMs) {
-        const why = this.#options.whyNobodyLeads?.();
-        if (why !== undefined) throw new VaultError("not_executed", why);
-        // Redirect only if the leader did not change during the wait.
-        return redirectTo(isSame ? leader() : undefined);
-      }
+      // Redirect only if the leader did not change during the wait.
+      if (clock.monotonicMs() >= untilMs) return this.#giveUp(isSame ? leader() : undefined);
       await pause(RECHECK_MS);
     }
   }
 
-  /** `undefined`: not executed, try again. */
-  async #attempt(request: Request): Promise<Served | RelayedResponse | Redirection | undefined> {
+  #giveUp(leader: Leader | undefined): Redirection {
+    const why = this.#options.whyNobodyLeads?.();
+    if (why !== undefined) throw new VaultError("not_executed", why);
+    return redirectTo(leader);
+  }
+
+  /** Try again after `undefined` (not executed) and after `lost` (no response, but safe to resend). */
+  async #attempt(request: Request): Promise<Served | RelayedResponse | Redirection | "lost" | undefined> {
     const { isLeading, leader, serve, forward } = this.#options;
     const isHere = isLeading();
     const there = leader();
@@ -107,7 +118,9 @@ export class ServeOrForward<Served> {
       return redirection;
     } catch (error) {
       if (isHere ? !this.#isFinal(request, error) : this.#mayGoAgain(request, error)) return undefined;
-      throw error instanceof ForwardError ? this.#lost(request, error) : error;
+      if (!(error instanceof ForwardError)) throw error;
+      if (error.outcome === "not-committed" || !this.#hasEffects(request)) return "lost";
+      throw new VaultError("outcome_unknown", `write outcome unknown: ${error.message}`);
     }
   }
 
@@ -127,12 +140,8 @@ export class ServeOrForward<Served> {
     return isUnexecuted(error) || (isUnknown(error) && this.#options.isRepeatable?.(request) === true);
   }
 
-  #lost(request: Request, { message }: ForwardError): VaultError {
-    // The client may retry. Nothing changed, except that the token may have lost one use.
-    if (isReadOperation(request.operation) && !this.#options.readHasEffects?.(request)) {
-      return new VaultError("not_executed", "the leader was lost before it responded; try again");
-    }
-    return new VaultError("outcome_unknown", `write outcome unknown: ${message}`);
+  #hasEffects(request: Request): boolean {
+    return this.#options.hasEffects?.(request) ?? !isReadOperation(request.operation);
   }
 
   /** Whether to return this node's error instead of retrying on another node. */
@@ -172,7 +181,7 @@ function isUnexecuted(error: unknown): boolean {
 }
 
 function isUnknown(error: unknown): boolean {
-  if (error instanceof ForwardError) return error.outcome === "unknown";
+  if (error instanceof ForwardError) return error.outcome === "unknown" || error.outcome === "in-log";
   return error instanceof VaultError && error.code === "outcome_unknown";
 }
 

@@ -22,6 +22,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
 import { noteThreadProgress } from "#lib/base/thread-progress.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -52,6 +53,7 @@ import type {
 import { type ApplyProgress, mayBeInconsistent, runConsistently } from "../state/consistent-reads.ts";
 import { isCoreMount } from "../state/mount-entry.ts";
 import { UNLOCK_PATH } from "../state/namespace-record.ts";
+import type { Try } from "../state/proposer.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import { Transaction } from "../state/transaction.ts";
 import type { WriteOrigin } from "../state/write-note.ts";
@@ -60,6 +62,7 @@ import { type AuthorizedRequest, authorizeRequest } from "./authorize-request.ts
 import { CoreCall, HandlerCall, type HandlerCallParts } from "./handler-call.ts";
 import { LoginLockout } from "./login-lockout.ts";
 import { responseOfEngine } from "./passed-headers.ts";
+import { isTransactional, receiptOf } from "./receipt.ts";
 import {
   authorizeAgain,
   callParts,
@@ -155,6 +158,15 @@ export class Attempt {
       (attempt) => (attempt.#authorized ? attempt.#run() : attempt.authorize().then(() => attempt.#run())),
       (snapshot) => this.retry(snapshot),
     );
+  }
+
+  /** Its writes, with the receipt of a forwarded request. */
+  toCommit(result: CoreResponse): Try<CoreResponse> {
+    const { transaction } = this;
+    const { ticket } = this.#routed;
+    if (ticket && transaction.hasWrites)
+      transaction.receipt = { bytes: receiptOf(ticket, result), term: ticket.term };
+    return { transaction, result };
   }
 
   /** The same request, to commit the outcome of its external call. @throws VaultError as `retry` */
@@ -255,7 +267,9 @@ export class Attempt {
 
   authorizeRequest(exists: boolean): void {
     const { isSealed, lockout } = this.#dependencies;
-    const { request, route, principal, restrictions } = this.#routed;
+    const { request, route, principal, restrictions, ticket } = this.#routed;
+    if (ticket && !isTransactional(route, request))
+      throw new VaultError("not_executed", "not executed: the mount has changed");
     const authorized = authorizeRequest({ request, route, principal, isSealed: isSealed(), exists });
     restrictions?.beforeHandler?.(authorized.route, request);
     this.#authorized = authorized;

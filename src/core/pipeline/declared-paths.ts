@@ -7,6 +7,7 @@ import type { Route } from "../model/route.ts";
 import { accessOf } from "../model/tokenless-access.ts";
 import { PathMatcher } from "../router/match-path.ts";
 import { SYSTEM_MOUNT } from "../state/mount-entry.ts";
+import { isTransactional } from "./receipt.ts";
 
 export interface DeclaredPathsOptions {
   readonly system: readonly AnyPath<unknown>[];
@@ -58,6 +59,10 @@ export class DeclaredPaths {
     if (!request.path.includes("auth/")) return false;
     const route = this.#findRoute(request);
     return route?.mount.entry.kind === "auth" && accessOf(route, request) === "none";
+  }
+
+  isTransactional(request: Request): boolean {
+    return isTransactional(this.#findRoute(request), request);
   }
 
   isRepeatable(request: RequestedPath): boolean {

@@ -14,7 +14,8 @@
 import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { NOT_EXECUTED, VaultError } from "#lib/base/vault-error.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
-import type { Request } from "#sdk/logical/request.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
+import type { Request, Ticket } from "#sdk/logical/request.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
 import type { AuditLog } from "../model/audit-log.ts";
 import { isAuthorized, listRuleOf } from "../model/authorize.ts";
@@ -35,9 +36,11 @@ import { accessOf, withCallerToken } from "../model/tokenless-access.ts";
 import type { Admission, RateLimits } from "../quotas/rate-limits.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Proposer, Try } from "../state/proposer.ts";
+import { Transaction } from "../state/transaction.ts";
 import { Attempt, type AttemptDependencies } from "./attempt.ts";
 import { AuditTrail } from "./audit-trail.ts";
 import { type CallerRecorders, callerIfValid, identifyAfterUse, identifyCaller } from "./identify-caller.ts";
+import { isTransactional } from "./receipt.ts";
 import { routeOfRecovery } from "./recover.ts";
 import { isLocked, type PlacingDependencies, resolveNamespace, withOwnToken } from "./resolve-namespace.ts";
 import { tokenAgain } from "./routed-request.ts";
@@ -67,6 +70,7 @@ interface PendingRequest {
   readonly dispatcher: Dispatcher;
   readonly requester?: Requester | undefined;
   readonly restrictions?: RequestRestrictions | undefined;
+  readonly ticket?: Ticket | undefined;
 }
 
 export class Pipeline {
@@ -119,8 +123,13 @@ export class Pipeline {
     return this.#dependencies.findRoute(namespace, path);
   }
 
-  #pending(request: Request, route: Route | undefined, rejection?: VaultError): PendingRequest {
-    return { request, route, principal: undefined, rejection, dispatcher: this.#dispatcher };
+  #pending(
+    request: Request,
+    route: Route | undefined,
+    rejection?: VaultError,
+    ticket?: Ticket,
+  ): PendingRequest {
+    return { request, route, principal: undefined, rejection, dispatcher: this.#dispatcher, ticket };
   }
 
   /** Counts a request toward its rate limit ahead of `handle`, which takes the result. @throws VaultError */
@@ -138,11 +147,37 @@ export class Pipeline {
     const located = resolveNamespace(this.#dependencies, incoming);
     const route = findRoute(located.namespace, located.path);
     const request = withCallerToken(located, route);
+    const { ticket } = incoming;
+    // The standby has another mount table, or runs another release.
+    if (ticket && !isTransactional(route, request))
+      return this.#recordStart(ticket).then(() => this.handle({ ...incoming, ticket: undefined }, counted));
     const admission = counted ?? rateLimits?.admit(request, route);
     if (admission?.rejection && !admission.isAudited) throw admission.rejection;
-    const pending = this.#pending(request, route, admission?.rejection);
+    const pending = this.#pending(request, route, admission?.rejection, ticket);
     const result = meter ? meter.measure(pending, this.#handleSync) : this.#handleSync(pending);
     return admission ? withHeaders(result, admission.headers) : result;
+  }
+
+  /** Commits a receipt without a response, after which the standby never resends the request. */
+  async #recordStart({ id, term }: Ticket): Promise<void> {
+    const { store, barrier, logTimeMs, proposer } = this.#dependencies;
+    const transaction = new Transaction({ store, barrier, nowMs: logTimeMs() });
+    transaction.receipt = { bytes: id, term };
+    const attempt = { transaction, result: undefined };
+    await proposer.commitTries(attempt, async () => attempt);
+  }
+
+  /** Audits a request that a lost leader has committed, whose log may be lost too. @throws VaultError */
+  async auditCommitted(incoming: Request, result: CoreResponse): Promise<void> {
+    const { audit, findRoute, isSealed } = this.#dependencies;
+    if (isSealed()) throw new VaultError("sealed", "Vault is sealed");
+    const request = this.place(incoming);
+    if (audit.lacksLeaderDevices) throw new VaultError("audit_failed", "this node lacks an audit device");
+    const pending = this.#pending(request, findRoute(request.namespace, request.path));
+    pending.principal = await callerIfValid(this.#dependencies, pending);
+    const trail = this.#trailOf(pending);
+    await trail?.request(result.operation as Operation);
+    await trail?.respond(result);
   }
 
   /**
@@ -280,6 +315,7 @@ export class Pipeline {
     const principal = typeof found === "function" ? await found() : found;
     const { request, route } = pending;
     if (principal && principal.entry.usesLeft !== 0 && accessOf(route, request) !== "none") {
+      if (pending.ticket) await this.#recordStart(pending.ticket);
       const charged = await tokens.spendUse(principal);
       pending.principal = charged;
       pending.isCharged = true;
@@ -441,12 +477,9 @@ async function commitAttempt(
     const { run, result } = await attempt.retry().runConsistently();
     attempt = run;
     requireAwaited(request);
-    return { transaction: attempt.transaction, result };
+    return attempt.toCommit(result);
   };
-  const committed = await proposer.commitTries(
-    { transaction: first.transaction, result: firstResponse },
-    again,
-  );
+  const committed = await proposer.commitTries(first.toCommit(firstResponse), again);
   committed.result.isCommitted = committed.version !== undefined;
   return committed.result;
 }

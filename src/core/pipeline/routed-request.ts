@@ -1,7 +1,7 @@
 // A request with its route and principal, and what each attempt at it derives from them.
 import { invalidToken } from "#lib/base/permission-denied.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
-import type { Request } from "#sdk/logical/request.ts";
+import type { Request, Ticket } from "#sdk/logical/request.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
 import { authorize } from "../model/authorize.ts";
 import type { CoreResponse } from "../model/core-response.ts";
@@ -26,6 +26,8 @@ export interface RoutedRequest {
   /** A sub-request: its parent has identified the principal, and was charged the token's use. */
   readonly requester?: Requester | undefined;
   readonly restrictions?: RequestRestrictions | undefined;
+  /** The commit must carry a receipt. Sub-requests do not inherit it. */
+  readonly ticket?: Ticket | undefined;
 }
 
 interface Services {

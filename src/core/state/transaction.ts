@@ -66,6 +66,8 @@ export class Transaction {
   /** Tells the caller how to split the request if it turns out too large for one log entry. */
   sizeAdvice: string | undefined;
   extraBytes: Proposal["extraBytes"];
+  /** For a forwarded request. */
+  receipt: { readonly bytes: Uint8Array; readonly term: number } | undefined;
   /** Set by `requireConsistentLists` of a storage view. */
   needsConsistentLists = false;
   #store: KvReader;
@@ -118,7 +120,7 @@ export class Transaction {
   }
 
   get hasWrites(): boolean {
-    return this.#writes !== undefined || this.#sealed !== undefined;
+    return this.#writes !== undefined || this.#sealed !== undefined || this.receipt !== undefined;
   }
 
   /** The size of the buffered keys and values. Their log entry is larger. */
@@ -304,7 +306,18 @@ export class Transaction {
     const events = this.#hasEventGap ? UNANNOUNCED : this.#events && encodeEvents(this.#events);
     const note = this.note?.of({ after: this.#writes ?? new Map(), before: (key) => this.#stored(key) });
     const request = note && this.#barrier.encrypt(REQUEST_NOTE, utf8(JSON.stringify(note)));
-    return { epoch: this.epoch, checks, writes, id, events, request, extraBytes: this.extraBytes };
+    const { epoch, extraBytes, receipt } = this;
+    return {
+      epoch,
+      checks,
+      writes,
+      id,
+      events,
+      request,
+      extraBytes,
+      receipt: receipt?.bytes,
+      term: receipt?.term,
+    };
   }
 
   #stored(key: string): Uint8Array | undefined {

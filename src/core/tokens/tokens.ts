@@ -257,5 +257,12 @@ export class Tokens implements TokenService {
 
 /** The built-in auth method `token`, mounted once at `auth/token/`. */
 export function tokenEngine(tokens: Tokens): Engine {
-  return { type: "token", kind: "auth", isBuiltIn: true, paths: tokens.paths, open: () => undefined };
+  return {
+    type: "token",
+    kind: "auth",
+    isBuiltIn: true,
+    isTransactional: true,
+    paths: tokens.paths,
+    open: () => undefined,
+  };
 }

@@ -32,6 +32,7 @@ const ownPath = definePath<null>()(pathFields, {
 export const cubbyholeEngine = defineEngine<null>({
   type: "cubbyhole",
   kind: "secret",
+  isTransactional: true,
   isBuiltIn: true,
   paths: [ownPath],
   open: () => null,

@@ -36,6 +36,7 @@ import { VersionInfos } from "./v2/version-infos.ts";
 const kvV2 = defineEngine<KvMount>({
   type: "kv",
   kind: "secret",
+  isTransactional: true,
   warmsUp: true,
   paths: [
     configPath,

@@ -57,6 +57,7 @@ const unsupportedPaths = Object.entries(PATTERNS).flatMap(([operation, patterns]
 export const pkiEngine = defineEngine<PkiMount>({
   type: "pki",
   kind: "secret",
+  isTransactional: true,
   warmsUp: true,
   paths: [
     ...fetchPaths,

@@ -11,6 +11,7 @@ import { vaultImport } from "./vault-import.ts";
 export const sshEngine = defineEngine<SshMount>({
   type: "ssh",
   kind: "secret",
+  isTransactional: true,
   warmsUp: true,
   paths: [...issuerPaths, ...rolePaths, ...signPaths, ...passwordPaths],
   open: ({ random, keyWork, limits, wallMs }) => ({ random, work: keyWork ?? ownKeyWork, limits, wallMs }),

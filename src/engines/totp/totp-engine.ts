@@ -177,6 +177,7 @@ const keyPath = definePath<TotpMount>()(newKeyFields, {
 export const totpEngine = defineEngine<TotpMount>({
   type: "totp",
   kind: "secret",
+  isTransactional: true,
   warmsUp: true,
   paths: [keysPath, keyPath, codePath],
   vaultImport,

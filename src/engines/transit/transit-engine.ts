@@ -82,6 +82,7 @@ async function* rotatedKeys({ cachedStorage }: MountViews): AsyncGenerator<Rotat
 export const transitEngine = defineEngine<TransitMount>({
   type: "transit",
   kind: "secret",
+  isTransactional: true,
   warmsUp: true,
   paths: [
     encryptPath,

@@ -26,6 +26,11 @@ export interface Engine<E = unknown> {
    * `open` must be cheap, and the storage cache, which both instances share, must not refer to either.
    */
   warmsUp?: true;
+  /**
+   * A request that does not commit has no effect, so a standby may resend it. Handlers make no sub-request
+   * that writes, and at most query external systems. Operations that declare `isExternal` are excepted.
+   */
+  isTransactional?: true;
   paths: readonly AnyPath<E>[];
   open(context: MountContext): E;
   /** Renews a token that this auth method issued. `undefined`: the login would no longer succeed. */

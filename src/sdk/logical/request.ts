@@ -21,6 +21,14 @@ export interface Redaction {
   readonly version: boolean;
 }
 
+/** Lets a standby find the outcome of a forwarded request in its log (docs/decisions/receipts.md). */
+export interface Ticket {
+  readonly id: Uint8Array;
+  readonly term: number;
+  /** Encrypts the response in the log. */
+  readonly key: Uint8Array;
+}
+
 export interface Request {
   /** The UUID in responses, logs and audit entries. */
   id: string;
@@ -29,6 +37,8 @@ export interface Request {
   isHead?: true;
   /** Another node only checks whether the client may do this, before it reads the body. */
   admits?: "update" | "patch";
+  /** From the standby that forwarded the request. */
+  ticket?: Ticket | undefined;
   /** A JSON query from another node to this one (apps/server/request/forwarding/member-request.ts). */
   question?: string;
   /** The path and query as the client sent them, for signatures and the query of a write. */

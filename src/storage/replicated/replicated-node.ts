@@ -5,7 +5,6 @@ import type { Entry } from "#raft/core/entry.ts";
 import { diskSpaceOf } from "../disk/disk-space.ts";
 import { isAnnounced } from "../key-areas.ts";
 import type { AppendOutcome, LogRole, LogUser, OrderedLog } from "../ordered-log.ts";
-import { publishToRings, resetRings } from "./state/ring-publisher.ts";
 import { setLogTime } from "../shared/log-time.ts";
 import type { NodeStatus } from "../shared/node-status.ts";
 import type { CommittedEntry, StateMachine } from "../state/state-machine.ts";
@@ -17,6 +16,7 @@ import { ProposalService } from "./proposal-service.ts";
 import type { ReplicatedNodeOptions } from "./replicated-node-options.ts";
 import { Applier } from "./state/applier.ts";
 import { Checkpoints } from "./state/checkpoints.ts";
+import { publishToRings, resetRings } from "./state/ring-publisher.ts";
 
 /** Writes the node's status to shared memory, in an order that never shows a non-leader as open. */
 class StatusPublisher {

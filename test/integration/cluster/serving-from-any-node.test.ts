@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { request } from "node:http";
 import { after, before, describe, test } from "node:test";
 import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
+import { StandbyClients } from "#test/forwarding/standby-clients.ts";
 import { until } from "#test/until.ts";
 
 describe("three nodes", () => {
@@ -101,6 +102,24 @@ describe("three nodes", () => {
     await cluster.whole();
     assert.equal((await cluster.root(leader).get("/v1/secret/data/after")).json.data.data.ok, true);
   });
+
+  for (const signal of ["SIGKILL", "SIGSTOP"] as const) {
+    test(`${signal} of the leader fails no request at a standby, and repeats no write`, async () => {
+      const leader = await cluster.leader();
+      const standbys = (await cluster.followers()).map((node) => cluster.root(node));
+      using clients = new StandbyClients(standbys, `/v1/secret/data/${signal}`);
+      await clients.eachWrites(4);
+      if (signal === "SIGKILL") await leader.end(signal);
+      else process.kill(leader.pid, signal);
+      await clients.eachWrites(3);
+      if (signal === "SIGSTOP") process.kill(leader.pid, "SIGCONT");
+      await clients.eachWrites(3);
+      const { failures, wrongVersions } = await clients.stop();
+      if (signal === "SIGKILL") await leader.start();
+      await cluster.whole();
+      assert.deepEqual({ failures, wrongVersions }, { failures: [], wrongVersions: [] });
+    });
+  }
 
   test("a leader that steps down or gets SIGTERM fails no request, not even of its own clients", async () => {
     for (const leave of ["step-down", "SIGTERM"]) {

@@ -20,6 +20,7 @@ export interface ProxiedResponse {
 export type Bug = (
   request: ProxiedRequest,
   forward: (changedHeaders?: Record<string, string>) => Promise<ProxiedResponse>,
+  sendCopy: () => Promise<unknown>,
 ) => Promise<ProxiedResponse | undefined>;
 
 export interface FaultyProxy extends AsyncDisposable {
@@ -41,7 +42,8 @@ export async function startFaultyProxy(target: string, bug: Bug): Promise<Faulty
       return forwarded;
     };
     const request = { line: `${method} ${url}`, token: headers["x-vault-token"] ?? "", body };
-    const response = (await bug(request, forward)) ?? (await forward());
+    const sendCopy = async () => (await fetch(target + url, { method, headers, body })).text();
+    const response = (await bug(request, forward, sendCopy)) ?? (await forward());
     outgoing.writeHead(response.status).end(response.body);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");

@@ -243,7 +243,7 @@ export class SimulatedNode {
       status,
       changes: new ChangeRingWriter(new SharedArrayBuffer(RING_BYTES)),
       events: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
-receipts: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
+      receipts: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
       limits: DEFAULT_NODE_LIMITS,
       start,
       onRole: () => {},

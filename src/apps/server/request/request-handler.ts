@@ -7,6 +7,7 @@ import {
   LEASED_LEADER_WAIT_MS,
   ServeOrForward,
 } from "#cluster/forwarding/serve-or-forward.ts";
+import { TrackedForwarding } from "#cluster/forwarding/tracked-forwarding.ts";
 import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-failover.ts";
 import { archiveResponse, SNAPSHOT, type SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import { isEventSubscription } from "#core/events/subscribe-path.ts";
@@ -24,13 +25,17 @@ import type { Outcome } from "#http-api/write-response.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { fillRandom } from "#lib/crypto/secure-random.ts";
 import { faultText } from "#lib/http/app.ts";
 import type { MessageSocket } from "#lib/http/websocket.ts";
+import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
 import type { Consensus } from "#storage/consensus.ts";
+import { EventRingReader } from "#storage/shared/event-ring.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
+import { Receipts } from "#storage/shared/receipts.ts";
 import { rejectionFor } from "#storage/shared-log/store-health.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { ConfigClients } from "./config-clients/config-clients.ts";
@@ -45,7 +50,7 @@ import type { ServerServices } from "./server-services.ts";
 
 export interface RequestHandlerOptions {
   readonly thread: CoreResources;
-  readonly data: Pick<RequestThreadData, "readsOnStandbys" | "storageType">;
+  readonly data: Pick<RequestThreadData, "readsOnStandbys" | "storageType" | "memory">;
   readonly parts: Pick<ServerServices, "pipeline" | "paths" | "tokens">;
   readonly forwarding: RequestForwarding;
   readonly snapshots: Pick<SnapshotPort, "save">;
@@ -55,9 +60,12 @@ export interface RequestHandlerOptions {
   readonly logins: LoginQueue;
 }
 
+const RECEIPT_POLL_MS = 5;
+
 export class RequestHandler {
   readonly #options: RequestHandlerOptions;
   readonly #cluster: ServeOrForward<CoreResponse>;
+  readonly #tracked: TrackedForwarding;
   readonly #warmUp: StandbyWarmUp;
   readonly #leadership: Leadership;
   /** Runs the core's pipeline. */
@@ -72,6 +80,7 @@ export class RequestHandler {
     this.#handle = (request) => pipeline.handle(request);
     this.#leadership = leadershipOf(thread);
     this.#warmUp = new StandbyWarmUp({ clock, warmUp: (request) => pipeline.warmUp(request) });
+    this.#tracked = this.#makeTracked();
     const standbyReads = this.#makeStandbyReads();
     this.#cluster = new ServeOrForward({
       isLeading: () => forwarding.isLeading,
@@ -81,10 +90,9 @@ export class RequestHandler {
       serve: (request) => this.serveAsLeader(request),
       forward: (leader, request) => this.#forward(leader, request),
       readHere: (request) => standbyReads.respond(request),
-      readHasEffects: (request) => paths.readHasEffects(request) || this.#countsUses(request),
+      hasEffects: (request) => this.#hasEffects(request),
       isRepeatable: (request) => paths.isRepeatable(request),
-      leaderWaitMs: () =>
-        (status.get("leaseEndMs") === 0 ? LEADER_WAIT_MS : LEASED_LEADER_WAIT_MS) + status.get("slackMs"),
+      leaderWaitMs: () => this.#leaderWaitMs,
       whyNobodyLeads: () => {
         if (status.get("repairsState") === 1)
           return "this node is repairing its damaged state: use another node";
@@ -141,9 +149,17 @@ export class RequestHandler {
     return this.#isSubscription(request) ? this.#options.events.accept(request, outcome) : outcome;
   }
 
-  /** A read consumes a use of a limited-use token, so it must not be reported as "not executed". */
-  #countsUses({ token }: Request): boolean {
-    return this.#options.parts.tokens.countsUses(token);
+  /** Even a read consumes a use of a limited-use token. */
+  #hasEffects(request: Request): boolean {
+    const { paths, tokens } = this.#options.parts;
+    return (
+      !isReadOperation(request.operation) || paths.readHasEffects(request) || tokens.countsUses(request.token)
+    );
+  }
+
+  get #leaderWaitMs(): number {
+    const { status } = this.#options.thread;
+    return (status.get("leaseEndMs") === 0 ? LEADER_WAIT_MS : LEASED_LEADER_WAIT_MS) + status.get("slackMs");
   }
 
   #isSubscription(request: Request): boolean {
@@ -201,6 +217,27 @@ export class RequestHandler {
     });
   }
 
+  #makeTracked(): TrackedForwarding {
+    const { data, thread, forwarding, parts } = this.#options;
+    const { status, clock } = thread;
+    return new TrackedForwarding({
+      receipts: new Receipts({
+        self: () => forwarding.self,
+        ring: new EventRingReader(data.memory.receipts),
+        status,
+        fillRandom,
+        shortly: (callback) => setTimeout(callback, RECEIPT_POLL_MS).unref(),
+      }),
+      status,
+      clock,
+      isTransactional: (request) => parts.paths.isTransactional(request),
+      hasEffects: (request) => this.#hasEffects(request),
+      leaderWaitMs: () => this.#leaderWaitMs,
+      send: (leader, request) => forwarding.forward(leader, request),
+      audit: (request, response) => parts.pipeline.auditCommitted(request, response),
+    });
+  }
+
   #forward(leader: Leader, request: Request) {
     const { forwarding, snapshots, parts, logins } = this.#options;
     if (isSnapshotRequest(request)) {
@@ -211,8 +248,8 @@ export class RequestHandler {
     }
     this.#warmUp.consider(request);
     return parts.paths.isLogin(request)
-      ? logins.forward(() => forwarding.forward(leader, request))
-      : forwarding.forward(leader, request);
+      ? logins.forward(() => this.#tracked.forward(leader, request))
+      : this.#tracked.forward(leader, request);
   }
 }
 

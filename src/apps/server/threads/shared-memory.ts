@@ -1,7 +1,6 @@
 // The memory that all threads of a node share. The main thread allocates it and passes it to each worker.
 
 import { availableParallelism } from "node:os";
-import { RECEIPT_RING_BYTES } from "#storage/shared/receipts.ts";
 import { DescriptorSink } from "#core/audit/devices/descriptor-sink.ts";
 import { FileRotation } from "#core/audit/devices/file-rotation.ts";
 import { KEY_MEMORY_BYTES } from "#core/barrier/key-memory.ts";
@@ -17,6 +16,7 @@ import { LevelStore } from "#storage/level/level-store.ts";
 import { CHANGE_RING_BYTES } from "#storage/shared/change-ring.ts";
 import { EVENT_RING_BYTES } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES } from "#storage/shared/node-status.ts";
+import { RECEIPT_RING_BYTES } from "#storage/shared/receipts.ts";
 import { LOG_LEVELS_BYTES } from "../logging/log-levels.ts";
 import { THREAD_LIVENESS_BYTES } from "./thread-liveness.ts";
 

@@ -42,9 +42,10 @@ export interface OutgoingCall {
   readonly remainingMs: () => number;
   /** A query about the member itself, served whether or not it leads. */
   readonly isQuestion?: boolean;
+  readonly hasTicket?: boolean;
 }
 
-interface Call extends Pick<OutgoingCall, "remainingMs" | "isQuestion"> {
+interface Call extends Pick<OutgoingCall, "remainingMs" | "isQuestion" | "hasTicket"> {
   /** The whole request was written to the connection, so it may be executed. */
   isSent: boolean;
   resolve(response: RelayedResponse): void;
@@ -64,6 +65,7 @@ export class LeaderLink {
   #cancelTimeout: (() => void) | undefined;
   #watch: PingMonitor | undefined;
   #provedAtMs: number | undefined;
+  #writesReceipts = false;
   #isClosed = false;
   /** The leader is stopping, but still responds to the requests that it has. */
   #isLeaving = false;
@@ -99,14 +101,19 @@ export class LeaderLink {
   }
 
   /** @throws ForwardError in its promise */
-  call({ bytes, remainingMs, isQuestion = false }: OutgoingCall): Promise<RelayedResponse> {
+  call({
+    bytes,
+    remainingMs,
+    isQuestion = false,
+    hasTicket = false,
+  }: OutgoingCall): Promise<RelayedResponse> {
     if (this.isClosed) return Promise.reject(new ForwardError("not-executed", "the connection is closed"));
     if (this.#calls.size >= this.#options.limits.maxCalls) {
       return Promise.reject(new ForwardError("not-executed", "too many requests are waiting for the leader"));
     }
     const call = this.#next++;
     return new Promise((resolve, reject) => {
-      this.#calls.set(call, { remainingMs, isQuestion, isSent: false, resolve, reject });
+      this.#calls.set(call, { remainingMs, isQuestion, hasTicket, isSent: false, resolve, reject });
       if (this.#sender === undefined) this.#early.push([call, bytes]);
       else this.#sender.push(call, bytes);
     });
@@ -166,6 +173,7 @@ export class LeaderLink {
 
   #received(call: GrpcCall, opening: CallerHandshake, message: ReceivedMessage | undefined): void {
     this.#receiverClock.heard(message?.clockMs ?? 0, this.#options.clock.monotonicMs());
+    if (message?.opening?.writesReceipts) this.#writesReceipts = true;
     if (message === undefined) this.#close("a message cannot be read");
     else if (this.#sender !== undefined) this.#takeAll(message);
     else this.#opened(call, message.opening && opening.respond(message.opening));
@@ -264,8 +272,9 @@ export class LeaderLink {
     this.#cancelTimeout?.();
     this.#sender?.close();
     this.#session?.destroy();
-    for (const { isSent, reject } of this.#calls.values()) {
-      reject(new ForwardError(isSent ? "unknown" : "not-executed", reason));
+    for (const { isSent, hasTicket, reject } of this.#calls.values()) {
+      const ifSent = hasTicket && this.#writesReceipts ? "in-log" : "unknown";
+      reject(new ForwardError(isSent ? ifSent : "not-executed", reason));
     }
     this.#calls.clear();
     this.#options.onClosed(reason);

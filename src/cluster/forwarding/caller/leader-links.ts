@@ -100,7 +100,12 @@ export class LeaderLinks {
     this.#busy ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref();
     const { remainingMs = () => Number.POSITIVE_INFINITY } = request;
     const isQuestion = request.question !== undefined;
-    const asked = { bytes: encodeRequest(request), remainingMs, isQuestion };
+    const asked = {
+      bytes: encodeRequest(request),
+      remainingMs,
+      isQuestion,
+      hasTicket: request.ticket !== undefined,
+    };
     const link = this.#linkTo(leader);
     if (link !== undefined) return link.call(asked);
     if (this.#hasJustFailed(leader)) {

@@ -9,6 +9,7 @@ import {
   type Parameter,
   type Request,
   type RequestHeaders,
+  type Ticket,
 } from "#sdk/logical/request.ts";
 import { SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
 
@@ -47,6 +48,7 @@ export function encodeRequest(request: Request): Uint8Array {
     wrapTtlSeconds: request.wrapTtlSeconds ?? 0,
     isOpenToAnybody: request.isFromNode === true,
     isHead: request.isHead === true,
+    ...(request.ticket && { ticket: request.ticket }),
     ...(request.target && needsTarget && { target: request.target }),
     ...(request.admits && { admits: request.admits, operation: "help" }),
     ...(request.question && { siteStep: request.question }),
@@ -57,8 +59,6 @@ export function encodeRequest(request: Request): Uint8Array {
 export function decodeRequest(bytes: Uint8Array): Request | undefined {
   const message = decoded(bytes);
   if (message === undefined || !OPERATIONS.has(message.operation ?? "")) return undefined;
-  const certificate = message.clientCertificate;
-  const intermediates = message.clientIntermediates ?? [];
   const headers = new ForwardedHeaders(message);
   return {
     id: message.id ?? "",
@@ -67,16 +67,10 @@ export function decodeRequest(bytes: Uint8Array): Request | undefined {
     namespace: ROOT_NAMESPACE,
     ...(message.namespace && message.namespace !== ROOT_NAMESPACE && { givenNamespace: message.namespace }),
     parameters: new Map((message.parameters ?? []).map((one) => [one.name ?? "", parameterFrom(one)])),
-    token: message.hasToken === true ? new Secret(Uint8Array.from(message.token ?? [])) : undefined,
-    connection: {
-      remoteAddress: message.remoteAddress ?? "",
-      remotePort: message.remotePort ?? 0,
-      ...(certificate && certificate.length > 0 && { clientCertificate: Uint8Array.from(certificate) }),
-      ...(intermediates.length > 0 && {
-        clientIntermediates: intermediates.map((one) => Uint8Array.from(one)),
-      }),
-    },
+    token: message.hasToken === true ? new Secret(new Uint8Array(message.token ?? [])) : undefined,
+    connection: connectionFrom(message),
     headers,
+    ...(message.ticket && { ticket: ticketFrom(message.ticket) }),
     ...recoveryIn(message, headers),
     ...(message.isOpenToAnybody && { isFromNode: true }),
     ...(message.isHead && { isHead: true }),
@@ -98,6 +92,20 @@ function recoveryIn(
   const source = headers.get("x-vault-recover-source-path");
   if (source) parameters.set(SNAPSHOT_PARAMETERS.source, source);
   return { operation: "recover", parameters };
+}
+
+function connectionFrom(message: IRequest): Request["connection"] {
+  const { remoteAddress, remotePort, clientCertificate: certificate, clientIntermediates: others } = message;
+  return {
+    remoteAddress: remoteAddress ?? "",
+    remotePort: remotePort ?? 0,
+    ...(certificate?.length && { clientCertificate: new Uint8Array(certificate) }),
+    ...(others?.length && { clientIntermediates: others.map((one) => new Uint8Array(one)) }),
+  };
+}
+
+function ticketFrom({ id, term, key }: coffer.forwarding.v1.ITicket): Ticket {
+  return { id: id ?? new Uint8Array(), term: Number(term), key: key ?? new Uint8Array() };
 }
 
 function decoded(bytes: Uint8Array): IRequest | undefined {
@@ -123,7 +131,7 @@ const LONG_BYTES = 64 * 1024;
 
 function ownBytes(json: Uint8Array): Uint8Array {
   return json.length < LONG_BYTES
-    ? Uint8Array.from(json)
+    ? new Uint8Array(json)
     : new Uint8Array(json.buffer as ArrayBuffer, json.byteOffset, json.length);
 }
 

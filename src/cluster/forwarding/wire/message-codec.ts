@@ -12,6 +12,8 @@ export interface Handshake {
   readonly format: number;
   readonly nonce: Uint8Array;
   readonly proof: Uint8Array;
+  /** Releases before 0.3.0 ignore tickets. */
+  readonly writesReceipts?: boolean;
 }
 
 /** Times on the receiver's monotonic clock. 0 or absent: not known. */
@@ -31,7 +33,12 @@ export interface ReceivedMessage extends Required<MessageTimes> {
 export function encodeHandshake({ nonce, proof }: Partial<Handshake>, times: MessageTimes = {}): Uint8Array {
   return Message.encode({
     ...times,
-    opening: { format: FORWARDING_FORMAT, ...(nonce && { nonce }), ...(proof && { proof }) },
+    opening: {
+      format: FORWARDING_FORMAT,
+      writesReceipts: true,
+      ...(nonce && { nonce }),
+      ...(proof && { proof }),
+    },
   }).finish();
 }
 
@@ -55,6 +62,7 @@ export function decodeMessage(bytes: Uint8Array): ReceivedMessage | undefined {
       opening: opening
         ? {
             format: opening.format ?? 0,
+            writesReceipts: opening.writesReceipts === true,
             nonce: Uint8Array.from(opening.nonce ?? []),
             proof: Uint8Array.from(opening.proof ?? []),
           }

@@ -59,6 +59,7 @@ function newPaths(handlers: PolicyHandlers): AnyPath<unknown>[] {
     systemPath({ pattern: "policies/acl", summary, operations: { list } }),
     systemPath(policyFields, {
       pattern: "policies/acl/:name*",
+      isTransactional: true,
       changesAccess: true,
       takesBounds: true,
       recoversAsNewVersion: true,
@@ -93,6 +94,7 @@ function oldPaths(handlers: PolicyHandlers): AnyPath<unknown>[] {
     systemPath(OLD_FIELDS, {
       dataAtTop: true,
       pattern: "policy/:name*",
+      isTransactional: true,
       changesAccess: true,
       takesBounds: true,
       recoversAsNewVersion: true,

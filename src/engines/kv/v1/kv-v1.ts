@@ -79,6 +79,7 @@ export function valueKey(path: string): string {
 export const kvV1 = defineEngine<KvV1>({
   type: "kv",
   kind: "secret",
+  isTransactional: true,
   warmsUp: true,
   paths: [secretPath],
   searchedNames: { storedBelow: valueKey(""), listedAt: (folder) => folder },

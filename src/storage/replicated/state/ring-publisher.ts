@@ -7,7 +7,11 @@ import type { ReplicatedNodeOptions } from "../replicated-node-options.ts";
 type Rings = Pick<ReplicatedNodeOptions<never>, "id" | "status" | "events" | "receipts">;
 
 /** Readers of the state already see `entries`. */
-export function publishToRings(rings: Rings, entries: readonly CommittedEntry[], machine: StateMachine): void {
+export function publishToRings(
+  rings: Rings,
+  entries: readonly CommittedEntry[],
+  machine: StateMachine,
+): void {
   const events: EntryEvents[] = [];
   const receipts: EntryEvents[] = [];
   for (const { index, payload } of entries) {

@@ -20,8 +20,8 @@ after(() => server[Symbol.asyncDispose]());
 async function runWith(bug: Bug): ReturnType<typeof runCommand> {
   const stop = new AbortController();
   let wrong = 0;
-  await using proxy = await startFaultyProxy(server.address, async (request, forward) => {
-    const response = stop.signal.aborted ? undefined : await bug(request, forward);
+  await using proxy = await startFaultyProxy(server.address, async (...call) => {
+    const response = stop.signal.aborted ? undefined : await bug(...call);
     if (response && ++wrong === WRONG_RESPONSES) stop.abort();
     return response;
   });
@@ -59,6 +59,15 @@ describe("chaos catches", { concurrency: 3 }, () => {
     assert.match(await violationsOf("linearizability", bug), /was acknowledged, but probes\/0\/\d+ is lost/);
   });
 
+  test("a write that is executed twice", async () => {
+    const bug: Bug = async ({ line, body }, forward, sendCopy) => {
+      if (!/^POST .*\/data\/kv-\d+$/.test(line) || body.includes("cas")) return undefined;
+      await sendCopy();
+      return await forward();
+    };
+    assert.match(await violationsOf("linearizability", bug), /value \d+ was written twice/);
+  });
+
   test("a stale read", async () => {
     const violations = await violationsOf("linearizability", staleCache(/^GET .*\/data\/kv-\d+$/));
     assert.match(violations, /kv read through .* returned value \d+, after kv/);
@@ -91,8 +100,8 @@ describe("chaos catches", { concurrency: 3 }, () => {
   test("a token that exceeds num_uses", async () => {
     const limited = new Set<string>();
     const cache = staleCache(/lookup-self/);
-    const bug: Bug = async (request, forward) => {
-      if (limited.has(request.token)) return await cache(request, forward);
+    const bug: Bug = async (request, forward, sendCopy) => {
+      if (limited.has(request.token)) return await cache(request, forward, sendCopy);
       const { auth } = JSON.parse((await forward()).body || "{}");
       if (auth?.num_uses === 1) limited.add(auth.client_token);
       return undefined;

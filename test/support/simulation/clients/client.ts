@@ -2,7 +2,6 @@
 // node it thinks leads, reads to any. It is patient only so long, and sends again what may not have been executed, under the same id.
 
 import type { Operation } from "#apps/chaos/history/operation.ts";
-import { ForwardedWrite } from "./forwarded-write.ts";
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
@@ -11,6 +10,7 @@ import type { Write } from "#storage/kv-store.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import type { World } from "../world/world.ts";
 import type { ClientHistory } from "./client-history.ts";
+import { ForwardedWrite } from "./forwarded-write.ts";
 import type { ReadResponse } from "./request-service.ts";
 
 export interface ClientOptions {
@@ -128,7 +128,8 @@ export class Client {
       if (result !== "unknown") history.end(operations, result === "committed" ? history.next() : undefined);
     };
     const nextId = () => ({ origin, sequence: ++this.#sequence, sentAtMs: 0 });
-    if (standby) new ForwardedWrite({ ...this.#options, standby, random: this.#random, proposal, nextId, done }).send();
+    if (standby)
+      new ForwardedWrite({ ...this.#options, standby, random: this.#random, proposal, nextId, done }).send();
     else done("not-executed");
     this.#think();
   }

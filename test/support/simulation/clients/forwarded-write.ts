@@ -90,7 +90,10 @@ export class ForwardedWrite {
       this.send();
     } else if (verdict.kind === "committed") {
       world.faults["response read from a receipt"]++;
-      history.committed(proposalName(id), world.history.reference.executed.get(utf8Text(verdict.response)) ?? 0);
+      history.committed(
+        proposalName(id),
+        world.history.reference.executed.get(utf8Text(verdict.response)) ?? 0,
+      );
       done("committed");
     } else done("unknown");
   }

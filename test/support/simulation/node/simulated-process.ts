@@ -105,7 +105,7 @@ export class SimulatedProcess {
       status: this.status,
       changes: new ChangeRingWriter(new SharedArrayBuffer(RING_BYTES)),
       events: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
-receipts: new EventRingWriter(this.receiptMemory),
+      receipts: new EventRingWriter(this.receiptMemory),
       limits: { ...limits, core: { ...limits.core, leadsFrom } },
       start,
       onRole: ({ role, term, leader, reason }) =>

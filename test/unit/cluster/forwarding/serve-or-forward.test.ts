@@ -193,7 +193,23 @@ test("what changes nothing when it is sent twice goes to the next leader, from w
   }
 });
 
-test("a read that was lost may be asked again: 503", async () => {
+for (const [operation, outcome] of [
+  ["update", "not-committed"],
+  ["read", "unknown"],
+] as const) {
+  test(`a lost ${operation} without effect goes to the next leader, also after a long wait`, async () => {
+    const world = new World();
+    world.leader = THERE;
+    world.forward = () => {
+      if (world.forwarded.length > 1) return response;
+      world.nowMs += 3 * LEADER_WAIT_MS;
+      throw new ForwardError(outcome, "the connection broke");
+    };
+    assert.equal(await world.handle({ operation }), response);
+  });
+}
+
+test("a read that is lost each time gets 503", async () => {
   const world = new World();
   world.leader = THERE;
   world.forward = () => {

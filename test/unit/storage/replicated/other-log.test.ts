@@ -47,7 +47,7 @@ async function aNode(id: number, list: SharedList) {
     status,
     changes: new ChangeRingWriter(new SharedArrayBuffer(RING_BYTES)),
     events: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
-receipts: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
+    receipts: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
     limits: DEFAULT_NODE_LIMITS,
     start: { machine, membership: MEMBERSHIP, isVerified: true },
     onRole: () => {},

@@ -1,0 +1,79 @@
+// Forwards a request with a ticket. If no response comes, this node's log tells what became of the request
+// (docs/decisions/receipts.md).
+import type { CoreResponse } from "#core/model/core-response.ts";
+import { responseIn } from "#core/pipeline/receipt.ts";
+import type { Clock } from "#lib/base/clock.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { fillRandom } from "#lib/crypto/secure-random.ts";
+import { isAwaited } from "#sdk/logical/awaited-request.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import type { NodeStatus } from "#storage/shared/node-status.ts";
+import type { IssuedTicket, Receipts, Verdict } from "#storage/shared/receipts.ts";
+import { ForwardError, type RelayedResponse } from "./outcome.ts";
+import type { Leader } from "./serve-or-forward.ts";
+
+export interface TrackedForwardingOptions {
+  readonly receipts: Pick<Receipts, "issue" | "inquire">;
+  readonly status: Pick<NodeStatus, "get">;
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly isTransactional: (request: Request) => boolean;
+  readonly hasEffects: (request: Request) => boolean;
+  readonly leaderWaitMs: () => number;
+  /** @throws ForwardError */
+  readonly send: (leader: Leader, request: Request) => Promise<RelayedResponse>;
+  /** @throws VaultError if the response is not recorded */
+  readonly audit: (request: Request, response: CoreResponse) => Promise<void>;
+}
+
+const KEY_BYTES = 32;
+/** Well below the timeouts of clients and proxies, after which they might retry the write. */
+const ELECTION_WAIT_MS = 10_000;
+
+export class TrackedForwarding {
+  readonly #options: TrackedForwardingOptions;
+
+  constructor(options: TrackedForwardingOptions) {
+    this.#options = options;
+  }
+
+  /** @throws ForwardError; VaultError outcome_unknown if the request is known to have had an effect */
+  async forward(leader: Leader, request: Request): Promise<RelayedResponse | CoreResponse> {
+    const { receipts, status, isTransactional, send, audit } = this.#options;
+    // A node that only guesses the leader knows neither its term nor its log.
+    if (status.get("leader") === 0 || !isTransactional(request)) return await send(leader, request);
+    const issued = receipts.issue();
+    const ticket = { id: issued.id, term: issued.term, key: new Uint8Array(KEY_BYTES) };
+    fillRandom(ticket.key);
+    try {
+      return await send(leader, { ...request, ticket });
+    } catch (error) {
+      if (!(error instanceof ForwardError) || error.outcome !== "in-log") throw error;
+      const verdict = await this.#verdict(issued, request);
+      if (verdict.kind === "unknown") throw error;
+      if (verdict.kind === "not-committed") throw new ForwardError("not-committed", error.message);
+      const response = verdict.kind === "committed" && responseIn(verdict.response, ticket, request.id);
+      if (!response) throw outcomeUnknown("the leader was lost after it had begun the request");
+      await audit(request, response).catch((cause: unknown) => {
+        // Clients retry after a 500 or 503.
+        throw outcomeUnknown("the leader was lost, and this node cannot audit the response", cause);
+      });
+      return response;
+    }
+  }
+
+  #verdict(ticket: IssuedTicket, request: Request): Promise<Verdict> {
+    const { receipts, status, clock, leaderWaitMs, hasEffects } = this.#options;
+    const untilMs = clock.monotonicMs() + leaderWaitMs();
+    const electionMs = hasEffects(request) ? ELECTION_WAIT_MS : 0;
+    const waits = (): boolean => {
+      // If only the connection broke, no later term will come.
+      const isSameLeader = status.get("leader") !== 0 && status.get("term") === ticket.term;
+      return isAwaited(request) && clock.monotonicMs() < untilMs + (isSameLeader ? 0 : electionMs);
+    };
+    return new Promise((resolve) => receipts.inquire(ticket, waits, resolve));
+  }
+}
+
+function outcomeUnknown(reason: string, cause?: unknown): VaultError {
+  return new VaultError("outcome_unknown", `write outcome unknown: ${reason}`, { cause });
+}

@@ -1,0 +1,196 @@
+// A real pipeline executes each forwarded request, and its response is lost.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { approleEngine } from "#auth/approle/approle-engine.ts";
+import { ForwardError } from "#cluster/forwarding/outcome.ts";
+import { TrackedForwarding } from "#cluster/forwarding/tracked-forwarding.ts";
+import type { CoreResponse } from "#core/model/core-response.ts";
+import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
+import { kvEngine } from "#engines/kv/kv-engine.ts";
+import { writeOutcome } from "#http-api/write-response.ts";
+import { fillRandom } from "#lib/crypto/secure-random.ts";
+import type { Proposal } from "#storage/consensus.ts";
+import { EventRingReader, EventRingWriter } from "#storage/shared/event-ring.ts";
+import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
+import { Receipts } from "#storage/shared/receipts.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts";
+
+const WRITE: TestRequest = { method: "POST", path: "kv/data/a", body: { data: { password: "hunter2" } } };
+
+async function aStandby() {
+  const audited: string[] = [];
+  const core = await aCore({
+    engines: [kvEngine, cubbyholeEngine, approleEngine],
+    mounts: [
+      { path: "cubbyhole/", type: "cubbyhole" },
+      { path: "kv/", type: "kv", options: { version: "2" } },
+      { path: "auth/approle/", type: "approle" },
+    ],
+    audit: {
+      isEnabled: true,
+      request: ({ request, operation }) => void audited.push(`request ${operation} ${request.id}`),
+      response: ({ request, operation }) => void audited.push(`response ${operation} ${request.id}`),
+    },
+  });
+  const memory = new SharedArrayBuffer(256 * 1024);
+  const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
+  for (const cell of ["leader", "term", "appliedTerm"] as const) status.set(cell, 2);
+  return { core, audited, memory, status, ring: new EventRingWriter(memory) };
+}
+
+interface Loss {
+  /** How many of the request's proposals commit. */
+  readonly commits?: number;
+  readonly outcome?: ForwardError["outcome"];
+  /** Default: the standby applies an entry of the next term. */
+  readonly afterward?: () => void;
+}
+
+function lose(standby: Awaited<ReturnType<typeof aStandby>>, asked: TestRequest, loss: Loss = {}) {
+  const { core, memory, status, ring } = standby;
+  const { commits = 99, outcome = "in-log", afterward = () => status.set("appliedTerm", 3) } = loss;
+  const seen = { proposals: [] as Proposal[], original: undefined as CoreResponse | undefined, nowMs: 0 };
+  const stop = core.consensus.intercept((proposal) => {
+    if (seen.proposals.push(proposal) > commits) return { kind: "not-leader" };
+    if (proposal.receipt) ring.publish([{ index: 1, logTimeMs: 0, bytes: proposal.receipt }], 1);
+    return undefined;
+  });
+  const shortly = (callback: () => void) => {
+    seen.nowMs += 500;
+    setImmediate(callback);
+  };
+  const forwarding = new TrackedForwarding({
+    receipts: new Receipts({ self: () => 1, ring: new EventRingReader(memory), status, fillRandom, shortly }),
+    status,
+    clock: { monotonicMs: () => seen.nowMs },
+    isTransactional: () => true,
+    hasEffects: () => true,
+    leaderWaitMs: () => 2000,
+    send: async (_, request) => {
+      const handled = (async () => core.thread.pipeline.handle(request))();
+      seen.original = await core.node.turns.during(handled).catch(() => undefined);
+      stop();
+      afterward();
+      throw new ForwardError(outcome, "the connection broke");
+    },
+    audit: (request, response) => core.thread.pipeline.auditCommitted(request, response),
+  });
+  return { seen, result: forwarding.forward({ id: 2, apiAddress: "" }, asRequest(asked, core.rootToken)) };
+}
+
+const COMMITTED: Record<string, TestRequest> = {
+  write: WRITE,
+  "write with a warning": { ...WRITE, body: { ...WRITE.body, unknown: 1 } },
+  "wrapped write": { ...WRITE, wrapTtlSeconds: 60 },
+  patch: { ...WRITE, method: "PATCH" },
+  delete: { method: "DELETE", path: "kv/data/a" },
+  "delete of all versions": { method: "DELETE", path: "kv/metadata/a" },
+  "token creation": { method: "POST", path: "auth/token/create", body: { meta: { line: "a\nb" } } },
+};
+
+for (const [name, request] of Object.entries(COMMITTED)) {
+  test(`a committed ${name} gets the bytes of its real response`, async () => {
+    const standby = await aStandby();
+    await standby.core.request(WRITE);
+    const { seen, result } = lose(standby, request);
+    const recovered = writeOutcome(await result);
+    assert.ok(seen.original);
+    assert.deepEqual(recovered, writeOutcome(seen.original));
+  });
+}
+
+test("a login with a single-use secret ID returns its token, which the receipt conceals", async () => {
+  const standby = await aStandby();
+  const { core } = standby;
+  await core.post("auth/approle/role/app", { secret_id_num_uses: 1, role_id: "app" });
+  const body = {
+    role_id: "app",
+    secret_id: (await core.post("auth/approle/role/app/secret-id")).data.secret_id,
+  };
+  const { seen, result } = lose(standby, { method: "POST", path: "auth/approle/login", body, token: null });
+  const token = ((await result) as CoreResponse).auth?.clientToken ?? "";
+  assert.equal((await core.post("auth/token/lookup", { token })).status, 200);
+  assert.deepEqual(
+    seen.proposals.map(({ receipt = [] }) => Buffer.from(receipt).includes(token)),
+    [false],
+  );
+});
+
+test("the standby audits a recovered response under the same request ID", async () => {
+  const standby = await aStandby();
+  standby.audited.length = 0;
+  const { requestId } = (await lose(standby, WRITE).result) as CoreResponse;
+  const pair = [`request create ${requestId}`, `response create ${requestId}`];
+  assert.deepEqual(standby.audited, [...pair, ...pair]);
+});
+
+test("a committed write that the standby cannot audit gets no status that clients retry", async () => {
+  const standby = await aStandby();
+  const { result } = lose(standby, WRITE, { afterward: () => standby.core.node.seal() });
+  await assert.rejects(result, { code: "outcome_unknown" });
+});
+
+test("a write is bound to the ticket's term, and is not committed once that ends without a receipt", async () => {
+  const { seen, result } = lose(await aStandby(), WRITE, { commits: 0 });
+  await assert.rejects(result, { outcome: "not-committed" });
+  assert.equal(seen.proposals[0]?.term, 2);
+});
+
+for (const [commits, expected, usesLeft] of [
+  [0, "not-committed", 5],
+  [2, "outcome_unknown", 4],
+  [3, "response", 4],
+] as const) {
+  test(`a limited-use token is charged at most once if ${commits} steps commit`, async () => {
+    const standby = await aStandby();
+    const token = (await standby.core.post("auth/token/create", { num_uses: 5 })).auth.client_token;
+    const { result } = lose(standby, { ...WRITE, token }, { commits });
+    assert.equal(
+      await result.then(
+        () => "response",
+        (error) => error.outcome ?? error.code,
+      ),
+      expected,
+    );
+    assert.equal((await standby.core.post("auth/token/lookup", { token })).data.num_uses, usesLeft);
+  });
+}
+
+test("a request that only the standby considers transactional is not resent once it has begun", async () => {
+  const withMfa = { ...WRITE, headers: { "x-vault-mfa": "duo" } };
+  await assert.rejects(lose(await aStandby(), withMfa, { commits: 1 }).result, { code: "outcome_unknown" });
+});
+
+test("a missing receipt proves nothing about a leader of an earlier release", async () => {
+  await assert.rejects(lose(await aStandby(), WRITE, { commits: 0, outcome: "unknown" }).result, {
+    outcome: "unknown",
+  });
+});
+
+for (const gap of ["a state transfer", "an overflow"]) {
+  test(`a missing receipt proves nothing after ${gap}`, async () => {
+    const standby = await aStandby();
+    const afterward = () => {
+      if (gap === "a state transfer") standby.ring.reset(9);
+      else standby.ring.publish(Array(9).fill({ index: 9, logTimeMs: 0, bytes: new Uint8Array(32_000) }), 9);
+      standby.status.set("appliedTerm", 3);
+    };
+    await assert.rejects(lose(standby, WRITE, { afterward }).result, { outcome: "in-log" });
+  });
+}
+
+for (const [what, leader, waitMs] of [
+  ["the leader stays", 2, 2000],
+  ["no leader is elected", 0, 12_000],
+] as const) {
+  test(`the outcome is unknown after ${waitMs} ms if ${what}`, async () => {
+    const standby = await aStandby();
+    const { seen, result } = lose(standby, WRITE, {
+      commits: 0,
+      afterward: () => standby.status.set("leader", leader),
+    });
+    await assert.rejects(result, { outcome: "in-log" });
+    assert.equal(seen.nowMs, waitMs);
+  });
+}
