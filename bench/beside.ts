@@ -2,18 +2,26 @@
 // bytes, as ratios. All servers use TLS and a file audit device, unless `--plain` is given.
 //
 // `npm run bench -- beside [COMMIT or PROGRAM …] [--plain] [--short] [--json FILE] [--rounds N] [--slice-ms N]
-// [--connections 1,32] [--only "kv2 read"] [--directory D]`
+// [--connections 1,32] [--only "kv2 read"] [--through spread,standby,leader,single] [--directory D]`
 //
+// By default, 32 connections are spread evenly over three nodes.
 // A program is `vault`, `bao` or another one with their command line. The default is the last release, and the
-// exit code is 1 if a request costs much more than in that release. `--short` is the form that CI runs. It
+// exit code is 1 if a request costs much more than in that release. `--short` is the nightly form. It
 // passes with a message if a shallow clone lacks the release.
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { choose } from "#test/command/choose.ts";
 import { readOptions } from "#test/command/read-options.ts";
 import { gatesOf, RELEASED } from "./beside/beside-gates.ts";
-import { BESIDE_ROWS, type BesideRow, CLUSTER_ROWS } from "./beside/beside-requests.ts";
-import { type BesideRunOptions, beside, type Entrant, memoryBeside } from "./beside/beside-run.ts";
+import { BESIDE_ROWS, type BesideRow, USUAL_ROWS } from "./beside/beside-requests.ts";
+import {
+  type BesideRunOptions,
+  beside,
+  type Entrant,
+  LAYOUTS,
+  type Layout,
+  memoryBeside,
+} from "./beside/beside-run.ts";
 import { hasCommit } from "./beside/commit-tree.ts";
 import { type Program, programOf, startEntrant } from "./beside/entrants.ts";
 import { LOAD_OPTIONS } from "./load/load-options.ts";
@@ -28,7 +36,10 @@ const SHORT = { rounds: 3, sliceMs: 0, responses: 1500, warmupResponses: 6000, c
 const SHORT_OF_CLUSTERS = { responses: 500, warmupResponses: 2000 };
 
 const others: string[] = [];
-const options = readOptions({ ...LOAD_OPTIONS, short: false, plain: false, only: "" }, others);
+const options = readOptions(
+  { ...LOAD_OPTIONS, short: false, plain: false, only: "", connections: "32", through: "" },
+  others,
+);
 const { short: isShort, quick: isQuick, json, directory } = options;
 if (others.length === 0) others.push(RELEASED);
 if (isShort && others.includes(RELEASED) && !hasCommit(RELEASED)) {
@@ -37,7 +48,9 @@ if (isShort && others.includes(RELEASED) && !hasCommit(RELEASED)) {
   );
   process.exit();
 }
-const plan = { ...(isShort ? SHORT : loadPlan(options, "32")), rows: choose(BESIDE_ROWS, options.only) };
+const rows = options.only ? choose(BESIDE_ROWS, options.only) : USUAL_ROWS;
+const layouts = choose(LAYOUTS, options.through || (isShort ? "spread,single" : "spread"));
+const plan = { ...(isShort ? SHORT : loadPlan(options)), rows, layouts };
 
 /** What else the machine does may spoil one measurement, and hardly two. */
 async function measured(run: BesideRunOptions, row: BesideRow, connections: number): Promise<Row[]> {
@@ -46,8 +59,8 @@ async function measured(run: BesideRunOptions, row: BesideRow, connections: numb
 }
 
 /** All programs as so many nodes, up at once. */
-async function compare(programs: readonly Program[], nodes: number, rows: readonly BesideRow[]) {
-  if (rows.length === 0) return;
+async function compare(programs: readonly Program[], nodes: number, through: readonly Layout[]) {
+  if (through.length === 0) return;
   await using servers = new AsyncDisposableStack();
   const entrants: Entrant[] = [];
   for (const [at, program] of programs.entries()) {
@@ -60,7 +73,9 @@ async function compare(programs: readonly Program[], nodes: number, rows: readon
   if (here === undefined) throw new TypeError("this checkout takes part");
   const run = { ...plan, ...(isShort && nodes > 1 && SHORT_OF_CLUSTERS), keys: KEYS, here, others };
   for (const connections of plan.connections) {
-    for (const row of rows) report.rows.push(...(await measured(run, row, connections)));
+    for (const row of rows)
+      for (const layout of through)
+        report.rows.push(...(await measured({ ...run, layout }, row, connections)));
   }
   report.rows.push(...memoryBeside(run));
 }
@@ -70,11 +85,15 @@ const report = newReport("beside", { ...plan, others, plain: options.plain });
 
 try {
   const programs = ["", ...others].map((name) => programOf(name, scratch));
-  await compare(programs, 1, plan.rows);
   await compare(
     programs,
     3,
-    plan.rows.filter((row) => CLUSTER_ROWS.includes(row)),
+    layouts.filter((layout) => layout !== "single"),
+  );
+  await compare(
+    programs,
+    1,
+    layouts.filter((layout) => layout === "single"),
   );
   report.gates = gatesOf(report);
   finishReport(report, { json, isQuick });

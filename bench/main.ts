@@ -15,7 +15,7 @@ interface Bench {
 const BENCHES: Record<string, Bench> & { beside: Bench } = {
   beside: {
     file: "beside.ts",
-    says: "the default: compares with the last release, Vault or OpenBao, using TLS and audit",
+    says: "the default: three nodes with TLS and audit, beside the last release, Vault or OpenBao",
   },
   kv: { file: "kv.ts", says: "a whole node under load: kv and token lookups beside bare Hono" },
   transit: {
@@ -29,6 +29,10 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
   failover: {
     file: "failover.ts",
     says: "three nodes lose their leader: how long nobody's write is acknowledged",
+  },
+  "lost-leader": {
+    file: "lost-leader.ts",
+    says: "three nodes lose their leader: failed requests at the standbys, beside Vault or OpenBao",
   },
   degraded: {
     file: "degraded.ts",

@@ -7,8 +7,7 @@ import { requestOf as transitRequestOf } from "../transit/transit-requests.ts";
 export const BESIDE_ROWS = [...KV_ROWS, "transit encrypt", "token create"] as const;
 export type BesideRow = KvRow | "transit encrypt" | "token create";
 
-/** What is asked of three nodes too: a write of theirs is most of what a cluster does. */
-export const CLUSTER_ROWS: readonly BesideRow[] = ["kv2 write"];
+export const USUAL_ROWS: readonly BesideRow[] = ["kv2 read", "transit encrypt", "kv2 write"];
 
 export function requestOf(row: BesideRow, token: string): RequestParts {
   switch (row) {

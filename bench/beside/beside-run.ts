@@ -16,7 +16,12 @@ export interface Entrant {
   readonly allocations: Allocations | undefined;
 }
 
+/** Which of three nodes the clients use, or a `single` node without a cluster. */
+export const LAYOUTS = ["spread", "standby", "leader", "single"] as const;
+export type Layout = (typeof LAYOUTS)[number];
+
 export interface BesideRunOptions extends LoadPlan {
+  readonly layout: Layout;
   /** A turn takes so many answers, in place of `sliceMs`. */
   readonly responses?: number;
   readonly keys: number;
@@ -26,11 +31,12 @@ export interface BesideRunOptions extends LoadPlan {
 
 /** @returns a row for each of the others */
 export async function beside(options: BesideRunOptions, row: BesideRow, connections: number): Promise<Row[]> {
-  const { here, others, keys, warmupResponses } = options;
+  const { here, others, keys, warmupResponses, layout } = options;
   using loads = new DisposableStack();
   const contestants: Contestant[] = [];
   for (const { name, cluster, allocations } of [here, ...others]) {
-    const { target, token, pids } = cluster;
+    const target = (await nodesFor(layout, cluster)).map((node) => cluster.targetOf(node));
+    const { token, pids } = cluster;
     const order = { target, connections, request: requestOf(row, token), keys };
     const load = loads.use(await Load.open(order));
     // Compiled ahead of time, other programs have only caches to warm.
@@ -40,9 +46,18 @@ export async function beside(options: BesideRunOptions, row: BesideRow, connecti
   const [ours, ...theirs] = await contest(contestants, options);
   if (!ours) throw new TypeError("this checkout took part");
   return theirs.map((their, at) => ({
-    name: `${row}, ${nodesOf(here)}${connections} conn, beside ${others[at]?.name}`,
+    name: `${row}, ${nodesOf(here)}${layout}, ${connections} conn, beside ${others[at]?.name}`,
     figures: ratios(ours, their),
   }));
+}
+
+async function nodesFor(layout: Layout, cluster: VaultCluster): Promise<number[]> {
+  if (layout === "single") return [0];
+  // This also waits until the new members are voters.
+  const pid = await cluster.recover();
+  const leader = cluster.pids.indexOf(pid);
+  if (layout === "spread") return [...cluster.pids.keys()];
+  return [layout === "leader" ? leader : (leader + 1) % cluster.pids.length];
 }
 
 /** Memory of the node that takes the most, and how many times theirs that is. */

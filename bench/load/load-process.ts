@@ -7,7 +7,8 @@ import type { LoadClient, PreparedRequest } from "./load-client.ts";
 import { isNumbered, numbered, type RequestParts, requestBytes } from "./request-parts.ts";
 
 export interface LoadOrder {
-  target: Target;
+  /** Connections are spread evenly over several. */
+  target: Target | readonly Target[];
   connections: number;
   /** `{n}` is replaced by a number below `keys`, drawn evenly. */
   request: RequestParts;
@@ -49,9 +50,12 @@ process.on("message", (call: LoadCall) => {
 async function respond(call: LoadCall): Promise<Slice | undefined> {
   if ("open" in call) {
     order = call.open;
-    const { target, connections } = order;
-    const open = target.protocol === "http2" ? Http2Client.open : Http1Client.open;
+    const { connections } = order;
+    const targets = [order.target].flat();
+    let opened = 0;
     async function connect(): Promise<LoadClient> {
+      const target = targets[opened++ % targets.length] as Target;
+      const open = target.protocol === "http2" ? Http2Client.open : Http1Client.open;
       const client = await open(target);
       if (order.firstRequest)
         await client.send({ parts: order.firstRequest, bytes: requestBytes(order.firstRequest) });
