@@ -1,7 +1,8 @@
 // `npm run sim -- effects [--seeds N] [--from S] [--workers N] [--until-violation]`: leases and passwords on a modelled server, with
 // crashes, lost leads and late statements at every step (docs/decisions/effects.md). `--seed S`: one run again, with its events.
 // `--planted [--name PART]`: leaves out the rules one at a time, and says which seed notices.
-import { isMainThread, parentPort, Worker } from "node:worker_threads";
+// `--passwords`: only rotations, with leased passwords and password histories.
+import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 import { readOptions } from "#test/command/read-options.ts";
 import { drawPlan } from "#test/effects/simulation/plan.ts";
 import { type Run, simulate } from "#test/effects/simulation/simulate.ts";
@@ -14,7 +15,7 @@ const MAX_SECONDS = 1800;
 if (isMainThread) await main();
 else {
   parentPort?.on("message", async (seed: number) => {
-    const { broken } = await simulate(drawPlan(seed));
+    const { broken } = await simulate(drawPlan(seed, workerData));
     parentPort?.postMessage({ seed, broken, events: [] } satisfies Run);
   });
 }
@@ -65,6 +66,7 @@ async function main(): Promise<void> {
     workers: 2,
     "until-violation": false,
     planted: false,
+    passwords: false,
     name: "",
   });
   if (options.planted) {
@@ -72,7 +74,7 @@ async function main(): Promise<void> {
     return;
   }
   if (options.seed !== undefined) {
-    const { broken, events } = await simulate(drawPlan(options.seed));
+    const { broken, events } = await simulate(drawPlan(options.seed, options.passwords));
     for (const event of events) console.log(event);
     console.log(broken ? `✗ seed ${options.seed}: ${broken.invariant}\n${broken.message}` : "✓ all holds");
     process.exitCode = broken ? 1 : 0;
@@ -84,7 +86,7 @@ async function main(): Promise<void> {
   let failures = 0;
   const isOver = (): boolean => next >= last || (options["until-violation"] && failures > 0);
   const runOne = async (): Promise<void> => {
-    const worker = new Worker(new URL(import.meta.url));
+    const worker = new Worker(new URL(import.meta.url), { workerData: options.passwords });
     for (let runs = 0; runs < RUNS_OF_WORKER && !isOver(); runs++) {
       const seed = next++;
       worker.postMessage(seed);

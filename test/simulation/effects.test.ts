@@ -13,6 +13,12 @@ describe("leases and other servers agree in the end, whatever went wrong", () =>
       assert.equal(broken, undefined, `seed ${seed}, after:\n${events.join("\n")}`);
     }
   });
+  test("leased passwords and password histories", async () => {
+    for (let seed = 1; seed <= SEEDS_A_TEST; seed++) {
+      const { broken, events } = await simulate(drawPlan(seed, true));
+      assert.equal(broken, undefined, `seed ${seed} with --passwords, after:\n${events.join("\n")}`);
+    }
+  });
   for (let from = 1; from <= 200; from += SEEDS_A_TEST) {
     test(`seeds ${from} to ${from + SEEDS_A_TEST - 1}`, async () => {
       for (let seed = from; seed < from + SEEDS_A_TEST; seed++) {

@@ -1,5 +1,6 @@
 // The actions of clients in a run, and their knowledge afterwards.
 import type { TestResponse } from "#test/core-harness/test-response.ts";
+import { LOAN } from "./loans.ts";
 import type { Action, ActionKind } from "./plan.ts";
 import type { World } from "./world.ts";
 
@@ -26,6 +27,8 @@ export class Clients {
   #waiting = 0;
   broken: Broken | undefined;
   hasUnmounted = false;
+  /** When each leased password was checked in. */
+  readonly returnedAtMs = new Map<string, number>();
 
   constructor(world: World) {
     this.#world = world;
@@ -38,7 +41,7 @@ export class Clients {
   /** Makes the accounts and roles that exist before the run. */
   async prepare(): Promise<void> {
     const { server } = this.#world;
-    for (const name of [...ROBOTS, STRANGER])
+    for (const name of [...ROBOTS, LOAN, STRANGER])
       server.accounts.set(name, { password: "first", untilWallMs: 0 });
     await this.#post("app/roles/shared", { account: "v-shared" });
     await this.#post("app/roles/taken", { account: STRANGER });
@@ -71,6 +74,7 @@ export class Clients {
       "rotate twice": () => Promise.all([this.#rotate(choice), this.#rotate(choice)]),
       "rotate again and again": () => this.#rotateOften(choice),
       "rotate after a silence": () => this.#rotateAfterSilence(choice),
+      borrow: () => this.#borrow(choice),
       unmount: () => this.#unmount(),
       "server away": () =>
         this.#disturb("isAway", choice % 8 === 0 ? VERY_LONG_MS : 1000 + (choice % 100_000)),
@@ -176,6 +180,15 @@ export class Clients {
 
   #rotate(choice: number): Promise<TestResponse | undefined> {
     return this.#post(`app/static/${this.#one(ROBOTS, choice)}`);
+  }
+
+  async #borrow(choice: number): Promise<void> {
+    const checkOut = await this.#post(`app/${LOAN}/check-out`);
+    if (checkOut?.status !== 200) return;
+    const { password } = checkOut.data;
+    await this.#world.core.clock.pause(choice % 60_000);
+    const checkIn = await this.#post(`app/${LOAN}/check-in`, { password });
+    if (checkIn?.status === 204) this.returnedAtMs.set(password, this.#world.nowMs);
   }
 
   async #unmount(): Promise<void> {

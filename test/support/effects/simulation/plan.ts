@@ -18,6 +18,7 @@ export type ActionKind =
   | "rotate twice"
   | "rotate again and again"
   | "rotate after a silence"
+  | "borrow"
   | "unmount"
   | "server away"
   | "server refuses"
@@ -47,6 +48,10 @@ export interface Plan {
   readonly faults: readonly Fault[];
   /** How often passwords change automatically. */
   readonly periodMs: number | undefined;
+  /** Whether the server rejects passwords that it has accepted before. */
+  readonly hasHistory: boolean;
+  /** Whether a rejected static password may be replaced. */
+  readonly isResettable: boolean;
 }
 
 const ACTIVE_MS = 150_000;
@@ -76,6 +81,16 @@ const KINDS: readonly (readonly [ActionKind, number])[] = [
   ["restore", 3],
   ["copy", 1],
 ];
+const PASSWORD_KINDS: typeof KINDS = [
+  ["borrow", 8],
+  ["rotate", 5],
+  ["rotate twice", 2],
+  ["rotate again and again", 2],
+  ["rotate after a silence", 1],
+  ["server away", 1],
+  ["server refuses", 3],
+  ["restore", 2],
+];
 const FAULTS: readonly (readonly [FaultKind, number])[] = [
   ["crash", 4],
   ["deposed", 4],
@@ -84,7 +99,8 @@ const FAULTS: readonly (readonly [FaultKind, number])[] = [
   ["client gone", 3],
 ];
 
-export function drawPlan(seed: number): Plan {
+/** @param isPasswordsOnly adds leased passwords and password histories, and creates no accounts */
+export function drawPlan(seed: number, isPasswordsOnly = false): Plan {
   const random = seededRandom(seed);
   const draw = <T>(of: readonly (readonly [T, number])[]): T => {
     let left = random.below(of.reduce((sum, [, weight]) => sum + weight, 0));
@@ -96,7 +112,7 @@ export function drawPlan(seed: number): Plan {
   };
   const actions = Array.from({ length: 6 + random.below(12) }, () => ({
     atMs: random.below(4) === 0 ? random.below(2000) : random.below(ACTIVE_MS),
-    kind: draw(KINDS),
+    kind: draw(isPasswordsOnly ? PASSWORD_KINDS : KINDS),
     choice: random.below(1 << 30),
   })).sort((a, b) => a.atMs - b.atMs);
   const faults = Array.from({ length: random.below(4) }, () => ({
@@ -104,5 +120,7 @@ export function drawPlan(seed: number): Plan {
     kind: draw(FAULTS),
     isAtSettling: random.below(2) === 0,
   })).sort((a, b) => a.step - b.step);
-  return { seed, actions, faults, periodMs: random.below(3) === 0 ? 60_000 : undefined };
+  const periodMs = random.below(3) === 0 ? 60_000 : undefined;
+  const isResettable = isPasswordsOnly && random.below(4) > 0;
+  return { seed, actions, faults, periodMs, isResettable, hasHistory: isResettable && random.below(2) === 0 };
 }

@@ -27,6 +27,7 @@ const PROMPT_MS = 100;
 
 export interface ServerModelOptions {
   clock: TestClock;
+  hasHistory: boolean;
   random: { below(limit: number): number };
   /** Called before each thing that happens here. */
   onStep(what: string): void;
@@ -38,6 +39,7 @@ export class ServerModel {
   readonly creations = new Map<string, number>();
   /** Creations whose name was taken, and whose sender knew that before anybody had to look for the account. */
   readonly rejections = new Map<string, number>();
+  readonly #history = new Set<string>();
   readonly #checks = new Map<string, number>();
   /** Accounts dropped long after the request, when the name may belong to a new lease. */
   readonly lateDrops = new Set<string>();
@@ -115,6 +117,9 @@ export class ServerModel {
         }),
       setPassword: (name, password) =>
         send(`alter ${name}`, () => {
+          if (this.#history.has(password))
+            throw new RejectedCallError("refused", "the password is in the history");
+          if (this.#options.hasHistory) this.#history.add(password);
           known(name).password = password;
           this.#rejectTheRest();
         }),

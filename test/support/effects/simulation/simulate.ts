@@ -7,6 +7,7 @@ import { Transaction } from "#core/state/transaction.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
 import { type Broken, Clients, ROBOTS, STRANGER } from "./clients.ts";
+import { LOAN } from "./loans.ts";
 import type { Plan } from "./plan.ts";
 import { World } from "./world.ts";
 
@@ -44,7 +45,7 @@ export async function simulate(plan: Plan): Promise<Run> {
     // A periodic change may just have begun, or a lease may just have expired.
     const latestMs = world.nowMs + 10_000;
     while (world.nowMs < latestMs && isInProgress(world)) await world.turn(world.nowMs + 100);
-    broken = clients.broken ?? disagreement(world, clients);
+    broken = clients.broken ?? disagreement(world) ?? unknownPassword(world, clients, plan);
   } catch (error) {
     broken = { invariant: "the simulation itself", message: String((error as Error).stack) };
   } finally {
@@ -58,7 +59,7 @@ function isInProgress(world: World): boolean {
   return isChanging || [...world.leases].some(([, { state }]) => state !== "live");
 }
 
-function disagreement(world: World, clients: Clients): Broken | undefined {
+function disagreement(world: World): Broken | undefined {
   const { core, server, restores } = world;
   const { leases } = world;
   const byAccount = new Map<string, LeaseEntry>();
@@ -80,7 +81,7 @@ function disagreement(world: World, clients: Clients): Broken | undefined {
     }
   }
   for (const [name] of server.accounts) {
-    const isKnown = name === STRANGER || ROBOTS.some((robot) => robot === name) || byAccount.has(name);
+    const isKnown = [STRANGER, LOAN, ...ROBOTS].includes(name) || byAccount.has(name);
     // Nobody can know the accounts that were made after a snapshot.
     if (!isKnown && restores.length === 0) return { invariant: "no account without a lease", message: name };
   }
@@ -90,10 +91,10 @@ function disagreement(world: World, clients: Clients): Broken | undefined {
   if (isKnown && !server.accounts.has(STRANGER))
     return { invariant: "accounts of others stay", message: STRANGER };
   if (server.senders.has("staging")) return { invariant: "a copy touches nothing", message: "it did" };
-  return unknownPassword(world, clients);
+  return undefined;
 }
 
-function unknownPassword(world: World, clients: Clients): Broken | undefined {
+function unknownPassword(world: World, clients: Clients, { hasHistory }: Plan): Broken | undefined {
   const { core, server } = world;
   const mount = core.thread.router.findMount("root", "app/x");
   const isThere = core.store.allKeys(mountKey("root", "app/")).length > 0;
@@ -102,12 +103,19 @@ function unknownPassword(world: World, clients: Clients): Broken | undefined {
   // A change may have been in progress when its mount was removed, and its statement may come after the first one of the next mount.
   if (clients.hasUnmounted) return undefined;
   for (const [robot, found] of passwordsOf(world)) {
-    if (found.next) return { invariant: "every change comes to its end", message: robot };
+    // A history rejects the current password forever, and a restored one until the next rotation.
+    const isBlocked = hasHistory && found.isReplaceable;
+    if (isBlocked && world.restores.length > 0) continue;
+    if (found.next && !isBlocked) return { invariant: "every change comes to its end", message: robot };
     const stored = found.current && utf8Text(found.current.reveal());
     if (server.accounts.get(robot)?.password !== stored) {
       return { invariant: "no password that nobody knows", message: robot };
     }
   }
+  const returnedAtMs = clients.returnedAtMs.get(server.accounts.get(LOAN)?.password ?? "");
+  // A restore may undo a check-in.
+  if (returnedAtMs !== undefined && world.restores.every(({ snapshotMs }) => snapshotMs > returnedAtMs))
+    return { invariant: "a returned password stops working", message: LOAN };
   return undefined;
 }
 
@@ -118,8 +126,8 @@ function passwordsOf({ core }: World): [robot: string, credential: Credential][]
   const { effectServices, barrier } = core.thread;
   const transaction = new Transaction({ store: core.store, barrier, nowMs: core.clock.logTimeMs() });
   const credentials = effectServices.effects.credentials(transaction, "root", mount);
-  return ROBOTS.flatMap((robot) => {
-    const found = credentials.find("static", robot);
+  return [...ROBOTS, LOAN].flatMap((robot) => {
+    const found = credentials.find(robot === LOAN ? LOAN : "static", robot);
     return found ? [[robot, found] as [string, Credential]] : [];
   });
 }

@@ -1,5 +1,6 @@
 // Nodes that lead one after the other over one state, clients, and a server with accounts, in virtual time. The core is the real one.
 import { setImmediate } from "node:timers/promises";
+import { credentialPrefix, credentialRecord } from "#core/effects/credential-entry.ts";
 import { irrevocablePaths, releasePath } from "#core/leases/irrevocable-paths.ts";
 import { type LeaseEntry, leaseKey, leaseRecord } from "#core/leases/lease-entry.ts";
 import { leasePaths } from "#core/leases/lease-paths.ts";
@@ -15,6 +16,7 @@ import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts"
 import { rejected, responded, type TestResponse } from "#test/core-harness/test-response.ts";
 import { seededRandom } from "#test/seeded-random.ts";
 import { accountsEngine } from "../accounts-engine.ts";
+import { withLoans } from "./loans.ts";
 import type { Fault, Plan } from "./plan.ts";
 import { type NodeProcess, ServerModel } from "./server-model.ts";
 
@@ -42,6 +44,7 @@ export class World {
   readonly #ended = Promise.withResolvers<void>();
   /** By the lines of its log, which each node has its own of. */
   readonly #processes = new Map<unknown, NodeProcess>();
+  readonly #records = new Map<string, string>();
   #steps = 0;
   #stepsSeen = 0;
   /** The server has answered, and nothing was committed since. */
@@ -57,7 +60,12 @@ export class World {
     this.#paths = paths;
     this.core = core;
     const random = seededRandom(plan.seed ^ 0x5eed);
-    this.server = new ServerModel({ clock: core.clock, random, onStep: (what) => this.#step(what) });
+    this.server = new ServerModel({
+      clock: core.clock,
+      hasHistory: plan.hasHistory,
+      random,
+      onStep: (what) => this.#step(what),
+    });
     this.#take(core);
   }
 
@@ -71,11 +79,12 @@ export class World {
     const engine = accountsEngine({
       connect,
       random: word,
+      isResettable: plan.isResettable,
       ...(plan.periodMs !== undefined && { periodMs: plan.periodMs }),
     });
     const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
     const core = await aCore({
-      engines: [system, engine],
+      engines: [system, withLoans(engine, word)],
       mounts: [{ path: "sys/", type: "system" }, MOUNT],
       policies: { default: { "app/*": ["read", "update"], "auth/token/*": ["update"] } },
     });
@@ -156,6 +165,7 @@ export class World {
   }
 
   end(): void {
+    this.#noteRecords();
     for (const process of this.#processes.values()) process.isDead = true;
     this.#ended.resolve();
     this.core.consensus.kill();
@@ -215,6 +225,7 @@ export class World {
   /** A fault may happen before each step, and is repaired in the next turn. */
   #step(what: string): void {
     this.#steps++;
+    this.#noteRecords();
     if (what !== "propose") this.note(`· ${what}`);
     const [fault] = this.#faults;
     const isSettling = what === "propose" && this.#isSettling;
@@ -233,6 +244,19 @@ export class World {
     if (fault.kind === "deposed") this.core.consensus.stepDown();
     if (fault.kind === "deposed late") this.core.consensus.beginToLeave();
     if (fault.kind === "sealed") this.core.node.seal();
+  }
+
+  /** Adds the password records that have changed to the events. */
+  #noteRecords(): void {
+    const { thread, store } = this.core;
+    // A sealed node cannot decrypt them.
+    if (this.#broken !== undefined) return;
+    for (const key of store.allKeys(credentialPrefix("root"))) {
+      const { value = new Uint8Array() } = store.get(key) ?? {};
+      const record = JSON.stringify(credentialRecord.decode(thread.barrier.decrypt(key, value)));
+      if (record !== this.#records.get(key)) this.note(`stored ${key.split("/").at(-1)} ${record}`);
+      this.#records.set(key, record);
+    }
   }
 
   #kill(): void {
