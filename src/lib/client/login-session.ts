@@ -2,7 +2,7 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { AuthInfo, Envelope } from "./envelope.ts";
-import { isCapped, LAST_RETRY_FRACTION, RENEWAL_FRACTION } from "./renewal.ts";
+import { afterFailedRenewal, isCapped, RENEWAL_FRACTION } from "./renewal.ts";
 import { ApiError } from "./response.ts";
 import type { VaultClient } from "./vault-client.ts";
 
@@ -112,11 +112,9 @@ export class LoginSession {
       const auth = (await client.post("auth/token/renew-self", {}))?.auth;
       return auth && !isCapped(auth.leaseDurationSeconds, lifeSeconds) ? auth : undefined;
     } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-      const isLate = endsAtMs - Date.now() <= lifeSeconds * 1000 * (1 - LAST_RETRY_FRACTION);
-      const mayPersist = error.status === 500 || error.isMisrouted;
-      if (!error.isTemporary || (mayPersist && isLate)) return undefined;
-      throw error;
+      const elapsedFraction = 1 - (endsAtMs - Date.now()) / (lifeSeconds * 1000);
+      if (afterFailedRenewal(error, elapsedFraction) === "retry") throw error;
+      return undefined;
     }
   }
 

@@ -49,6 +49,16 @@ export class ApiError extends Error {
   }
 }
 
+/** The start of the API proxy's error, which tells its 502 from the server's. */
+export const SERVER_UNREACHABLE = "the server cannot be reached";
+
+/** Whether the server still serves other secrets, as when a database is down or a namespace is locked. */
+export function isSecretUnavailable({ status, errors }: Pick<ApiError, "status" | "errors">): boolean {
+  const [reason = ""] = errors;
+  if (status === 502) return reason !== "" && !reason.startsWith(SERVER_UNREACHABLE);
+  return status === 503 && /\blocked\b/.test(reason);
+}
+
 /** For single-line output: without the list format that Vault uses even for one reason. */
 export function reasonInOneLine(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error);

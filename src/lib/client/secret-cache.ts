@@ -4,8 +4,7 @@
 import type { Envelope } from "./envelope.ts";
 import { type JsonObject, numberOf } from "./json-text.ts";
 import type { LoginSession } from "./login-session.ts";
-import { isCapped, namespaceInPath, RENEWAL_FRACTION } from "./renewal.ts";
-import { ApiError } from "./response.ts";
+import { afterFailedRenewal, isCapped, namespaceInPath, RENEWAL_FRACTION } from "./renewal.ts";
 import type { Query } from "./server-address.ts";
 import type { VaultClient } from "./vault-client.ts";
 
@@ -71,39 +70,40 @@ export class SecretCache {
 
   async #read(key: string, question: SecretQuestion): Promise<CachedSecret> {
     const cached = this.#entries.get(key);
-    const entry = cached && (await this.#renewed(cached));
-    if (entry) {
-      this.#entries.set(key, entry);
-      return entry;
+    const renewed = cached ? await this.#renewed(cached) : "discard";
+    if (typeof renewed === "object") {
+      this.#entries.set(key, renewed);
+      return renewed;
     }
-    this.#entries.delete(key);
+    // Otherwise it stays until it is replaced, since the server may recover in time to renew it.
+    if (renewed === "discard") this.#entries.delete(key);
     return this.#login.with(async (client) => {
       const envelope = await fetchSecret(client, question);
       const made = { question, envelope, client, dueAtMs: dueAtMs(envelope, this.#renewalFraction) };
-      if (made.dueAtMs !== undefined) this.#entries.set(key, made);
+      if (made.dueAtMs === undefined) this.#entries.delete(key);
+      else this.#entries.set(key, made);
       return made;
     });
   }
 
-  /** The secret, renewed if it was due; `undefined`: it has to be replaced. */
-  async #renewed(cached: Entry): Promise<Entry | undefined> {
+  /** The secret, renewed if it was due, or what to do instead. */
+  async #renewed(cached: Entry): Promise<Entry | "replace" | "discard"> {
     const { envelope, dueAtMs: due = 0 } = cached;
     const { leaseId, leaseDurationSeconds: lifeSeconds, renewable } = envelope;
     const client = await this.#login.client();
-    if (leaseId !== "" && client !== cached.client) return undefined;
+    if (leaseId !== "" && client !== cached.client) return "discard";
     if (Date.now() < due) return cached;
-    if (leaseId === "" || !renewable) return undefined;
+    if (leaseId === "" || !renewable) return "discard";
     try {
       const path = `${namespaceInPath(cached.question.path, leaseId)}sys/leases/renew`;
       const renewed = await client.write(path, { lease_id: leaseId, increment: lifeSeconds });
-      if (renewed === undefined || isCapped(renewed.leaseDurationSeconds, lifeSeconds)) return undefined;
+      if (renewed === undefined || isCapped(renewed.leaseDurationSeconds, lifeSeconds)) return "discard";
       return { ...cached, dueAtMs: Date.now() + renewed.leaseDurationSeconds * 1000 * this.#renewalFraction };
     } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-      // A load balancer may block renewals permanently.
-      const isExpired = Date.now() >= due + lifeSeconds * 1000 * (1 - this.#renewalFraction);
-      if (!error.isTemporary || (error.isMisrouted && isExpired)) return undefined;
-      throw error;
+      const elapsedFraction = this.#renewalFraction + (Date.now() - due) / (lifeSeconds * 1000);
+      const action = afterFailedRenewal(error, elapsedFraction);
+      if (action === "retry") throw error;
+      return action;
     }
   }
 }

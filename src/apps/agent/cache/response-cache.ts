@@ -5,8 +5,7 @@ import { Secret } from "#lib/base/secret.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { isTemporary } from "#lib/base/temporary-status.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { isCapped, namespaceInPath, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
-import { ApiError } from "#lib/client/response.ts";
+import { afterFailedRenewal, isCapped, namespaceInPath, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import { isInvalidToken } from "../login/active-token.ts";
@@ -261,13 +260,14 @@ export class ResponseCache implements Disposable {
       cached.isRenewable = !isCapped(lifeMs, cached.lifeMs);
       this.#plan(cached, lifeMs);
     } catch (error) {
-      const isRejected = error instanceof ApiError && !error.isTemporary;
+      const action = afterFailedRenewal(error, (performance.now() - cached.freshAtMs) / cached.lifeMs);
+      const isRejected = action === "discard";
       const { path } = cached.request;
       this.#options.logger.debug(`could not renew a cached ${cached.grant.kind}`, {
         path,
         isRefused: isRejected,
       });
-      if (isRejected) this.#cached.forget(cached);
+      if (action !== "retry") this.#cached.forget(cached);
       if (isRejected && cached.parent === this.#options.token()) this.#options.onDenied?.();
       // The server may be available again before the lease or token expires.
       const retryAtMs = performance.now() + Math.max(cached.lifeMs / 20, LEAST_WAIT_MS);

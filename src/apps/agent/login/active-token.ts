@@ -59,8 +59,6 @@ export const isToken = (text: string | undefined): text is string => /^[\x21-\x7
 export const isInvalidToken = (error: unknown): boolean =>
   error instanceof ApiError && error.errors.some((text) => text.includes(INVALID_TOKEN));
 
-export const isInternalError = (error: unknown): boolean => error instanceof ApiError && error.status === 500;
-
 export const isRejection = (error: unknown): boolean =>
   error instanceof ApiError && (error.status === 403 || error.status === 400);
 

@@ -2,7 +2,7 @@
 import { formatDurationShort } from "#lib/base/duration.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { isCapped, LAST_RETRY_FRACTION, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
+import { afterFailedRenewal, isCapped, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
@@ -11,7 +11,6 @@ import type { LoginSettings } from "../settings/auto-auth.ts";
 import {
   type ActiveToken,
   activeToken,
-  isInternalError,
   isInvalidToken,
   isRejection,
   isToken,
@@ -373,7 +372,6 @@ export class TokenRenewer {
   async #renew(active: ActiveToken, signal: AbortSignal): Promise<ActiveToken | undefined> {
     if (!active.isRenewable) return undefined;
     const endMs = performance.now() + active.ttlMs * (1 - RENEWAL_FRACTION);
-    const lastRetryMs = endMs - active.ttlMs * (1 - LAST_RETRY_FRACTION);
     const backoff = new Backoff(LEAST_WAIT_MS, active.ttlMs / 10 + LEAST_WAIT_MS);
     while (performance.now() < endMs && !signal.aborted) {
       try {
@@ -388,8 +386,8 @@ export class TokenRenewer {
         if (signal.aborted) return undefined;
         this.#options.logger.warn(`could not renew the token: ${(error as Error).message}`);
         if (isRejection(error)) return undefined;
-        const isLate = performance.now() >= lastRetryMs;
-        if (isLate && isInternalError(error) && (await this.#tryToReplace(signal))) return undefined;
+        const action = afterFailedRenewal(error, 1 - (endMs - performance.now()) / active.ttlMs);
+        if (action !== "retry" && (await this.#tryToReplace(signal))) return undefined;
         await pause(Math.max(Math.min(backoff.next(), endMs - performance.now()), 0), signal);
       }
     }

@@ -1,12 +1,10 @@
 // Leases and tokens in responses: which secrets depend on them, their lifetime, and their renewal.
 import type { Logger } from "#lib/base/logger.ts";
-import { isCapped, LAST_RETRY_FRACTION, namespaceInPath } from "#lib/client/renewal.ts";
-import { ApiError } from "#lib/client/response.ts";
+import { afterFailedRenewal, isCapped, namespaceInPath } from "#lib/client/renewal.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
 import { certificateResponse } from "#lib/templates/vault/fetcher.ts";
 import type { LeasedResponse } from "../persist/agent-state.ts";
-import { failureKind } from "./outage.ts";
 
 /** @returns undefined unless the response has a lease or a new token, which expire with the agent's token */
 export function leasedSecretOf(response: VaultResponse | undefined): VaultSecret | undefined {
@@ -52,13 +50,9 @@ export async function renewedLease(
     const isRenewable = renewable && !isCapped(leaseDurationSeconds, askedSeconds);
     return { ...response, secret: { ...response.secret, leaseDurationSeconds, isRenewable } };
   } catch (error) {
-    // The lease can be renewed until it expires, and new credentials would restart applications.
-    if (!(error instanceof ApiError)) throw error;
-    const mayPersist =
-      error.status === 500 || error.isMisrouted || failureKind(error) === "secret unavailable";
-    const isLastTry = mayPersist && ageMs >= askedSeconds * 1000 * LAST_RETRY_FRACTION;
-    if (error.isTemporary && !isLastTry) throw error;
-    if (!error.isTemporary) onRejected?.();
+    const action = afterFailedRenewal(error, ageMs / (askedSeconds * 1000));
+    if (action === "retry") throw error;
+    if (action === "discard") onRejected?.();
     logger.warn(`could not renew a lease, so the secret is read again: ${(error as Error).message}`);
     return undefined;
   }

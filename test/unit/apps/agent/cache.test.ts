@@ -299,9 +299,9 @@ test("if identical requests get different leases, the cache keeps all of them", 
 const renewalsAt = ({ vault }: Programs) => vault.requests.filter(({ url }) => url.includes("leases/renew"));
 
 /** Restores the cached responses as if they had been saved after 70% of their lifetime. */
-function resumeAged({ cache }: Programs, dueFraction: number): void {
+function resumeAged({ cache }: Programs, dueFraction: number, ageFraction = 0.7): void {
   const responses = cache.responses().map((cached) => {
-    const freshAtMs = performance.now() - cached.lifeMs * 0.7;
+    const freshAtMs = performance.now() - cached.lifeMs * ageFraction;
     return { ...cached, freshAtMs, dueAtMs: freshAtMs + cached.lifeMs * dueFraction };
   });
   cache.takeOver({ token: "own", responses });
@@ -322,4 +322,15 @@ test("a renewal is retried after a load balancer's 404", async () => {
   await programs.ask("db/creds/x");
   resumeAged(programs, 0.7);
   await until("the second renewal", () => renewalsAt(programs)[1]);
+});
+
+test("a lease whose renewal fails with 500 late in its TTL is replaced", async () => {
+  const respond = leases();
+  await using programs = await Programs.open((request) =>
+    request.url.includes("leases/renew") ? { status: 500, json: { errors: ["failed"] } } : respond(request),
+  );
+  await programs.ask("db/creds/x");
+  resumeAged(programs, 0.81, 0.81);
+  await until("the eviction", () => programs.cache.responses().length === 0 || undefined);
+  assert.equal((await programs.ask("db/creds/x")).body.lease_id, "db/creds/x/2");
 });
