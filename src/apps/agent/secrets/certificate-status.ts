@@ -5,7 +5,8 @@ import { numberOf, textsOf } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { VaultDependency, VaultSecret } from "#lib/templates/vault/dependency.ts";
 import { chainsAmong } from "#lib/templates/vault/issuer-chain.ts";
-import type { EarlierCertificate, Entry } from "./secret-entry.ts";
+import type { Entry } from "./secret-entry.ts";
+import type { Content, Reuse } from "./secret-value.ts";
 
 const ISSUING_ENDPOINT = /\/(?:cel\/|issuer\/[^/]+\/)?(?:(?:issue|sign|sign-verbatim)\/[^/]+|sign-verbatim)$/;
 /** Each takes a request. */
@@ -22,11 +23,12 @@ export function isCertificate(secret: VaultSecret | undefined): boolean {
  */
 export async function checkedCertificate(
   client: VaultClient,
-  { name, dependency, reused }: Entry,
+  { name, dependency, value }: Entry,
   logger: Logger,
-): Promise<EarlierCertificate | undefined> {
-  if (reused === undefined || performance.now() >= reused.untilMs) return undefined;
-  const { serial } = reused;
+): Promise<Content | undefined> {
+  if (value.reuse === undefined || performance.now() >= value.reuse.untilMs) return undefined;
+  const reused = { response: value.response, reuse: value.reuse };
+  const { serial } = value.reuse;
   try {
     const status = await client.read(`${mountOf(dependency)}/cert/${serial}`);
     const isRevoked = Boolean(numberOf(status?.data?.revocation_time));
@@ -47,10 +49,10 @@ const mountOf = ({ path }: VaultDependency): string => path.replace(ISSUING_ENDP
 async function withIssuers(
   client: VaultClient,
   call: VaultDependency,
-  reused: EarlierCertificate,
-): Promise<EarlierCertificate | undefined> {
-  const { response, issuersFrom } = reused;
-  if (issuersFrom === undefined || response.kind !== "certificate" || call.kind !== "certificate")
+  reused: Content & { readonly reuse: Reuse },
+): Promise<Content | undefined> {
+  const { response, reuse } = reused;
+  if (reuse.issuersFrom === undefined || response.kind !== "certificate" || call.kind !== "certificate")
     return reused;
   const ids = textsOf((await client.list(`${mountOf(call)}/issuers`))?.data?.keys);
   if (ids.length === 0 || ids.length > MAX_ISSUERS) return reused;
@@ -59,5 +61,5 @@ async function withIssuers(
     chains.push(textsOf((await client.read(`${mountOf(call)}/issuer/${id}/json`))?.data?.ca_chain));
   const [caChain, ...others] = chainsAmong(chains, response, call.data);
   if (others.length > 0) return reused;
-  return caChain && { ...reused, response: { ...response, caChain }, issuersFrom: undefined };
+  return caChain && { response: { ...response, caChain }, reuse: { ...reuse, issuersFrom: undefined } };
 }

@@ -22,7 +22,7 @@ export function sendWith(client: VaultClient): SendToVault {
 /** @throws VaultFetchError */
 export async function fetchEntry(
   fetcher: VaultFetcher,
-  entry: Entry,
+  entry: Pick<Entry, "name" | "dependency"> & { readonly response?: VaultResponse | undefined },
   logger: Logger,
 ): Promise<VaultResponse> {
   const { name, dependency } = entry;

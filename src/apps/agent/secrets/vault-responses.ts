@@ -20,6 +20,7 @@ import { failureKind, Outage } from "./outage.ts";
 import { refreshPlan, untilDueMs } from "./refresh-plan.ts";
 import { RefreshSchedule } from "./refresh-schedule.ts";
 import { type Entry, NEVER, newEntry, remainingLeaseMs, urgencyOf } from "./secret-entry.ts";
+import { type Content, isFromServer, nextValue, ownLease, usableResponse } from "./secret-value.ts";
 import { fetchEntry, sendWith } from "./template-requests.ts";
 import { isTokenLookup } from "./token-lookup.ts";
 
@@ -85,7 +86,7 @@ export class VaultResponses implements Disposable {
   useRules(rules: TemplateConfig, retries: number): void {
     if (rules.staticSecretIntervalMs < this.#rules.staticSecretIntervalMs) {
       this.refresh(({ kind }) => kind === "read" || kind === "list");
-      for (const entry of this.#entries.values()) if (entry.reused) this.#readNow(entry);
+      for (const entry of this.#entries.values()) if (entry.value.reuse) this.#readNow(entry);
     }
     this.#rules = rules;
     this.#retries = retries;
@@ -97,7 +98,7 @@ export class VaultResponses implements Disposable {
     if (entry === undefined) return undefined;
     if (entry.isOnlyHeld && entry.isChanged) this.#readNow(entry);
     entry.isOnlyHeld = false;
-    return entry.isUnchecked ? undefined : entry.response;
+    return usableResponse(entry.value);
   }
 
   /** Starts reading new dependencies. */
@@ -116,7 +117,8 @@ export class VaultResponses implements Disposable {
     const entry = newEntry(dependency);
     if (afterMs <= 0 || this.#entries.has(entry.name)) return;
     const { response, serial, destinations: issuersFrom } = kept;
-    entry.reused = { response, serial, issuersFrom, untilMs: performance.now() + afterMs };
+    const reuse = { serial, issuersFrom, untilMs: performance.now() + afterMs };
+    entry.value = { kind: "candidate", from: "file", response, reuse };
     this.#entries.set(entry.name, entry);
     this.#readNow(entry);
     const next = { next_in: formatDurationShort(Math.round(afterMs)) };
@@ -129,21 +131,21 @@ export class VaultResponses implements Disposable {
   /** Gives a new dependency the response, lease and schedule of the one that it replaces. */
   carryOver(earlierName: string, dependency: VaultDependency): boolean {
     const [earlier, name] = [this.#entries.get(earlierName), nameOfDependency(dependency)];
-    if (earlier?.response === undefined || this.#entries.has(name)) return false;
+    if (earlier === undefined || !isFromServer(earlier.value) || this.#entries.has(name)) return false;
     const entry = { ...earlier, name, dependency, isBusy: false };
     this.#entries.set(name, entry);
     // A refresh that has begun updates only the earlier entry.
     if (entry.dueAtMs === NEVER) this.#makeDue(entry);
     else this.#schedule.wakeFor(entry);
-    if (leasedSecretOf(entry.response) !== undefined) this.#options.onLeased();
+    if (leasedSecretOf(entry.value.response) !== undefined) this.#options.onLeased();
     return true;
   }
 
   /** Discards a reused certificate that has no issuers, or whose issuers may be incomplete for this file. */
   requireIssuers(name: string, destination: string | undefined): void {
-    const { issuersFrom, response } = this.#entries.get(name)?.reused ?? {};
-    if (issuersFrom === undefined || response?.kind !== "certificate") return;
-    const wasSearched = issuersFrom.some((path) => path === destination);
+    const { reuse, response } = this.#entries.get(name)?.value ?? {};
+    if (reuse?.issuersFrom === undefined || response?.kind !== "certificate") return;
+    const wasSearched = reuse.issuersFrom.some((path) => path === destination);
     if (!wasSearched || response.caChain.length === 0) this.#entries.delete(name);
   }
 
@@ -152,22 +154,25 @@ export class VaultResponses implements Disposable {
     // The event came from the server, so it is available.
     this.#outage.end();
     for (const entry of this.#entries.values()) {
-      if (hasChanged(entry.dependency) && leasedSecretOf(entry.response) === undefined) this.#readNow(entry);
+      if (hasChanged(entry.dependency) && leasedSecretOf(entry.value.response) === undefined)
+        this.#readNow(entry);
     }
   }
 
   get hasLeases(): boolean {
-    return this.#entries.values().some(({ response }) => leasedSecretOf(response) !== undefined);
+    return this.#entries.values().some(({ value }) => leasedSecretOf(value.response) !== undefined);
   }
 
   hasLeasedCertificate(names: ReadonlySet<string>): boolean {
-    return names.values().some((name) => isCertificate(leasedSecretOf(this.#entries.get(name)?.response)));
+    return names
+      .values()
+      .some((name) => isCertificate(leasedSecretOf(this.#entries.get(name)?.value.response)));
   }
 
   /** The leases of the current token. */
   leases(): LeasedResponse[] {
-    return [...this.#entries.values()].flatMap(({ dependency, response, freshAtMs, hasOldLease }) => {
-      const secret = hasOldLease ? undefined : leasedSecretOf(response);
+    return [...this.#entries.values()].flatMap(({ dependency, value, freshAtMs }) => {
+      const secret = ownLease(value);
       return secret === undefined ? [] : [{ need: dependency, secret, freshAtMs }];
     });
   }
@@ -192,10 +197,9 @@ export class VaultResponses implements Disposable {
     this.#access = { client, fetcher: this.#lastFetcher };
     this.#outage.end();
     for (const entry of this.#entries.values()) {
-      const { response, name } = entry;
-      entry.hasOldLease = leasedSecretOf(response) !== undefined;
-      const isNeeded = response === undefined || entry.hasOldLease || isTokenLookup(name) || entry.reused;
-      if (isNeeded) this.#readNow(entry);
+      entry.value = nextValue(entry.value, { kind: "new token" });
+      const { kind, reuse } = entry.value;
+      if (kind !== "current" || reuse || isTokenLookup(entry.name)) this.#readNow(entry);
       // The request in progress has the old token, so its result will be ignored.
       else if (entry.isBusy) entry.isChanged = true;
       // It became due while there was no token.
@@ -215,18 +219,20 @@ export class VaultResponses implements Disposable {
     const known = this.#entries.get(entry.name);
     if (known === undefined && this.#held?.has(entry.name) === false) return;
     if (performance.now() >= lease.freshAtMs + leaseLifeMs(lease.secret)) return;
-    entry.response = responseOf(lease);
+    const response = responseOf(lease);
+    entry.value = { kind: "current", response };
     entry.isOnlyHeld = known?.isOnlyHeld ?? true;
     this.#entries.set(entry.name, entry);
     this.#plan(entry, lease.freshAtMs);
     const serial = lease.secret.data?.entries.get("serial_number");
     if (isCertificate(lease.secret) && typeof serial === "string" && entry.action === "read again") {
-      entry.reused = { response: entry.response, serial, untilMs: entry.dueAtMs };
+      entry.value = { ...entry.value, reuse: { serial, untilMs: entry.dueAtMs } };
       this.#readNow(entry);
     }
     // An init container exits once it has rendered, which would abandon a refresh in progress.
-    entry.isUnchecked = entry.dueAtMs <= performance.now();
-    if (!entry.isUnchecked) this.onResponse(entry.name);
+    if (entry.dueAtMs <= performance.now())
+      entry.value = { ...entry.value, kind: "candidate", from: "cache" };
+    else this.onResponse(entry.name);
   }
 
   #readNow(entry: Entry): void {
@@ -271,7 +277,7 @@ export class VaultResponses implements Disposable {
       // While the server is not available, only the first requests fail, and the others wait.
       const awayMs = this.#outage.remainingMs();
       // A lease gets one attempt anyway: a timeout of another secret looks like an outage.
-      const isExempt = !entry.hasFailed && leasedSecretOf(entry.response) !== undefined;
+      const isExempt = !entry.hasFailed && leasedSecretOf(entry.value.response) !== undefined;
       if (awayMs > 0 && !isExempt) {
         this.#retryIn(entry, awayMs);
         return;
@@ -286,21 +292,20 @@ export class VaultResponses implements Disposable {
 
   async #attempt(entry: Entry, access: Access, isCurrent: () => boolean): Promise<void> {
     try {
-      const response = await this.#nextResponse(entry, access);
+      const content = await this.#nextContent(entry, access);
       if (!isCurrent()) return;
-      if (response === undefined) return this.#drop(entry);
+      if (content === undefined) return this.#drop(entry);
       this.#outage.end();
       const isRead = entry.action === "read again";
+      const before = usableResponse(entry.value);
       // A status check returns the same certificate, which needs no new render.
-      const isNew = entry.isUnchecked || (isRead && response !== entry.response);
-      entry.response = response;
-      entry.isUnchecked = false;
-      entry.hasOldLease = false;
+      const isNew = before === undefined || (isRead && content.response !== before);
+      entry.value = nextValue(entry.value, { kind: "received", content });
       entry.hasFailed = false;
       entry.failures = 0;
       entry.backoff = undefined;
       this.#plan(entry, performance.now(), !isRead);
-      if (leasedSecretOf(response) !== undefined) this.#options.onLeased();
+      if (ownLease(entry.value) !== undefined) this.#options.onLeased();
       if (isNew) this.onResponse(entry.name);
     } catch (error) {
       if (isCurrent()) this.#failed(entry, error as Error);
@@ -308,26 +313,26 @@ export class VaultResponses implements Disposable {
   }
 
   /** @returns undefined if the secret must be read again, but no template needs it */
-  async #nextResponse(entry: Entry, { client, fetcher }: Access): Promise<VaultResponse | undefined> {
-    if (entry.action === "renew the lease" && entry.response !== undefined) {
-      const ageMs = performance.now() - entry.freshAtMs;
-      const onRejected = (): void => {
-        entry.hasFailedCheck = true;
-      };
-      const leased = { path: entry.dependency.path, response: entry.response, ageMs, onRejected };
-      const renewed = await renewedLease(client, leased, this.#options.logger);
-      if (renewed !== undefined) return renewed;
+  async #nextContent(entry: Entry, { client, fetcher }: Access): Promise<Content | undefined> {
+    const { logger } = this.#options;
+    const { value, dependency, freshAtMs } = entry;
+    const onRejected = (): void => {
+      entry.value = nextValue(entry.value, { kind: "rejected" });
+    };
+    if (entry.action === "renew the lease" && value.kind !== "missing" && ownLease(value)) {
+      const ageMs = performance.now() - freshAtMs;
+      const leased = { path: dependency.path, response: value.response, ageMs, onRejected };
+      const response = await renewedLease(client, leased, logger);
+      if (response !== undefined) return { response };
     }
     if (entry.isOnlyHeld) return undefined;
-    const checked = await checkedCertificate(this.#options.client, entry, this.#options.logger);
-    if (entry.reused !== undefined && checked === undefined) entry.hasFailedCheck = true;
-    // The server revokes a leased certificate with its token.
-    entry.reused = entry.hasOldLease ? undefined : checked;
-    if (entry.reused !== undefined) return entry.reused.response;
-    const response = await fetchEntry(fetcher, entry, this.#options.logger);
+    const checked = await checkedCertificate(this.#options.client, entry, logger);
+    if (checked !== undefined) return checked;
+    if (value.reuse) onRejected();
+    const response = await fetchEntry(fetcher, { ...entry, response: entry.value.response }, logger);
     // Not earlier: if the read fails too, the server may recover in time to renew the lease.
     entry.action = "read again";
-    return response;
+    return { response };
   }
 
   #drop({ name }: Entry): void {
@@ -336,14 +341,15 @@ export class VaultResponses implements Disposable {
   }
 
   #plan(entry: Entry, freshAtMs: number, wasRenewed = false): void {
-    if (entry.response === undefined) return;
+    const { response, reuse } = entry.value;
+    if (response === undefined) return;
     const moment = { nowMs: Date.now(), random: Math.random(), wasRenewed };
-    const plan = refreshPlan(entry.response, this.#rules, moment);
+    const plan = refreshPlan(response, this.#rules, moment);
     entry.action = plan.action;
     // A status check does not extend a lease.
-    if (entry.reused === undefined) entry.freshAtMs = freshAtMs;
+    if (reuse === undefined) entry.freshAtMs = freshAtMs;
     const nextCheckMs = freshAtMs + this.#rules.staticSecretIntervalMs;
-    entry.dueAtMs = entry.reused ? Math.min(entry.reused.untilMs, nextCheckMs) : freshAtMs + plan.afterMs;
+    entry.dueAtMs = reuse ? Math.min(reuse.untilMs, nextCheckMs) : freshAtMs + plan.afterMs;
     this.#schedule.wakeFor(entry);
   }
 
@@ -355,11 +361,10 @@ export class VaultResponses implements Disposable {
     const isNews = !isAway || this.#outage.requestFailed();
     entry.backoff = isAway ? undefined : (entry.backoff ?? new Backoff(FIRST_WAIT_MS, MAX_WAIT_MS));
     const waitMs = entry.backoff?.next() ?? this.#outage.remainingMs();
-    if (entry.isUnchecked && !entry.hasFailedCheck && remainingLeaseMs(entry) > 0) {
-      entry.isUnchecked = false;
-      this.onResponse(entry.name);
-    }
-    const hasValue = entry.response !== undefined && !entry.isUnchecked;
+    const before = entry.value;
+    entry.value = nextValue(before, { kind: "request failed", remainingLeaseMs: remainingLeaseMs(entry) });
+    if (entry.value !== before) this.onResponse(entry.name);
+    const hasValue = usableResponse(entry.value) !== undefined;
     const keeps = hasValue ? "; still using the last good response" : "";
     const next = { next_try_in: formatDurationShort(Math.round(waitMs)) };
     logger[isNews ? "warn" : "debug"](`${error.message}${keeps}`, next);
