@@ -165,8 +165,9 @@ export class VaultFetcher {
     const { status, body } = await this.#send(request);
     const parsed = body.length === 0 ? undefined : parseBody(body);
     if (status >= 200 && status < 300) {
-      if (parsed === undefined) requireNoContent(dependency, { status, body });
-      this.#requireEnvelope(dependency, status, parsed);
+      const reason = this.#gatewayReason(dependency, { status, body }, parsed);
+      if (reason)
+        throw new VaultFetchError(`${nameOfDependency(dependency)}: ${reason} (status ${status})`, status);
       return parsed && secretOfBody(parsed);
     }
     const data = parsed && dictAt(parsed, "data");
@@ -188,15 +189,16 @@ export class VaultFetcher {
     return parsed && data && secretOfBody(parsed);
   }
 
-  /** A gateway's own response must not empty a file. */
-  #requireEnvelope(dependency: VaultDependency, status: number, body: Dict | undefined): void {
+  /** Why a 2xx response looks like a gateway's own, which must not empty a file. */
+  #gatewayReason({ kind, path }: VaultDependency, raw: Received, body: Dict | undefined): string | undefined {
+    // Some reverse proxies respond with an empty 200 if no route matches.
+    if (!body && (raw.body.length > 0 || raw.status === 200)) return "the response is not JSON";
     if (body && (dictAt(body, "data") || dictAt(body, "auth") || member(body, "lease_id") !== undefined))
-      return;
-    const { kind, path } = dependency;
+      return undefined;
     const type = this.#knownMountOf(path)?.type ?? "";
     const mayBeBare = !ENVELOPED_TYPES.has(type) || path.includes("/acme/");
-    if (kind === "read" ? mayBeBare : kind === "write" && (mayBeBare || body === undefined)) return;
-    throw new VaultFetchError(`${nameOfDependency(dependency)}: ${MISROUTED} (status ${status})`, status);
+    const isExpected = kind === "read" ? mayBeBare : kind === "write" && (mayBeBare || body === undefined);
+    return isExpected ? undefined : MISROUTED;
   }
 
   #failure(dependency: VaultDependency, request: VaultRequest, { status, body }: Received): VaultFetchError {
@@ -292,15 +294,6 @@ export class VaultFetcher {
 
 function reasonsIn(body: Dict | undefined): string[] {
   return body ? textsAt(body, "errors").map(onOneLine) : [];
-}
-
-/** Some reverse proxies respond with an empty 200 if no route matches. */
-function requireNoContent(dependency: VaultDependency, { status, body }: Received): void {
-  if (body.length === 0 && status !== 200) return;
-  throw new VaultFetchError(
-    `${nameOfDependency(dependency)}: the response is not JSON (status ${status})`,
-    status,
-  );
 }
 
 /** @param data of a 404 response. A destroyed version may have a deletion time that has not come yet. */
