@@ -1,58 +1,25 @@
-// The stored record of a password that Coffer rotates in an external system.
+// Stores and describes the record of a password that Coffer rotates in an external system.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
-import type { Connection } from "#sdk/logical/effects/intent.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { ABANDONED_AFTER_MS, LATE_MS, markRecord, workKey } from "../model/external-work.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { lateAfterRestoreMs } from "./effects-owner.ts";
-
-export interface CredentialEntry extends Connection {
-  current?: string;
-  next?: string;
-  previous?: string;
-  changedAtWallMs: number;
-  nextChangeWallMs?: number;
-  /** Log time at which the leader checks it, to begin or to complete a change. */
-  dueAtMs?: number;
-  /** `next` was sent more than once: a late statement may still arrive after the change is complete. */
-  isDoubtful?: boolean;
-  /** No other change begins before this log time. */
-  quietUntilMs?: number;
-  refusals?: number;
-  /** Until this log time, the leader may be retrying the rejected change. */
-  retryingUntilMs?: number;
-  /** The data was restored from a snapshot, and this password has not been applied again yet. */
-  isRestored?: boolean;
-  /** After a restore: when the password is applied again, as late statements may have replaced it. */
-  repeatAtMs?: number;
-  /** The server has accepted the value that is about to be repeated. */
-  isAccepted?: boolean;
-}
+import { attemptOf, type CredentialEntry, phaseOf } from "./rotation.ts";
 
 export const credentialRecord = jsonRecord<CredentialEntry>("outside-credential", 1);
 
-/** Whether the only pending work is to apply the current password again, as after a restore. */
-export function isRepetition({ current, next, isRestored, repeatAtMs }: CredentialEntry): boolean {
-  return next !== undefined && next === current && (isRestored === true || repeatAtMs !== undefined);
-}
-
 /** Whether a change was rejected. A password history also rejects the repetition of a working password. */
 export function isFailing(entry: CredentialEntry): boolean {
-  const isWorking = isRepetition(entry) && entry.isAccepted && !entry.isRestored;
-  return (entry.refusals ?? 0) > 0 && !isWorking;
+  const isWorking = phaseOf(entry) === "reapplying" && entry.isAccepted && !entry.isRestored;
+  return attemptOf(entry) === "rejected" && !isWorking;
 }
 
 /** Whether the leader may be sending the rejected change again. */
 export function isBeingRetried(entry: CredentialEntry | undefined, nowMs: number): boolean {
   return (entry?.retryingUntilMs ?? 0) > nowMs;
-}
-
-/** Whether an earlier statement for this account may still reach the server. */
-export function mayArriveLate({ isDoubtful, isRestored, refusals: rejections }: CredentialEntry): boolean {
-  return isDoubtful === true || (isRestored === true && rejections === undefined);
 }
 
 /**
@@ -61,10 +28,10 @@ export function mayArriveLate({ isDoubtful, isRestored, refusals: rejections }: 
  */
 export function isAboutToRotate(entry: CredentialEntry, transaction: Transaction): boolean {
   const { nowMs } = transaction;
-  const { dueAtMs = Number.POSITIVE_INFINITY, refusals: rejections, isDoubtful } = entry;
+  const { dueAtMs = Number.POSITIVE_INFINITY } = entry;
   // Every attempt after a restore is doubtful, so a deadline limits this wait.
-  if (entry.isRestored) return rejections === undefined && nowMs < lateAfterRestoreMs(transaction);
-  if (rejections !== undefined || isDoubtful || isRepetition(entry)) return false;
+  if (attemptOf(entry) === "restored") return nowMs < lateAfterRestoreMs(transaction);
+  if (attemptOf(entry) !== "first" || phaseOf(entry) === "reapplying") return false;
   return dueAtMs >= nowMs - ABANDONED_AFTER_MS && dueAtMs <= nowMs + LATE_MS;
 }
 
@@ -107,14 +74,15 @@ function workOf(place: CredentialPlace, entry: CredentialEntry | undefined): str
 
 export function shownCredential(entry: CredentialEntry): Credential {
   const { connection, width, changedAtWallMs, nextChangeWallMs } = entry;
+  const isRejected = phaseOf(entry) !== "idle" && attemptOf(entry) === "rejected";
   const secret = (text: string | undefined) => (text === undefined ? undefined : Secret.ofText(text));
   return {
     connection,
     width,
     current: secret(entry.current),
     next: secret(entry.next),
-    ...(isRepetition(entry) && entry.refusals !== undefined && { isReplaceable: true }),
-    ...(entry.next !== undefined && entry.refusals !== undefined && { isRejected: true }),
+    ...(phaseOf(entry) === "reapplying" && isRejected && { isReplaceable: true }),
+    ...(isRejected && { isRejected }),
     previous: secret(entry.previous),
     changedAtWallMs,
     nextChangeWallMs,

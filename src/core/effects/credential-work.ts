@@ -20,18 +20,26 @@ import type { MountEntry } from "../state/mount-entry.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
 import {
-  type CredentialEntry,
   credentialKey,
   credentialPrefix,
   credentialRecord,
   isAboutToRotate,
-  isRepetition,
-  mayArriveLate,
   shownCredential,
   textOf,
   writeCredential,
 } from "./credential-entry.ts";
 import { MountCredentials } from "./mount-credentials.ts";
+import {
+  attempted,
+  attemptOf,
+  type CredentialEntry,
+  mayArriveLate,
+  phaseOf,
+  rejected,
+  responded,
+  superseded,
+  uncertain,
+} from "./rotation.ts";
 
 const FIRST_RETRY_MS = 10_000;
 const MAX_RETRY_MS = 3_600_000;
@@ -90,9 +98,9 @@ export class CredentialWork implements ExternalWorker {
       const stored = credentials.entry(kind, name);
       if (!stored || stored.dueAtMs !== work.atMs) return undefined;
       // A password history rejects a repetition forever, which must not prevent rotations.
-      const isStuck = isRepetition(stored) && stored.refusals !== undefined;
+      const isStuck = phaseOf(stored) === "reapplying" && attemptOf(stored) === "rejected";
       const entry =
-        isStuck && isRotationDue(credentials, work, stored) ? credentials.withoutRepetition(stored) : stored;
+        isStuck && isRotationDue(credentials, work, stored) ? superseded(stored, credentials) : stored;
       // No client could read the new password. Revocations try `next` too, so an unfinished change can wait.
       // A leased password still changes, because its borrower knows it.
       if (isBeingRemoved(transaction, mount) && !credentials.kindOf(kind)?.isLeased) {
@@ -100,7 +108,7 @@ export class CredentialWork implements ExternalWorker {
         return undefined;
       }
       const started =
-        entry.next === undefined
+        phaseOf(entry) === "idle"
           ? await this.#next(credentials, work, entry)
           : await this.#retry(credentials, work, entry);
       if (started?.next === undefined) return undefined;
@@ -110,10 +118,7 @@ export class CredentialWork implements ExternalWorker {
           mount.entry,
           credentials.kindOf(kind)?.describedAt?.(name)[0] ?? "",
         );
-      // Due again, in case this node fails in the meantime.
-      const dueAtMs = transaction.nowMs + ABANDONED_AFTER_MS;
-      const retry = started.refusals !== undefined && { retryingUntilMs: dueAtMs };
-      const running = { ...started, ...retry, dueAtMs };
+      const running = attempted(started, transaction.nowMs);
       credentials.change(kind, name, running);
       const mayBeLate = mayArriveLate(entry);
       return { mount, credential: shownCredential(running), next: started.next, mayBeLate };
@@ -154,7 +159,7 @@ export class CredentialWork implements ExternalWorker {
   ): Promise<CredentialEntry | undefined> {
     const [kind, name] = placeOf(work);
     const { makeNext } = credentials.kindOf(kind) ?? {};
-    const again = { ...entry, isDoubtful: true };
+    const again = uncertain(entry);
     // Clients use the value of a repetition, so only a rotation that is due replaces it.
     if (!makeNext || entry.next === entry.current || !credentials.isStuck(kind, name, entry)) return again;
     try {
@@ -172,10 +177,7 @@ export class CredentialWork implements ExternalWorker {
     await this.#with(work, (credentials) => {
       const entry = credentials.entry(kind, name);
       if (entry?.next === undefined) return;
-      // The server has responded, so this attempt cannot arrive late.
-      const { isDoubtful: _, ...responded } = entry;
-      const repetition = mayBeLate ? { ...responded, repeatAtMs: credentials.nowMs + LATE_MS } : responded;
-      this.#postpone(credentials, work, isRepetition(entry) ? repetition : entry, reason);
+      this.#postpone(credentials, work, responded(entry, mayBeLate, credentials.nowMs), reason);
     });
   }
 
@@ -186,11 +188,10 @@ export class CredentialWork implements ExternalWorker {
     const { nextChangeWallMs = Number.POSITIVE_INFINITY } = entry;
     // The next rotation replaces a rejected repetition, and must not wait for its backoff.
     const rotationMs = Math.max(nextChangeWallMs - this.#options.wallMs(), FIRST_RETRY_MS);
-    const retryMs = isRepetition(entry) ? Math.min(backoffMs, rotationMs) : backoffMs;
+    const retryMs = phaseOf(entry) === "reapplying" ? Math.min(backoffMs, rotationMs) : backoffMs;
     const fields = { kind, name, refusals: rejections, reason };
     this.#options.logger.warn("could not change a password; will retry", fields);
-    const { retryingUntilMs: _, ...idle } = entry;
-    credentials.change(kind, name, { ...idle, refusals: rejections, dueAtMs: credentials.nowMs + retryMs });
+    credentials.change(kind, name, rejected(entry, credentials.nowMs + retryMs));
   }
 
   /** `undefined` when the mount is gone. */

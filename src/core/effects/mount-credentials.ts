@@ -4,25 +4,31 @@ import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
 import type { Credential, CredentialInForce, Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { Connection, CredentialChange } from "#sdk/logical/effects/intent.ts";
 import type { MountViews } from "#sdk/logical/storage-view.ts";
-import { ABANDONED_AFTER_MS, bumpWorkGeneration, LATE_MS, retryRejected } from "../model/external-work.ts";
+import { ABANDONED_AFTER_MS, bumpWorkGeneration, retryRejected } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import { eventOfRequest } from "../state/event-record.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
 import {
-  type CredentialEntry,
   type CredentialPlace,
   credentialKey,
   credentialRecord,
   isAboutToRotate,
   isBeingRetried,
-  isRepetition,
-  mayArriveLate,
   shownCredential,
   textOf,
   writeCredential,
 } from "./credential-entry.ts";
 import { lateAfterRestoreMs } from "./effects-owner.ts";
+import {
+  accepted,
+  attemptOf,
+  type CredentialEntry,
+  phaseOf,
+  superseded,
+  uncertain,
+  withdrawn,
+} from "./rotation.ts";
 
 export interface MountCredentialsOptions {
   transaction: Transaction;
@@ -58,16 +64,15 @@ export class MountCredentials implements Credentials {
     const before = this.entry(kind, name);
     if (!before) return;
     const entry = { ...before, ...place };
-    if (isRepetition(entry) && this.kindOf(kind)?.isLeased) {
+    if (phaseOf(entry) === "reapplying" && this.kindOf(kind)?.isLeased) {
       // The repetition would keep the password of a revoked lease valid.
-      const replaced = this.#scheduled(kind, name, this.withoutRepetition(entry));
+      const replaced = this.#scheduled(kind, name, superseded(entry, this));
       if (replaced.dueAtMs !== undefined) {
         this.#write(kind, name, replaced);
         return;
       }
     }
-    // A running change is completed first.
-    this.#write(kind, name, entry.next === undefined ? this.#scheduled(kind, name, entry) : entry);
+    this.#writeScheduled(kind, name, entry);
   }
 
   delete(kind: string, name: string): void {
@@ -83,8 +88,7 @@ export class MountCredentials implements Credentials {
       return undefined;
     }
     const leftMs = (entry.dueAtMs ?? 0) - this.nowMs;
-    const isFirstTry = !entry.isDoubtful && entry.refusals === undefined;
-    if (isFirstTry && !entry.isRestored && leftMs > 0) {
+    if (attemptOf(entry) === "first" && leftMs > 0) {
       const seconds = Math.ceil(leftMs / 1000);
       const reason = `not executed: the password of ${JSON.stringify(name)} is being changed, try again in ${seconds} s at the latest`;
       throw new VaultError("not_executed", reason);
@@ -118,16 +122,9 @@ export class MountCredentials implements Credentials {
 
   /** Whether a change is in progress and has had no failure. A request for another change waits for it. */
   isChanging(kind: string, name: string): boolean {
-    const {
-      next,
-      isDoubtful,
-      isRestored,
-      refusals: rejections,
-      repeatAtMs,
-      dueAtMs = 0,
-    } = this.entry(kind, name) ?? {};
-    const isDisturbed = isDoubtful || isRestored || rejections !== undefined || repeatAtMs !== undefined;
-    return next !== undefined && !isDisturbed && dueAtMs > this.nowMs;
+    const entry = this.entry(kind, name);
+    if (!entry || phaseOf(entry) !== "rotating" || attemptOf(entry) !== "first") return false;
+    return entry.repeatAtMs === undefined && (entry.dueAtMs ?? 0) > this.nowMs;
   }
 
   /** Records that the outcome of the change to `value` is unknown, so that it is retried. */
@@ -136,13 +133,13 @@ export class MountCredentials implements Credentials {
     if (entry?.next !== value) return;
     // Each request that joins a change postpones the leader, which might never see the rejection itself.
     if (isRejected && this.#isResettable(kind, name))
-      this.#write(kind, name, { ...entry, isDoubtful: true, refusals: entry.refusals ?? 1 });
-    else if (!entry.isDoubtful) this.#write(kind, name, { ...entry, isDoubtful: true });
+      this.#write(kind, name, { ...uncertain(entry), refusals: entry.refusals ?? 1 });
+    else if (!entry.isDoubtful) this.#write(kind, name, uncertain(entry));
   }
 
   /** Whether to replace the pending value. A password history that has accepted it rejects it forever. */
-  isStuck(kind: string, name: string, { next, refusals: rejections }: CredentialEntry): boolean {
-    return next !== undefined && rejections !== undefined && this.#isResettable(kind, name);
+  isStuck(kind: string, name: string, entry: CredentialEntry): boolean {
+    return phaseOf(entry) !== "idle" && attemptOf(entry) === "rejected" && this.#isResettable(kind, name);
   }
 
   #isResettable(kind: string, name: string): boolean {
@@ -156,15 +153,16 @@ export class MountCredentials implements Credentials {
   begin(kind: string, { name, next, connection, width, isDeletion }: CredentialChange): CredentialEntry {
     const { nowMs } = this.#options.transaction;
     const stored = this.entry(kind, name);
-    const isStuck = stored && !isRepetition(stored) && this.isStuck(kind, name, stored);
-    const isReplaced = isStuck || (isDeletion && stored?.refusals !== undefined);
+    const phase = stored && phaseOf(stored);
+    const isStuck = stored && phase === "rotating" && this.isStuck(kind, name, stored);
+    const isReplaced = isStuck || (isDeletion && stored && attemptOf(stored) === "rejected");
     // The running attempt could finish last, and overwrite the password or create a key for a deleted role.
     if (isReplaced && isBeingRetried(stored, nowMs))
       throw new VaultError("not_executed", "not executed: a rotation is in progress, try again soon");
-    const before = stored && (isReplaced || isRepetition(stored)) ? this.withoutRepetition(stored) : stored;
+    const before = stored && (isReplaced || phase === "reapplying") ? superseded(stored, this) : stored;
     const dueAtMs = nowMs + ABANDONED_AFTER_MS;
     if (before?.next !== undefined) {
-      const joined = { ...before, isDoubtful: true, dueAtMs };
+      const joined = { ...uncertain(before), dueAtMs };
       this.#write(kind, name, joined);
       return joined;
     }
@@ -175,28 +173,11 @@ export class MountCredentials implements Credentials {
       throw new VaultError("not_executed", reason);
     }
     const place = { connection, ...(width !== undefined && { width }) };
+    const started = { changedAtWallMs: 0, ...before, ...place, next: textOf(next), dueAtMs };
     // The stuck value may be active, so the change that replaces it must not be withdrawn.
-    const doubt = isStuck && { isDoubtful: true };
-    const entry = { changedAtWallMs: 0, ...before, ...place, ...doubt, next: textOf(next), dueAtMs };
+    const entry = isStuck ? uncertain(started) : started;
     this.#write(kind, name, entry);
     return entry;
-  }
-
-  /** The entry for a new change. Its value is applied twice if the old one may still reach the server. */
-  withoutRepetition(entry: CredentialEntry): CredentialEntry {
-    const {
-      next: _,
-      retryingUntilMs: __,
-      isRestored: ___,
-      isDoubtful: ____,
-      refusals: _____,
-      isAccepted: ______,
-      ...rest
-    } = entry;
-    const repeatAtMs = mayArriveLate(entry)
-      ? this.nowMs + ABANDONED_AFTER_MS + LATE_MS
-      : (entry.repeatAtMs ?? lateAfterRestoreMs(this.#options.transaction));
-    return { ...rest, repeatAtMs };
   }
 
   /**
@@ -207,33 +188,13 @@ export class MountCredentials implements Credentials {
     const before = this.entry(kind, name);
     // Another request or the leader may have completed the same change.
     if (before?.next !== wanted) return before?.current === value;
-    const { transaction, wallMs } = this.#options;
-    const { refusals: ___, retryingUntilMs: ____, isAccepted: _____, ...accepted } = before;
-    const { isRestored, repeatAtMs: repetitionMs = lateAfterRestoreMs(transaction), ...applied } = accepted;
-    const repeatAtMs = isRestored ? transaction.nowMs + LATE_MS : repetitionMs;
-    if (repeatAtMs > transaction.nowMs) {
-      const replaced = applied.current !== undefined && { previous: applied.current };
-      const changed = { ...applied, ...replaced, current: value, changedAtWallMs: wallMs };
-      const known = applied.current === value ? applied : this.#scheduled(kind, name, changed);
-      const repetition = { next: value, current: value, isAccepted: true, repeatAtMs, dueAtMs: repeatAtMs };
-      this.#write(kind, name, { ...known, ...repetition });
-      if (applied.current !== value) this.#emitEvent(kind, name);
-      return true;
-    }
-    const { next: _, isDoubtful, quietUntilMs: __, current, ...rest } = applied;
-    const previous = current === value ? before.previous : current;
-    this.#write(
-      kind,
-      name,
-      this.#scheduled(kind, name, {
-        ...rest,
-        current: value,
-        ...(previous !== undefined && { previous }),
-        changedAtWallMs: isRepetition(before) && current === value ? before.changedAtWallMs : wallMs,
-        ...(isDoubtful && { quietUntilMs: transaction.nowMs + LATE_MS }),
-      }),
-    );
-    if (current !== value) this.#emitEvent(kind, name);
+    const after = accepted(before, value, this, this.#options.wallMs);
+    const isChanged = before.current !== value;
+    // Clients see the time of the next rotation, although the repetition is due first.
+    if (isChanged && after.repeatAtMs !== undefined)
+      this.#write(kind, name, { ...this.#scheduled(kind, name, after), dueAtMs: after.repeatAtMs });
+    else this.#writeScheduled(kind, name, after);
+    if (isChanged) this.#emitEvent(kind, name);
     return true;
   }
 
@@ -241,12 +202,7 @@ export class MountCredentials implements Credentials {
   withdraw(kind: string, name: string, value: string): boolean {
     const entry = this.entry(kind, name);
     if (entry?.next !== value || entry.isDoubtful) return false;
-    const { next: _, ...before } = entry;
-    const { current, repeatAtMs } = before;
-    if (current === undefined) this.#write(kind, name, undefined);
-    else if (repeatAtMs === undefined) this.#write(kind, name, this.#scheduled(kind, name, before));
-    // Resumes the repetition that this change replaced.
-    else this.#write(kind, name, { ...before, next: current, dueAtMs: this.nowMs });
+    this.#writeScheduled(kind, name, withdrawn(entry, this.nowMs));
     return true;
   }
 
@@ -257,6 +213,10 @@ export class MountCredentials implements Credentials {
   /** Log time. */
   get nowMs(): number {
     return this.#options.transaction.nowMs;
+  }
+
+  get lateAfterRestoreMs(): number {
+    return lateAfterRestoreMs(this.#options.transaction);
   }
 
   get instance(): unknown {
@@ -287,6 +247,11 @@ export class MountCredentials implements Credentials {
     const known = { ...rest, changedAtWallMs };
     if (next === undefined) return known;
     return { ...known, nextChangeWallMs: next, dueAtMs: transaction.nowMs + Math.max(0, next - wallMs) };
+  }
+
+  /** Schedules the next rotation, unless a pending value must be applied first. */
+  #writeScheduled(kind: string, name: string, entry: CredentialEntry | undefined): void {
+    this.#write(kind, name, entry && phaseOf(entry) === "idle" ? this.#scheduled(kind, name, entry) : entry);
   }
 
   #write(kind: string, name: string, entry: CredentialEntry | undefined): void {

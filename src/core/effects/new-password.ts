@@ -9,10 +9,11 @@ import type { CommitOutcome, CoreResponse, StartedEffect } from "../model/core-r
 import type { EffectOrigin } from "../model/services.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { Transactor } from "../state/transactor.ts";
-import { type CredentialEntry, textOf } from "./credential-entry.ts";
+import { textOf } from "./credential-entry.ts";
 import { failureOf, wasSent } from "./external-call-failure.ts";
 import { MountCredentials } from "./mount-credentials.ts";
 import type { NewSecretOptions } from "./new-secret.ts";
+import type { CredentialEntry } from "./rotation.ts";
 
 export interface PasswordEffect {
   effect: Effect;

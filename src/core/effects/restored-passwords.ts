@@ -1,18 +1,13 @@
 // After a restore or DR failover, external systems may have newer passwords than the data. The passwords of
 // managed accounts are applied again. An engine's own login password is only reported if it is rejected.
-import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { bumpWorkGeneration, type FindMountOf } from "../model/external-work.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { namespaceIds } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
-import {
-  type CredentialEntry,
-  credentialPrefix,
-  credentialRecord,
-  writeCredential,
-} from "./credential-entry.ts";
+import { credentialPrefix, credentialRecord, writeCredential } from "./credential-entry.ts";
 import type { EffectsOwner } from "./effects-owner.ts";
+import { canceled, restored } from "./rotation.ts";
 
 const PAGE = 100;
 
@@ -50,28 +45,11 @@ async function applySome(
     const declared = findMount(transaction, namespace, accessor)?.engine.credentials;
     const entry = transaction.read(credentialRecord, key);
     const given = declared?.find(({ name, isOwnLogin }) => name === kind && !isOwnLogin);
-    const due = given && entry && dueAgain(entry, given, transaction.nowMs);
+    const due = given && entry && restored(entry, given.isLeased === true, transaction.nowMs);
     if (due) writeCredential(transaction, { namespace, accessor, kind, name: rest.join("/") }, due);
   }
   bumpWorkGeneration(transaction);
   return keys.length === PAGE ? keys.at(-1) : undefined;
-}
-
-function dueAgain(
-  entry: CredentialEntry,
-  { isLeased }: Pick<CredentialKind<unknown>, "isLeased">,
-  nowMs: number,
-): CredentialEntry | undefined {
-  // After the snapshot, a pending value may have reached a borrower.
-  const next = (isLeased && entry.current) || entry.next || entry.current;
-  // Empty means unknown. Setting an empty password would lock the account, or leave it unprotected.
-  return next ? { ...entry, next, isRestored: true, dueAtMs: nowMs } : undefined;
-}
-
-/** A pending value may be a former borrower's password, as during a check-out or soon after a restore. */
-function withoutPendingValue(entry: CredentialEntry): CredentialEntry {
-  const { next: _, isRestored: __, repeatAtMs: ___, isDoubtful: ____, refusals: _____, ...rest } = entry;
-  return rest;
 }
 
 export interface RecoveredMount {
@@ -95,11 +73,9 @@ export async function* recoverCredentials(
         const entry = snapshot.peek(credentialRecord, key);
         const declared = engine.credentials?.find(({ name }) => name === kind);
         const isApplied = declared && !declared.isOwnLogin && !declared.isLeased;
+        // A pending value may be a former borrower's password, as during a check-out or soon after a restore.
         const due =
-          entry &&
-          (isApplied
-            ? dueAgain(entry, declared, live.nowMs)
-            : declared?.isLeased && withoutPendingValue(entry));
+          entry && (isApplied ? restored(entry, false, live.nowMs) : declared?.isLeased && canceled(entry));
         writeCredential(live, { namespace, accessor, kind, name: rest.join("/") }, due || entry);
       }
     };

@@ -104,9 +104,9 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     story: "a late statement brings the old value back",
     patches: [
       {
-        file: `${EFFECTS}/mount-credentials.ts`,
-        find: "...(isDoubtful && {",
-        replace: "...(isDoubtful === null && {",
+        file: `${EFFECTS}/rotation.ts`,
+        find: "...(entry.isDoubtful && {",
+        replace: "...(entry.isDoubtful === null && {",
       },
     ],
   },
@@ -126,9 +126,9 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     story: "a statement of the time before the restore comes later",
     patches: [
       {
-        file: `${EFFECTS}/mount-credentials.ts`,
-        find: "if (repeatAtMs > transaction.nowMs) {",
-        replace: "if (repeatAtMs < 0) {",
+        file: `${EFFECTS}/rotation.ts`,
+        find: "if (repeatAtMs > nowMs)",
+        replace: "if (repeatAtMs < 0)",
       },
     ],
   },

@@ -253,7 +253,8 @@ export class World {
     if (this.#broken !== undefined) return;
     for (const key of store.allKeys(credentialPrefix("root"))) {
       const { value = new Uint8Array() } = store.get(key) ?? {};
-      const record = JSON.stringify(credentialRecord.decode(thread.barrier.decrypt(key, value)));
+      const entry = credentialRecord.decode(thread.barrier.decrypt(key, value));
+      const record = JSON.stringify(entry, Object.keys(entry).sort());
       if (record !== this.#records.get(key)) this.note(`stored ${key.split("/").at(-1)} ${record}`);
       this.#records.set(key, record);
     }

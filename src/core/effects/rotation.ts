@@ -1,0 +1,152 @@
+// The states of a password rotation, and the pure transitions between them. States are derived from the
+// stored record, whose format all releases share. Times are log times.
+
+import type { Connection } from "#sdk/logical/effects/intent.ts";
+import { ABANDONED_AFTER_MS, LATE_MS } from "../model/external-work.ts";
+
+export interface CredentialEntry extends Connection {
+  current?: string;
+  next?: string;
+  previous?: string;
+  changedAtWallMs: number;
+  nextChangeWallMs?: number;
+  /** Log time at which the leader checks it, to begin or to complete a change. */
+  dueAtMs?: number;
+  /** `next` was sent more than once: a late statement may still arrive after the change is complete. */
+  isDoubtful?: boolean;
+  /** No other change begins before this log time. */
+  quietUntilMs?: number;
+  refusals?: number;
+  /** Until this log time, the leader may be retrying the rejected change. */
+  retryingUntilMs?: number;
+  /** The data was restored from a snapshot, and this password has not been applied again yet. */
+  isRestored?: boolean;
+  /** After a restore: when the password is applied again, as late statements may have replaced it. */
+  repeatAtMs?: number;
+  /** The server has accepted the value that is about to be repeated. */
+  isAccepted?: boolean;
+}
+
+interface RotationTime {
+  readonly nowMs: number;
+  /** Until when statements from before the last restore may arrive. */
+  readonly lateAfterRestoreMs: number;
+}
+
+/**
+ * - "idle": no value is pending. `dueAtMs` is the next automatic rotation.
+ * - "rotating": the server may have `current` or `next`, so neither may be lost.
+ * - "reapplying": `current` is sent again, since a restore or late statement may have left the server with
+ *   another value. A rotation may supersede this.
+ */
+export function phaseOf({
+  current,
+  next,
+  isRestored,
+  repeatAtMs,
+}: CredentialEntry): "idle" | "rotating" | "reapplying" {
+  if (next === undefined) return "idle";
+  return next === current && (isRestored || repeatAtMs !== undefined) ? "reapplying" : "rotating";
+}
+
+/**
+ * - "rejected": an attempt has failed, and the leader retries with backoff.
+ * - "restored": the record is from a snapshot, so the server's password is unknown.
+ * - "uncertain": the value may be active, or arrive late.
+ * - "first": nothing has gone wrong, so callers may wait for the result.
+ */
+export function attemptOf(entry: CredentialEntry): "rejected" | "restored" | "uncertain" | "first" {
+  if (entry.refusals !== undefined) return "rejected";
+  if (entry.isRestored) return "restored";
+  return entry.isDoubtful ? "uncertain" : "first";
+}
+
+/** Whether an earlier statement for this account may still reach the server. */
+export function mayArriveLate(entry: CredentialEntry): boolean {
+  return entry.isDoubtful === true || attemptOf(entry) === "restored";
+}
+
+/** The value is sent again, or got no response. It can no longer be withdrawn. */
+export function uncertain(entry: CredentialEntry): CredentialEntry {
+  return { ...entry, isDoubtful: true };
+}
+
+/** The leader begins an attempt, which is due again in case the leader fails. */
+export function attempted(entry: CredentialEntry, nowMs: number): CredentialEntry {
+  const dueAtMs = nowMs + ABANDONED_AFTER_MS;
+  return { ...entry, ...(attemptOf(entry) === "rejected" && { retryingUntilMs: dueAtMs }), dueAtMs };
+}
+
+export function rejected(entry: CredentialEntry, dueAtMs: number): CredentialEntry {
+  return { ...without(entry, "retryingUntilMs"), refusals: (entry.refusals ?? 0) + 1, dueAtMs };
+}
+
+/** The server has responded, so only a statement from before this attempt can still arrive. */
+export function responded(entry: CredentialEntry, mayBeLate: boolean, nowMs: number): CredentialEntry {
+  if (phaseOf(entry) !== "reapplying") return entry;
+  return { ...without(entry, "isDoubtful"), ...(mayBeLate && { repeatAtMs: nowMs + LATE_MS }) };
+}
+
+/** To "idle", for a new rotation. Its value is applied twice if the old one may still reach the server. */
+export function superseded(entry: CredentialEntry, time: RotationTime): CredentialEntry {
+  const repeatAtMs = mayArriveLate(entry)
+    ? time.nowMs + ABANDONED_AFTER_MS + LATE_MS
+    : (entry.repeatAtMs ?? time.lateAfterRestoreMs);
+  return { ...without(entry, "next", "isDoubtful", ...UNTIL_ACCEPTED), repeatAtMs };
+}
+
+/** The server has `value`. To "reapplying" while a late statement could overwrite it, otherwise to "idle". */
+export function accepted(
+  entry: CredentialEntry,
+  value: string,
+  time: RotationTime,
+  wallMs: number,
+): CredentialEntry {
+  const { nowMs } = time;
+  const { current } = entry;
+  const change = current !== value && {
+    ...(current !== undefined && { previous: current }),
+    changedAtWallMs: wallMs,
+  };
+  const active = { ...without(entry, "repeatAtMs", ...UNTIL_ACCEPTED), ...change, current: value };
+  const repeatAtMs = entry.isRestored ? nowMs + LATE_MS : (entry.repeatAtMs ?? time.lateAfterRestoreMs);
+  if (repeatAtMs > nowMs)
+    return { ...active, next: value, isAccepted: true, repeatAtMs, dueAtMs: repeatAtMs };
+  return {
+    ...without(active, "next", "isDoubtful", "quietUntilMs"),
+    ...(phaseOf(entry) === "rotating" && { changedAtWallMs: wallMs }),
+    ...(entry.isDoubtful && { quietUntilMs: nowMs + LATE_MS }),
+  };
+}
+
+/** The value was never active. Back to the phase before the rotation; undefined if it created the record. */
+export function withdrawn(entry: CredentialEntry, nowMs: number): CredentialEntry | undefined {
+  const { current, repeatAtMs } = entry;
+  if (current === undefined) return undefined;
+  return repeatAtMs === undefined ? without(entry, "next") : { ...entry, next: current, dueAtMs: nowMs };
+}
+
+/** The record is from a snapshot. @returns undefined if it has no password to apply */
+export function restored(
+  entry: CredentialEntry,
+  isLeased: boolean,
+  nowMs: number,
+): CredentialEntry | undefined {
+  // After the snapshot, a pending value may have reached a borrower.
+  const next = (isLeased && entry.current) || entry.next || entry.current;
+  // Empty means unknown. Setting an empty password would lock the account, or leave it unprotected.
+  return next ? { ...entry, next, isRestored: true, dueAtMs: nowMs } : undefined;
+}
+
+/** To "idle", without applying any value. */
+export function canceled(entry: CredentialEntry): CredentialEntry {
+  return without(entry, "next", "isDoubtful", "isRestored", "refusals", "repeatAtMs");
+}
+
+const UNTIL_ACCEPTED = ["isRestored", "isAccepted", "refusals", "retryingUntilMs"] as const;
+
+function without(entry: CredentialEntry, ...fields: (keyof CredentialEntry)[]): CredentialEntry {
+  const rest = { ...entry };
+  for (const field of fields) delete rest[field];
+  return rest;
+}
