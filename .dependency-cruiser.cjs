@@ -27,7 +27,7 @@ const packageImporters = {
   tedious: "engines/database",
   "cassandra-driver": "engines/database",
   croner: "sdk/framework",
-  "@rgrove/parse-xml": "lib/secret-files",
+  "@rgrove/parse-xml": "lib/secret-files|integrations/clouds",
   "smol-toml": "engines/config",
   "quickjs-emscripten-core": "apps/kubernetes/operator/legacy",
   "@jitl/quickjs-wasmfile-release-sync": "apps/kubernetes/operator/legacy",

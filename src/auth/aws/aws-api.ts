@@ -3,7 +3,7 @@ import { type AwsApi, iamApi, queryAws } from "#integrations/clouds/aws/aws-quer
 import { awsRejection, endpointOf } from "#integrations/clouds/aws/aws-request.ts";
 import { isCloudFailure } from "#integrations/clouds/rejected-call.ts";
 import { callService, ServiceRejection } from "#integrations/clouds/service-call.ts";
-import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { type Xml, xmlElements, xmlOf, xmlText } from "#integrations/clouds/xml-text.ts";
 import { homeOf } from "#lib/base/aws-partitions.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -64,7 +64,7 @@ export function describeInstance(
   aws: AwsLogin,
   access: Access,
   { id, region, account }: { id: string; region: string; account: string },
-): Promise<string> {
+): Promise<Xml> {
   const { ec2Endpoint } = access.config;
   const url = ec2Endpoint ? addressOf(ec2Endpoint) : endpointOf({ service: "ec2", region });
   const api = { service: "ec2", region, url } as const;
@@ -83,7 +83,7 @@ export async function roleOfProfile(aws: AwsLogin, access: Access, profile: stri
   const parameters = { InstanceProfileName: name };
   const api = iamApi(homeOf(profile), access.config.iamEndpoint);
   const xml = await ask(aws, access, { account, api, action: "GetInstanceProfile", parameters });
-  const role = /<Roles>[\s\S]*?<Arn>([^<]*)<\/Arn>/.exec(xml)?.[1];
+  const [role] = xmlElements(xml, "Roles").map((roles) => xmlText(roles, "Arn"));
   return role ?? throwInvalid("the instance profile has no role");
 }
 
@@ -99,9 +99,9 @@ async function ask(
   { accounts }: AwsLogin,
   access: Access,
   { account, api, ...question }: Question,
-): Promise<string> {
+): Promise<Xml> {
   try {
-    return await queryAws(accounts.find(access, account), api, { ...question, isRepeatable: true });
+    return xmlOf(await queryAws(accounts.find(access, account), api, { ...question, isRepeatable: true }));
   } catch (error) {
     const isWrong = error instanceof CredentialError || (error instanceof ServiceRejection && error.isFinal);
     if (!isWrong) throw asUpstream(error);

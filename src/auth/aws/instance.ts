@@ -1,5 +1,5 @@
 // An instance as EC2 knows it (API_DescribeInstances), and whether a role is bound to it.
-import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { textIn, type Xml, xmlAt, xmlElements } from "#integrations/clouds/xml-text.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 
 /** Constraints on an instance. Empty lists constrain nothing. */
@@ -28,35 +28,26 @@ export interface Instance {
 }
 
 /** @param xml the DescribeInstances response for one ID. @throws VaultError unless it is running */
-export function instanceIn(xml: string, id: string): Instance {
-  const [item, another] = [...xml.matchAll(/<instanceId>([^<]*)<\/instanceId>/g)].map(([, found]) => found);
-  if (item !== id || another !== undefined) throwInvalid("the instance was not found in EC2");
-  const state = /<instanceState>[\s\S]*?<name>([^<]*)<\/name>/.exec(xml)?.[1];
-  if (state !== "running") throwInvalid("instance is not in 'running' state");
+export function instanceIn(xml: Xml, id: string): Instance {
+  const reservations = xmlElements(xml, "reservationSet").flatMap((set) => xmlAt(set, ["item"]));
+  const [reservation] = reservations;
+  const [item, another] = reservations.flatMap((one) => xmlAt(one, ["instancesSet", "item"]));
+  if (!reservation || !item || another || textAt(item, "instanceId") !== id)
+    throwInvalid("the instance was not found in EC2");
+  if (textAt(item, "instanceState", "name") !== "running") throwInvalid("instance is not in 'running' state");
   return {
     id,
-    account: xmlText(xml, "ownerId") ?? "",
-    image: xmlText(xml, "imageId") ?? "",
-    subnet: xmlText(xml, "subnetId") ?? "",
-    network: xmlText(xml, "vpcId") ?? "",
-    profile: /<iamInstanceProfile>\s*<arn>([^<]*)<\/arn>/.exec(xml)?.[1] ?? "",
-    tags: tagsIn(xml),
+    account: textAt(reservation, "ownerId"),
+    image: textAt(item, "imageId"),
+    subnet: textAt(item, "subnetId"),
+    network: textAt(item, "vpcId"),
+    profile: textAt(item, "iamInstanceProfile", "arn"),
+    tags: new Map(xmlAt(item, ["tagSet", "item"]).map((tag) => [textAt(tag, "key"), textAt(tag, "value")])),
   };
 }
 
-function tagsIn(xml: string): Map<string, string> {
-  // Network interfaces have separate tags.
-  const own = xml.replaceAll(/<networkInterfaceSet>[\s\S]*?<\/networkInterfaceSet>/g, "");
-  const set = /<tagSet>([\s\S]*?)<\/tagSet>/.exec(own)?.[1] ?? "";
-  const items = set.matchAll(/<key>([^<]*)<\/key>\s*<value>([^<]*)<\/value>/g);
-  return new Map([...items].map(([, key = "", value = ""]) => [plainText(key), plainText(value)]));
-}
-
-const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
-
-function plainText(xml: string): string {
-  return xml.replaceAll(/&(amp|lt|gt|quot|apos);/g, (_, name: string) => ENTITIES[name] ?? "");
-}
+/** Network interfaces have their own owner, subnet, VPC and tags, so only the exact path counts. */
+const textAt = (xml: Xml, ...path: string[]): string => xmlAt(xml, path).map(textIn)[0] ?? "";
 
 /** @param roleOf looks up the role of the instance profile in IAM */
 export async function requireBounds(

@@ -5,7 +5,7 @@ import { userKeysBy } from "./access-keys/user-keys.ts";
 import { type AwsQuery, listAws } from "./aws/aws-query.ts";
 import { explained } from "./rejected-call.ts";
 import { ServiceRejection } from "./service-call.ts";
-import { xmlText } from "./xml-text.ts";
+import { type Xml, xmlText } from "./xml-text.ts";
 
 /** @throws ServiceRejection, EgressError */
 export type AwsClient = (query: Omit<AwsQuery, "signal">) => Promise<string>;
@@ -59,7 +59,7 @@ export async function keyWorks({ stsWith }: Pick<KeyClients, "stsWith">, key: Ac
   }
 }
 
-function listedKey(member: string): ListedKey {
+function listedKey(member: Xml): ListedKey {
   return {
     id: xmlText(member, "AccessKeyId") ?? "",
     isActive: xmlText(member, "Status") === "Active",

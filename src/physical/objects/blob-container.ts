@@ -1,12 +1,16 @@
 // Azure Blob Storage (https://learn.microsoft.com/rest/api/storageservices/blob-service-rest-api).
-import { type AzureProof, blobHeaders, blobRejection } from "#integrations/clouds/azure/blob-service.ts";
+import {
+  type AzureProof,
+  blobHeaders,
+  blobPage,
+  blobRejection,
+} from "#integrations/clouds/azure/blob-service.ts";
 import type { ServiceRejection } from "#integrations/clouds/service-call.ts";
-import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { encodedPath, withoutLastSlashes } from "#lib/base/slashes.ts";
 import { CloudAccess, type StoreAccount, type StoreHeaders } from "../cloud-access.ts";
 import type { StoreBody, StoreRequest, StoreResponse } from "../http-access.ts";
-import { afterPrefix, ListingProgress, unescapedXml } from "./listing.ts";
+import { afterPrefix, ListingProgress } from "./listing.ts";
 import type {
   ObjectCalls,
   ObjectFolder,
@@ -115,10 +119,8 @@ export class BlobContainer implements ObjectCalls {
       ...(marker && { marker }),
     });
     const { body } = await this.#access.send({ method: "GET", target: `${this.#container}?${query}` });
-    const xml = utf8Text(body);
-    const found = xml.matchAll(/<Name[^>]*>([^<]*)<\/Name>/g);
-    const names = Array.from(found, ([, name = ""]) => afterPrefix(unescapedXml(name), folder));
-    return { names, next: unescapedXml(xmlText(xml, "NextMarker") ?? "") };
+    const { names, next } = blobPage(utf8Text(body));
+    return { names: names.map((name) => afterPrefix(name, folder)), next };
   }
 
   async delete(name: string): Promise<void> {

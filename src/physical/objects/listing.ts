@@ -33,16 +33,3 @@ export function afterPrefix(key: string, prefix: string): string {
   const rest = key.split("/").slice(segments.length - 1);
   return rest.join("/").slice(segments.at(-1)?.length);
 }
-
-const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
-
-/** Page tokens are opaque, so they may contain characters that XML escapes. */
-export function unescapedXml(text: string): string {
-  return text.replace(
-    /&(?:#(\d{1,5})|#x([\da-f]{1,4})|(amp|lt|gt|quot|apos));/gi,
-    (all, decimal, hex, name) =>
-      name
-        ? (ENTITIES[name] ?? all)
-        : String.fromCodePoint(decimal ? Number(decimal) : Number.parseInt(hex, 16)),
-  );
-}

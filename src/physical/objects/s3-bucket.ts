@@ -2,14 +2,14 @@
 // (https://docs.aws.amazon.com/AmazonS3/latest/userguide/conditional-writes.html).
 import { Readable } from "node:stream";
 import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
-import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { textIn, xmlElements, xmlOf, xmlText } from "#integrations/clouds/xml-text.ts";
 import { encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { md5OfAll } from "#lib/crypto/hash-function.ts";
 import { type AwsAccount, awsAccess } from "../aws-access.ts";
 import type { CloudAccess, StoreHeaders } from "../cloud-access.ts";
 import type { LargeBody, StoreBody, StoreResponse } from "../http-access.ts";
-import { afterPrefix, ListingProgress, unescapedXml } from "./listing.ts";
+import { afterPrefix, ListingProgress } from "./listing.ts";
 import type {
   ObjectCalls,
   ObjectFolder,
@@ -131,12 +131,12 @@ export class S3Bucket implements ObjectCalls {
       const size = String(Math.min(limit - names.length, MAX_PAGE));
       const query = new URLSearchParams({ "list-type": "2", "max-keys": size, prefix: folder, ...position });
       const { body } = await this.#access.send({ method: "GET", target: `/?${query}` });
-      const xml = utf8Text(body);
-      const keys = Array.from(xml.matchAll(/<Key>([^<]*)<\/Key>/g), ([, key = ""]) => unescapedXml(key));
+      const xml = xmlOf(utf8Text(body));
+      const keys = xmlElements(xml, "Key").map(textIn);
       // An object named like the folder itself is a directory marker.
       names.push(...keys.map((key) => afterPrefix(key, folder)).filter((name) => name !== ""));
       if (xmlText(xml, "IsTruncated") !== "true") break;
-      const token = unescapedXml(xmlText(xml, "NextContinuationToken") ?? "");
+      const token = xmlText(xml, "NextContinuationToken");
       // Some S3-compatible stores send no token.
       position = token
         ? { "continuation-token": token }

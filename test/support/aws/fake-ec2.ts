@@ -84,9 +84,11 @@ export class FakeEc2 {
       ([key, value]) => `<item><key>${key}</key><value>${value.replaceAll("&", "&amp;")}</value></item>`,
     );
     const arn = `arn:aws:iam::${ACCOUNT}:instance-profile/${profile}`;
-    return `<ownerId>${ACCOUNT}</ownerId><instanceId>${id}</instanceId><imageId>ami-1</imageId>
+    return `<reservationSet><item><ownerId>${ACCOUNT}</ownerId><instancesSet><item>
+      <instanceId>${id}</instanceId><imageId>ami-1</imageId>
       <instanceState><code>16</code><name>${state}</name></instanceState><subnetId>subnet-1</subnetId><vpcId>vpc-1</vpcId>
       <networkInterfaceSet><item><tagSet><item><key>VaultRole</key><value>of another</value></item></tagSet></item></networkInterfaceSet>
-      <tagSet>${items.join("")}</tagSet>${profile && `<iamInstanceProfile><arn>${arn}</arn></iamInstanceProfile>`}`;
+      <tagSet>${items.join("")}</tagSet>${profile && `<iamInstanceProfile><arn>${arn}</arn></iamInstanceProfile>`}
+      </item></instancesSet></item></reservationSet>`;
   }
 }

@@ -177,7 +177,7 @@ async function deleteUser(iam: AwsClient, UserName: string): Promise<void> {
     );
     for (const member of members) {
       // Inline policy names have no child element.
-      const parameters = { UserName, [by]: xmlText(member, by) ?? member.trim() };
+      const parameters = { UserName, [by]: xmlText(member, by) ?? member.text.trim() };
       // A stale list may name deleted resources.
       await iam({ action: take, parameters, isRepeatable: true }).catch((error: unknown) => {
         if (!isAbsent(error)) throw error;

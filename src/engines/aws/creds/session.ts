@@ -106,7 +106,7 @@ async function sessionBounds(iam: AwsClient, role: RoleRecord): Promise<SessionB
       );
     for (const member of await list("ListAttachedGroupPolicies"))
       arns.push(xmlText(member, "PolicyArn") ?? "");
-    for (const name of await list("ListGroupPolicies")) {
+    for (const { text: name } of await list("ListGroupPolicies")) {
       const query = {
         action: "GetGroupPolicy",
         parameters: { GroupName, PolicyName: name.trim() },

@@ -6,7 +6,7 @@ import { addressOf } from "#sdk/framework/web-address.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { CloudAccount } from "../cloud-account.ts";
 import type { ServiceCall } from "../service-call.ts";
-import { xmlText } from "../xml-text.ts";
+import { type Xml, xmlElements, xmlOf, xmlText } from "../xml-text.ts";
 import { type AwsCredentials, awsRejection, endpointOf, signedRequest } from "./aws-request.ts";
 
 export interface AwsApi {
@@ -93,12 +93,12 @@ function formOf(entries: readonly (readonly [string, string])[]): string {
 }
 
 /** @returns the `member` elements of all pages. @throws as `queryAws` */
-export async function listAws(ask: (marker: string | undefined) => Promise<string>): Promise<string[]> {
-  const found: string[] = [];
+export async function listAws(ask: (marker: string | undefined) => Promise<string>): Promise<Xml[]> {
+  const found: Xml[] = [];
   let marker: string | undefined;
   do {
-    const xml = await ask(marker);
-    for (const [, member = ""] of xml.matchAll(/<member>([\s\S]*?)<\/member>/g)) found.push(member);
+    const xml = xmlOf(await ask(marker));
+    found.push(...xmlElements(xml, "member"));
     marker = xmlText(xml, "IsTruncated") === "true" ? xmlText(xml, "Marker") : undefined;
   } while (marker);
   return found;

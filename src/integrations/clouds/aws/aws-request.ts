@@ -4,7 +4,7 @@ import { partitionOf } from "#lib/base/aws-partitions.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import type { EgressExchangeRequest, EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import { ServiceRejection } from "../service-call.ts";
-import { xmlText } from "../xml-text.ts";
+import { xmlErrorText } from "../xml-text.ts";
 
 export interface AwsCredentials {
   readonly accessKeyId: string;
@@ -94,7 +94,7 @@ export function awsRejection(
 ): ServiceRejection | undefined {
   if (status >= 200 && status < 300) return undefined;
   const text = new TextDecoder().decode(bytes);
-  const code = /"__type"\s*:\s*"(?:[^"#]*#)?([\w.]+)"/.exec(text)?.[1] ?? xmlText(text, "Code") ?? "";
-  const said = /"[Mm]essage"\s*:\s*"((?:[^"\\]|\\.)*)"/.exec(text)?.[1] ?? xmlText(text, "Message") ?? "";
+  const code = /"__type"\s*:\s*"(?:[^"#]*#)?([\w.]+)"/.exec(text)?.[1] ?? xmlErrorText(text, "Code");
+  const said = /"[Mm]essage"\s*:\s*"((?:[^"\\]|\\.)*)"/.exec(text)?.[1] ?? xmlErrorText(text, "Message");
   return new ServiceRejection(place, { status, code, said });
 }

@@ -5,7 +5,7 @@ import { hmacSha256 } from "#lib/crypto/sha256.ts";
 import type { EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import type { CredentialSource } from "../cloud-account.ts";
 import { ServiceRejection } from "../service-call.ts";
-import { xmlText } from "../xml-text.ts";
+import { textIn, xmlElements, xmlErrorText, xmlOf, xmlText } from "../xml-text.ts";
 
 // Proves that a request to Azure Storage comes from someone who has the account's key
 // (https://learn.microsoft.com/rest/api/storageservices/authorize-with-shared-key).
@@ -103,10 +103,19 @@ export function blobHeaders(
   return [...dated, ["Authorization", authorization]];
 }
 
+/** One page of a listing. `next` is empty on the last. @throws EgressError */
+export function blobPage(text: string): { names: string[]; next: string } {
+  const xml = xmlOf(text);
+  const names = xmlElements(xml, "Name").map((name) =>
+    name.attributes.Encoded === "true" ? decodeURIComponent(name.text) : textIn(name),
+  );
+  return { names, next: xmlText(xml, "NextMarker") ?? "" };
+}
+
 export function blobRejection({ status, headers, bytes }: EgressExchangeResponse): ServiceRejection {
   const xml = new TextDecoder().decode(bytes);
-  const code = String(headers["x-ms-error-code"] ?? xmlText(xml, "Code") ?? "");
+  const code = String(headers["x-ms-error-code"] ?? xmlErrorText(xml, "Code"));
   // The second line has the id of the request.
-  const said = xmlText(xml, "Message")?.split("\n")[0] ?? "";
+  const said = xmlErrorText(xml, "Message").split("\n")[0] ?? "";
   return new ServiceRejection("Azure Blob Storage", { status, code, said });
 }

@@ -4,10 +4,10 @@ import {
   type AzureProof,
   azureProofs,
   blobHeaders,
+  blobPage,
   blobRejection,
 } from "#integrations/clouds/azure/blob-service.ts";
 import type { ServiceCall } from "#integrations/clouds/service-call.ts";
-import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { decodeBase64, EMPTY_BYTES, utf8Text } from "#lib/base/bytes.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { AZURE_STORAGE, readAzure } from "#physical/objects/azure-settings.ts";
@@ -38,13 +38,9 @@ export async function* azureEntries(access: StorageAccess): AsyncGenerator<Vault
           maxresults: "5000",
           ...(marker && { marker }),
         });
-        const xml = utf8Text(await service.call(get(`${container}?${query}`)));
-        const names = Array.from(
-          xml.matchAll(/<Name( Encoded="true")?>([^<]*)<\/Name>/g),
-          ([, isEncoded, name = ""]) => (isEncoded ? decodeURIComponent(name) : withoutEntities(name)),
-        );
+        const { names, next } = blobPage(utf8Text(await service.call(get(`${container}?${query}`))));
         yield names;
-        marker = xmlText(xml, "NextMarker") ?? "";
+        marker = next;
         if (marker) progress.follow(marker, names.length);
       } while (marker);
     },
@@ -64,13 +60,4 @@ function blobCall(accountName: string, url: string, proof: AzureProof): ServiceC
       response.status >= 200 && response.status < 300 ? undefined : blobRejection(response),
     isRepeatable: true,
   };
-}
-
-const ENTITIES: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"', apos: "'", amp: "&" };
-
-function withoutEntities(text: string): string {
-  return text.replace(/&(?:#(\d+)|#x([0-9a-f]+)|(\w+));/gi, (whole, decimal, hex, name) => {
-    if (name) return ENTITIES[name] ?? whole;
-    return String.fromCodePoint(decimal ? Number(decimal) : Number.parseInt(hex, 16));
-  });
 }

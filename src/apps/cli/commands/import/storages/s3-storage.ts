@@ -2,10 +2,10 @@
 import { posix } from "node:path";
 import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
 import { type AwsCredentials, awsRejection, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
-import { xmlText } from "#integrations/clouds/xml-text.ts";
+import { textIn, type Xml, xmlElements, xmlOf, xmlText } from "#integrations/clouds/xml-text.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { encodedPath, withoutLastSlashes } from "#lib/base/slashes.ts";
-import { ListingProgress, unescapedXml } from "#physical/objects/listing.ts";
+import { ListingProgress } from "#physical/objects/listing.ts";
 import { readVaultS3, S3_STORAGE, type S3StoreOptions } from "#physical/objects/s3-settings.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
@@ -77,12 +77,12 @@ function objectsOf(
         });
         const { headers, bytes } = await service.exchange(get(`?${query}`));
         if (!minio && /^MinIO/i.test(String(headers.server))) throw new Error(MINIO_HIDES);
-        const xml = utf8Text(bytes);
+        const xml = xmlOf(utf8Text(bytes));
         const names = namesIn(xml);
         yield names;
         if (/^SeaweedFS/i.test(String(headers.server)))
           yield* withContent(newParents(names, prefix, seen), read);
-        const token = unescapedXml(xmlText(xml, "NextContinuationToken") ?? "");
+        const token = xmlText(xml, "NextContinuationToken");
         if (!token && xmlText(xml, "IsTruncated") !== "true") return;
         // Some S3-compatible stores send no token.
         position = token ? { "continuation-token": token } : { "start-after": names.at(-1) ?? "" };
@@ -94,8 +94,8 @@ function objectsOf(
 }
 
 /** Some S3-compatible stores ignore `encoding-type`, so the response decides how names are decoded. */
-function namesIn(xml: string): string[] {
-  const names = Array.from(xml.matchAll(/<Key>([^<]*)<\/Key>/g), ([, name = ""]) => unescapedXml(name));
+function namesIn(xml: Xml): string[] {
+  const names = xmlElements(xml, "Key").map(textIn);
   if (xmlText(xml, "EncodingType") !== "url") return names;
   return names.map((name) => decodeURIComponent(name.replaceAll("+", " ")));
 }
