@@ -33,6 +33,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       /\bnew Principal\(|\bas Principal\b|\bisFromNode(:| =) true|\b(pipeline(\(\))?|dispatcher)\s*\.dispatch\(/,
     allowed: {
       "core/model/principal.ts": "defines it",
+      "apps/policy-test/evaluator.ts": "passes local policy files to authorize.ts; serves no request",
       "core/tokens/token-identifier.ts": "authenticates tokens",
       "core/pipeline/sub-requests.ts": "sub-requests as the caller",
       "core/pipeline/recover.ts": "sub-requests as the caller",
@@ -57,6 +58,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       "core/model/limited-acl.ts": "defines it",
       "core/policies/": "compiles policies, and serves sys/capabilities",
       "core/model/principal.ts": "holds it",
+      "apps/policy-test/evaluator.ts": "passes local policy files to authorize.ts; serves no request",
       "core/pipeline/handler-call.ts": "passes it to the handlers on this list",
       "core/model/system-path.ts": "passes it to the handlers on this list",
       "core/pipeline/sub-requests.ts": "whether the caller may know of a mount",

@@ -45,6 +45,11 @@ const serverApart: Plugin = {
       path: "./apps/server/server-command.js",
       external: true,
     }));
+    // It loads the server's engines, and must share their classes. The path is relative to `chunkNames`.
+    onResolve({ filter: /^#apps\/policy-test\/policy-test\.ts$/ }, () => ({
+      path: "../../policy-test/policy-test.js",
+      external: true,
+    }));
   },
 };
 
@@ -112,6 +117,7 @@ const built = await Promise.all([
     ...options,
     entryPoints: [
       "src/apps/server/server-command.ts",
+      "src/apps/policy-test/policy-test.ts",
       "src/apps/server/threads/*-thread.ts",
       "src/apps/server/threads/*-process.ts",
       // Loaded by those who need them (src/apps/server/engines/load-engine.ts).

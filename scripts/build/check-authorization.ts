@@ -3,7 +3,7 @@ import { globSync, readFileSync } from "node:fs";
 import { authorizationProblems } from "./authorization-rules.ts";
 
 /** These programs are API clients. */
-const CLIENTS = /^apps\/(?!server\/)/;
+const CLIENTS = /^apps\/(?!server\/|policy-test\/)/;
 
 const paths = globSync("**/*.ts", { cwd: "src" }).filter((path) => !CLIENTS.test(path));
 const problems = authorizationProblems(

@@ -1,18 +1,8 @@
 // Every path that the server declares.
-import { assemble } from "#apps/server/request/assemble.ts";
-import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
-import { schedulePaths } from "#backup/schedule/schedule-paths.ts";
-import { snapshotPaths } from "#cluster/membership/paths/snapshot-paths.ts";
-import { identityEngine } from "#core/identity/identity-engine.ts";
-import { activityPaths } from "#core/telemetry/activity-paths.ts";
-import { counterPaths } from "#core/telemetry/counter-paths.ts";
-import { nodeTelemetryPaths } from "#core/telemetry/node-telemetry-paths.ts";
-import { versionHistoryPath } from "#core/telemetry/version-history.ts";
-import { tokenPaths } from "#core/tokens/token-paths.ts";
+import { coreDeclarations } from "#apps/server/request/core-declarations.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { ENGINES } from "#test/all-engines.ts";
-import { importPaths } from "#vault-import/import-paths.ts";
 
 export type Paths = readonly AnyPath<never>[];
 
@@ -25,18 +15,9 @@ export interface DeclaredMount {
   readonly version?: number;
 }
 
-/** Stands in for every dependency: only declarations are read, and no handler runs. */
-const anything: never = new Proxy(function nothing() {}, {
-  get: (_, key) => (key === Symbol.toPrimitive ? () => "" : anything),
-  apply: () => anything,
-  construct: () => anything,
-}) as never;
-
 export function declaredMounts(): readonly DeclaredMount[] {
   return [
-    { path: "sys/", type: "system", paths: systemPaths() },
-    { path: "auth/token/", type: "token", paths: tokenPaths(anything) },
-    { path: "identity/", type: "identity", paths: identityEngine(anything).paths },
+    ...coreDeclarations(),
     ...ENGINES.map(({ kind, type, paths }) => ({
       path: kind === "auth" ? `auth/${type}/` : `${type}/`,
       type,
@@ -47,27 +28,8 @@ export function declaredMounts(): readonly DeclaredMount[] {
   ];
 }
 
-/** Includes the paths that a request thread passes to `assemble`. */
 export function systemPaths(): Paths {
-  const given = {
-    archivePaths: [
-      ...snapshotPaths(anything),
-      ...schedulePaths(anything, anything),
-      ...loadedPaths(anything),
-      ...importPaths(anything),
-    ],
-    telemetry: {
-      instruments: anything,
-      systemPaths: [
-        ...nodeTelemetryPaths(anything),
-        versionHistoryPath(anything),
-        ...counterPaths(),
-        ...activityPaths(),
-      ],
-    },
-  };
-  const options = new Proxy(given, { get: (known, key) => Reflect.get(known, key) ?? anything });
-  return assemble(options as never).paths.system;
+  return coreDeclarations().find(({ type }) => type === "system")?.paths ?? [];
 }
 
 /** A path that matches the pattern. */

@@ -44,7 +44,7 @@ export interface FoundEvent {
   readonly sealing?: { readonly requestId: string; readonly isResponse: boolean };
 }
 
-type Members = Readonly<Record<string, unknown>>;
+export type Members = Readonly<Record<string, unknown>>;
 
 const DEEDS: Readonly<Record<string, Deed>> = {
   create: "write",
@@ -87,7 +87,7 @@ export const TRAITS = {
 
 /** @returns undefined for a line that is not an entry, or is the redundant one of a request's two */
 export function readEvent(line: string): FoundEvent | undefined {
-  const entry = parsed(line);
+  const entry = parseEntry(line);
   const auth = membersOf(entry.auth);
   const request = membersOf(entry.request);
   const response = membersOf(entry.response);
@@ -212,7 +212,7 @@ export function withoutSecrets(path: string): string {
   return path.replace(SECRET_REST, `$1/${REDACTED}`).replace(TOKEN, REDACTED);
 }
 
-function parsed(line: string): Members {
+export function parseEntry(line: string): Members {
   try {
     // A device may write a prefix before each entry.
     return membersOf(JSON.parse(line.slice(line.indexOf('{"'))));
@@ -222,10 +222,10 @@ function parsed(line: string): Members {
   }
 }
 
-function membersOf(value: unknown): Members {
+export function membersOf(value: unknown): Members {
   return typeof value === "object" && value !== null ? (value as Members) : {};
 }
 
-function textOf(value: unknown): string {
+export function textOf(value: unknown): string {
   return typeof value === "string" ? value : "";
 }

@@ -83,25 +83,30 @@ export async function* piecesOfArchive(path: string): AsyncGenerator<Buffer | Lo
   const file = createReadStream(path);
   const content = createGunzip({ chunkSize: PIECE_BYTES });
   file.on("error", (error) => content.destroy(error)).pipe(content);
+  try {
+    yield* piecesOf(content);
+  } finally {
+    file.destroy();
+  }
+}
+
+/** Omits a last line without a line break. */
+export async function* piecesOf(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer | LongLine> {
   /** The start of a line that continues in the next piece. */
   let rest: Buffer[] = [];
   let length = 0;
-  try {
-    for await (const piece of content as AsyncIterable<Buffer>) {
-      const end = piece.lastIndexOf(NEWLINE) + 1;
-      if (end > 0) {
-        const isTooLong = length > MAX_LINE_BYTES;
-        if (isTooLong) yield longLine(Buffer.concat(rest, HEAD_BYTES));
-        yield isTooLong
-          ? piece.subarray(piece.indexOf(NEWLINE) + 1, end)
-          : Buffer.concat([...rest, piece.subarray(0, end)]);
-        [rest, length] = [[], 0];
-      }
-      if (length <= MAX_LINE_BYTES) rest.push(piece.subarray(end));
-      length += piece.length - end;
+  for await (const piece of content) {
+    const end = piece.lastIndexOf(NEWLINE) + 1;
+    if (end > 0) {
+      const isTooLong = length > MAX_LINE_BYTES;
+      if (isTooLong) yield longLine(Buffer.concat(rest, HEAD_BYTES));
+      yield isTooLong
+        ? piece.subarray(piece.indexOf(NEWLINE) + 1, end)
+        : Buffer.concat([...rest, piece.subarray(0, end)]);
+      [rest, length] = [[], 0];
     }
-  } finally {
-    file.destroy();
+    if (length <= MAX_LINE_BYTES) rest.push(piece.subarray(end));
+    length += piece.length - end;
   }
 }
 

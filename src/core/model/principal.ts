@@ -1,5 +1,5 @@
-// The identity that a request is authorized as. Only the token service creates one (`npm run check` enforces
-// this), and no method widens its permissions.
+// The identity that a request is authorized as. In a server, only the token service creates one
+// (`npm run check` enforces this), and no method widens its permissions.
 import type { Caller } from "#sdk/logical/request.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Acl } from "./acl.ts";

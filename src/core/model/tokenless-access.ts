@@ -27,7 +27,7 @@ export function accessOf(route: Route | undefined, request: Request): Access {
   return request.recovery || concernsSnapshot(request) ? "token" : access;
 }
 
-function acceptsNodes(path: AnyPath<unknown> | undefined): boolean {
+export function acceptsNodes(path: AnyPath<unknown> | undefined): boolean {
   return path?.servesNodes === true || path?.opening !== undefined;
 }
 

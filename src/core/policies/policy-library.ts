@@ -30,7 +30,7 @@ function weightOf({ parsed, bytes }: LibraryEntry): number {
   return Math.max(parsed?.rules.length ?? 0, Math.ceil(bytes / BYTES_PER_RULE));
 }
 
-function segmentsIn(rules: readonly Rule[]): number {
+export function segmentsIn(rules: readonly Rule[]): number {
   let count = rules.length;
   for (const { pattern } of rules)
     for (const part of pattern.parts) if (typeof part === "string") count += part.split("/").length - 1;

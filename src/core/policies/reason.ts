@@ -33,22 +33,14 @@ export function rulesIn(policy: string, rules: readonly Rule[], templates: Decid
 }
 
 /** The rules of one policy whose path determines access. */
-export function reasonsIn(
-  policy: string,
-  rules: readonly Rule[],
-  { deciding, templates }: Deciding,
-): Reason[] {
-  const { text, isPrefix } = deciding;
-  return rules
-    .filter(
-      ({ pattern }) =>
-        pattern.isPrefix === isPrefix &&
-        renderTemplate(pattern.parts, templates, pattern.allowsSlashes) === text,
-    )
-    .map(({ line, capabilities }) => ({
-      policy,
-      path: isPrefix ? `${text}*` : text,
-      line,
-      capabilities: wordsOf(capabilities),
-    }));
+export function decidingIn(rules: readonly Rule[], { deciding, templates }: Deciding): Rule[] {
+  return rules.filter(
+    ({ pattern }) =>
+      pattern.isPrefix === deciding.isPrefix &&
+      renderTemplate(pattern.parts, templates, pattern.allowsSlashes) === deciding.text,
+  );
+}
+
+export function reasonsIn(policy: string, rules: readonly Rule[], deciding: Deciding): Reason[] {
+  return rulesIn(policy, decidingIn(rules, deciding), deciding.templates);
 }

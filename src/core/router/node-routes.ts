@@ -5,7 +5,7 @@ import type { OpenMount, Route } from "../model/route.ts";
 import { DEFAULT_MOUNT_CONFIG, type MountEntry, SYSTEM_MOUNT } from "../state/mount-entry.ts";
 import { PathMatcher } from "./match-path.ts";
 
-const ENTRY: MountEntry = {
+export const SYSTEM_ENTRY: MountEntry = {
   path: SYSTEM_MOUNT,
   kind: "secret",
   type: "system",
@@ -24,7 +24,7 @@ export function systemEngine(paths: readonly AnyPath<unknown>[]): Engine {
 }
 
 function openSystem(engine: Engine): OpenMount {
-  return { entry: ENTRY, stored: undefined, engine, instance: undefined };
+  return { entry: SYSTEM_ENTRY, stored: undefined, engine, instance: undefined };
 }
 
 export class NodeRoutes {

@@ -273,7 +273,7 @@ export class TokenIdentifier {
 }
 
 /** A temporary token entry for a caller who has no token. It is valid for one request. */
-function credentialEntry(
+export function credentialEntry(
   { name, policies }: Omit<ClientCredential, "current">,
   nowMs: number,
 ): Omit<TokenEntry, "namespace"> {
@@ -336,7 +336,7 @@ function bytesPerToken({ authPreconditions, policies }: CallerIdentity): number 
   return policies.reduce((bytes, name) => bytes + 24 + 2 * name.length, 8 * authPreconditions.length);
 }
 
-function callerOf(entry: TokenEntry, identity: CallerIdentity | undefined): Caller {
+export function callerOf(entry: TokenEntry, identity: CallerIdentity | undefined): Caller {
   return {
     accessor: entry.accessor,
     displayName: shortDisplayName(entry),

@@ -124,7 +124,7 @@ export function printDone(call: AnyCall, sentence: string): void {
   if (call.format === "table") call.say(sentence);
 }
 
-async function rendered(value: Json, format: OutputFormat, order: Order): Promise<string> {
+export async function rendered(value: Json, format: OutputFormat, order: Order): Promise<string> {
   if (format === "json") {
     const { jsonOutput, sortedMembers } = await import("./json.ts");
     return jsonOutput(order === "sorted" ? sortedMembers(value) : value);

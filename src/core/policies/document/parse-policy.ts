@@ -22,7 +22,7 @@ export interface ParsedPolicy {
 const MAX_WARNINGS = 20;
 
 /** Options that are stored with the policy, outside of its text. */
-type PolicyOptions = Pick<PathPattern, "allowsSlashes"> & Pick<Constraints, "matchesExactly">;
+export type PolicyOptions = Pick<PathPattern, "allowsSlashes"> & Pick<Constraints, "matchesExactly">;
 
 /** @param text HCL or JSON; not base64. @throws VaultError invalid_request, too_large */
 export function parsePolicy(text: string, options: PolicyOptions = {}): ParsedPolicy {
@@ -34,7 +34,7 @@ export async function parsePolicyInSlices(text: string, options: PolicyOptions =
   return policyOf(await mapInSlices(pathBlocks(text), parseRule), options);
 }
 
-function pathBlocks(text: string): readonly HclBlock[] {
+export function pathBlocks(text: string): readonly HclBlock[] {
   const reader = new HclReader(parseDocument(text));
   rejecting("name", () => reader.text("name"));
   const blocks = rejecting("path", () => reader.blocks("path", 1));

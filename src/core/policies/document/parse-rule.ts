@@ -135,7 +135,7 @@ function readValues(item: HclItem, subject: string): ParameterValue[] {
 }
 
 /** @throws HclError of kind `value` */
-function plainValue(value: HclValue): ParameterValue {
+export function plainValue(value: HclValue): ParameterValue {
   switch (value.kind) {
     case "string":
     case "boolean":

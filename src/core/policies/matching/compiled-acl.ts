@@ -201,6 +201,12 @@ export class CompiledAcl implements Acl {
     return grant && this.#pathOf(grant);
   }
 
+  /** Like `decidingRule`, for one operation. */
+  ruleFor(question: AclQuestion): RulePath | undefined {
+    const grant = this.#isDeniedByTemplate(question.path) ? undefined : this.#deciding(question);
+    return grant && this.#pathOf(grant);
+  }
+
   /** Each rule path has its own grant object. */
   #pathOf(grant: Grant): RulePath | undefined {
     const wildcard = this.#rules.wildcards.find((rule) => rule.grant === grant);

@@ -26,9 +26,23 @@ export function meetsConstraints(constraints: Constraints, question: AclQuestion
   if (!meetsWrappingTtl(constraints, question.wrapTtlSeconds)) return false;
   const { operation, parameters } = question;
   if (isListOperation(operation) && !meetsPageLimit(constraints, parameters)) return false;
-  const isList = isListOperation(operation) && !parameters.has(SNAPSHOT_PARAMETERS.read);
-  if (isList || operation === "delete") return true;
-  return meetsParameters(constraints, question);
+  return ignoresParameters(question) || meetsParameters(constraints, question);
+}
+
+function ignoresParameters({ operation, parameters }: AclQuestion): boolean {
+  return operation === "delete" || (isListOperation(operation) && !parameters.has(SNAPSHOT_PARAMETERS.read));
+}
+
+/** The request's parameters whose values, and not only their names, can affect `meetsConstraints`. */
+export function comparedParameters(constraints: Constraints, question: AclQuestion): string[] {
+  const { operation, parameters, fields = NO_FIELDS } = question;
+  const paging = isListOperation(operation) && constraints.list?.limit ? ["limit"] : [];
+  const listed = ignoresParameters(question) ? [] : [...constraints.allowed, ...constraints.denied];
+  const names = listed.flatMap(([name, values]) => (values.length > 0 ? currentName(fields, name) : []));
+  // An interpretation can read the other parameters.
+  if (names.some((name) => fieldOf(fields, name)?.interpretations)) return [...parameters.keys()];
+  const compared = new Set([...paging, ...names]);
+  return [...parameters.keys()].filter((name) => compared.has(currentName(fields, name.toLowerCase())));
 }
 
 /** As in OpenBao, `required_parameters` applies to a list only for this `limit`. */

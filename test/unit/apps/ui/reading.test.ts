@@ -9,12 +9,12 @@ import { match } from "#apps/ui/screens/api/match.ts";
 import type { ApiField } from "#apps/ui/screens/api/open-api.ts";
 import { ratesBetween, readFigures, withReading } from "#apps/ui/screens/cluster/figures.ts";
 import { type Suggestion, spotAt, suggestionsFor } from "#apps/ui/screens/policies/completion.ts";
-import { apiPathOf, lostRules } from "#apps/ui/screens/policies/kv-paths.ts";
 import { pgpKeysOf } from "#apps/ui/screens/start/pgp-keys.ts";
 import { commandOf } from "#apps/ui/screens/tools/typed-command.ts";
 import { find, incrementalFind, MAX_FOUND } from "#apps/ui/search/find.ts";
 import { redirectedPath } from "#apps/ui/state/old-address.ts";
 import { formatEnv, scanEnv } from "#lib/secret-files/env-file.ts";
+import { apiPathOf, lostRules } from "#sdk/logical/kv-paths.ts";
 import { seededRandom } from "#test/seeded-random.ts";
 
 test("an .env file is read as shells and compose files read it", () => {

@@ -5,7 +5,7 @@ import { decodeText, placeOfFault, withLineFeeds } from "#lib/base/text-file.ts"
 import type { Query } from "#lib/client/server-address.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
-import { type CommandGroup, defineCommand } from "../../command.ts";
+import { type CommandGroup, defineCommand, lazyCommand } from "../../command.ts";
 import { readFileOr, readTextFile } from "../../input/text.ts";
 import { printSuccess, printValue } from "../../output/print.ts";
 import { escapeControls, plainText } from "../../output/text.ts";
@@ -144,6 +144,11 @@ export const group: CommandGroup = {
     fmt,
     list,
     read,
+    test: lazyCommand(
+      "Test policy files, or replay an audit log against them",
+      () => import("./test-command.ts"),
+      "test",
+    ),
     write,
   },
 };

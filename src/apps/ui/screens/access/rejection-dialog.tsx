@@ -2,6 +2,7 @@
 // input is kept.
 
 import { useState } from "preact/hooks";
+import { KINDS } from "#sdk/logical/kv-paths.ts";
 import { send } from "../../api/client.ts";
 import type { RepeatableRequest } from "../../api/repeatable-request.ts";
 import { session } from "../../api/session.ts";
@@ -17,7 +18,6 @@ import { useStore } from "../../state/store.ts";
 import { announceChange } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { AccessCheck } from "../policies/access-check.tsx";
-import { KINDS } from "../policies/kv-paths.ts";
 import { accessText, LENGTHS } from "./access-request.ts";
 
 /** Rendered only once. */

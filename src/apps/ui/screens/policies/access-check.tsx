@@ -1,6 +1,7 @@
 // Checks whether an entity or policy has access to a path, and by which rule. The server evaluates it like a
 // request.
 import { useEffect, useState } from "preact/hooks";
+import { apiPathOf } from "#sdk/logical/kv-paths.ts";
 import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
@@ -16,7 +17,6 @@ import { useAction, useLoaded, useResult } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { CAPABILITIES } from "./completion.ts";
 import { pathsIn } from "./known-paths.ts";
-import { apiPathOf } from "./kv-paths.ts";
 import { type SubjectKind, subjectNames, subjectOf } from "./subjects.ts";
 import { type Rule, rulesOf, WhoCanRead } from "./who-may.tsx";
 

@@ -1,10 +1,11 @@
 // Suggests paths for policies, one folder at a time: mounts, the endpoints of kv version 2, secrets, and the
 // API paths of all other engines.
+
+import { KINDS } from "#sdk/logical/kv-paths.ts";
 import { knownMounts, type Mount } from "../../state/mounts.ts";
 import { pathsOf } from "../api/description.ts";
 import { isKv } from "../secrets/kv.ts";
 import { listPage } from "../secrets/names.ts";
-import { KINDS } from "./kv-paths.ts";
 
 const FRESH_MS = 20_000;
 

@@ -1,6 +1,7 @@
 // Reads, edits and deletes a policy, without overwriting concurrent changes.
 import { useLayoutEffect, useState } from "preact/hooks";
 import { commandLine } from "#lib/base/shell-word.ts";
+import { lostRules } from "#sdk/logical/kv-paths.ts";
 import { HELD, isConflict, send } from "../../api/client.ts";
 import { isSame, type JsonObject, numberOf, textOf } from "../../api/json.ts";
 import { unless } from "../../api/read.ts";
@@ -16,7 +17,6 @@ import { useUnsaved } from "../../state/unsaved.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { CodeArea } from "./code-area.tsx";
-import { lostRules } from "./kv-paths.ts";
 
 interface PolicyEditorProps {
   /** Empty for a new policy. */

@@ -19,7 +19,7 @@ export const KINDS = [
 ];
 
 /** @returns the mount and the rest of a path without such a segment, if it needs one */
-function withoutEndpoint(
+export function withoutEndpoint(
   path: string,
   mounts: readonly Mount[],
 ): readonly [mount: string, rest: string] | undefined {

@@ -1,0 +1,94 @@
+// Reads the policy directory and streams the audit logs of `policy test`.
+import { createReadStream, existsSync, globSync } from "node:fs";
+import { readdir, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { pipeline } from "node:stream";
+import { createGunzip } from "node:zlib";
+import type { SourceFile } from "#apps/policy-test/policy-files.ts";
+import { withLineFeeds } from "#lib/base/text-file.ts";
+import { CliError } from "../../cli-error.ts";
+import { fileFault, readTextFile } from "../../input/text.ts";
+import { megabytes } from "../../output/progress.ts";
+import type { Terminal } from "../../terminal.ts";
+
+const EXTENSION = /\.hcl$/i;
+/** No text starts with this control character, and a pipe may deliver the second magic byte later. */
+const GZIP_FIRST_BYTE = 0x1f;
+const BAR_WIDTH = 20;
+
+function failToRead(path: string): (error: Error) => never {
+  return (error) => {
+    throw new CliError(`Error reading ${path}: ${fileFault(error)}`, 1, error);
+  };
+}
+
+/** Includes subdirectories, and skips hidden files such as `.terraform.lock.hcl`. @throws CliError */
+export async function readPolicyDirectory(terminal: Terminal, directory: string): Promise<SourceFile[]> {
+  const files: SourceFile[] = [];
+  const prefixes = [""];
+  for (const prefix of prefixes) {
+    const path = join(directory, prefix);
+    for (const entry of await readdir(path, { withFileTypes: true }).catch(failToRead(path))) {
+      if (entry.name.startsWith(".")) continue;
+      const file = join(path, entry.name);
+      if (entry.isDirectory()) prefixes.push(`${prefix}${entry.name}/`);
+      else if (EXTENSION.test(entry.name)) {
+        const text = withLineFeeds(await readTextFile(terminal, file, "policy file"));
+        files.push({ file, name: prefix + entry.name.replace(EXTENSION, ""), text });
+      }
+    }
+  }
+  if (files.length === 0) throw new CliError(`${directory} contains no policy files (NAME.hcl)`);
+  return files;
+}
+
+export class AuditLogs {
+  /** Each opens its file when it is first read, and throws CliError. */
+  readonly contents: AsyncIterable<Buffer>[] = [];
+  /** Infinite with a pipe. */
+  #totalBytes = 0;
+  #readBytes = 0;
+
+  /** @param name a file, a glob, or `-`. @throws CliError */
+  async add(name: string): Promise<void> {
+    // A shell does not expand a glob after `-audit-log=`.
+    const matches = name === "-" || existsSync(name) ? [] : globSync(name).sort();
+    for (const path of matches.length > 0 ? matches : [name]) {
+      const found = path === "-" ? undefined : await stat(path).catch(failToRead(path));
+      this.#totalBytes += found?.isFile() ? found.size : Number.POSITIVE_INFINITY;
+      this.contents.push(this.#uncompressed(path));
+    }
+  }
+
+  get progress(): string {
+    const [read, total] = [this.#readBytes, this.#totalBytes];
+    if (!Number.isFinite(total) || read >= total) return `Replaying: ${megabytes(read)}`;
+    const bar = "#".repeat(Math.floor((BAR_WIDTH * read) / total)).padEnd(BAR_WIDTH);
+    return `Replaying: [${bar}] ${megabytes(read)} of ${megabytes(total)}`;
+  }
+
+  async *#uncompressed(path: string): AsyncGenerator<Buffer> {
+    const rest = this.#counted(path === "-" ? process.stdin : createReadStream(path));
+    try {
+      const { done, value: first } = await rest.next();
+      if (done) return;
+      const all = prepended(first, rest);
+      // The loop over the last stream receives any error of the pipeline.
+      yield* first[0] === GZIP_FIRST_BYTE ? pipeline(all, createGunzip(), () => {}) : all;
+    } catch (error) {
+      failToRead(path === "-" ? "standard input" : path)(error as Error);
+    }
+  }
+
+  async *#counted(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer, undefined> {
+    for await (const chunk of source) {
+      this.#readBytes += chunk.length;
+      yield chunk;
+    }
+  }
+}
+
+async function* prepended(first: Buffer, rest: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  yield first;
+  yield* rest;
+}

@@ -1,0 +1,80 @@
+// The policies of a directory, and the source of each rule.
+import { DEFAULT_POLICY_TEXT, fixedPolicy } from "#core/policies/built-in-policies.ts";
+import { wordsOf } from "#core/policies/capability-set.ts";
+import { type PolicyOptions, parsePolicy, pathBlocks } from "#core/policies/document/parse-policy.ts";
+import { parseRule } from "#core/policies/document/parse-rule.ts";
+import type { Rule } from "#core/policies/document/rule.ts";
+import { type LibraryEntry, segmentsIn } from "#core/policies/policy-library.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
+import { DEFAULT_POLICY, normalizePolicyName } from "#sdk/logical/policy-names.ts";
+import type { Message, RuleSource } from "./report.ts";
+
+export interface SourceFile {
+  /** As shown to the user. */
+  readonly file: string;
+  /** Relative to the directory, without `.hcl`. */
+  readonly name: string;
+  readonly text: string;
+}
+
+const BUILT_IN = "(built-in policy)";
+
+export class PolicyFiles {
+  readonly warnings: Message[] = [];
+  readonly #files = new Map<string, LibraryEntry>();
+  readonly #builtIn = new Map<string, LibraryEntry>();
+  readonly #sources = new Map<Rule, RuleSource>();
+
+  get count(): number {
+    return this.#files.size;
+  }
+
+  /** Without those of built-in policies. */
+  get rules(): RuleSource[] {
+    return [...this.#sources.values()].filter(({ file }) => file !== BUILT_IN);
+  }
+
+  get usesBuiltInDefault(): boolean {
+    return this.#builtIn.has(DEFAULT_POLICY);
+  }
+
+  /** @throws VaultError */
+  add({ file, name: given, text }: SourceFile, options: ReadonlyMap<string, PolicyOptions>): void {
+    const name = normalizePolicyName(given);
+    if (this.#files.has(name)) throwInvalid(`another file also defines the policy ${name}`);
+    if (fixedPolicy(name))
+      this.warnings.push({ file, line: 0, message: `ignored, because the ${name} policy cannot be changed` });
+    else this.#files.set(name, this.#parse(file, text, options.get(name)));
+  }
+
+  find(namespacePath: string, name: string): LibraryEntry | undefined {
+    const fixed = fixedPolicy(name);
+    const own = fixed ? undefined : this.#files.get(namespacePath.toLowerCase() + name);
+    if (own || (!fixed && name !== DEFAULT_POLICY)) return own;
+    const entry = this.#builtIn.get(name) ?? this.#parse(BUILT_IN, fixed?.text ?? DEFAULT_POLICY_TEXT);
+    this.#builtIn.set(name, entry);
+    return entry;
+  }
+
+  sourcesOf(rules: Iterable<Rule>): RuleSource[] {
+    return [...rules].flatMap((rule) => this.#sources.get(rule) ?? []);
+  }
+
+  #parse(file: string, text: string, options?: PolicyOptions): LibraryEntry {
+    const parsed = parsePolicy(text, options);
+    // A parsed policy keeps neither its paths as written nor the lines of its warnings.
+    for (const [index, block] of pathBlocks(text).entries()) {
+      const rule = parsed.rules[index] as Rule;
+      const { line, capabilities } = rule;
+      this.#sources.set(rule, {
+        file,
+        line,
+        path: block.labels[0] ?? "",
+        capabilities: wordsOf(capabilities),
+      });
+      for (const message of parseRule(block).warnings) this.warnings.push({ file, line, message });
+    }
+    const size = { bytes: Buffer.byteLength(text), segments: segmentsIn(parsed.rules) };
+    return { ...size, parsed, version: 0, expiresAtMs: Number.POSITIVE_INFINITY };
+  }
+}

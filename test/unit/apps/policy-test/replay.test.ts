@@ -1,0 +1,211 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { gzipSync } from "node:zlib";
+import { policyText } from "#test/policies/acl-of.ts";
+import { findingsOf, policyReport, runPolicyTest } from "#test/policies/policy-directory.ts";
+
+interface Details {
+  readonly auth?: object;
+  readonly request?: object;
+  readonly [member: string]: unknown;
+}
+
+/** The mount's type is the last segment of its path. */
+function entry(id: string, { auth, request, ...others }: Details = {}): string {
+  const [operation, path = ""] = id.split(" ");
+  const [mount_point, mount_type] = /^(?:auth\/)?(\w+)\//.exec(path) ?? [];
+  return `${JSON.stringify({
+    time: "2026-01-02T03:04:05.123456789Z",
+    type: "request",
+    auth: {
+      display_name: "web",
+      policies: ["app", "default"],
+      policy_results: { allowed: !others.error },
+      ...auth,
+    },
+    request: { id, operation, path, mount_point, mount_type, ...request },
+    ...others,
+  })}\n`;
+}
+
+const DENIED = { error: "permission denied" };
+const ENTITY = { auth: { entity_id: "e1" } };
+const TOKENLESS = { auth: { policies: undefined } };
+const READ = { "kv/*": "read" };
+const NAMED = "kv/{{identity.entity.name}}";
+const TEAM = { namespace: { id: "n1", path: "team/" }, mount_point: "team/kv/" };
+const rule = (more: string): string => `path "*" { capabilities = ["update", "list"]\n${more} }`;
+const GROUP = rule('control_group { factor "a" { identity { group_names = ["g"]\napprovals = 1 } } }');
+const hashed = (name: string): Details => ({ request: { data: { [name]: "hmac-sha256:ab" } } });
+const grantedBy = (policy: object): object => ({
+  policy_results: {
+    allowed: true,
+    granting_policies: [{ type: "" }, { name: "app", type: "acl", ...policy }],
+  },
+});
+const withResponse = (id: string, details: Details): string =>
+  entry(id) + entry(id, { type: "response", ...details });
+
+const CASES: Readonly<Record<string, readonly [string, string | Record<string, string>, string][]>> = {
+  unchanged: [
+    ["an allowed request", READ, entry("read kv/a")],
+    ["a denied request", {}, entry("read kv/a", DENIED)],
+    ["a root token", {}, entry("read kv/a", { auth: { policies: ["root"] } })],
+    ["a login", {}, entry("update auth/approle/login", TOKENLESS)],
+    ["a handler's denial", READ, withResponse("read kv/a", DENIED)],
+    ["an expired token", READ, entry("read kv/a") + entry("read kv/b", { ...TOKENLESS, ...DENIED })],
+    [
+      "a create that Coffer denied",
+      { "kv/*": "update" },
+      entry("update kv/a", { ...DENIED, error_reason: "no create on kv/a" }),
+    ],
+    [
+      "a route that the old server also lacked",
+      { "*": "read" },
+      withResponse("read pki/x", { error: "unsupported path" }),
+    ],
+    ["a held request", GROUP, withResponse("update kv/a", { response: { awaits_approval: true } })],
+    [
+      "a hashed value that no rule compares",
+      rule("allowed_parameters = { a = [] }"),
+      entry("update kv/a", hashed("a")),
+    ],
+    ["the entity's ID", { "kv/{{identity.entity.id}}": "read" }, entry("read kv/e1", ENTITY)],
+    ["a template that cannot change the verdict", { ...READ, [NAMED]: "read" }, entry("read kv/a", ENTITY)],
+    ["a KV v2 patch", { "kv/*": "patch" }, entry("patch kv/data/a")],
+    ["a KV v1 secret named config", { "kv/*": "create" }, entry("create kv/config")],
+    [
+      "an older Vault's entry",
+      { "*": "read" },
+      entry("read pki/a/roles/b", {
+        auth: { policy_results: undefined },
+        request: { mount_point: undefined },
+      }),
+    ],
+    [
+      "a namespace's policy",
+      {},
+      entry("read kv/team", { auth: grantedBy({ namespace_id: "n1" }), request: TEAM }),
+    ],
+    [
+      "a parent namespace's policy",
+      { "team/kv/a": "read" },
+      entry("read kv/a", { auth: grantedBy({ namespace_id: "root" }), request: TEAM }),
+    ],
+  ],
+  now_denied: [
+    ["a removed rule", {}, entry("read kv/a")],
+    ["a response without its request", {}, entry("read kv/a", { type: "response" })],
+    ["a new control group", GROUP, withResponse("update kv/a", {})],
+    ["a denied parameter name", rule("denied_parameters = { a = [] }"), entry("update kv/a", hashed("a"))],
+    ["a template without an entity", { [NAMED]: "read" }, entry("read kv/a")],
+    [
+      "a retry after a rejection",
+      {},
+      entry("read kv/a", { auth: grantedBy({}), error: "unavailable" }) + entry("read kv/a"),
+    ],
+  ],
+  now_allowed: [["an added rule", READ, entry("read kv/a", DENIED)]],
+  unsupported: [
+    ["an engine", { "*": "update" }, withResponse("update transform/encode/a", {})],
+    ["an auth method", {}, entry("update auth/saml/token", TOKENLESS)],
+    ["a route", { "*": "read" }, entry("read sys/policies/egp/a")],
+  ],
+  undecidable: [
+    ["a missing policy", READ, entry("read kv/a", { auth: { identity_policies: ["other"] } })],
+    ["a hashed value", rule('denied_parameters = { a = ["x"] }'), entry("update kv/a", hashed("A"))],
+    [
+      "a hashed alias",
+      rule('denied_parameters = { policies = ["x"] }'),
+      entry("update auth/approle/role/a", hashed("token_policies")),
+    ],
+    ["a hashed page size", rule("pagination_limit = 5"), entry("list kv/a/", hashed("limit"))],
+    ["a granting template", { [NAMED]: "read" }, entry("read kv/a", ENTITY)],
+    ["a denying template", { ...READ, [NAMED]: "deny" }, entry("read kv/a", ENTITY)],
+    ["an overriding template", { ...READ, [NAMED]: "list" }, entry("read kv/a", ENTITY)],
+    ["a possible first write", { "pki/*": "create" }, entry("update pki/roles/a", DENIED)],
+    ["a grant", READ, entry("read kv/a", { auth: grantedBy({ name: "grant" }) })],
+    ["a token of either namespace", {}, entry("read kv/team", { ...DENIED, request: TEAM })],
+    ["a plugin", { "*": "read" }, entry("read custom/a", { request: { mount_is_external_plugin: true } })],
+  ],
+};
+
+for (const [kind, cases] of Object.entries(CASES))
+  for (const [name, rules, log] of cases)
+    test(`${kind}: ${name}`, async () => {
+      const report = await policyReport({
+        "app.hcl": typeof rules === "string" ? rules : policyText(rules),
+        "team/app.hcl": policyText({ "kv/team": "read" }),
+        "audit.log": log,
+      });
+      const kinds = findingsOf(report).map((finding) => finding.split(" ")[0]);
+      assert.deepEqual([kinds, report.passed], kind === "unchanged" ? [[], true] : [[kind], false]);
+    });
+
+test("the report groups requests, and lists unused rules", async () => {
+  const { code, stdout } = await runPolicyTest({
+    "app.hcl": policyText({ "kv/*": "read", "kv/a": "deny" }),
+    "default.hcl": "",
+    "audit.log": entry("read kv/a 1", { time: "2026-02-01T00:00:00Z" }) + entry("read kv/a 2"),
+  });
+  assert.equal(code, 2);
+  assert.equal(
+    stdout,
+    `Read 2 requests, from 2026-01-02T03:04:05.123Z to 2026-02-01T00:00:00.000Z.
+Ignored requests: 0. Skipped lines: 0.
+
+Rules that no request used:
+  app.hcl:1: path "kv/*" [read]
+
+Now denied:
+  web
+    read kv/a (2 requests): read is not granted, app.hcl:2
+
+Failed. Valid policies: 2. Tests passed: 0 of 0. Now denied: 2. Now allowed: 0. Unsupported: 0. Undecidable: 0.
+`,
+  );
+});
+
+test("a request that a standby sent again counts once", async () => {
+  const request = { id: "same" };
+  const logs = { "audit-1": entry("create kv/a", { request }), "audit-2": entry("update kv/a", { request }) };
+  const { replay } = await policyReport({ "app.hcl": "", ...logs });
+  assert.deepEqual([replay?.requests, replay?.findings.now_denied.requests], [1, 1]);
+});
+
+test("logs may have gzip, prefixes, other lines and any last line", async () => {
+  const { passed, replay } = await policyReport({
+    "app.hcl": policyText(READ),
+    "audit.1": gzipSync(entry("read kv/1").trim()),
+    "audit.2": "",
+    "audit.log": `[INFO] core: ready\r\n{"@level":"info"}\nvault[7]: ${entry("read kv/2").trim()}\r\n${entry("read kv/3").slice(0, 90)}`,
+  });
+  assert.deepEqual([passed, replay?.requests, replay?.skipped_lines], [true, 2, 3]);
+});
+
+for (const [log, message] of [
+  ["[INFO] core: ready\n", /found no request/],
+  [gzipSync(entry("read kv/a")).subarray(0, 40), /audit\.log: unexpected end of file/],
+] as const)
+  test(`an unusable log fails: ${message.source}`, async () => {
+    const { code, stdout, stderr } = await runPolicyTest({ "app.hcl": "", "audit.log": log });
+    assert.match(stdout + stderr, message);
+    assert.equal(code, 1);
+  });
+
+for (const format of ["table", "json", "yaml"])
+  test(`logged names stay text, and tokens are redacted: ${format}`, async () => {
+    const log = entry("read auth/token/lookup/private", {
+      auth: { display_name: "a\x1b[2J\x9b\u202e\nSuccess!" },
+    });
+    const { stdout } = await runPolicyTest({ "app.hcl": "", "audit.log": log }, `-format=${format}`);
+    assert.match(stdout, /auth\/token\/lookup/);
+    for (const text of ["\x1b", "\x9b", "\u202e", "\nSuccess", "private"])
+      assert.ok(!stdout.includes(text), JSON.stringify(text));
+  });
+
+test("requests beyond the limit of groups are counted", async () => {
+  const log = Array.from({ length: 2003 }, (_, at) => entry(`read transform/${at}`)).join("");
+  const { stdout } = await runPolicyTest({ "app.hcl": "", "audit.log": log });
+  assert.match(stdout.slice(-300), /Not listed: 3 requests.*Unsupported: 2003\./s);
+});
