@@ -97,15 +97,16 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
     return endFailedStart(directory, error);
   }
   const { logger } = log;
-  const registrations = beginRegistrations(server, config, logger.named("registration"));
+  const { kubernetes, consul } = beginRegistrations(server, config, logger.named("registration"));
   const systemd = new ServiceManager({ environment: process.env, logger: logger.named("systemd") });
   const departure = podDeparture(server, { config, dataDirectory: directory.path, logger });
   const stopServer = (whileMember?: () => Promise<void>) => server.stop(DRAIN_MS, whileMember);
   const stopping = new AbortController();
   const stop = async (): Promise<void> => {
     stopping.abort();
+    await kubernetes?.handOver(() => server.cluster.membership.transferLeadership());
     const stopped = departure ? departure.around(stopServer) : stopServer();
-    await Promise.all([systemd.stopping(), stopped, ...registrations.map((one) => one?.close())]);
+    await Promise.all([systemd.stopping(), stopped, kubernetes?.close(), consul?.close()]);
   };
   const abandon = (reason: string): void => endFailed(directory, reason, async () => removePidFile());
   // Registered before any output: a process that reads the banner may stop the server immediately.
@@ -158,10 +159,16 @@ function startReport(
 function beginRegistrations(server: RunningServer, config: ServerConfig, logger: Logger) {
   const state = () => podState(server);
   const { serviceRegistration: settings } = config;
-  return [
-    beginRegistration({ settings, environment: process.env, state, version: VAULT_VERSION, logger }),
-    beginConsulRegistration(config, state, logger),
-  ];
+  return {
+    kubernetes: beginRegistration({
+      settings,
+      environment: process.env,
+      state,
+      version: VAULT_VERSION,
+      logger,
+    }),
+    consul: beginConsulRegistration(config, state, logger),
+  };
 }
 
 function podState({ status, cluster }: RunningServer): PodState {

@@ -170,6 +170,13 @@ const RETRY_FIRST_MS = 500;
 const RETRY_LAST_MS = 5000;
 /** A stopping node does not wait longer for the API. */
 const CLOSE_MS = 3000;
+/** The longest time for which a former leader keeps its label while no other pod has one. */
+const SUCCESSOR_MS = 5000;
+/**
+ * Time for kube-proxy and ingress controllers to follow a label. With the preStop hook of Vault's chart, it
+ * must fit into that chart's grace period of 10 s.
+ */
+const REROUTE_MS = 3500;
 const NOT_SET_AT_END = "could not set the pod's labels while stopping";
 const STOPPED: PodState = { isActive: false, isSealed: true, isInitialized: false };
 
@@ -191,6 +198,39 @@ export class KubernetesRegistration {
 
   start(): void {
     this.#running ??= this.#run();
+  }
+
+  /**
+   * Before a leader stops: resolves when Services route to its successor. Until then, this node forwards the
+   * requests that still reach it.
+   */
+  async handOver(transferLeadership: () => Promise<void>): Promise<void> {
+    const { state, pause } = this.#options;
+    const { signal } = this.#ended;
+    if (!this.#isLabeledActive) return;
+    await transferLeadership();
+    if (state().isActive) return;
+    for (let waitedMs = 0; this.#isLabeledActive && waitedMs < SUCCESSOR_MS; waitedMs += CHECK_INTERVAL_MS)
+      await pause(CHECK_INTERVAL_MS, signal);
+    await pause(REROUTE_MS, signal);
+  }
+
+  get #isLabeledActive(): boolean {
+    return this.#known?.labels?.[ACTIVE_LABEL] === "true";
+  }
+
+  /** A Service without endpoints rejects connections, whereas a former leader can forward requests. */
+  async #awaitSuccessor(): Promise<void> {
+    const { pod, state, pause } = this.#options;
+    const { signal } = this.#ended;
+    for (let waitedMs = 0; waitedMs < SUCCESSOR_MS && !signal.aborted; waitedMs += CHECK_INTERVAL_MS) {
+      const { isActive, isSealed } = state();
+      if (isActive || isSealed) return;
+      // A node that cannot list pods must still set its own labels.
+      const active = await pod.activePods().catch(() => undefined);
+      if (!active?.hasThis || active.others.length > 0) return;
+      await pause(CHECK_INTERVAL_MS, signal);
+    }
   }
 
   /** Labels the stopped pod as inactive, so that no Service sends it requests. Never rejects. */
@@ -215,8 +255,9 @@ export class KubernetesRegistration {
     const { state, pause, logger } = this.#options;
     let retryMs = RETRY_FIRST_MS;
     for (let checks = 1; !signal.aborted; checks++) {
-      if (checks % CHECKS_TRUSTED === 0) this.#known = undefined;
       try {
+        if (this.#isLabeledActive) await this.#awaitSuccessor();
+        if (checks % CHECKS_TRUSTED === 0) this.#known = { labels: await this.#options.pod.labels() };
         await this.#set(state());
         retryMs = RETRY_FIRST_MS;
         if (!(await this.#formerLeaders.correct())) this.#known = undefined;

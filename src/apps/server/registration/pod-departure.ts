@@ -20,7 +20,7 @@ export interface PodDepartureOptions {
   readonly logger: Logger;
 }
 
-/** With the preStop hook and the longest drain, this fits into the grace period of 30 s. */
+/** With the preStop hook, a leader's handover and the longest drain, this fits into the grace period. */
 const REMOVAL_MS = 14_000;
 const POLL_MS = 100;
 const REJOIN_POLL_MS = 2000;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { setTimeout as delay } from "node:timers/promises";
+import { setTimeout as delay, setImmediate } from "node:timers/promises";
 import { KubernetesApi, KubernetesRegistration } from "#apps/server/registration/kubernetes-registration.ts";
-import type { LabelPrefix, PodState } from "#apps/server/registration/pod-labels.ts";
+import { type LabelPrefix, type PodState, podLabels } from "#apps/server/registration/pod-labels.ts";
 import { RecordingLogger } from "#test/core-harness/recording-logger.ts";
 import { FakeKubernetesApi } from "#test/fakes/fake-kubernetes-api.ts";
 
@@ -139,6 +139,52 @@ test("an active node whose own label was taken away puts it back", async (t) => 
   await labelled(api, { "vault-active": "true" });
   api.pod = { metadata: { ...api.pod.metadata, labels: { "vault-active": "false" } } };
   await labelled(api, { "vault-active": "true" });
+});
+
+/** A leader whose successor appears in the given pod list. @returns what it did while it handed over */
+async function handOver(successorInList: number, after = STANDBY): Promise<string[]> {
+  const events: string[] = [];
+  const isLabeled = Promise.withResolvers<void>();
+  let [state, lists] = [ACTIVE, 0];
+  const registration = new KubernetesRegistration({
+    pod: {
+      labels: async () => podLabels(ACTIVE, "1.21.4"),
+      patch: async ([first]) => void events.push(`active=${first?.value} after ${lists} lists`),
+      activePods: async () => ({
+        hasThis: true,
+        others: !state.isActive && ++lists >= successorInList ? ["coffer-1"] : [],
+      }),
+    },
+    state: () => state,
+    version: "1.21.4",
+    labelPrefixes: ["vault"],
+    pause: (ms) => {
+      isLabeled.resolve();
+      if (ms > 1000) events.push("kept serving");
+      return setImmediate();
+    },
+    logger: new RecordingLogger(),
+  });
+  registration.start();
+  await isLabeled.promise;
+  await registration.handOver(async () => {
+    state = after;
+  });
+  const seen = [...events];
+  await registration.close();
+  return seen;
+}
+
+test("a stopping leader keeps its label until its successor has one, and then keeps serving", async () => {
+  assert.deepEqual(await handOver(3), ["active=false after 3 lists", "kept serving"]);
+});
+
+test("a former leader without a successor drops its label after five seconds", async () => {
+  assert.ok((await handOver(Number.POSITIVE_INFINITY)).includes("active=false after 50 lists"));
+});
+
+test("a leader that cannot transfer leadership stops without waiting", async () => {
+  assert.deepEqual(await handOver(1, ACTIVE), []);
 });
 
 test("a stopped node is no longer selected", async (t) => {
