@@ -8,6 +8,7 @@ import { cleanPath } from "../../input/paths.ts";
 import { plainText } from "../../output/text.ts";
 import { findSecret } from "../kv/secret-path.ts";
 import { generateSecrets } from "./generate-secrets.ts";
+import { replacePod } from "./replace-pod.ts";
 import { type AccessChange, accessChange, type PresentAccess, type WantedAccess } from "./required-access.ts";
 import { status } from "./status.ts";
 
@@ -148,5 +149,5 @@ export const group: CommandGroup = {
     ],
     ["Show which pods get which secrets:", "kubernetes status shop"],
   ],
-  entries: { allow, "generate-secrets": generateSecrets, status },
+  entries: { allow, "generate-secrets": generateSecrets, "replace-pod": replacePod, status },
 };
