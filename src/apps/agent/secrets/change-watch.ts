@@ -70,12 +70,16 @@ export class ChangeWatch implements Disposable {
   }
 
   async #run(client: VaultClient, signal: AbortSignal, onStarted: () => void): Promise<void> {
+    let failures = 0;
     while (!signal.aborted) {
       let waitMs = 0;
       try {
         waitMs = await this.#poll(client, signal);
-      } catch {
-        // Not logged: templates report the same error when their reads fail.
+        failures = 0;
+      } catch (error) {
+        // One failure is normal when a server restarts. Templates may not read again for minutes.
+        if (++failures === 2 && !signal.aborted)
+          this.#options.logger.warn("cannot watch for changed secrets; will retry", { error: String(error) });
         waitMs = this.#backoff.next();
       }
       onStarted();

@@ -170,3 +170,13 @@ test("a subscription continues after a load balancer's 404 responses", async () 
   const { url } = await until("the fifth poll", () => vault.requests[4], 10_000);
   assert.match(url, /cursor=1/);
 });
+
+test("a subscription that keeps failing is logged", async () => {
+  await using vault = await FakeVault.start((_, response) => void response.destroy());
+  using client = new VaultClient({ address: vault.address, retries: 0 });
+  const warning = Promise.withResolvers<string>();
+  const logger = Object.assign(recordingLogger(), { warn: warning.resolve });
+  using watch = new ChangeWatch({ logger, onChanged: () => undefined, onDenied: () => undefined });
+  await watch.use(client);
+  assert.match(await warning.promise, /cannot watch for changed secrets/);
+});
