@@ -8,6 +8,7 @@ resources:
   - services.yaml
   - network-policies.yaml
   - disruption-budgets.yaml
+  - quorum-guard.yaml # requires Kubernetes 1.30
   - statefulset.yaml
 # Set your image location. A digest (`digest: sha256:…` instead of newTag) is safer than a tag.
 images:

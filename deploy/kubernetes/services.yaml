@@ -47,6 +47,8 @@ metadata:
     app.kubernetes.io/instance: vault
     vault-active: "true"
 spec:
+  # A terminating leader must stay an endpoint until its successor has the label.
+  publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: vault
     app.kubernetes.io/instance: vault

@@ -34,8 +34,8 @@ spec:
         prometheus.io/path: /metrics
     spec:
       serviceAccountName: vault
-      # Longer than the 10-second request drain.
-      terminationGracePeriodSeconds: 30
+      # Longer than the preStop hook, a leader's handover and the request drain together.
+      terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
         runAsUser: 100
@@ -126,7 +126,9 @@ spec:
         - name: temporary
           emptyDir: {}
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
         labels:
           app.kubernetes.io/name: vault

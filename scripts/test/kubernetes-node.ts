@@ -1,15 +1,17 @@
-// `npm test -- --kubernetes`: runs the commands of docs/kubernetes/overview.md on a single-node Kubernetes cluster. Then a
-// secret changes, logins break, and a client writes while the leader's pod is deleted and the chart upgraded. Requires root.
+// `npm test -- --kubernetes`: runs docs/kubernetes/tutorial.md on a single-node Kubernetes cluster. Then it
+// operates the release and upgrades one of the previous version, while clients write. Requires root.
 //
-//   -- --chart      runs docs/kubernetes/helm.md instead: self-initialization, scaling, a lost volume, alerts
-//   -- --starts=50  instead self-initializes a cluster so many times, with random kills
-//   -- --pods=200   also starts so many pods at once
-//   -- --stay       starts the cluster with Coffer's image alone, until it is interrupted, and says how commands reach it
-//   CLUSTER         folder of such a cluster, in place of a new one
+//   --stages=a,b    runs only these stages of test/support/kubernetes/node/chart-operations.ts
+//   --overview      runs docs/kubernetes/overview.md instead: a secret changes, and logins break
+//   --pods=200      like --overview, and then starts so many pods concurrently
+//   --starts=50     instead self-initializes a cluster so many times, with random kills
+//   --stay          only starts the cluster with Coffer's images, until it is interrupted
+//   CLUSTER         directory of such a cluster, in place of a new one
 //   IMAGE           archive as `docker save` writes it; without it the image is built
+//   RELEASED_IMAGE  the same for the previous version
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -23,19 +25,34 @@ import { RepeatedStarts } from "#test/kubernetes/node/repeated-starts.ts";
 import { missingForCluster, WholeCluster } from "#test/kubernetes/node/whole-cluster.ts";
 
 const IMAGE = `coffer:${COFFER_VERSION}`;
+const RELEASED = { commit: "824dff0", image: "coffer:0.2.0" };
 const startedMs = performance.now();
 
 function say(line: string): void {
   process.stdout.write(`${Math.round((performance.now() - startedMs) / 1000)} s: ${line}\n`);
 }
 
-async function bringImage(shell: ClusterShell, folder: string): Promise<void> {
-  if (process.env.IMAGE !== undefined) return shell.importImage(process.env.IMAGE);
+function extractReleased(folder: string): void {
+  mkdirSync(join(folder, "released"));
+  const archive = join(folder, "released.tar");
+  execFileSync("git", ["archive", "--output", archive, RELEASED.commit]);
+  execFileSync("tar", ["-xf", archive, "-C", join(folder, "released")]);
+}
+
+async function importImages(shell: ClusterShell, folder: string): Promise<void> {
+  const { IMAGE: current, RELEASED_IMAGE: released } = process.env;
+  for (const archive of [current, released]) if (archive !== undefined) await shell.importImage(archive);
+  const sources = new Map<string, string>(current === undefined ? [[IMAGE, "."]] : []);
+  if (needsReleased && released === undefined) {
+    execFileSync("npm", ["ci"], { cwd: join(folder, "released") });
+    sources.set(RELEASED.image, join(folder, "released"));
+  }
+  if (sources.size === 0) return;
   await using engine = await ContainerEngine.find();
   if (!engine) throw new Error("there is no container engine to build the image: apt-get install docker.io");
-  buildImage(IMAGE, engine.environment);
-  const archive = join(folder, "image.tar");
-  execFileSync("docker", ["save", "--output", archive, IMAGE], { env: engine.environment });
+  for (const [image, source] of sources) buildImage(image, engine.environment, source);
+  const archive = join(folder, "images.tar");
+  execFileSync("docker", ["save", "--output", archive, ...sources.keys()], { env: engine.environment });
   await shell.importImage(archive);
 }
 
@@ -56,7 +73,7 @@ async function tryAll(shell: ClusterShell, folder: string, pods: number): Promis
 /** In a separate process, because its clients need the cluster's network. */
 async function operateChart(shell: ClusterShell, folder: string): Promise<void> {
   const program = join(import.meta.dirname, "../../test/support/kubernetes/node/chart-operations.ts");
-  const child = spawn(shell.entrance, [process.execPath, "--no-warnings", program, folder], {
+  const child = spawn(shell.entrance, [process.execPath, "--no-warnings", program, folder, ...stages], {
     stdio: "inherit",
   });
   const [code] = await once(child, "exit");
@@ -74,18 +91,22 @@ async function inNewCluster(folder: string, work: (shell: ClusterShell) => Promi
   if (missing !== undefined) throw new Error(missing);
   await using cluster = await WholeCluster.start();
   say("the cluster is ready");
-  await bringImage(cluster.shell, folder);
+  await importImages(cluster.shell, folder);
   await work(cluster.shell);
 }
 
 const { values } = parseArgs({
   options: {
-    chart: { type: "boolean" },
+    stages: { type: "string" },
+    overview: { type: "boolean" },
     starts: { type: "string" },
     stay: { type: "boolean" },
     pods: { type: "string" },
   },
 });
+const stages = values.stages?.split(",") ?? [];
+const isChart = !values.overview && values.pods === undefined && values.starts === undefined;
+const needsReleased = isChart && (stages.length === 0 || stages.includes("upgrade"));
 const folder = mkdtempSync(join(tmpdir(), "coffer-pasted-"));
 let isInterrupted = false;
 const interrupted = new Promise<void>((resolve) => {
@@ -99,11 +120,12 @@ const work = async (shell: ClusterShell): Promise<void> => {
   if (values.stay) say(`kubectl, helm and ctr work behind ${shell.entrance}, until you press Ctrl+C`);
   const run = (): Promise<void> => {
     if (values.starts !== undefined) return repeatStarts(shell, Number(values.starts));
-    return values.chart ? operateChart(shell, folder) : tryAll(shell, folder, Number(values.pods ?? 0));
+    return isChart ? operateChart(shell, folder) : tryAll(shell, folder, Number(values.pods ?? 0));
   };
   await Promise.race([interrupted, ...(values.stay ? [] : [run()])]);
 };
 try {
+  if (needsReleased) extractReleased(folder);
   if (process.env.CLUSTER === undefined) await inNewCluster(folder, work);
   else await work(new ClusterShell(process.env.CLUSTER));
 } finally {

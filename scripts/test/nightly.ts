@@ -42,7 +42,11 @@ const STAGES: readonly Stage[] = [
   { name: "packages", command: "npm test -- --packages", missing: missing("docker", "mmdebstrap", "rpm") },
   { name: "fresh-clone", command: "npm test -- --fresh-clone" },
   { name: "kubernetes", command: "npm test -- --kubernetes", missing: missingForCluster() },
-  { name: "kubernetes-chart", command: "npm test -- --kubernetes --chart", missing: missingForCluster() },
+  {
+    name: "kubernetes-overview",
+    command: "npm test -- --kubernetes --overview",
+    missing: missingForCluster(),
+  },
   {
     name: "kubernetes-starts",
     command: "npm test -- --kubernetes --starts=10",

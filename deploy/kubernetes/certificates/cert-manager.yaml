@@ -17,7 +17,8 @@ spec:
   commonName: vault-ca
   secretName: vault-ca
   duration: 87600h
-  privateKey: { algorithm: ECDSA, size: 256 }
+  # With the same key, clients still trust a renewed CA.
+  privateKey: { algorithm: ECDSA, size: 256, rotationPolicy: Never }
   issuerRef: { kind: ClusterIssuer, name: vault-self-signed }
 ---
 apiVersion: cert-manager.io/v1

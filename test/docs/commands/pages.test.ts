@@ -37,6 +37,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   "auth/jwt.md": "test/docs/jwt.test.ts",
   "operate/hsm.md": "test/docs/keys-in-hardware.test.ts",
   "kubernetes/overview.md": "a cluster of Kubernetes",
+  "kubernetes/tutorial.md": "npm test -- --kubernetes",
   "kubernetes/csi.md": "a cluster of Kubernetes",
   "kubernetes/manifests.md": "a cluster of Kubernetes",
   "kubernetes/helm.md": "a cluster of Kubernetes",

@@ -55,6 +55,20 @@ describe("the Helm chart's seals and self-initialization", { skip }, () => {
     });
   });
 
+  test("administrators get their own mount, beside their role in that of applications", () => {
+    const requests = JSON.stringify(configWith(PEER).selfInit?.requests);
+    assert.deepEqual(requests.match(/auth\/[\w-]+\/role\/admin/g), [
+      "auth/coffer-admin/role/admin",
+      "auth/kubernetes/role/admin",
+    ]);
+  });
+
+  test("audit rotation declares the device instead of requesting it", () => {
+    const config = configWith({ ...PEER, auditStorage: { enabled: true }, auditRotation: { maxFiles: 50 } });
+    assert.ok(!config.selfInit?.requests.some(({ name }) => name === "chart.audit"));
+    assert.equal(config.auditDevices[0]?.options.get("rotate_max_files"), "50");
+  });
+
   test("inserting a request renames no other, so that none runs twice", () => {
     const namesWith = (paths: string[]) =>
       configWith({

@@ -179,7 +179,10 @@ describe("the Helm chart", { skip }, () => {
   test("values that the chart does not know are named, and labels that it sets itself are rejected", () => {
     const values = { server: { hostNetwork: true, ha: { enabled: true } }, global: { psp: {} } };
     const notes = run(["install", "vault", "--dry-run=client"], values);
-    assert.match(notes, /no such values.*:\n {2}server\.ha\.enabled\n {2}server\.hostNetwork\n*$/);
+    assert.match(
+      notes,
+      /no such values.*:\n {2}global\.psp\n {2}server\.ha\.enabled\n {2}server\.hostNetwork\n*$/,
+    );
     assert.doesNotMatch(run(["install", "vault", "--dry-run=client"], {}), /no such values/);
     assert.throws(
       () => manifestsWith({ global: { labels: { component: "db" } } }),

@@ -43,12 +43,18 @@ test("every manifest passes the strict schemas of old and new Kubernetes", {
   const script = join(import.meta.dirname, "validate_manifests.py");
   const more = ["csi/provider.yaml", "operator/operator.yaml"].map((name) => join(FOLDER, name));
   const further = more.flatMap((path) => parseAllDocuments(readFileSync(path, "utf8")));
-  const count = manifests.length + further.length;
-  const paths = [...files.map((name) => join(FOLDER, name)), ...more];
-  const output = await runTool("python3", [script, KUBERNETES.join(","), ...paths], {
-    env: { PYTHONPATH: packages },
-  });
-  assert.equal(output.trim(), `${count * KUBERNETES.length} valid`);
+  const guard = join(FOLDER, "quorum-guard.yaml");
+  const guards = manifests.filter(({ kind }) => kind.startsWith("ValidatingAdmissionPolicy")).length;
+  const paths = [...files.map((name) => join(FOLDER, name)), ...more].filter((path) => path !== guard);
+  for (const [versions, checked, count] of [
+    [KUBERNETES, paths, manifests.length + further.length - guards],
+    [["1.30"], [guard], guards],
+  ] as const) {
+    const output = await runTool("python3", [script, versions.join(","), ...checked], {
+      env: { PYTHONPATH: packages },
+    });
+    assert.equal(output.trim(), `${count * versions.length} valid`);
+  }
 });
 
 test("kustomization names every manifest, and the image by this version", () => {
@@ -71,8 +77,9 @@ test("each Service selects the pods that its name says, by the labels that the n
   assert.ok(selects("vault-active", labels(true)) && !selects("vault-active", labels(false)));
   assert.ok(selects("vault-standby", labels(false)) && !selects("vault-standby", labels(true)));
   assert.ok(!selects("vault-active", unlabelled), "a pod that said nothing yet does not lead");
-  for (const name of ["vault", "vault-active", "vault-standby"])
+  for (const name of ["vault", "vault-standby"])
     assert.ok(!one("Service", name).spec.publishNotReadyAddresses, `${name} names only pods that serve`);
+  assert.ok(one("Service", "vault-active").spec.publishNotReadyAddresses, "a terminating leader stays");
 });
 
 test("nodes find each other before they are ready, by the names that the headless Service gives", () => {

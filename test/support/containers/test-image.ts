@@ -14,11 +14,11 @@ const SUITE = "bookworm";
 const FREE_NUMBER = 'sed -i /^haproxy:/d "$1/etc/passwd" "$1/etc/shadow"';
 
 /** @param env names the engine. @returns the base on which it was built. @throws Error with what a command printed */
-export function buildImage(image: string, env: NodeJS.ProcessEnv): string {
+export function buildImage(image: string, env: NodeJS.ProcessEnv, source = "."): string {
   const base = process.env.COFFER_BASE_IMAGE ?? BASE;
   const hasBase = () => spawnSync("docker", ["image", "inspect", BASE], { env }).status === 0;
   if (base === BASE && !hasBase()) makeBase(env);
-  run("deploy/docker/build", [image], { ...env, BASE: base });
+  run(join(source, "deploy/docker/build"), [image], { ...env, BASE: base });
   return base;
 }
 

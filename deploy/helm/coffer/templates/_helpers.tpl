@@ -78,8 +78,10 @@ component: {{ last . }}
 
 {{- define "coffer.podSecurity" -}}
 runAsNonRoot: true
+{{- if not .Values.global.openshift }}
 runAsUser: 100
 runAsGroup: 1000
+{{- end }}
 seccompProfile: { type: RuntimeDefault }
 {{- end }}
 
@@ -144,13 +146,59 @@ job=~"coffer|{{ include "coffer.name" . }}-internal"
 {{- define "coffer.dnsNames" -}}
 {{- $name := include "coffer.name" . }}
 {{- $internal := printf "%s-internal" $name }}
-{{- $names := list $internal (printf "*.%s" $internal) "localhost" }}
-{{- range list "" "-active" "-standby" }}
-{{- $service := printf "%s%s" $name . }}
+{{- $names := list $internal "localhost" }}
+{{- range $service := list (printf "*.%s" $internal) $name (printf "%s-active" $name) (printf "%s-standby" $name) }}
 {{- $svc := printf "%s.%s.svc" $service $.Release.Namespace }}
 {{- $names = concat $names (list $service (trimSuffix ".svc" $svc) $svc (printf "%s.%s" $svc $.Values.global.clusterDomain)) }}
 {{- end }}
 {{- concat $names .Values.server.tls.extraNames | toYaml }}
+{{- end }}
+
+{{/* Whether the server's certificate is an existing one that the chart cannot reissue. */}}
+{{- define "coffer.hasFixedCertificate" -}}
+{{- with (include "coffer.generatedSecrets" . | fromYaml).tls }}
+{{- with lookup "v1" "Secret" $.Release.Namespace . }}
+{{- if not (dig "metadata" "annotations" "coffer/issuer" "" .) }}true{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Only the qualified name resolves in other namespaces, but a certificate from elsewhere may lack it. */}}
+{{- define "coffer.apiAddress" -}}
+{{- $host := printf "$(VAULT_K8S_POD_NAME).%s-internal" (include "coffer.name" .) }}
+{{- if not (or .Values.server.tls.secretName .Values.server.ha.raft.config (include "coffer.hasFixedCertificate" .)) }}
+{{- $host = printf "%s.%s.svc" $host .Release.Namespace }}
+{{- end }}
+{{- .Values.server.ha.apiAddr | default (printf "%s://%s:8200" (include "coffer.scheme" .) $host) }}
+{{- end }}
+
+{{/*
+Takes a list of the chart's variables as YAML and the values of one part. Server-side apply rejects duplicates, so an
+override replaces its variable. It keeps the position, because a variable can refer only to earlier ones, unless it has
+such a reference itself.
+*/}}
+{{- define "coffer.environment" -}}
+{{- $all := first . | fromYamlArray }}
+{{- range $name, $value := (last .).extraEnvironmentVars }}
+{{- $all = append $all (dict "name" $name "value" (include "coffer.text" $value)) }}
+{{- end }}
+{{- range (last .).extraSecretEnvironmentVars }}
+{{- $all = append $all (dict "name" .envName "valueFrom" (dict "secretKeyRef" (dict "name" .secretName "key" .secretKey))) }}
+{{- end }}
+{{- $byName := dict }}
+{{- $names := list }}
+{{- range $all }}
+{{- $_ := set $byName .name . }}
+{{- if contains "$(" (toString .value) }}{{ $names = without $names .name }}{{ end }}
+{{- $names = append $names .name }}
+{{- end }}
+{{- $merged := list }}
+{{- range uniq $names }}{{ $merged = append $merged (get $byName .) }}{{ end }}
+{{- toYaml $merged }}
+{{- end }}
+
+{{- define "coffer.declaresAudit" -}}
+{{- if or .Values.server.auditRotation.bytes .Values.server.auditRotation.maxFiles }}true{{ end -}}
 {{- end }}
 
 {{/* The Secrets that `vault kubernetes generate-secrets` creates, by its flags. */}}
@@ -173,7 +221,7 @@ password: {{ include "coffer.name" . }}-unseal
 {{- define "coffer.addDefaults" -}}
 {{- $defaults := (.Files.Get "files/known-values.yaml" | fromYaml).server }}
 {{- $server := .Values.server }}
-{{- range list (list $server $defaults "initialize") (list $server $defaults "snapshotStorage") (list $server.seal $defaults.seal "transit") }}
+{{- range list (list $server $defaults "initialize") (list $server $defaults "snapshotStorage") (list $server $defaults "quorumGuard") (list $server $defaults "auditRotation") (list $server.seal $defaults.seal "transit") }}
 {{- $key := last . }}
 {{- $_ := set (first .) $key (mergeOverwrite (get (index . 1) $key) (get (first .) $key | default dict)) }}
 {{- end }}

@@ -57,33 +57,40 @@ initialize {{ first . | quote }} {
 {{/* The chart's own requests, as YAML. The audit device comes first, so that it records the others. */}}
 {{- define "coffer.chartRequests" -}}
 {{- $initialize := .Values.server.initialize }}
-{{- if $initialize.audit }}
+{{- if and $initialize.audit (not (include "coffer.declaresAudit" .)) }}
 - name: audit
   path: sys/audit/file
   data:
     type: file
-    options: { file_path: {{ ternary "/vault/audit/audit.log" "stdout" .Values.server.auditStorage.enabled }} }
+    {{- if .Values.server.auditStorage.enabled }}
+    options: { file_path: /vault/audit/audit.log, rotate_bytes: 100MiB }
+    {{- else }}
+    options: { file_path: stdout }
+    {{- end }}
 {{- end }}
-- name: kubernetes-auth
-  path: sys/auth/kubernetes
+{{- /* Administrators also get a mount and a policy of their own, which survive a mistake in those of applications. */}}
+{{- range $mount, $policy := dict "coffer-admin" "coffer-admin" "kubernetes" "admin" }}
+- name: {{ $mount }}-auth
+  path: sys/auth/{{ $mount }}
   data: { type: kubernetes }
-- name: kubernetes-config
-  path: auth/kubernetes/config
+- name: {{ $mount }}-config
+  path: auth/{{ $mount }}/config
   data: { kubernetes_host: "https://kubernetes.default.svc" }
-- name: admin-policy
-  path: sys/policies/acl/admin
+- name: {{ $policy }}-policy
+  path: sys/policies/acl/{{ $policy }}
   data:
     policy: |
       path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "scan", "recover", "sudo"] }
-- name: admin-role
-  path: auth/kubernetes/role/admin
+- name: {{ $policy }}-role
+  path: auth/{{ $mount }}/role/admin
   data:
-    bound_service_account_names: [{{ include "coffer.adminAccount" . | quote }}]
-    bound_service_account_namespaces: [{{ $initialize.admin.namespace | default .Release.Namespace | quote }}]
-    audience: {{ printf "%s.%s" (include "coffer.name" .) .Release.Namespace | quote }}
-    token_policies: [admin]
+    bound_service_account_names: [{{ include "coffer.adminAccount" $ | quote }}]
+    bound_service_account_namespaces: [{{ $initialize.admin.namespace | default $.Release.Namespace | quote }}]
+    audience: {{ printf "%s.%s" (include "coffer.name" $) $.Release.Namespace | quote }}
+    token_policies: [{{ $policy }}]
     token_ttl: {{ $initialize.admin.tokenTTL | quote }}
     token_max_ttl: {{ $initialize.admin.tokenTTL | quote }}
+{{- end }}
 {{- with $initialize.kvPath }}
 - name: kv
   path: {{ printf "sys/mounts/%s" . | quote }}

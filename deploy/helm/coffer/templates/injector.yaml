@@ -83,26 +83,7 @@ spec:
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [agent-inject]
           securityContext: {{- include "coffer.containerSecurity" . | nindent 12 }}
-          env:
-            - { name: AGENT_INJECT_LISTEN, value: ":8080" }
-            - { name: AGENT_INJECT_LOG_LEVEL, value: {{ $injector.logLevel }} }
-            - { name: AGENT_INJECT_VAULT_ADDR, value: {{ include "coffer.address" . | quote }} }
-            - { name: AGENT_INJECT_VAULT_AUTH_PATH, value: {{ $injector.authPath }} }
-            - { name: AGENT_INJECT_VAULT_IMAGE, value: {{ include "coffer.image" (list . $injector.image) | quote }} }
-            - { name: AGENT_INJECT_IMAGE_WITHOUT_SHELL, value: {{ include "coffer.image" (list . $injector.image) | quote }} }
-            - { name: AGENT_INJECT_TLS_AUTO, value: {{ $webhook }} }
-            - { name: AGENT_INJECT_TLS_AUTO_HOSTS, value: "{{ $name }}-svc,{{ $name }}-svc.{{ .Release.Namespace }},{{ $name }}-svc.{{ .Release.Namespace }}.svc" }
-            - { name: AGENT_INJECT_CPU_REQUEST, value: {{ $injector.agentDefaults.cpuRequest | quote }} }
-            - { name: AGENT_INJECT_CPU_LIMIT, value: {{ $injector.agentDefaults.cpuLimit | quote }} }
-            - { name: AGENT_INJECT_MEM_REQUEST, value: {{ $injector.agentDefaults.memRequest | quote }} }
-            - { name: AGENT_INJECT_MEM_LIMIT, value: {{ $injector.agentDefaults.memLimit | quote }} }
-            {{- if not (hasKey $injector.extraEnvironmentVars "AGENT_INJECT_VAULT_CACERT_BYTES") }}
-            - name: AGENT_INJECT_VAULT_CACERT_BYTES
-              {{- include "coffer.authority" . | nindent 14 }}
-            {{- end }}
-            {{- range $key, $value := $injector.extraEnvironmentVars }}
-            - { name: {{ $key }}, value: {{ include "coffer.text" $value | quote }} }
-            {{- end }}
+          env: {{- include "coffer.environment" (list (include "coffer.injectorVariables" (list . $name $webhook)) (pick $injector "extraEnvironmentVars")) | nindent 12 }}
           ports: [{ name: https, containerPort: 8080 }]
           # Do not restart the pod just because its node is busy.
           livenessProbe:
@@ -121,4 +102,30 @@ spec:
           resources: {{- toYaml $injector.resources | nindent 12 }}
           volumeMounts: [{ name: temporary, mountPath: /tmp }]
       volumes: [{ name: temporary, emptyDir: {} }]
+{{- end }}
+
+{{- /* Takes a list of the context, the injector's name and its webhook's name. */}}
+{{- define "coffer.injectorVariables" -}}
+{{- $name := index . 1 }}
+{{- $webhook := last . }}
+{{- with first . }}
+{{- $injector := .Values.injector }}
+- { name: AGENT_INJECT_LISTEN, value: ":8080" }
+- { name: AGENT_INJECT_LOG_LEVEL, value: {{ $injector.logLevel }} }
+- { name: AGENT_INJECT_VAULT_ADDR, value: {{ include "coffer.address" . | quote }} }
+- { name: AGENT_INJECT_VAULT_AUTH_PATH, value: {{ $injector.authPath }} }
+- { name: AGENT_INJECT_VAULT_IMAGE, value: {{ include "coffer.image" (list . $injector.image) | quote }} }
+- { name: AGENT_INJECT_IMAGE_WITHOUT_SHELL, value: {{ include "coffer.image" (list . $injector.image) | quote }} }
+- { name: AGENT_INJECT_TLS_AUTO, value: {{ $webhook }} }
+- { name: AGENT_INJECT_TLS_AUTO_HOSTS, value: "{{ $name }}-svc,{{ $name }}-svc.{{ .Release.Namespace }},{{ $name }}-svc.{{ .Release.Namespace }}.svc" }
+- { name: AGENT_INJECT_CPU_REQUEST, value: {{ $injector.agentDefaults.cpuRequest | quote }} }
+- { name: AGENT_INJECT_CPU_LIMIT, value: {{ $injector.agentDefaults.cpuLimit | quote }} }
+- { name: AGENT_INJECT_MEM_REQUEST, value: {{ $injector.agentDefaults.memRequest | quote }} }
+- { name: AGENT_INJECT_MEM_LIMIT, value: {{ $injector.agentDefaults.memLimit | quote }} }
+- name: AGENT_INJECT_VAULT_CACERT_BYTES
+  {{- include "coffer.authority" . | nindent 2 }}
+{{- if .Values.global.openshift }}
+- { name: AGENT_INJECT_SET_SECURITY_CONTEXT, value: "false" }
+{{- end }}
+{{- end }}
 {{- end }}

@@ -121,6 +121,17 @@ data:
 {{ . | indent 4 }}
 {{- end }}
 {{- end }}
+{{- if include "coffer.declaresAudit" . }}
+{{- if not .Values.server.auditStorage.enabled }}{{ fail "server.auditRotation requires server.auditStorage.enabled" }}{{ end }}
+  audit.hcl: |
+    audit "file" "file" {
+      options {
+        file_path        = "/vault/audit/audit.log"
+        rotate_bytes     = {{ include "coffer.text" (.Values.server.auditRotation.bytes | default "100MiB") | quote }}
+        rotate_max_files = {{ include "coffer.text" (.Values.server.auditRotation.maxFiles | default 0) | quote }}
+      }
+    }
+{{- end }}
 {{- if $initialize.enabled }}
   initialize.hcl: | {{- include "coffer.initialize" . | nindent 4 }}
 {{- with $initialize.recovery.pgpKeys }}

@@ -3,7 +3,9 @@
 {{- $wanted := include "coffer.generatedSecrets" . | fromYaml }}
 {{- $isMissing := false }}
 {{- range $wanted }}{{ if not (lookup "v1" "Secret" $.Release.Namespace .) }}{{ $isMissing = true }}{{ end }}{{ end }}
-{{- if $isMissing }}
+{{- /* Only the Job can tell whether a certificate must be reissued. */}}
+{{- if or $isMissing $wanted.tls }}
+{{- $ca := printf "%s-tls-ca" $name }}
 {{- $job := printf "%s-generate-secrets" $name }}
 # Random values are generated in the cluster, so that every rendering of the chart is the same.
 apiVersion: v1
@@ -20,7 +22,7 @@ rules:
     verbs: [create]
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: {{ values $wanted | sortAlpha | toJson }}
+    resourceNames: {{ append (values $wanted) $ca | sortAlpha | toJson }}
     verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -64,6 +66,10 @@ spec:
             {{- end }}
             {{- end }}
             - {{ .Release.Namespace | quote }}
+          {{- if $wanted.tls }}
+          # Not a flag, which the image of 0.2.0 would reject.
+          env: [{ name: COFFER_CA_SECRET, value: {{ $ca }} }]
+          {{- end }}
           securityContext: {{- include "coffer.containerSecurity" . | nindent 12 }}
           resources:
             requests: { cpu: 20m, memory: 64Mi }

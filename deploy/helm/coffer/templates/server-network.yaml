@@ -29,6 +29,10 @@ metadata:
   {{- end }}
 spec:
   type: {{ $.Values.server.service.type }}
+  {{- if eq $active "true" }}
+  # A terminating leader must stay an endpoint until its successor has the label.
+  publishNotReadyAddresses: true
+  {{- end }}
   selector: {{- $selector | nindent 4 }}
     {{- if $active }}
     vault-active: {{ $active | quote }}

@@ -47,6 +47,24 @@ metadata:
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 automountServiceAccountToken: false
 {{- end }}
+{{- if .Values.server.authDelegator.readNamespaces }}
+{{- $role := printf "%s-%s-namespaces" .Release.Namespace $name }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $role }}
+  labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
+rules: [{ apiGroups: [""], resources: [namespaces], verbs: [get] }]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $role }}
+  labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role }} }
+subjects: [{ kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }} }]
+{{- end }}
 {{- if .Values.server.authDelegator.enabled }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -23,7 +23,8 @@ spec:
   commonName: {{ $name }}-ca
   secretName: {{ $name }}-ca
   duration: 87600h
-  privateKey: { algorithm: ECDSA, size: 256 }
+  # With the same key, clients still trust a renewed CA.
+  privateKey: { algorithm: ECDSA, size: 256, rotationPolicy: Never }
   issuerRef: { kind: Issuer, name: {{ $name }}-self-signed }
 ---
 apiVersion: cert-manager.io/v1

@@ -2,182 +2,35 @@
 {{- if include "coffer.hasServer" . }}
 {{- $name := include "coffer.name" . }}
 {{- $server := .Values.server }}
-{{- $scheme := include "coffer.scheme" . }}
-{{- $tls := eq $scheme "https" }}
-{{- $isPeer := and $server.initialize.enabled $server.initialize.unsealPeer }}
+{{- $pod := include "coffer.serverPod" . }}
+{{- $strategy := include "coffer.updateStrategy" . }}
+{{- $isGuarded := ne (toString $server.quorumGuard.enabled) "false" }}
+{{- if and $isGuarded (eq $strategy "RollingUpdate") }}{{ include "coffer.requireQuorum" (list . (sha256sum $pod)) }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
+  annotations:
+    coffer/pod-template: {{ sha256sum $pod | quote }}
+    {{- if not $isGuarded }}
+    coffer/quorum-guard: "false"
+    {{- end }}
 spec:
   serviceName: {{ $name }}-internal
   replicas: {{ $server.ha.replicas }}
   podManagementPolicy: Parallel
-  # A rolling update would leave pods sealed and waiting for unseal keys.
-  updateStrategy: { type: {{ ternary "RollingUpdate" "OnDelete" (eq (include "coffer.autoUnseals" .) "true") }} }
+  updateStrategy: { type: {{ $strategy }} }
   minReadySeconds: 10
   selector:
     matchLabels: {{- include "coffer.selector" (list . "server") | nindent 6 }}
-  template:
-    metadata:
-      labels:
-        {{- include "coffer.labels" (list . "server" $server.extraLabels) | nindent 8 }}
-      annotations:
-        coffer/config: {{ include "coffer.configChecksum" . }}
-        {{- with $server.annotations }}{{ include "coffer.texts" (list $ .) | nindent 8 }}{{ end }}
-    spec:
-      serviceAccountName: {{ $name }}
-      terminationGracePeriodSeconds: 30
-      {{- with .Values.global.imagePullSecrets }}
-      imagePullSecrets: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with $server.priorityClassName }}
-      priorityClassName: {{ . }}
-      {{- end }}
-      securityContext:
-        {{- include "coffer.podSecurity" . | nindent 8 }}
-        fsGroup: 1000
-        fsGroupChangePolicy: OnRootMismatch
-      {{- if $server.affinity }}
-      affinity: {{- include "coffer.yaml" (list . $server.affinity) | nindent 8 }}
-      {{- else }}
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {{- include "coffer.selector" (list . "server") | nindent 20 }}
-      {{- end }}
-      {{- with $server.topologySpreadConstraints }}
-      topologySpreadConstraints: {{- include "coffer.yaml" (list $ .) | nindent 8 }}
-      {{- end }}
-      {{- include "coffer.placement" (list . $server) | nindent 6 }}
-      containers:
-        - name: vault
-          image: {{ include "coffer.image" (list . $server.image) }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args: [server]
-          securityContext: {{- include "coffer.containerSecurity" . | nindent 12 }}
-          env:
-            - name: VAULT_K8S_POD_NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - name: VAULT_K8S_NAMESPACE
-              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
-            - name: VAULT_RAFT_NODE_ID
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - { name: VAULT_API_ADDR, value: "{{ $scheme }}://$(VAULT_K8S_POD_NAME).{{ $name }}-internal:8200" }
-            - { name: VAULT_CLUSTER_ADDR, value: "https://$(VAULT_K8S_POD_NAME).{{ $name }}-internal:8201" }
-            - { name: VAULT_LOG_LEVEL, value: {{ $server.logLevel | quote }} }
-            - { name: VAULT_LOG_FORMAT, value: {{ $server.logFormat | quote }} }
-            # For running the CLI inside the pod.
-            - { name: VAULT_ADDR, value: "{{ $scheme }}://127.0.0.1:8200" }
-            {{- if $tls }}
-            - { name: VAULT_CACERT, value: /vault/tls/ca.crt }
-            - { name: VAULT_TLS_SERVER_NAME, value: {{ $name }}-internal }
-            {{- end }}
-            {{- range $key, $value := $server.extraEnvironmentVars }}
-            - { name: {{ $key }}, value: {{ include "coffer.text" $value | quote }} }
-            {{- end }}
-            {{- range $server.extraSecretEnvironmentVars }}
-            - name: {{ .envName }}
-              valueFrom: { secretKeyRef: { name: {{ .secretName }}, key: {{ .secretKey }} } }
-            {{- end }}
-          ports:
-            - { name: {{ $scheme }}, containerPort: 8200 }
-            - { name: https-internal, containerPort: 8201 }
-            - { name: https-peers, containerPort: 8202 }
-            - { name: metrics, containerPort: 8210 }
-          {{- $alive := "/v1/sys/health?standbyok=true&haunhealthycode=204&sealedcode=204&uninitcode=204&removedcode=204&drsecondarycode=204" }}
-          startupProbe:
-            httpGet: { scheme: {{ upper $scheme }}, port: 8200, path: "{{ $alive }}" }
-            periodSeconds: 2
-            # A node with a damaged state fetches another before it listens.
-            failureThreshold: 900
-          livenessProbe:
-            httpGet: { scheme: {{ upper $scheme }}, port: 8200, path: "{{ $alive }}" }
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          readinessProbe:
-            httpGet: { scheme: {{ upper $scheme }}, port: 8200, path: "/v1/sys/health?standbyok=true&perfstandbyok=true" }
-            periodSeconds: 3
-            timeoutSeconds: 3
-            failureThreshold: 2
-          lifecycle:
-            preStop: { exec: { command: [sleep, "5"] } }
-          resources: {{- toYaml $server.resources | nindent 12 }}
-          volumeMounts:
-            - { name: data, mountPath: /vault/data }
-            - { name: config, mountPath: /vault/config, readOnly: true }
-            {{- if $tls }}
-            - { name: tls, mountPath: /vault/tls, readOnly: true }
-            {{- end }}
-            {{- if $server.seal.static }}
-            - { name: seal, mountPath: /vault/seal, readOnly: true }
-            {{- end }}
-            {{- if $server.seal.transit.address }}
-            - { name: seal-transit, mountPath: /vault/transit, readOnly: true }
-            {{- end }}
-            {{- if $isPeer }}
-            - { name: unseal-peer, mountPath: /vault/unseal-peer, readOnly: true }
-            {{- end }}
-            {{- if $server.initialize.recovery.pgpKeys }}
-            - { name: recovery-pgp-keys, mountPath: /vault/recovery, readOnly: true }
-            {{- end }}
-            {{- if $server.snapshotStorage.enabled }}
-            - { name: snapshots, mountPath: /vault/snapshots }
-            {{- end }}
-            {{- if $server.auditStorage.enabled }}
-            - { name: audit, mountPath: /vault/audit }
-            {{- end }}
-            - { name: home, mountPath: /home/vault }
-            {{- $mounted := list }}
-            {{- range $server.volumeMounts }}{{ $mounted = append $mounted (clean .mountPath) }}{{ end }}
-            {{- if not (has "/tmp" $mounted) }}
-            - { name: temporary, mountPath: /tmp }
-            {{- end }}
-            {{- range regexFindAll "\"/openbao/[^\"]*" ($server.ha.raft.config | default "") -1 }}
-            {{- $path := trimPrefix "\"" . }}
-            {{- $isMounted := false }}
-            {{- range $mounted }}{{ if hasPrefix (printf "%s/" .) (printf "%s/" $path) }}{{ $isMounted = true }}{{ end }}{{ end }}
-            {{- if not $isMounted }}{{ fail (printf "server.ha.raft.config uses %s, where no volume is mounted: the chart's volumes are below /vault" $path) }}{{ end }}
-            {{- end }}
-            {{- with $server.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
-      volumes:
-        - name: config
-          configMap: { name: {{ $name }}-config }
-        {{- if $tls }}
-        - name: tls
-          secret: { secretName: {{ include "coffer.tlsSecret" . }}, defaultMode: 0440 }
-        {{- end }}
-        {{- if $server.seal.static }}
-        - name: seal
-          secret: { secretName: {{ $name }}-seal, defaultMode: 0440 }
-        {{- end }}
-        {{- if $server.seal.transit.address }}
-        - name: seal-transit
-          secret:
-            secretName: {{ required "server.seal.transit.secretName is required with address" $server.seal.transit.secretName }}
-            defaultMode: 0440
-        {{- end }}
-        {{- if $isPeer }}
-        - name: unseal-peer
-          secret: { secretName: {{ $name }}-unseal, defaultMode: 0440 }
-        {{- end }}
-        {{- if $server.initialize.recovery.pgpKeys }}
-        - name: recovery-pgp-keys
-          configMap: { name: {{ $name }}-recovery }
-        {{- end }}
-        - { name: home, emptyDir: {} }
-        - { name: temporary, emptyDir: {} }
-        {{- with $server.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
+  template: {{- $pod | nindent 4 }}
   volumeClaimTemplates:
     {{- range $volume, $storage := dict "data" $server.dataStorage "audit" $server.auditStorage "snapshots" $server.snapshotStorage }}
     {{- if or (eq $volume "data") $storage.enabled }}
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: {{ $volume }}
         {{- with $storage.annotations }}
         annotations: {{- include "coffer.texts" (list $ .) | nindent 10 }}

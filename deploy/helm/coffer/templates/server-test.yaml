@@ -1,10 +1,38 @@
 {{- $test := .Values.server.test | default dict }}
+{{- if and $test.deleteLeader (not $test.tokenSecret) }}{{ fail "server.test.deleteLeader requires server.test.tokenSecret" }}{{ end }}
 {{- if and (include "coffer.hasServer" .) $test.tokenSecret }}
 {{- $name := include "coffer.name" . }}
 {{- $scheme := include "coffer.scheme" . }}
 {{- $addresses := list }}
+{{- $pods := list }}
 {{- range until (int .Values.server.ha.replicas) }}
 {{- $addresses = append $addresses (printf "%s://%s-%d.%s-internal:8200" $scheme $name . $name) }}
+{{- $pods = append $pods (printf "%s-%d" $name .) }}
+{{- end }}
+{{- if $test.deleteLeader }}
+{{- /* Not hooks: some versions of `helm test --logs` take every test hook for a pod. */}}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $name }}-test
+  labels: {{- include "coffer.labels" (list . "test") | nindent 4 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $name }}-test
+  labels: {{- include "coffer.labels" (list . "test") | nindent 4 }}
+# An empty list of names would allow all pods.
+rules: [{ apiGroups: [""], resources: [pods], resourceNames: {{ $pods | default (list (printf "%s-0" $name)) | toJson }}, verbs: [get, delete] }]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $name }}-test
+  labels: {{- include "coffer.labels" (list . "test") | nindent 4 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-test }
+subjects: [{ kind: ServiceAccount, name: {{ $name }}-test, namespace: {{ .Release.Namespace }} }]
+---
 {{- end }}
 apiVersion: v1
 kind: Pod
@@ -17,7 +45,11 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
   restartPolicy: Never
+  {{- if $test.deleteLeader }}
+  serviceAccountName: {{ $name }}-test
+  {{- else }}
   automountServiceAccountToken: false
+  {{- end }}
   enableServiceLinks: false
   {{- with .Values.global.imagePullSecrets }}
   imagePullSecrets: {{- toYaml . | nindent 4 }}
@@ -28,7 +60,14 @@ spec:
     - name: chaos
       image: {{ include "coffer.image" (list . .Values.server.image) }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
-      command: [coffer, chaos, "-addresses={{ join "," $addresses }}", -duration=10s]
+      command:
+        - coffer
+        - chaos
+        - -addresses={{ join "," $addresses }}
+        - -duration=10s
+        {{- if $test.deleteLeader }}
+        - -fault-command=coffer kubernetes replace-pod {{ .Release.Namespace }} {leader}
+        {{- end }}
       {{- with $test.extraArgs }}
       args: {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -3,22 +3,28 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { sha256 } from "#lib/crypto/sha256.ts";
+import { programPath } from "../programs.ts";
 
 export const BUSYBOX_IMAGE = "busybox:latest";
 
-/** @param folder that does not exist yet. @returns an archive as `docker save` writes it */
-export function busyboxImage(folder: string): string {
+/**
+ * @param folder that does not exist yet
+ * @param programs of this machine, to add to /bin
+ * @returns an archive as `docker save` writes it
+ */
+export function busyboxImage(folder: string, tag = BUSYBOX_IMAGE, programs: readonly string[] = []): string {
   const root = join(folder, "root");
   mkdirSync(join(root, "bin"), { recursive: true });
-  const busybox = execFileSync("sh", ["-c", "command -v busybox"], { encoding: "utf8" }).trim();
-  copyFileSync(busybox, join(root, "bin/busybox"));
-  const list = (command: string, word: string) => execFileSync(command, [word], { encoding: "utf8" });
-  for (const name of list(busybox, "--list").split("\n"))
+  for (const name of execFileSync("busybox", ["--list"], { encoding: "utf8" }).split("\n"))
     if (name !== "" && name !== "busybox") symlinkSync("busybox", join(root, "bin", name));
-  // A static one has none, and ldd fails.
-  for (const [library] of spawnSync("ldd", [busybox], { encoding: "utf8" }).stdout.matchAll(/\/\S+/g)) {
-    mkdirSync(join(root, dirname(library)), { recursive: true });
-    copyFileSync(library, join(root, library));
+  for (const name of ["busybox", ...programs]) {
+    const path = programPath(name);
+    copyFileSync(path, join(root, "bin", name));
+    // A static one has none, and ldd fails.
+    for (const [library] of spawnSync("ldd", [path], { encoding: "utf8" }).stdout.matchAll(/\/\S+/g)) {
+      mkdirSync(join(root, dirname(library)), { recursive: true });
+      copyFileSync(library, join(root, library));
+    }
   }
   const layer = join(folder, "layer.tar");
   execFileSync("tar", ["-C", root, "-cf", layer, "."]);
@@ -32,7 +38,7 @@ export function busyboxImage(folder: string): string {
     config: { Cmd: ["/bin/sleep", "2147483647"], Env: ["PATH=/bin"] },
   };
   writeFileSync(join(folder, "config.json"), JSON.stringify(config));
-  const manifest = [{ Config: "config.json", RepoTags: [BUSYBOX_IMAGE], Layers: ["layer.tar"] }];
+  const manifest = [{ Config: "config.json", RepoTags: [tag], Layers: ["layer.tar"] }];
   writeFileSync(join(folder, "manifest.json"), JSON.stringify(manifest));
   execFileSync("tar", ["-C", folder, "-cf", "image.tar", "config.json", "manifest.json", "layer.tar"], {
     cwd: folder,

@@ -1,0 +1,31 @@
+{{/* Without auto-unseal, a rolling update would leave pods sealed and waiting for unseal keys. */}}
+{{- define "coffer.updateStrategy" -}}
+{{- $type := .Values.server.updateStrategyType | default (ternary "RollingUpdate" "OnDelete" (eq (include "coffer.autoUnseals" .) "true")) }}
+{{- if not (has $type (list "RollingUpdate" "OnDelete")) }}{{ fail "server.updateStrategyType must be RollingUpdate or OnDelete" }}{{ end }}
+{{- $type }}
+{{- end }}
+
+{{/*
+Takes a list of the context and the checksum of the new pod template. Fails if the rollout would lose the quorum.
+Kubernetes replaces pods from the highest ordinal down, and waits only for those that it has replaced.
+*/}}
+{{- define "coffer.requireQuorum" -}}
+{{- $context := first . }}
+{{- $name := include "coffer.name" $context }}
+{{- $present := lookup "apps/v1" "StatefulSet" $context.Release.Namespace $name }}
+{{- if ne (dig "metadata" "annotations" "coffer/pod-template" "" $present) (last .) }}
+{{- $replicas := min (dig "spec" "replicas" 0 $present) $context.Values.server.ha.replicas | int }}
+{{- $down := list }}
+{{- range until $replicas }}
+{{- $podName := printf "%s-%d" $name . }}
+{{- $pod := lookup "v1" "Pod" $context.Release.Namespace $podName }}
+{{- $isReady := false }}
+{{- range dig "status" "conditions" list $pod }}{{ if and (eq .type "Ready") (eq .status "True") }}{{ $isReady = true }}{{ end }}{{ end }}
+{{- if or (not $isReady) (dig "metadata" "deletionTimestamp" "" $pod) }}
+{{- $down = append $down $podName }}
+{{- else if and $down (ge (mul 2 (add1 (len $down))) $replicas) }}
+{{- fail (printf "this upgrade would lose the quorum by replacing %s (not ready: %s). Repair the cluster first, or set server.updateStrategyType=OnDelete and delete the pods yourself. To accept an outage, set server.quorumGuard.enabled=false" $podName (join ", " $down)) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,15 @@
+# The cluster of docs/kubernetes/tutorial.md.
+server:
+  seal:
+    transit: { address: "https://peer.vault.svc:8200", secretName: peer-unseal }
+  snapshotStorage: { enabled: true }
+  initialize:
+    enabled: true
+    requests:
+      - path: sys/policies/acl/web
+        data: { policy: 'path "secret/data/web/*" { capabilities = ["read"] }' }
+      - path: auth/kubernetes/role/web
+        data: { bound_service_account_names: [web], bound_service_account_namespaces: [default], token_policies: [web] }
+  test: { tokenSecret: chaos-token, deleteLeader: true }
+serverTelemetry:
+  alerts: { enabled: true }

@@ -1,0 +1,100 @@
+// The chart's values for rollouts, overrides and permissions. `npm test -- --kubernetes` uses real pods.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, test } from "node:test";
+import { parseAllDocuments } from "yaml";
+import { CHART, type Manifest, manifestsWith, run, skip } from "./rendered-chart.ts";
+
+const find = (manifests: Manifest[], kind: string, name = "vault"): Manifest =>
+  manifests.find((one) => one.kind === kind && one.metadata.name === name);
+const variables = (workload: Manifest, name: string): Manifest[] =>
+  workload.spec.template.spec.containers[0].env.filter((one: Manifest) => one.name === name);
+
+describe("the Helm chart in operation", { skip }, () => {
+  test("has the same quorum policy as the manifests", () => {
+    const [policy] = parseAllDocuments(
+      readFileSync(join(CHART, "../../kubernetes/quorum-guard.yaml"), "utf8"),
+    );
+    assert.deepEqual(
+      find(manifestsWith({}), "ValidatingAdmissionPolicy", "vault-vault-quorum-guard").spec,
+      policy?.toJS().spec,
+    );
+  });
+
+  test("omits the policy where it cannot be created", () => {
+    assert.doesNotMatch(run(["template", "--kube-version=1.29.0"], {}), /AdmissionPolicy/);
+    assert.doesNotMatch(
+      run(["template"], { server: { authDelegator: { enabled: false } } }),
+      /AdmissionPolicy/,
+    );
+  });
+
+  test("the overrides for a repair replace no pod", () => {
+    const seal = { static: true };
+    const server = { seal, quorumGuard: { enabled: false }, updateStrategyType: "OnDelete" };
+    const { metadata, spec } = find(manifestsWith({ server }), "StatefulSet");
+    assert.deepEqual(
+      [metadata.annotations["coffer/quorum-guard"], spec.updateStrategy.type],
+      ["false", "OnDelete"],
+    );
+    assert.deepEqual(spec.template, find(manifestsWith({ server: { seal } }), "StatefulSet").spec.template);
+  });
+
+  test("a variable replaces the chart's own", () => {
+    const manifests = manifestsWith({
+      server: {
+        extraEnvironmentVars: { VAULT_CACERT: "/ca.crt" },
+        extraSecretEnvironmentVars: [{ envName: "VAULT_ADDR", secretName: "a", secretKey: "b" }],
+      },
+      injector: { extraEnvironmentVars: { AGENT_INJECT_VAULT_CACERT_BYTES: "pem" } },
+    });
+    const [server, injector] = [
+      find(manifests, "StatefulSet"),
+      find(manifests, "Deployment", "vault-agent-injector"),
+    ];
+    for (const [workload, expected] of [
+      [server, { name: "VAULT_CACERT", value: "/ca.crt" }],
+      [server, { name: "VAULT_ADDR", valueFrom: { secretKeyRef: { name: "a", key: "b" } } }],
+      [injector, { name: "AGENT_INJECT_VAULT_CACERT_BYTES", value: "pem" }],
+    ])
+      assert.deepEqual(variables(workload, expected.name), [expected]);
+  });
+
+  test("OpenShift assigns all IDs, also those of agents", () => {
+    const manifests = manifestsWith({ global: { openshift: true }, operator: { enabled: true } });
+    assert.doesNotMatch(JSON.stringify(manifests), /"(runAsUser|runAsGroup|fsGroup)"/);
+    const injector = find(manifests, "Deployment", "vault-agent-injector");
+    assert.equal(variables(injector, "AGENT_INJECT_SET_SECURITY_CONTEXT")[0].value, "false");
+  });
+
+  test("pods advertise a qualified name, unless the certificate may lack it", () => {
+    const addressWith = (server: object) =>
+      variables(find(manifestsWith({ server }), "StatefulSet"), "VAULT_API_ADDR")[0].value;
+    assert.match(addressWith({}), /\.vault-internal\.vault\.svc:8200$/);
+    assert.match(addressWith({ tls: { secretName: "own" } }), /\.vault-internal:8200$/);
+  });
+
+  test("grants optional permissions only on request", () => {
+    const rulesWith = (server: object) => {
+      const manifests = manifestsWith({ server });
+      return [
+        find(manifests, "ClusterRole", "vault-vault-namespaces"),
+        find(manifests, "Role", "vault-test"),
+      ].flatMap((role) => role?.rules ?? []);
+    };
+    assert.deepEqual(rulesWith({ test: { tokenSecret: "a" } }), []);
+    assert.deepEqual(
+      rulesWith({ authDelegator: { readNamespaces: true }, test: { tokenSecret: "a", deleteLeader: true } }),
+      [
+        { apiGroups: [""], resources: ["namespaces"], verbs: ["get"] },
+        {
+          apiGroups: [""],
+          resources: ["pods"],
+          resourceNames: ["vault-0", "vault-1", "vault-2"],
+          verbs: ["get", "delete"],
+        },
+      ],
+    );
+  });
+});

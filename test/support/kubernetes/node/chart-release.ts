@@ -1,0 +1,94 @@
+// The Helm release `vault` of one namespace, as its administrator sees it from the cluster's network.
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { HttpClient } from "#test/http-client/http-client.ts";
+import { until } from "#test/until.ts";
+import { CheckedWriter, type WriteReport } from "./checked-writer.ts";
+
+export const ROOT = join(import.meta.dirname, "../../../..");
+const PATIENCE_MS = 300_000;
+const SCRIPT_MS = 900_000;
+/** Allows for an election on a busy machine, but not for a pod's restart. */
+const MAX_GAP_MS = 5000;
+
+/** @throws Error with the script's output */
+export async function run(script: string, cwd = ROOT): Promise<string> {
+  return (await promisify(execFile)("sh", ["-ec", script], { cwd, timeout: SCRIPT_MS })).stdout.trim();
+}
+
+export function eventually<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
+  return until(what, look, PATIENCE_MS, 3000);
+}
+
+interface OperationOptions {
+  readonly replicas?: number;
+  /** The Service that the clients use. */
+  readonly service?: string;
+}
+
+export class ChartRelease {
+  readonly #namespace: string;
+
+  constructor(namespace: string) {
+    this.#namespace = namespace;
+  }
+
+  kubectl(words: string): Promise<string> {
+    return run(`kubectl -n ${this.#namespace} ${words}`);
+  }
+
+  upgrade(flags = ""): Promise<string> {
+    return run(`helm upgrade vault deploy/helm/coffer -n ${this.#namespace} --reuse-values ${flags}`);
+  }
+
+  rolledOut(): Promise<string> {
+    return this.kubectl("rollout status statefulset/vault --timeout=600s");
+  }
+
+  leader(): Promise<string> {
+    return this.kubectl(
+      "get pods -l vault-active=true,app.kubernetes.io/instance=vault -o jsonpath='{.items[0].metadata.name}'",
+    );
+  }
+
+  /** Changes when one of the pods restarts or is deleted. */
+  containers(pods: string): Promise<string> {
+    return this.kubectl(`get pods ${pods} -o jsonpath='{..containerID}{..deletionTimestamp}'`);
+  }
+
+  tlsFile(name: "ca" | "tls"): Promise<string> {
+    return this.kubectl(`get secret vault-tls -o jsonpath='{.data.${name}\\.crt}' | base64 -d`);
+  }
+
+  /** @throws if the login fails */
+  async logIn(mount = "kubernetes", service = "vault"): Promise<HttpClient> {
+    const jwt = await this.kubectl(`create token vault-admin --audience=vault.${this.#namespace}`);
+    const address = await this.kubectl(`get service ${service} -o jsonpath={.spec.clusterIP}`);
+    using client = new HttpClient({ address: `https://${address}:8200` });
+    const { auth } = (await client.put(`/v1/auth/${mount}/login`, { role: "admin", jwt })).expect(200).json;
+    return client.with({ token: auth.client_token });
+  }
+
+  /** Runs the operation while clients write. @throws if it loses a write or causes an outage */
+  async operate(
+    name: string,
+    operation: () => Promise<unknown>,
+    { replicas = 3, service }: OperationOptions = {},
+  ): Promise<WriteReport> {
+    using admin = await this.logIn("kubernetes", service);
+    const writer = new CheckedWriter(admin);
+    const report = await writer.during(async () => {
+      await operation();
+      await eventually(`${replicas} healthy voters`, async () => {
+        const { healthy, voters, servers } = (await admin.get("/v1/sys/storage/raft/autopilot/state")).data;
+        return healthy && voters.length === replicas && Object.keys(servers).length === replicas;
+      });
+    });
+    await writer.check();
+    console.log(`${name}: ${JSON.stringify(report)}`);
+    assert.ok(report.longestGapMs < MAX_GAP_MS, `${name} caused an outage`);
+    return report;
+  }
+}

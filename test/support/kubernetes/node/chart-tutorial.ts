@@ -1,0 +1,27 @@
+// Runs docs/kubernetes/tutorial.md as printed.
+import assert from "node:assert/strict";
+import { readFileSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { busyboxImage } from "./busybox-image.ts";
+import { ROOT, run } from "./chart-release.ts";
+
+export async function runTutorial(directory: string): Promise<void> {
+  const manifest = readFileSync(join(ROOT, "deploy/helm/tutorial/prometheus.yaml"), "utf8");
+  const [, image] = /image: (\S+)/.exec(manifest) ?? [];
+  // The node has no registry, so the image gets this machine's Prometheus.
+  await run(`ctr images import ${busyboxImage(join(directory, "prometheus"), image, ["prometheus"])}
+kubectl create namespace vault
+kubectl label namespace vault pod-security.kubernetes.io/enforce=restricted`);
+  // Keeps the backup out of the repository.
+  symlinkSync(join(ROOT, "deploy"), join(directory, "deploy"));
+  for (const section of readFileSync(join(ROOT, "docs/kubernetes/tutorial.md"), "utf8")
+    .split(/^## /m)
+    .slice(1)) {
+    for (const [, block = ""] of section.matchAll(/^```sh\n(.*?)^```$/gms)) {
+      const printed = await run(block, directory);
+      for (const [, expected = ""] of block.matchAll(/# => (.*)/g))
+        assert.ok(printed.includes(expected), printed);
+    }
+    console.log(section.slice(0, section.indexOf("\n")));
+  }
+}
