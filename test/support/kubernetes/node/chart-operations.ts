@@ -8,10 +8,11 @@ import { ChartRelease, run } from "./chart-release.ts";
 import { replaceLeader, rollOutWithPodDown, scale } from "./chart-rollouts.ts";
 import { runTutorial } from "./chart-tutorial.ts";
 import { upgradeReleased } from "./chart-upgrade.ts";
+import { checkQuorumPolicy } from "./quorum-policy.ts";
 
 const [directory = "", ...selected] = process.argv.slice(2);
 const release = new ChartRelease("vault");
-/** All but `upgrade` use the tutorial's release, which `alerts` stops. */
+/** All but `policy` and `upgrade` use the tutorial's release, which `alerts` stops. */
 const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   tutorial: () => runTutorial(directory),
   quorum: () => rollOutWithPodDown(release),
@@ -20,6 +21,7 @@ const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   certificates: () => reissueCertificate(release),
   scaling: () => scale(release),
   alerts: async () => checkMonitoring(run, await release.logIn(), directory),
+  policy: checkQuorumPolicy,
   upgrade: () => upgradeReleased(join(directory, "released")),
 };
 
