@@ -18,7 +18,12 @@ kubectl label namespace vault pod-security.kubernetes.io/enforce=restricted`);
     .split(/^## /m)
     .slice(1)) {
     for (const [, block = ""] of section.matchAll(/^```sh\n(.*?)^```$/gms)) {
-      const printed = await run(block, directory);
+      const printed = await run(block, directory).catch((error: Error) => {
+        // containerd can drop the input of `kubectl exec -i` (containerd/containerd#12734).
+        if (!error.message.includes("standard input is empty")) throw error;
+        console.log("repeating a login whose input was lost");
+        return run(block, directory);
+      });
       for (const [, expected = ""] of block.matchAll(/# => (.*)/g))
         assert.ok(printed.includes(expected), printed);
     }
