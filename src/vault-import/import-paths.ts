@@ -27,6 +27,7 @@ export function importPaths(service: () => Promise<ImportService>): AnyPath<unkn
       pattern: "import/:id",
       changesAccess: true,
       access: "sudo",
+      writeEffect: "destroys",
       summary: "Apply or discard converted data, or read the progress.",
       operations: {
         read: systemReads(async ({ fields }) => {

@@ -168,6 +168,7 @@ function removeIfDead(views: MountViews, folder: string, key: string): void {
  */
 const tidyPath = definePath<Approle>()({
   pattern: "tidy/secret-id",
+  writeEffect: "destroys",
   summary: "Delete expired secret IDs. The server also does this periodically.",
   operations: {
     update: writes(

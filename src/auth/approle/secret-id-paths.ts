@@ -6,6 +6,7 @@ import { randomUuid } from "#lib/crypto/random-text.ts";
 import { areWithin, parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { itemsIn, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type Field, narrowing } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { integer, jsonOf, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -56,8 +57,8 @@ const idField = secretText("The secret ID.");
 const customFields = { ...newFields, secret_id: idField };
 const listFields = {
   ...newFields,
-  after: text("LIST: return accessors after this one."),
-  limit: integer("LIST: maximum number of accessors."),
+  after: apiOnly(text("LIST: return accessors after this one.")),
+  limit: apiOnly(integer("LIST: maximum number of accessors.")),
 };
 const byIdFields = { role_name: roleNameField, secret_id: idField };
 const byAccessorFields = { role_name: roleNameField, secret_id_accessor: text("Accessor of the secret ID.") };
@@ -111,6 +112,7 @@ const destroyById = writes<Approle, typeof byIdFields>(
 export const destroyPath = definePath<Approle>()(byIdFields, {
   pattern: "role/:role_name/secret-id/destroy",
   caseless: ["role_name"],
+  writeEffect: "destroys",
   summary: "Destroy a secret ID.",
   operations: { update: destroyById, delete: destroyById },
 });
@@ -134,6 +136,7 @@ const destroyByAccessor = writes<Approle, ByAccessor>(
 export const accessorDestroyPath = definePath<Approle>()(byAccessorFields, {
   pattern: "role/:role_name/secret-id-accessor/destroy",
   caseless: ["role_name"],
+  writeEffect: "destroys",
   summary: "Destroy a secret ID by its accessor.",
   operations: { update: destroyByAccessor, delete: destroyByAccessor },
 });

@@ -13,6 +13,7 @@ import { secretHalf } from "#sdk/framework/stored-secret.ts";
 import { addressOf, isWebAddress } from "#sdk/framework/web-address.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, ignored, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -45,9 +46,13 @@ const fields = {
     "usesClientRegion",
     boolean("Use the STS region that the client has signed for. Always the case without sts_endpoint."),
   ),
-  max_retries: setting("maxRetries", integer("Stored, but not used: each call is tried three times."), {
-    first: -1,
-  }),
+  max_retries: setting(
+    "maxRetries",
+    apiOnly(integer("Stored, but not used: each call is tried three times.")),
+    {
+      first: -1,
+    },
+  ),
   rotation_period: ignored(OF_LICENSED),
   rotation_schedule: ignored(OF_LICENSED),
   rotation_window: ignored(OF_LICENSED),

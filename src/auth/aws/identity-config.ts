@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
+import { withChoices } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -25,7 +26,10 @@ const EC2_METADATA: readonly string[] = [...DEFAULT_METADATA, "ami_id", "instanc
 const aliasHelp = (what: string, names: readonly string[]) =>
   text(`What the alias of ${what} is named after: ${names.join(", ")}.`);
 const metadataHelp = (names: readonly string[]) =>
-  textList(`Metadata of the token: "default", or some of ${names.join(", ")}.`);
+  withChoices(
+    ["default", ...names],
+    textList(`Metadata of the token: "default", or some of ${names.join(", ")}.`),
+  );
 const fields = {
   iam_alias: setting("alias", aliasHelp("users and roles", ALIASES), {
     first: "role_id",

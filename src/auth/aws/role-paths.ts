@@ -13,6 +13,7 @@ import {
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadCall, WriteCall } from "#sdk/logical/path.ts";
 import { accessOf } from "./access.ts";
@@ -22,7 +23,8 @@ import { canonicalArn, principalOf } from "./principal.ts";
 import { type AwsLogin, type Ec2Rules, NEW_ROLE, ROLES, type Role, readRole, roleRecord } from "./role.ts";
 
 const instanceFields = {
-  auth_type: text(
+  auth_type: choice(
+    ["iam", "ec2"],
     'How clients log in: "iam" (requests that are signed with AWS credentials) or "ec2" (identity documents of instances).',
   ),
   inferred_entity_type: text(

@@ -21,6 +21,7 @@ import type { CachedByKey, OncePerRequest } from "#sdk/framework/once-per-reques
 import { secretHalf } from "#sdk/framework/stored-secret.ts";
 import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { apiOnly, choice } from "#sdk/logical/fields/form.ts";
 import { ignored, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
@@ -62,7 +63,10 @@ const LICENSED = "Vault Enterprise only";
 const fields = {
   tenant_id: text("ID of the tenant whose identities can log in."),
   resource: text("Audience that the tokens must have, for example https://vault.example.org."),
-  environment: text("AzurePublicCloud (default), AzureUSGovernmentCloud or AzureChinaCloud."),
+  environment: choice(
+    ["AzurePublicCloud", "AzureUSGovernmentCloud", "AzureChinaCloud"],
+    "AzurePublicCloud (default), AzureUSGovernmentCloud or AzureChinaCloud.",
+  ),
   client_id: text(
     "Client ID of the application that looks up machines. Required for roles with machine constraints.",
   ),
@@ -74,9 +78,9 @@ const fields = {
   rotation_window: ignored(LICENSED),
   rotation_policy: ignored(LICENSED),
   disable_automated_rotation: ignored(LICENSED),
-  max_retries: integer("Stored, but not used: each call is tried three times."),
-  max_retry_delay: seconds("Stored, but not used."),
-  retry_delay: seconds("Stored, but not used."),
+  max_retries: apiOnly(integer("Stored, but not used: each call is tried three times.")),
+  max_retry_delay: apiOnly(seconds("Stored, but not used.")),
+  retry_delay: apiOnly(seconds("Stored, but not used.")),
 };
 type ConfigFields = typeof fields;
 

@@ -10,6 +10,7 @@ import {
 } from "#sdk/framework/token-settings.ts";
 import { textList, urlList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, holdingPem, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { apiOnly, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -17,7 +18,7 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 /** A client's certificate must meet every list that is not empty. */
 export const CONSTRAINT_FIELDS = {
   allowed_names: narrowing(
-    textList("Deprecated: allowed common names, DNS names or email addresses; * matches any text."),
+    apiOnly(textList("Deprecated: allowed common names, DNS names or email addresses; * matches any text.")),
   ),
   allowed_common_names: narrowing(textList("Allowed common names; * matches any text.")),
   allowed_dns_sans: narrowing(textList("Allowed DNS names; * matches any text.")),
@@ -37,7 +38,7 @@ export const OCSP_FIELDS = {
   ocsp_servers_override: urlList("OCSP servers to use instead of those in certificates."),
   ocsp_fail_open: boolean("Allow logins if no OCSP server responds."),
   ocsp_query_all_servers: boolean("All OCSP servers must agree."),
-  ocsp_max_retries: integer("Number of retries if an OCSP server does not respond. Default: 4."),
+  ocsp_max_retries: withDefault(4, integer("Number of retries if an OCSP server does not respond.")),
   ocsp_this_update_max_age: narrowing(
     seconds("Maximum age of OCSP responses; 0 uses only their nextUpdate time."),
   ),

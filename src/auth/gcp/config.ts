@@ -29,6 +29,7 @@ import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framewor
 import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import { textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, holdingPem } from "#sdk/logical/fields/field.ts";
+import { apiOnly, choice } from "#sdk/logical/fields/form.ts";
 import { ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
@@ -112,12 +113,18 @@ const fields = {
   ),
   iam_alias: setting(
     "accountAlias",
-    text('Name of the entity\'s alias for roles of the type iam: "unique_id" (default) or "role_id".'),
+    choice(
+      ["unique_id", "role_id"],
+      'Name of the entity\'s alias for roles of the type iam: "unique_id" (default) or "role_id".',
+    ),
     { take: (given) => aliasOf("iam_alias", given, ["role_id", "unique_id"]), show: unlessEmpty },
   ),
   gce_alias: setting(
     "machineAlias",
-    text('Alias of the entity for roles of type gce: "instance_id" (default) or "role_id".'),
+    choice(
+      ["instance_id", "role_id"],
+      'Alias of the entity for roles of type gce: "instance_id" (default) or "role_id".',
+    ),
     { take: (given) => aliasOf("gce_alias", given, ["instance_id", "role_id"]), show: unlessEmpty },
   ),
   iam_metadata: setting(
@@ -133,7 +140,7 @@ const fields = {
   custom_endpoint: textMap(
     "Addresses of Google's services in private networks. Keys: api, iam, crm and compute.",
   ),
-  endpoint: text("Not supported: use custom_endpoint."),
+  endpoint: apiOnly(text("Not supported: use custom_endpoint.")),
   google_certs_endpoint: ignored("For old Vault versions only"),
   ...FEDERATION_FIELDS,
   rotation_period: ignored(LICENSED),

@@ -15,6 +15,7 @@ import {
 } from "#sdk/framework/token-settings.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { apiOnly, choice, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, defaultTrue, ignored, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -44,7 +45,7 @@ function requireConsistent(role: Role): void {
 const ACCOUNT_FIELDS = {
   max_jwt_exp: setting(
     "maxTokenSeconds",
-    narrowing(seconds("Type iam: maximum lifetime of the signed token. Default: 15 minutes.")),
+    narrowing(withDefault("15m", seconds("Type iam: maximum lifetime of the signed token."))),
     { first: 900 },
   ),
   allow_gce_inference: setting(
@@ -75,7 +76,7 @@ const MACHINE_FIELDS = {
 const nameField = { name: text("Name of the role. Case-insensitive.") };
 const roleFields = {
   ...nameField,
-  type: text('"iam" for service accounts, "gce" for machines. It cannot be changed.'),
+  type: choice(["iam", "gce"], '"iam" for service accounts, "gce" for machines. It cannot be changed.'),
   bound_service_accounts: setting(
     "accounts",
     narrowing(nameList("Email addresses or unique IDs of the accounts that can log in, or `*` for all.")),
@@ -87,7 +88,7 @@ const roleFields = {
     "hasProjectGroups",
     boolean("Add the entity to groups for its project, folders and organization."),
   ),
-  add_group_label_aliases: boolean("Not supported: must be false."),
+  add_group_label_aliases: apiOnly(boolean("Not supported: must be false.")),
   blocklist_group_label_aliases: ignored("Groups for labels are not supported"),
   ...ACCOUNT_FIELDS,
   ...MACHINE_FIELDS,
@@ -192,6 +193,7 @@ export const listEditPaths = [
 ].map(({ list, type, edit }) =>
   definePath<GcpLogin>()(editFields, {
     pattern: `role/:name/${list}`,
+    writeEffect: "destroys",
     changesAccess: true,
     takesBounds: true,
     caseless: ["name"],

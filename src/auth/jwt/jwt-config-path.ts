@@ -7,6 +7,7 @@ import { type KeySetPlace, requirePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { object, objects, pemList, textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
+import { apiOnly, choice, withChoices } from "#sdk/logical/fields/form.ts";
 import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
 import { boolean, defaultTrue, ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -35,8 +36,11 @@ const configFields = {
   oidc_client_id: text("OAuth client ID, for OIDC logins."),
   oidc_client_secret: secretText("Client secret. Never returned."),
   oidc_client_secret_set: keepFlag("oidc_client_secret"),
-  oidc_response_mode: text('OAuth response mode: "query" or "form_post".'),
-  oidc_response_types: textList('OAuth response type: "code", or "id_token" with form_post.'),
+  oidc_response_mode: choice(["query", "form_post"], 'OAuth response mode: "query" or "form_post".'),
+  oidc_response_types: withChoices(
+    ["code", "id_token"],
+    textList('OAuth response type: "code", or "id_token" with form_post.'),
+  ),
   jwt_supported_algs: textList("Allowed signature algorithms. Default: all asymmetric ones."),
   bound_issuer: narrowing(text("Required issuer of tokens.")),
   default_role: { ...text("Default role for logins."), isCaseless: true as const },
@@ -46,7 +50,9 @@ const configFields = {
     '{"provider": "azure"} queries Entra ID for the groups of users who have more than 200.',
   ),
   unsupported_critical_cert_extensions: ignored("For providers with unusual certificates"),
-  override_allowed_server_names: textList("Not supported: certificates must match the URL's host name."),
+  override_allowed_server_names: apiOnly(
+    textList("Not supported: certificates must match the URL's host name."),
+  ),
 };
 const MAX_PAIRS = 64;
 type Given = FieldValues<typeof configFields>;

@@ -19,6 +19,7 @@ import {
 } from "#sdk/framework/token-settings.ts";
 import { object, textList, textMap, urlList } from "#sdk/logical/fields/collections.ts";
 import { type Field, type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { apiOnly, choice } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -64,7 +65,8 @@ const browserFields = {
   ),
   callback_mode: setting(
     "callbackMode",
-    text(
+    choice(
+      ["client", "direct", "device"],
       'Where the provider sends its response: "client" (default), "direct" (this server), or "device" (no callback; the client polls).',
     ),
     { first: "client", take: oneOf("callback_mode", ["client", "direct", "device"]) },
@@ -83,19 +85,25 @@ const browserFields = {
     "isVerbose",
     boolean("Log the claims that the role checks, at level debug. Tokens are never logged."),
   ),
-  oauth2_metadata: textList(
-    "Not supported: the metadata would expose the provider's tokens to anyone who can look up the token.",
+  oauth2_metadata: apiOnly(
+    textList(
+      "Not supported: the metadata would expose the provider's tokens to anyone who can look up the token.",
+    ),
   ),
-  token_policies_template_claims: boolean("Not supported yet: policy names templated from claims."),
+  token_policies_template_claims: apiOnly(boolean("Not supported yet: policy names templated from claims.")),
 };
 const browserSettings = settingsOf(browserFields);
 
 const ownFields = {
   name: text("Name of the role, case-insensitive."),
-  role_type: setting("type", text('"oidc" (default) for browser logins, or "jwt" for logins with a JWT.'), {
-    first: "oidc",
-    take: oneOf("role_type", ["jwt", "oidc"]),
-  }),
+  role_type: setting(
+    "type",
+    choice(["oidc", "jwt"], '"oidc" (default) for browser logins, or "jwt" for logins with a JWT.'),
+    {
+      first: "oidc",
+      take: oneOf("role_type", ["jwt", "oidc"]),
+    },
+  ),
   bound_audiences: setting("boundAudiences", narrowing(textList("Allowed audiences of tokens."))),
   bound_subject: setting("boundSubject", narrowing(text("Required subject (sub) of tokens."))),
   bound_claims: setting(
@@ -109,7 +117,7 @@ const ownFields = {
   ),
   bound_claims_type: setting(
     "boundClaimsType",
-    text('"string", or "glob" to treat "*" in bound_claims as a wildcard.'),
+    choice(["string", "glob"], '"string", or "glob" to treat "*" in bound_claims as a wildcard.'),
     { first: "string", take: oneOf("bound_claims_type", ["string", "glob"]) },
   ),
   claim_mappings: setting("claimMappings", textMap("Map of claims or JSON pointers to metadata keys.")),

@@ -15,6 +15,7 @@ import {
 } from "#sdk/framework/token-settings.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -41,7 +42,10 @@ const roleFields = {
   }),
   alias_name_source: setting(
     "aliasNameSource",
-    text('Source of the entity alias name: "serviceaccount_uid" or "serviceaccount_name".'),
+    choice(
+      ["serviceaccount_uid", "serviceaccount_name"],
+      'Source of the entity alias name: "serviceaccount_uid" or "serviceaccount_name".',
+    ),
     { first: "serviceaccount_uid", take: aliasSource },
   ),
   ...OLD_TOKEN_FIELDS,

@@ -14,6 +14,7 @@ import {
 } from "#sdk/framework/token-settings.ts";
 import { isSafeAddress } from "#sdk/framework/web-address.ts";
 import { type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
@@ -38,7 +39,7 @@ const fields = {
     // Configuration management tools would try to remove a value that was never set.
     { show: unlessEmpty },
   ),
-  production: boolean("Deprecated. Selects okta.com (true) or oktapreview.com (false)."),
+  production: apiOnly(boolean("Deprecated. Selects okta.com (true) or oktapreview.com (false).")),
   bypass_okta_mfa: setting("bypassesMfa", boolean("Accept the password alone, even if Okta requires MFA.")),
   require_mfa_on_renewal: setting(
     "requiresMfaOnRenewal",

@@ -14,6 +14,7 @@ import {
 import type { Egress } from "#sdk/logical/egress.ts";
 import { anyPolicies } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { apiOnly, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { grantablePolicies } from "#sdk/logical/policy-names.ts";
@@ -27,7 +28,7 @@ const MAX_IDENTIFIER_BYTES = 253;
 
 const fields = {
   host: setting("host", text("Name or address of the RADIUS server.")),
-  port: setting("port", integer("Its port. Default 1812."), { first: 1812 }),
+  port: setting("port", withDefault(1812, integer("Its port.")), { first: 1812 }),
   secret: setting("secret", secretText("The shared secret."), { show: () => undefined }),
   unregistered_user_policies: setting(
     "unregisteredPolicies",
@@ -36,7 +37,7 @@ const fields = {
   ),
   dial_timeout: setting(
     "dialTimeoutSeconds",
-    seconds("Accepted for compatibility with Vault. RADIUS has no connections; see read_timeout."),
+    apiOnly(seconds("Accepted for compatibility with Vault. RADIUS has no connections; see read_timeout.")),
     { first: TIMEOUT_SECONDS },
   ),
   read_timeout: setting(
@@ -44,7 +45,7 @@ const fields = {
     seconds(`How long to wait for a response. 0: ${TIMEOUT_SECONDS} s, the default.`),
     { first: TIMEOUT_SECONDS, take: (given) => given || TIMEOUT_SECONDS },
   ),
-  nas_port: setting("nasPort", integer("The attribute NAS-Port. Default 10."), { first: 10 }),
+  nas_port: setting("nasPort", withDefault(10, integer("The attribute NAS-Port.")), { first: 10 }),
   nas_identifier: setting(
     "nasIdentifier",
     text("The attribute NAS-Identifier, for servers that identify clients by it."),

@@ -107,6 +107,7 @@ export const policiesPath = definePath<Userpass>()(policyFields, {
   pattern: "users/:username/policies",
   takesBounds: true,
   caseless: ["username"],
+  writeEffect: "overwrites",
   summary: "A user's policies.",
   operations: { update: writes(savePolicies, { summary: "Change the policies." }) },
 });

@@ -1,6 +1,7 @@
 // The stored configuration and status of snapshot schedules.
 import type { Transaction } from "#core/state/transaction.ts";
 import { type Fields, type FieldValues, holdingPem } from "#sdk/logical/fields/field.ts";
+import { choice, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
@@ -13,11 +14,11 @@ export const FILE_PREFIX = "vault-snapshot";
 /** Field names match Vault's API. */
 export const COMMON_FIELDS = {
   interval: seconds("Time between snapshots."),
-  retain: integer("Number of snapshots to keep. Default: 1."),
+  retain: withDefault(1, integer("Number of snapshots to keep.")),
   max_age: seconds("Delete snapshots older than this, except the newest. Default: no limit."),
   path_prefix: text("Directory on the active node or in the bucket."),
   file_prefix: text(`Prefix of the file names. Default: "${FILE_PREFIX}".`),
-  storage_type: text(`${STORAGE_TYPES.map((name) => `"${name}"`).join(", ")}.`),
+  storage_type: choice(STORAGE_TYPES),
   autoload_enabled: boolean(
     "Load new snapshots in place of the previous one, at most hourly, so that individual secrets can be recovered immediately.",
   ),
@@ -56,7 +57,7 @@ export const STORAGE_FIELDS = {
     azure_blob_environment: text("AzurePublicCloud, AzureUSGovernmentCloud or AzureChinaCloud."),
     azure_endpoint: text("URL of the account's blob service."),
     azure_client_id: text('Managed identity, for azure_auth_mode "managed".'),
-    azure_auth_mode: text('"shared", "managed" or "environment".'),
+    azure_auth_mode: choice(["shared", "managed", "environment"]),
   },
 } satisfies Record<StorageType, Fields>;
 

@@ -5,6 +5,7 @@ import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
 import type { Random } from "#lib/base/random.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
+import { apiOnly, choice } from "#sdk/logical/fields/form.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../model/system-path.ts";
@@ -28,10 +29,13 @@ const MAX_DEVICES = 16;
 
 const DEVICE_FIELDS = {
   path: text("Path of the device."),
-  type: text('Type of the device: "file", "socket", "syslog" or "stdout".'),
+  type: choice(
+    ["file", "socket", "syslog", "stdout"],
+    'Type of the device: "file", "socket", "syslog" or "stdout".',
+  ),
   description: text("Description of the device."),
   options: textMap("Options for this device type."),
-  local: boolean("Accepted for compatibility: all nodes of a cluster have the same devices."),
+  local: apiOnly(boolean("Accepted for compatibility: all nodes of a cluster have the same devices.")),
 };
 
 export function devicePaths(broker: AuditBroker, dependencies: AuditPathDependencies): AnyPath<unknown>[] {

@@ -19,7 +19,12 @@ const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/;
 
 const CORS = {
   enable: boolean("false disables CORS."),
-  enabled: { ...boolean("Alias of enable, as named in responses."), currentName: "enable" },
+  // Reads return this name, so forms need it.
+  enabled: {
+    ...boolean("Alias of enable, as named in responses."),
+    currentName: "enable",
+    form: { hidden: false },
+  },
   allowed_origins: textList(
     'Allowed origins, such as "https://ui.example.com:8443". A single "*" allows all.',
   ),

@@ -1,6 +1,7 @@
 // sys/config/ui/headers: additional HTTP headers for the web UI.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { wholeTexts } from "#sdk/logical/fields/collections.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -33,7 +34,7 @@ const GUARDED =
 const FIELDS = {
   header: text("Name of the header."),
   values: wholeTexts("Values of the header. Each is sent as a separate header line."),
-  multivalue: boolean("GET: return all values, not only the first."),
+  multivalue: apiOnly(boolean("GET: return all values, not only the first.")),
 };
 type ReadCall = SystemReadCall<typeof FIELDS>;
 type WriteCall = SystemWriteCall<typeof FIELDS>;

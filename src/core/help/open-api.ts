@@ -108,6 +108,7 @@ function operation(path: AnyPath<unknown>, name: DeclaredOperation, more: JsonOb
   return {
     summary: declared?.summary ?? path.summary,
     ...accessFlag(declared?.access),
+    ...("requestBody" in more && { "x-coffer-writeEffect": path.writeEffect ?? "ordinary" }),
     responses: OK,
     ...more,
   };
@@ -149,7 +150,15 @@ function property(field: Field<unknown>, byDefault: JsonValue | undefined = fiel
     ...(byDefault !== undefined && { default: byDefault }),
     ...(field.sensitive === true && { "x-vault-displayAttrs": { sensitive: true } }),
     ...(splitsItems(field) && { "x-coffer-splitsItems": true }),
+    ...formHints(field),
   };
+}
+
+/** Not `enum` or `default`, with which generated clients would reject or send other values. */
+function formHints({ form, currentName, isIgnored }: Field<unknown>): JsonObject {
+  if (currentName) return { "x-coffer-form": { hidden: true, aliasOf: currentName, ...form } };
+  if (isIgnored) return { "x-coffer-form": { hidden: true } };
+  return form ? { "x-coffer-form": { ...form } } : {};
 }
 
 /** Whether a comma separates values even within an item of a JSON array, so that it cannot be data. */

@@ -47,6 +47,7 @@ export function irrevocablePaths(leases: Leases): AnyPath<unknown>[] {
     }),
     systemPath({
       pattern: "leases/tidy",
+      writeEffect: "destroys",
       summary: "Retry the revocation of leases that could not be revoked.",
       operations: { update: systemWrites((call) => tidy(leases, call)) },
     }),
@@ -57,6 +58,7 @@ export function releasePath(held: HeldEffects): AnyPath<unknown> {
   return systemPath({
     pattern: "leases/release",
     access: "sudo",
+    writeEffect: "destroys",
     summary: "Release the hold on external effects after a restore from another cluster or an import.",
     operations: {
       read: systemReads(() => {

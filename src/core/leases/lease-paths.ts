@@ -8,6 +8,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { ListDetails } from "#sdk/framework/list-details.ts";
 import { warnIfPageIsFull } from "#sdk/framework/list-names.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { defaultTrue, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, Effect } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -30,8 +31,8 @@ import { shortDisplayName, tokenKey, tokenRecord } from "../state/token-entry.ts
 import type { Transaction } from "../state/transaction.ts";
 
 const SCAN_FIELDS = {
-  after: text("LIST: return names after this one."),
-  limit: integer("SCAN: maximum number of leases."),
+  after: apiOnly(text("LIST: return names after this one.")),
+  limit: apiOnly(integer("SCAN: maximum number of leases.")),
 };
 /** Limit per response, since each lease and its token have to be read. */
 const MAX_SCANNED = 5000;
@@ -165,6 +166,7 @@ class LeaseHandlers {
       }),
       systemPath(BY_ID, {
         pattern: `${base}revoke${id}`,
+        writeEffect: "destroys",
         summary: "Revoke a lease.",
         operations: { update: revoke },
       }),
@@ -176,6 +178,7 @@ class LeaseHandlers {
       systemPath(BY_PREFIX, {
         pattern: `${base}${name}/:prefix*`,
         access: "sudo",
+        writeEffect: "destroys",
         summary: "Revoke all leases under a prefix.",
         operations: {
           update: systemWrites((call) => this.#revokeBelow(call, isForced), { freesSpace: true }),

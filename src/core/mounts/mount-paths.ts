@@ -7,6 +7,7 @@ import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { MemberEncoder } from "#sdk/framework/encoded-members.ts";
 import { object, textMap } from "#sdk/logical/fields/collections.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -40,8 +41,8 @@ const FIELDS = {
   config: object("Settings of this mount."),
   options: textMap("Engine-specific options. Example: version=2"),
   local: boolean("Do not replicate the mount to other clusters."),
-  seal_wrap: boolean("Accepted for compatibility. The barrier encrypts all data."),
-  external_entropy_access: boolean("Accepted for compatibility."),
+  seal_wrap: apiOnly(boolean("Accepted for compatibility. The barrier encrypts all data.")),
+  external_entropy_access: apiOnly(boolean("Accepted for compatibility.")),
   plugin_name: text('Name of the plugin, if type is "plugin".'),
   plugin_version: text("Version of a registered plugin."),
 };

@@ -47,6 +47,7 @@ export function remountPaths(options: RemountPathOptions): AnyPath<unknown>[] {
       // Policies name paths, so moving a secrets engine also changes who can use it.
       changesAccess: true,
       access: "sudo",
+      writeEffect: "destroys",
       summary: "Move a mount to another path.",
       operations: { update: systemWrites((call) => remount(options, call)) },
     }),

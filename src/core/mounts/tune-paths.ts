@@ -6,6 +6,7 @@ import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
 import { allowing, type Field, narrowing } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { ignored, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -31,7 +32,7 @@ export const TUNING = {
   max_lease_ttl: narrowing(setting('Maximum TTL of leases and tokens. Example: "24h"')),
   description: { ...setting("Description of the mount."), type: "string" as const },
   options: setting("Engine-specific options. Example: version=2"),
-  force_no_cache: setting("Accepted for compatibility: set only when the mount is enabled."),
+  force_no_cache: apiOnly(setting("Accepted for compatibility: set only when the mount is enabled.")),
   audit_non_hmac_request_keys: setting(
     "Request parameters that audit devices write in plain text, without HMAC.",
   ),

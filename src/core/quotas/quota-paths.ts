@@ -3,6 +3,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { boolean, number, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -43,7 +44,8 @@ const LIMIT = {
   rate: narrowing(number("Maximum number of requests per client and interval.")),
   interval: seconds("Length of the interval. Default: one second."),
   block_interval: seconds("How long a client is blocked after exceeding the limit."),
-  group_by: text(
+  group_by: choice(
+    GROUPINGS,
     `How clients are grouped: ${GROUPINGS.map((name) => `"${name}"`).join(", ")}. Default: "ip".`,
   ),
   secondary_rate: number("Rate for clients without an entity, if group_by uses entities. Default: rate."),

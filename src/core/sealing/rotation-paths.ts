@@ -66,6 +66,7 @@ function rotatePath(pattern: string, traits: { dataAtTop?: true } = {}): AnyPath
     ...traits,
     pattern,
     access: "sudo",
+    writeEffect: "destroys",
     summary: "Rotate the barrier key.",
     operations: {
       update: systemWrites((call) => void rotateAtWill(call.transaction)),

@@ -3,6 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -16,7 +17,7 @@ import { SELF_INIT_PENDING } from "./self-init-record.ts";
 const INIT = {
   secret_shares: integer("Number of unseal keys to create."),
   secret_threshold: integer("Number of unseal keys required to unseal."),
-  stored_shares: integer("Accepted and ignored."),
+  stored_shares: apiOnly(integer("Accepted and ignored.")),
   pgp_keys: pemList("PGP keys to encrypt the unseal keys with."),
   recovery_shares: integer("Number of recovery keys to create, with auto-unseal."),
   recovery_threshold: integer("Number of recovery keys required for an operation."),
@@ -41,6 +42,7 @@ export function sealPaths(node: NodePort): AnyPath<unknown>[] {
     systemPath(INIT, {
       ...NODE,
       pattern: "init",
+      writeEffect: "runs",
       summary: "Initialize the cluster, or read whether it is initialized.",
       operations: {
         read: systemReads(async () => bare({ initialized: await isClusterInitialized(node) })),
@@ -66,6 +68,7 @@ export function sealPaths(node: NodePort): AnyPath<unknown>[] {
       seals: true,
       pattern: "seal",
       access: "sudo",
+      writeEffect: "destroys",
       summary: "Seal the node.",
       operations: {
         update: systemReads(async () => {

@@ -135,6 +135,7 @@ export function siteRootKeyPath(store: Pick<KvReader, "get">): AnyPath<unknown> 
   return systemPath(FIELDS, {
     pattern: SITE_ROOT_KEY,
     access: "node",
+    writeEffect: "destroys",
     summary: "For cluster members: store the root key as the seal of their site has wrapped it.",
     operations: {
       update: systemWrites(({ transaction, fields }) => {

@@ -1,6 +1,7 @@
 // sys/pprof: profiles of this node. Go-only profiles are rejected with a list of the supported ones.
 import { utf8 } from "#lib/base/bytes.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -9,7 +10,7 @@ import type { ProfileKind, TelemetryService } from "./telemetry-service.ts";
 
 const FIELDS = {
   seconds: seconds("Duration of the measurement. At most 60 seconds."),
-  debug: text("Accepted for compatibility."),
+  debug: apiOnly(text("Accepted for compatibility.")),
 };
 
 /** Requests time out after 90 seconds. */

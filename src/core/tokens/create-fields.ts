@@ -3,6 +3,7 @@ import { describeDurationFault, parseDurationSeconds } from "#lib/base/duration.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { itemsIn, textMap } from "#sdk/logical/fields/collections.ts";
 import { type Field, type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { boolean, defaultTrue, integer, jsonOf, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { normalizePolicyNames, type PolicyNames } from "#sdk/logical/policy-names.ts";
 
@@ -45,7 +46,7 @@ export const CREATE_FIELDS = {
   display_name: text("Part of the display name in the audit log."),
   num_uses: narrowing(integer("Maximum number of uses. Default: no limit.")),
   period: text("Renewals extend the TTL to this period, without a maximum. Requires sudo."),
-  type: text('"service" or "batch".'),
+  type: choice(["service", "batch"]),
   entity_alias: text("Entity alias of the token. Only with a role that allows it."),
 };
 

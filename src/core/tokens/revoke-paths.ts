@@ -34,23 +34,27 @@ export function revokePaths(options: RevokePathOptions): AnyPath<unknown>[] {
   return [
     systemPath(BY_ID, {
       pattern: "revoke",
+      writeEffect: "destroys",
       summary: "Revoke a token and all its children.",
       operations: { update: systemWrites((call) => handlers.byId(call), FREES_SPACE) },
     }),
     systemPath({
       pattern: "revoke-self",
       usesOwnToken: true,
+      writeEffect: "destroys",
       summary: "Revoke the caller's own token and all its children.",
       operations: { update: systemWrites((call) => handlers.self(call), FREES_SPACE) },
     }),
     systemPath(BY_ID, {
       pattern: "revoke-orphan",
       access: "sudo",
+      writeEffect: "destroys",
       summary: "Revoke a token and leave its children as orphans.",
       operations: { update: systemWrites((call) => handlers.orphaning(call), FREES_SPACE) },
     }),
     systemPath(BY_ACCESSOR, {
       pattern: "revoke-accessor",
+      writeEffect: "destroys",
       summary: "Revoke the token with this accessor, and all its children.",
       operations: {
         update: systemWrites((call) => handlers.byAccessor(call), FREES_SPACE),

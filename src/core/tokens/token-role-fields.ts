@@ -4,6 +4,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { anyPolicies, textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, givesAnyRight, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { boolean, defaultTrue, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { grantablePolicies, normalizePolicyNames } from "#sdk/logical/policy-names.ts";
 import type { OldRoleField, TokenRole } from "./token-roles.ts";
@@ -30,7 +31,7 @@ export const ROLE_FIELDS = {
   period: oldNameOf("token_period", seconds),
   token_no_default_policy: narrowing(boolean("Do not add the default policy to its tokens.")),
   token_num_uses: narrowing(integer("Maximum number of uses of its tokens. Default: no limit.")),
-  token_type: text('"service", "batch", "default-service" or "default-batch".'),
+  token_type: choice(["service", "batch", "default-service", "default-batch"]),
 };
 
 type RoleValues = FieldValues<typeof ROLE_FIELDS>;

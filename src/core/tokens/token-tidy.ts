@@ -139,6 +139,7 @@ export function tidyPath(tidy: TokenTidy, jobs: JobService): AnyPath<unknown> {
   };
   return systemPath({
     pattern: "tidy",
+    writeEffect: "destroys",
     summary: "Repair the token indexes in the background.",
     operations: { update: systemWrites(begin, { freesSpace: true }) },
   });

@@ -24,6 +24,7 @@ import {
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { boolean, ignored, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -45,7 +46,10 @@ export const configFields = {
   client_secret: secretText("Client secret of the application. Never returned."),
   environment: setting(
     "environment",
-    text("AzurePublicCloud (default), AzureUSGovernmentCloud or AzureChinaCloud."),
+    choice(
+      ["AzurePublicCloud", "AzureUSGovernmentCloud", "AzureChinaCloud"],
+      "AzurePublicCloud (default), AzureUSGovernmentCloud or AzureChinaCloud.",
+    ),
   ),
   root_password_ttl: setting(
     "secretLifeSeconds",

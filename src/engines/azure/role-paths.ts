@@ -10,6 +10,7 @@ import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, json, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadCall, WriteCall } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -54,7 +55,7 @@ const fields = {
   ),
   persist_app: constant(
     false,
-    boolean("Not supported: use application_object_id instead."),
+    apiOnly(boolean("Not supported: use application_object_id instead.")),
     "persist_app is not supported: use application_object_id",
   ),
   sign_in_audience: setting(

@@ -9,6 +9,7 @@ import {
 } from "#sdk/framework/server-access.ts";
 import { type ApiCall, callApi } from "#sdk/framework/server-api.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -31,7 +32,7 @@ const WRONG_RIGHTS = /^(?:No such ACL |Service identity |Node identity )/;
 const fields = {
   ...ACCESS_FIELDS,
   address: text("Address of the server, such as consul.example.org:8501."),
-  scheme: text('"http" (default) or "https", if the address has no scheme.'),
+  scheme: choice(["http", "https"], '"http" (default) or "https", if the address has no scheme.'),
 };
 type AccessFields = typeof fields;
 

@@ -8,6 +8,7 @@ import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/set
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { nameList, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { allowing, narrowing } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { callCluster, type KubernetesMount } from "./cluster.ts";
@@ -28,10 +29,14 @@ export const roleFields = {
   // Exactly one of these three selects the service account.
   service_account_name: setting("serviceAccount", text("Existing service account to create tokens for.")),
   kubernetes_role_name: setting("roleName", text("Existing Role or ClusterRole to bind new accounts to.")),
-  kubernetes_role_type: setting("roleKind", text('"Role" (default) or "ClusterRole".'), {
-    first: "Role",
-    take: kindOf,
-  }),
+  kubernetes_role_type: setting(
+    "roleKind",
+    choice(["Role", "ClusterRole"], '"Role" (default) or "ClusterRole".'),
+    {
+      first: "Role",
+      take: kindOf,
+    },
+  ),
   generated_role_rules: setting(
     "rules",
     text("Rules of a role to create with each account, as YAML or JSON with `rules`."),

@@ -14,6 +14,7 @@ import {
   ROTATION_FIELDS,
   withRotationFields,
 } from "#sdk/framework/rotation-schedule.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { boolean, ignored, integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -32,8 +33,8 @@ const fields = {
   userattr: text(
     'Attribute with an account\'s name, such as "uid". Default: "cn", "userPrincipalName" or "racfid", by schema.',
   ),
-  schema: text('Directory schema: "openldap" (default), "ad" or "racf".'),
-  credential_type: text('RACF credential type: "password" (default) or "phrase".'),
+  schema: choice(["openldap", "ad", "racf"], 'Directory schema: "openldap" (default), "ad" or "racf".'),
+  credential_type: choice(["password", "phrase"], 'RACF credential type: "password" (default) or "phrase".'),
   length: integer("Length of new passwords. Deprecated: use password_policy."),
   skip_static_role_import_rotation: boolean("New static roles keep their passwords until the next rotation."),
   ...ROTATION_FIELDS,

@@ -10,6 +10,7 @@ import {
 } from "#sdk/framework/server-access.ts";
 import { type ApiCall, callApi } from "#sdk/framework/server-api.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import { withDefault } from "#sdk/logical/fields/form.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -37,7 +38,7 @@ const MIN_NAME_LENGTH = 32;
 
 const fields = {
   ...ACCESS_FIELDS,
-  max_token_name_length: integer("Maximum length of token names, for old Nomad versions. Default: 256."),
+  max_token_name_length: withDefault(256, integer("Maximum length of token names, for old Nomad versions.")),
 };
 type AccessFields = typeof fields;
 

@@ -3,6 +3,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { NomadMount } from "./access.ts";
@@ -10,10 +11,14 @@ import type { NomadMount } from "./access.ts";
 export const roleFields = {
   name: text("Name of the role."),
   policies: setting("policies", textList("Nomad policies to attach to tokens."), { show: orNull }),
-  type: setting("type", text('"client" (default), or "management" for unrestricted tokens.'), {
-    first: "client",
-    take: typeOf,
-  }),
+  type: setting(
+    "type",
+    choice(["client", "management"], '"client" (default), or "management" for unrestricted tokens.'),
+    {
+      first: "client",
+      take: typeOf,
+    },
+  ),
   global: setting("isGlobal", boolean("Create global tokens, which are replicated to all regions.")),
 };
 type RoleFields = typeof roleFields;

@@ -62,6 +62,7 @@ type ConnectionFields = typeof fields;
 export const connectionPath = definePath<RabbitMqMount>()(fields, {
   pattern: "config/connection",
   takesBounds: true,
+  writeEffect: "overwrites",
   summary: "RabbitMQ connection configuration.",
   defaults: { verify_connection: true },
   operations: {

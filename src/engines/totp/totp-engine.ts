@@ -20,6 +20,7 @@ import { formatOtpauthUrl, type OtpauthUrl, parseOtpauthUrl } from "#sdk/framewo
 import { qrPng } from "#sdk/framework/totp/qr-png.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { choice, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, defaultTrue, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -140,16 +141,16 @@ const newKeyFields = {
   name: text("Name of the key."),
   generate: boolean("Generate a new key. Otherwise `key` or `url` sets the key of another service."),
   exported: defaultTrue("Return the URL and QR code of the new key; default true."),
-  key_size: integer(`Size of a new key in bytes, at most ${MAX_KEY_BYTES}; default ${DEFAULT_KEY_BYTES}.`),
+  key_size: withDefault(DEFAULT_KEY_BYTES, integer(`Size of a new key in bytes, at most ${MAX_KEY_BYTES}.`)),
   key: secretText("The key of another service, in base32."),
   url: secretText("The otpauth:// URL from another service. Its values override the other parameters."),
   issuer: text("Organization that issued the key; required for a new one."),
   account_name: text("Account that the key belongs to; required for a new one."),
-  period: seconds("How long a code is valid; default 30 s."),
-  algorithm: text("SHA1 (default), SHA256 or SHA512."),
-  digits: integer("Number of digits in a code: 6 (default) or 8."),
-  skew: integer("Periods before and after the current one whose codes are accepted: 0 or 1 (default)."),
-  qr_size: integer("Width and height of the QR code in pixels; default 200, or 0 for no QR code."),
+  period: withDefault("30s", seconds("How long a code is valid.")),
+  algorithm: choice(["SHA1", "SHA256", "SHA512"], "SHA1 (default), SHA256 or SHA512."),
+  digits: withDefault(6, integer("Number of digits in a code: 6 or 8.")),
+  skew: withDefault(1, integer("Periods before and after the current one whose codes are accepted: 0 or 1.")),
+  qr_size: withDefault(200, integer("Width and height of the QR code in pixels, or 0 for no QR code.")),
 };
 
 interface NewKey extends CodeSettings {

@@ -6,6 +6,7 @@ import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Fields, FieldValues } from "#sdk/logical/fields/field.ts";
+import { withDefault } from "#sdk/logical/fields/form.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -25,7 +26,10 @@ export interface ItemWork<F extends Fields, Shared, Result> {
   hasFailureStatus?: true;
 }
 
-export const partialFailureField = integer("HTTP status if some items failed, but not all; default 400.");
+export const partialFailureField = withDefault(
+  400,
+  integer("HTTP status if some items failed, but not all."),
+);
 
 interface Call<F extends Fields> {
   readonly fields: FieldValues<F> & { readonly partial_failure_response_code?: number };

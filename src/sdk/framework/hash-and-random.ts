@@ -4,6 +4,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { digestOf, HASH_NAMES, type HashName, isHashName } from "#lib/crypto/hash-function.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { choice, withDefault } from "#sdk/logical/fields/form.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { secretBase64 } from "./json/base64-field.ts";
@@ -22,7 +23,7 @@ const OFFERED: readonly HashName[] = HASH_NAMES.filter((name) => name !== "sha1"
 const hashFields = {
   algorithm: text(`Hash function; default ${DEFAULT_HASH}.`),
   input: secretBase64("Base64-encoded input to hash."),
-  format: text('"hex" (default) or "base64".'),
+  format: choice(["hex", "base64"], '"hex" (default) or "base64".'),
   urlalgorithm: text("Hash function, in the path. Overrides the parameter."),
 };
 
@@ -50,12 +51,13 @@ const MAX_BYTES = 128 * 1024;
 const SOURCES = ["platform", "seal", "all"];
 
 const randomFields = {
-  source: text(
+  source: choice(
+    ["platform", "seal", "all"],
     'Entropy source: "platform" (default), "seal" or "all". In the path, this can be a number of bytes ' +
       "instead.",
   ),
-  bytes: integer(`Number of bytes, at most ${MAX_BYTES}; default ${DEFAULT_BYTES}.`),
-  format: text('"base64" (default) or "hex".'),
+  bytes: withDefault(DEFAULT_BYTES, integer(`Number of bytes, at most ${MAX_BYTES}.`)),
+  format: choice(["base64", "hex"], '"base64" (default) or "hex".'),
   urlbytes: text("Number of bytes, in the path. Overrides the parameter."),
 };
 

@@ -1,5 +1,6 @@
 // Settings of mounts that authenticate to an external system with an identity token instead of a secret.
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { withDefault } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
@@ -12,7 +13,7 @@ export const IDENTITY_TOKEN_FIELDS = {
     "Audience of plugin identity tokens, as the cloud provider expects it. The tokens replace a static " +
       "secret.",
   ),
-  identity_token_ttl: seconds("TTL of identity tokens. Default: 1h."),
+  identity_token_ttl: withDefault("1h", seconds("TTL of identity tokens.")),
 };
 
 interface SentIdentity {

@@ -3,6 +3,7 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import { limitWarning } from "#lib/base/list-pages.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { ListOptions, ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -10,8 +11,8 @@ import { mapInSlices } from "./time-slices.ts";
 
 /** Their values are options of `ReadStorageView.list`. */
 export const listFields = {
-  after: text("LIST: return keys after this one."),
-  limit: integer("LIST: maximum number of keys."),
+  after: apiOnly(text("LIST: return keys after this one.")),
+  limit: apiOnly(integer("LIST: maximum number of keys.")),
 };
 
 export interface NamesPath {

@@ -3,7 +3,8 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type Fields, type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
-import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
+import { boolean, integer, seconds } from "#sdk/logical/fields/scalars.ts";
 import type { TokenSettings } from "#sdk/logical/grants.ts";
 import { DEFAULT_POLICY, grantablePolicies } from "#sdk/logical/policy-names.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
@@ -48,7 +49,7 @@ const ROWS = {
       narrowing(boolean("Bind each token to the IP address that it was issued to.")),
     ),
   }),
-  token_type: setting("type", text('"default", "service" or "batch".'), { first: "default", take: typeOf }),
+  token_type: setting("type", choice(["default", "service", "batch"]), { first: "default", take: typeOf }),
   alias_metadata: setting(
     "aliasMetadata",
     textMap("Custom metadata for the entity alias, which policy templates can reference."),

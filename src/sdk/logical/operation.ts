@@ -39,3 +39,11 @@ export function isReadOperation(operation: string): boolean {
 export function isListOperation(operation: string): boolean {
   return operation === "list" || operation === "scan";
 }
+
+/**
+ * How a form presents a write:
+ * - `destroys`: it deletes, revokes or replaces something, so the form asks first.
+ * - `overwrites`: it changes settings that the path cannot read, so the form asks first.
+ * - `runs`: it starts an operation, although a read returns a status that looks like settings.
+ */
+export type WriteEffect = "ordinary" | "destroys" | "overwrites" | "runs";

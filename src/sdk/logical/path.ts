@@ -6,7 +6,7 @@ import type { Credentials, ReadCredentials } from "./effects/credentials.ts";
 import type { ExternalCall } from "./effects/external-call.ts";
 import type { Intent, Validity } from "./effects/intent.ts";
 import type { Fields, FieldValues } from "./fields/field.ts";
-import type { DeclaredOperation, Operation } from "./operation.ts";
+import type { DeclaredOperation, Operation, WriteEffect } from "./operation.ts";
 import type { Caller, Request } from "./request.ts";
 import type { Response } from "./response.ts";
 import type { JobStarter, ReadStorageView, StorageView } from "./storage-view.ts";
@@ -173,6 +173,8 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
    * those in `except`. Default: they send the whole record. The engine contract checks both cases.
    */
   keepsOmitted?: true | { readonly except: readonly (keyof F & string)[] };
+  /** Default "ordinary". */
+  writeEffect?: WriteEffect;
   /** Default "token". */
   access?: Access;
   /** Default "leader". */

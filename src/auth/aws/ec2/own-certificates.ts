@@ -6,6 +6,7 @@ import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { holdingPem } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -35,7 +36,7 @@ export async function ownCertificates(storage: ReadStorageView, use: Certificate
 const fields = {
   cert_name: text("Name of the certificate."),
   aws_public_cert: holdingPem(text("Certificate in PEM format, or its base64 encoding.")),
-  type: text('What it verifies: "pkcs7" (default) or "identity".'),
+  type: choice(["pkcs7", "identity"], 'What it verifies: "pkcs7" (default) or "identity".'),
 };
 type CertificateFields = typeof fields;
 

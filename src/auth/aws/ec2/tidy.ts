@@ -122,6 +122,7 @@ function settingsPath(kind: Tidied, name: string): AnyPath<AwsLogin> {
 function tidyPath(kind: Tidied, name: string): AnyPath<AwsLogin> {
   return definePath<AwsLogin>()(bufferField, {
     pattern: `tidy/${name}`,
+    writeEffect: "destroys",
     summary: "Remove expired entries now. The server also does this every hour.",
     operations: {
       update: writes(

@@ -3,6 +3,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { mountOfRedirect } from "#sdk/framework/redirect-uris.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -29,8 +30,8 @@ const callbackFields = {
   error_description: text("Error description from the provider."),
   error_uri: text("URL of the provider's error documentation."),
   iss: text("Issuer identifier of the provider. The signed token contains the same value."),
-  session_state: text("Not used."),
-  scope: text("Not used."),
+  session_state: apiOnly(text("Not used.")),
+  scope: apiOnly(text("Not used.")),
   confirmation: text("The user has confirmed a login with a direct callback."),
 };
 type Call = WriteCall<typeof callbackFields>;

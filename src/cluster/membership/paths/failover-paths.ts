@@ -65,6 +65,7 @@ export function failoverPaths(options: FailoverPathOptions): AnyPath<unknown>[] 
     systemPath(TOKEN, {
       ...declared,
       pattern: "site/take-over",
+      writeEffect: "destroys",
       summary: "Fail over to this node's site, or cancel an interrupted failover.",
       operations: {
         read: systemReads(look),
@@ -75,6 +76,7 @@ export function failoverPaths(options: FailoverPathOptions): AnyPath<unknown>[] 
     systemPath(TOKEN, {
       ...declared,
       pattern: "replication/dr/secondary/promote",
+      writeEffect: "destroys",
       summary: "Promote this DR secondary to primary.",
       operations: { update },
     }),
@@ -84,6 +86,7 @@ export function failoverPaths(options: FailoverPathOptions): AnyPath<unknown>[] 
       access: "none",
       runsOn: "asked",
       carriesKeys: true,
+      writeEffect: "destroys",
       summary: "Fail over with unseal or recovery keys instead of a token.",
       operations: {
         update: systemReads(async ({ fields }) => {

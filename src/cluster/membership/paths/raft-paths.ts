@@ -5,6 +5,7 @@ import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "#co
 import type { WriteOrigin } from "#core/state/write-note.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { apiOnly, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -12,7 +13,10 @@ import type { MembershipOperations } from "../membership-operations.ts";
 import { DISABLED } from "../replication-status.ts";
 import { serverId } from "./join-paths.ts";
 
-const SERVER = { server_id: text("The member's name."), dr_operation_token: text("Accepted and ignored.") };
+const SERVER = {
+  server_id: text("The member's name."),
+  dr_operation_token: apiOnly(text("Accepted and ignored.")),
+};
 
 const SUCCESSOR = { server_id: text("The next leader. Default: any healthy voter.") };
 
@@ -37,6 +41,7 @@ export function raftPaths(cluster: MembershipOperations): AnyPath<unknown>[] {
     systemPath(SUCCESSOR, {
       pattern: "step-down",
       access: "sudo",
+      writeEffect: "destroys",
       summary: "Transfer leadership to another node.",
       operations: {
         update: systemReads(async ({ fields }) => {
@@ -54,6 +59,7 @@ function memberPath(
 ): AnyPath<unknown> {
   return systemPath(SERVER, {
     pattern: `storage/raft/${name}`,
+    writeEffect: "destroys",
     summary,
     operations: {
       update: systemReads(async (call) => {
@@ -94,20 +100,24 @@ export function replicationPaths(cluster: MembershipOperations): AnyPath<unknown
 
 const CONFIGURATION = {
   cleanup_dead_servers: boolean("Remove dead members."),
-  last_contact_threshold: seconds(
-    "Time without contact after which a member is considered unhealthy. Default: 10s.",
+  last_contact_threshold: withDefault(
+    "10s",
+    seconds("Time without contact after which a member is considered unhealthy."),
   ),
-  dead_server_last_contact_threshold: seconds(
-    "Time without contact after which a member is considered dead. Default: 24h.",
+  dead_server_last_contact_threshold: withDefault(
+    "24h",
+    seconds("Time without contact after which a member is considered dead."),
   ),
-  max_trailing_logs: integer(
-    "Number of log entries by which a healthy member can lag behind the leader. Default: 1000.",
+  max_trailing_logs: withDefault(
+    1000,
+    integer("Number of log entries by which a healthy member can lag behind the leader."),
   ),
   min_quorum: integer("Minimum number of voters that dead server cleanup keeps."),
-  server_stabilization_time: seconds(
-    "Time for which a new member must be healthy before it becomes a voter. Default: 10s.",
+  server_stabilization_time: withDefault(
+    "10s",
+    seconds("Time for which a new member must be healthy before it becomes a voter."),
   ),
-  disable_upgrade_migration: boolean("Accepted: members of a newer version are not preferred."),
+  disable_upgrade_migration: apiOnly(boolean("Accepted: members of a newer version are not preferred.")),
 };
 
 type ConfigureCall = SystemWriteCall<typeof CONFIGURATION>;

@@ -60,6 +60,7 @@ export function snapshotPaths(snapshots: SnapshotPort): AnyPath<unknown>[] {
       changesAccess: true,
       access: "sudo",
       seals: true,
+      writeEffect: "destroys",
       summary: "Restore a snapshot that was saved under other unseal keys.",
       operations: { update: restores(snapshots, true) },
     }),

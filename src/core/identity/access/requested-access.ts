@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { withDefault } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
 import type { RequestedAccess } from "./access-request.ts";
@@ -10,7 +11,7 @@ export const accessFields = {
   paths: textList("API paths, such as secret/data/shop. A trailing * matches everything below."),
   capabilities: textList("create, read, update, patch, delete, list, scan. Default: read."),
   reason: text("Reason, shown to approvers."),
-  ttl: seconds("How long the access is needed. Default: 8h."),
+  ttl: withDefault("8h", seconds("How long the access is needed.")),
 };
 
 /** Only policies can grant `sudo` and similar capabilities. */

@@ -9,6 +9,7 @@ import { isAlgorithm } from "#sdk/framework/totp/one-time-code.ts";
 import { formatOtpauthUrl } from "#sdk/framework/totp/otpauth-url.ts";
 import { qrPng } from "#sdk/framework/totp/qr-png.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
+import { apiOnly, choice, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -42,19 +43,21 @@ const methodFields = {
   method_id: text("ID of the method."),
   method_name: text("Name of the method, for the header X-Vault-MFA."),
   issuer: text("Issuer name shown in authenticator apps. Required."),
-  period: seconds("How long a code is valid; default 30 s."),
-  key_size: integer("Size of new secrets in bytes; default 20."),
-  qr_size: integer("Width and height of the QR code in pixels; default 200; 0: no QR code."),
-  algorithm: text("SHA1 (default), SHA256 or SHA512."),
-  digits: integer("Digits of a code: 6 (default) or 8."),
-  skew: integer("Periods before and after the current one whose codes are accepted: 0 or 1 (default)."),
+  period: withDefault("30s", seconds("How long a code is valid.")),
+  key_size: withDefault(20, integer("Size of new secrets in bytes.")),
+  qr_size: withDefault(200, integer("Width and height of the QR code in pixels, or 0 for no QR code.")),
+  algorithm: choice(["SHA1", "SHA256", "SHA512"], "SHA1 (default), SHA256 or SHA512."),
+  digits: withDefault(6, integer("Digits of a code: 6 or 8.")),
+  skew: withDefault(1, integer("Periods before and after the current one whose codes are accepted: 0 or 1.")),
   max_validation_attempts: narrowing(
-    integer("Consecutive failed attempts before a user must wait; default 5."),
+    withDefault(5, integer("Consecutive failed attempts before a user must wait.")),
   ),
 };
 const collectionFields = {
   ...methodFields,
-  inherited: boolean("LIST: also return the ID and name of TOTP methods that a parent namespace enforces."),
+  inherited: apiOnly(
+    boolean("LIST: also return the ID and name of TOTP methods that a parent namespace enforces."),
+  ),
 };
 type MethodWrite = SystemWriteCall<typeof methodFields>;
 const idField = { method_id: text("ID of the method.") };
@@ -71,6 +74,7 @@ export function methodPaths(identity: Identity): AnyPath<unknown>[] {
           const folders = new Set([pattern, "mfa/method", `mfa/method/${info.type}`]);
           return [...folders].map((folder) => `${mount}${folder}/${key}`);
         },
+        writeEffect: "overwrites",
         summary: "MFA methods.",
         operations: {
           list: systemReads((call) => listMethods(call, pattern.endsWith("totp")), {
@@ -125,6 +129,7 @@ function userPath(
   }[action];
   return systemPath(userFields, {
     pattern: `mfa/method/totp/${action}`,
+    writeEffect: action === "admin-destroy" ? "destroys" : "ordinary",
     changesAccess: true,
     summary,
     operations: {

@@ -4,6 +4,7 @@ import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
+import { withDefault } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -30,8 +31,11 @@ const NAME = { name: text("Name.") };
 const KEY_FIELDS = {
   ...NAME,
   algorithm: text(`${ALGORITHM_NAMES.join(", ")}. Default: RS256.`),
-  rotation_period: seconds("How often the key is rotated. Default: 24h."),
-  verification_ttl: seconds("How long tokens can be verified after their key was rotated. Default: 24h."),
+  rotation_period: withDefault("24h", seconds("How often the key is rotated.")),
+  verification_ttl: withDefault(
+    "24h",
+    seconds("How long tokens can be verified after their key was rotated."),
+  ),
   allowed_client_ids: allowing(nameList("Client IDs of the roles that may use the key; * allows all.")),
 };
 const ROTATE_FIELDS = { ...NAME, verification_ttl: KEY_FIELDS.verification_ttl };
@@ -40,7 +44,7 @@ const ROLE_FIELDS = {
   key: text("Name of the key that signs."),
   client_id: text("Audience (aud) of the tokens. Default: a random ID."),
   template: text("Additional claims: a JSON template, plain or base64-encoded."),
-  ttl: seconds("TTL of the tokens. Default: 24h."),
+  ttl: withDefault("24h", seconds("TTL of the tokens.")),
 };
 
 export function keyPaths(keyWork: KeyWork): AnyPath<unknown>[] {
@@ -70,6 +74,7 @@ export function keyPaths(keyWork: KeyWork): AnyPath<unknown>[] {
     }),
     systemPath(ROTATE_FIELDS, {
       pattern: "oidc/key/:name/rotate",
+      writeEffect: "destroys",
       summary: "Rotate the key now.",
       operations: {
         update: systemWrites(async (call) => {

@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
 import { caseless, givesAnyRight } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -23,7 +24,7 @@ const FIELDS = {
   id: text("ID of the alias."),
   name: caseless(text("Name of the user in the auth method.")),
   canonical_id: givesAnyRight(text("ID of the entity. Default: a new one.")),
-  entity_id: givesAnyRight(text("Deprecated: use canonical_id.")),
+  entity_id: givesAnyRight(apiOnly(text("Deprecated: use canonical_id."))),
   mount_accessor: text("Accessor of the auth method's mount."),
   custom_metadata: textMap("Key/value pairs, which policy templates can use."),
 };
@@ -42,6 +43,7 @@ function pathsBelow(stem: string, identity: Identity): AnyPath<unknown>[] {
     systemPath(FIELDS, {
       pattern: stem,
       changesAccess: true,
+      writeEffect: "overwrites",
       summary: "Create an entity alias, or update one by ID or by mount and name.",
       operations: { update },
     }),

@@ -4,6 +4,7 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { caseless, type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, ignored, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -47,12 +48,12 @@ const MERGE_FIELDS = {
   conflicting_alias_ids_to_keep: textList(
     "If two entities have aliases on the same mount: IDs of the aliases to keep.",
   ),
-  force: boolean("Accepted for compatibility: entities have no secrets that could conflict."),
+  force: apiOnly(boolean("Accepted for compatibility: entities have no secrets that could conflict.")),
 };
 /** The name in the path selects the entity, since only that name was authorized. */
 const NAMED = {
   ...FIELDS,
-  id: { ...text("Has no effect: the path names the entity."), isIgnored: true as const },
+  id: { ...text("Not used: the path names the entity."), isIgnored: true as const },
 };
 const BY_NAME = "entity/name/";
 
@@ -68,12 +69,14 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
     systemPath(FIELDS, {
       pattern: "entity",
       takesBounds: true,
+      writeEffect: "overwrites",
       summary: "Create an entity, or update one by ID or name.",
       operations: { update: systemWrites((call) => write(identity, call)) },
     }),
     systemPath(BATCH_FIELDS, {
       pattern: "entity/batch-delete",
       changesAccess: true,
+      writeEffect: "destroys",
       summary: "Delete several entities.",
       operations: {
         update: systemWrites(
@@ -93,6 +96,7 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
     systemPath(MERGE_FIELDS, {
       pattern: "entity/merge",
       changesAccess: true,
+      writeEffect: "destroys",
       summary: "Merge entities into one, which takes over their aliases, groups and tokens.",
       operations: {
         update: systemWrites(async (call) => {

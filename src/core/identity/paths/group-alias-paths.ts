@@ -32,6 +32,7 @@ export function groupAliasPaths(identity: Identity): AnyPath<unknown>[] {
     systemPath(FIELDS, {
       pattern: "group-alias",
       changesAccess: true,
+      writeEffect: "overwrites",
       summary: "Create the alias of an external group, or update one by ID.",
       operations: { update },
     }),

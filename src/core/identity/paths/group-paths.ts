@@ -3,6 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { caseless, type FieldValues, givesAnyRight } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { ignored, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -33,7 +34,10 @@ import {
 const FIELDS = {
   id: text("ID of the group."),
   name: caseless(text("Name of the group. Default: a random one.")),
-  type: text('"internal" (the default), or "external": an auth method reports its members.'),
+  type: choice(
+    ["internal", "external"],
+    '"internal" (the default), or "external": an auth method reports its members.',
+  ),
   metadata: textMap("Key/value pairs, which policy templates can use."),
   policies: anyPolicies("Policies of all members."),
   member_group_ids: givesAnyRight(
@@ -46,7 +50,7 @@ const FIELDS = {
 /** The name in the path selects the group, since only that name was authorized. */
 const NAMED = {
   ...FIELDS,
-  id: { ...text("Has no effect: the path names the group."), isIgnored: true as const },
+  id: { ...text("Not used: the path names the group."), isIgnored: true as const },
 };
 const BY_NAME = "group/name/";
 
@@ -84,6 +88,7 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
     systemPath(FIELDS, {
       pattern: "group",
       takesBounds: true,
+      writeEffect: "overwrites",
       summary: "Create a group, or update one by ID or name.",
       operations: { update: systemWrites((call) => write(identity, call)) },
     }),

@@ -8,6 +8,7 @@ import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { MemberEncoder } from "#sdk/framework/encoded-members.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, ListedItem } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -39,13 +40,15 @@ const FIELDS = {
 };
 const DELETE_FIELDS = {
   ...FIELDS,
-  force: boolean(
-    "DELETE: discard leases that cannot be revoked. Their credentials may remain valid in external systems.",
+  force: apiOnly(
+    boolean(
+      "DELETE: discard leases that cannot be revoked. Their credentials may remain valid in external systems.",
+    ),
   ),
 };
 const LOCK_FIELDS = {
   path: FIELDS.path,
-  unlock_key: secretText("Not used: locking generates the unlock key."),
+  unlock_key: apiOnly(secretText("Not used: locking generates the unlock key.")),
 };
 const UNLOCK_FIELDS = {
   path: FIELDS.path,
@@ -99,6 +102,7 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
         pattern: `namespaces/api-lock/lock${path}`,
         changesAccess: true,
         access: "sudo",
+        writeEffect: "destroys",
         summary: "Lock the API of a namespace and its descendants.",
         operations: { update: systemWrites(lock) },
       }),
@@ -106,6 +110,7 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
         pattern: `namespaces/api-lock/unlock${path}`,
         changesAccess: true,
         access: "sudo",
+        writeEffect: "destroys",
         summary: "Unlock the API of a namespace.",
         operations: { update: systemWrites(unlock, { freesSpace: true }) },
       }),

@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { keepFlag } from "#sdk/logical/fields/keep-flag.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { PluginType, RegisteredPlugin } from "../../state/plugin-registration.ts";
@@ -18,10 +19,10 @@ export const REGISTRATION = {
   args: textList("Arguments to pass to the plugin."),
   env: textList("Environment variables for the plugin, as NAME=value. Never returned."),
   env_set: keepFlag("env"),
-  oci_image: text("Not supported: plugins do not run in containers."),
-  runtime: text("Not supported: plugins do not run in containers."),
-  oci: boolean("Not supported: plugins do not run in containers."),
-  download: boolean("Not supported: plugins are not downloaded."),
+  oci_image: apiOnly(text("Not supported: plugins do not run in containers.")),
+  runtime: apiOnly(text("Not supported: plugins do not run in containers.")),
+  oci: apiOnly(boolean("Not supported: plugins do not run in containers.")),
+  download: apiOnly(boolean("Not supported: plugins are not downloaded.")),
 };
 
 type RegistrationFields = FieldValues<typeof REGISTRATION>;

@@ -6,6 +6,7 @@ import { oneError, throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { policyNames, textList } from "#sdk/logical/fields/collections.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { normalizePolicyNames } from "#sdk/logical/policy-names.ts";
@@ -26,7 +27,7 @@ import { policyPath, policySourcesOf } from "./policy-sources.ts";
 
 const pathFields = {
   paths: textList("Paths to check."),
-  path: textList("Deprecated: use `paths`."),
+  path: apiOnly(textList("Deprecated: use `paths`.")),
   explain: boolean("Add `rules`: for each path, the policy rules that apply to it."),
 };
 const tokenFields = {

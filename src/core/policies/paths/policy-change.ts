@@ -3,6 +3,7 @@ import type { JsonValue } from "#lib/base/json/raw-json.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Field, type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import { decodePolicyText } from "../document/decode-policy.ts";
@@ -37,7 +38,7 @@ export const policyFields = {
   cas_required: narrowing(boolean("Require `cas` for later changes.")),
   expiration: narrowing(endTime("Time when the policy expires.")),
   ttl: seconds("Duration after which the policy expires."),
-  allow_wildcards_in_identity_templates: boolean("Only false is supported."),
+  allow_wildcards_in_identity_templates: apiOnly(boolean("Only false is supported.")),
   allow_slashes_in_identity_templates: boolean(
     "Allow slashes in template values, such as the path of a GitLab project. The value a/b then gives access to paths under a. If omitted, the current setting is kept.",
   ),

@@ -6,6 +6,7 @@ import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { filterInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
 import { givesAnyRight } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import {
@@ -39,7 +40,7 @@ import { resultantAclPath } from "./resultant-acl-path.ts";
 
 const ROUTE: PolicyRoute = { stem: "sys/policies/acl/", textKey: "policy" };
 const DETAILED_STEM = "sys/policies/detailed/acl/";
-const OLD_FIELDS = { ...policyFields, rules: givesAnyRight(text("Deprecated: use `policy`.")) };
+const OLD_FIELDS = { ...policyFields, rules: givesAnyRight(apiOnly(text("Deprecated: use `policy`."))) };
 const OLD_ROUTE: PolicyRoute = { stem: "sys/policy/", textKey: "rules" };
 const folderFields = { name: text("List only names under this prefix.") };
 const summary = "ACL policies.";

@@ -3,6 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -56,7 +57,7 @@ function verificationBody({ nonce, started, shares, threshold, progress }: Verif
 const START = {
   secret_shares: integer("Number of keys to create."),
   secret_threshold: integer("Number of keys required to unseal."),
-  stored_shares: integer("Accepted and ignored."),
+  stored_shares: apiOnly(integer("Accepted and ignored.")),
   pgp_keys: pemList("PGP keys to encrypt the new keys with, one per key."),
   backup: boolean("Also store the encrypted new keys on the server."),
   require_verification: boolean("Require verification before the new keys become valid."),
@@ -87,6 +88,7 @@ export function rekeyPaths(quorum: QuorumPort): AnyPath<unknown>[] {
     systemPath({
       pattern: "rotate/root",
       access: "sudo",
+      writeEffect: "destroys",
       summary: "Rotate the root key with auto-unseal.",
       operations: { update: systemReads(() => quorum.rotateRootKey().then(() => undefined)) },
     }),
@@ -105,6 +107,7 @@ function initPath({ quorum, target, form, prefix }: Route): AnyPath<unknown> {
     ...openingOf(form),
     ...(createsFirstKeys && { carriesKeys: true }),
     pattern: `${prefix}/init`,
+    writeEffect: "runs",
     summary: "Create new keys with a quorum of the old ones.",
     operations: {
       read: systemReads(async () => responseIn(form, statusBody(await quorum.rekeyStatus({ target }), form))),
@@ -159,6 +162,7 @@ function updatePath({ quorum, target, form, prefix }: Route): AnyPath<unknown> {
     ...openingOf(form),
     pattern: `${prefix}/update`,
     carriesKeys: true,
+    writeEffect: "destroys",
     summary: "Enter one of the old keys.",
     operations: {
       update: systemReads(async ({ fields }): Promise<Response> => {
@@ -175,6 +179,7 @@ function verifyPath({ quorum, target, form, prefix }: Route): AnyPath<unknown> {
     ...openingOf(form),
     pattern: `${prefix}/verify`,
     carriesKeys: true,
+    writeEffect: "destroys",
     summary: "Enter one of the new keys to verify them.",
     operations: {
       read: systemReads(async () =>

@@ -53,6 +53,7 @@ function attemptPath({ quorum }: RootPathDependencies, pattern: string, form: Qu
     ...(form === "bare" && { opening: "generate-root" as const }),
     pattern,
     carriesKeys: true,
+    writeEffect: "runs",
     summary: "Create a root token with a quorum of keys.",
     operations: {
       read: systemReads(async () => responseIn(form, statusBody(await quorum.rootStatus(), form))),
@@ -71,6 +72,7 @@ function updatePath(dependencies: RootPathDependencies, pattern: string, form: Q
     ...(form === "bare" && { opening: "generate-root" as const }),
     pattern,
     carriesKeys: true,
+    writeEffect: "runs",
     summary: "Enter a key to generate a root token.",
     operations: {
       update: systemReads((call) => update(dependencies, call, form)),

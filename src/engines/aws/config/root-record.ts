@@ -3,6 +3,7 @@ import { ROLE_IDENTITY_FIELDS, type RoleIdentity } from "#integrations/clouds/aw
 import { NO_ROTATION, ROTATION_FIELDS, type RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList, urlList } from "#sdk/logical/fields/collections.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -32,10 +33,14 @@ export const fields = {
   ),
   ...ROTATION_FIELDS,
   ...ROLE_IDENTITY_FIELDS,
-  rotation_policy: text("Not supported: must be empty."),
-  max_retries: setting("maxRetries", integer("Stored, but not used: each call is tried three times."), {
-    first: -1,
-  }),
+  rotation_policy: apiOnly(text("Not supported: must be empty.")),
+  max_retries: setting(
+    "maxRetries",
+    apiOnly(integer("Stored, but not used: each call is tried three times.")),
+    {
+      first: -1,
+    },
+  ),
 };
 export const rootSettings = settingsOf(fields);
 

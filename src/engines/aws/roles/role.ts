@@ -4,6 +4,7 @@ import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -44,8 +45,8 @@ export const fields = {
   mfa_serial_number: setting("mfaSerial", text("ARN of the MFA device, for session_token.")),
   default_sts_ttl: setting("defaultTtlSeconds", seconds("Default lifetime of sessions. Default: one hour.")),
   max_sts_ttl: setting("maxTtlSeconds", narrowing(seconds("Maximum lifetime of sessions."))),
-  arn: text("Deprecated: use policy_arns or role_arns."),
-  policy: text("Deprecated: use policy_document."),
+  arn: apiOnly(text("Deprecated: use policy_arns or role_arns.")),
+  policy: apiOnly(text("Deprecated: use policy_document.")),
 };
 const roleSettings = settingsOf(fields);
 

@@ -9,6 +9,7 @@ import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts"
 import type { Delegator } from "#sdk/logical/delegator.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { allowing, caseless, narrowing } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type Place, TEMPLATES } from "./templates.ts";
@@ -64,7 +65,10 @@ export const serviceFields = {
   ),
   place: setting(
     "place",
-    text("Where requests carry the credential: header (default), basic, query, path or aws."),
+    choice(
+      ["header", "basic", "query", "path", "aws"],
+      "Where requests carry the credential: header (default), basic, query, path or aws.",
+    ),
     {
       first: "header" as Place,
       take: (place) =>

@@ -1,6 +1,7 @@
 // <mount>/apollo/configs and …/configfiles: reads data/… with the access key's policies, in Apollo's formats.
 import { utf8 } from "#lib/base/bytes.ts";
 import { writeProperties } from "#lib/base/properties.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
@@ -16,7 +17,7 @@ const fields = {
   ip: text("Client address. Default: the request's source address."),
   label: text("Label of the client."),
   releaseKey: text("Release key of the client. The response is 304 if nothing has changed."),
-  messages: text("Accepted and ignored."),
+  messages: apiOnly(text("Accepted and ignored.")),
 };
 type Call = ReadCall<typeof fields>;
 

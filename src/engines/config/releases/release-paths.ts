@@ -3,6 +3,7 @@ import { limitWarning } from "#lib/base/list-pages.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -33,9 +34,9 @@ const fields = {
     "Addresses or networks of the instances that get this release. All others keep the current one.",
   ),
   labels: textList("Labels of such instances, as their clients send them (apollo.label)."),
-  limit: integer(`GET: maximum number of releases; default ${STANDARD_SHOWN}.`),
-  after: text("GET: the same as older_than."),
-  older_than: integer("GET: return releases with lower numbers."),
+  limit: apiOnly(integer(`GET: maximum number of releases; default ${STANDARD_SHOWN}.`)),
+  after: apiOnly(text("GET: the same as older_than.")),
+  older_than: apiOnly(integer("GET: return releases with lower numbers.")),
 };
 type Fields = typeof fields;
 
@@ -45,6 +46,7 @@ export const releasePaths = [
   definePath<ConfigMount>()(fields, {
     pattern: "releases/:application/:cluster/:namespace",
     takesBounds: true,
+    writeEffect: "destroys",
     summary: "Releases of a namespace.",
     operations: {
       read: reads(showReleases, { summary: "List releases with author and time, latest first." }),
@@ -155,6 +157,7 @@ type Call = WriteCall<typeof rollbackFields>;
 
 export const rollbackPath = definePath<ConfigMount>()(rollbackFields, {
   pattern: "rollback/:application/:cluster/:namespace",
+  writeEffect: "destroys",
   summary: "Roll back to an earlier release.",
   description:
     "Creates a new release with the settings of an earlier one. A draft without changes is updated as well.",

@@ -1,6 +1,7 @@
 import { ROTATION_FIELDS } from "#sdk/framework/rotation-schedule.ts";
 import { nameList, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { allowing, holdingPem } from "#sdk/logical/fields/field.ts";
+import { apiOnly, choice, withDefault } from "#sdk/logical/fields/form.ts";
 import {
   boolean,
   commaText,
@@ -20,18 +21,20 @@ export const DETAIL_FIELDS = {
     "PostgreSQL: connect without a root account; each static role rotates its own password.",
   ),
   username_template: text("Go template for the names of new accounts."),
-  max_open_connections: integer(
-    "Maximum number of open connections per node; default 4; negative for unlimited.",
+  max_open_connections: withDefault(
+    4,
+    integer("Maximum number of open connections per node; negative for unlimited."),
   ),
   max_idle_connections: integer("Maximum number of idle connections per node; default: all."),
   max_connection_lifetime: text("Maximum lifetime of a connection; default: unlimited."),
-  disable_escaping: boolean(
-    "Stored, but has no effect: names and passwords need no escaping in connection_url.",
+  disable_escaping: apiOnly(
+    boolean("Stored, but has no effect: names and passwords need no escaping in connection_url."),
   ),
-  password_authentication: text(
+  password_authentication: choice(
+    ["password", "scram-sha-256"],
     'PostgreSQL: "password", or "scram-sha-256" to send hashes of new passwords.',
   ),
-  auth_type: text("Not supported yet: cloud IAM authentication."),
+  auth_type: apiOnly(text("Not supported yet: cloud IAM authentication.")),
   tls_ca: holdingPem(text("PEM of the CA certificates that verify the server.")),
   tls_certificate: holdingPem(text("PostgreSQL: PEM of a client certificate.")),
   private_key: holdingPem(
@@ -57,7 +60,7 @@ export const DETAIL_FIELDS = {
   pem_json: holdingPem(
     secretText("Cassandra, InfluxDB: the same, as JSON from the pki engine. Never returned."),
   ),
-  connect_timeout: seconds("Stored, but has no effect: each request has its own timeout."),
+  connect_timeout: apiOnly(seconds("Stored, but has no effect: each request has its own timeout.")),
   url: text(
     "Elasticsearch: address of its API, such as https://search.example.org:9200. ElastiCache: address " +
       "of the cluster, which determines its region.",
@@ -71,12 +74,16 @@ export const DETAIL_FIELDS = {
       "couchbases://one.example.org,two.example.org.",
   ),
   consistency: text('Cassandra: consistency level of changes, such as "ONE"; default "QUORUM".'),
-  local_datacenter: text("Stored, but has no effect: Coffer only connects to the configured servers."),
-  protocol_version: integer("Stored, but has no effect: the version is negotiated."),
-  socket_keep_alive: text("Stored, but has no effect: unused connections are closed."),
-  skip_verification: boolean("Stored, but has no effect: verifying a connection only needs a login."),
+  local_datacenter: apiOnly(
+    text("Stored, but has no effect: Coffer only connects to the configured servers."),
+  ),
+  protocol_version: apiOnly(integer("Stored, but has no effect: the version is negotiated.")),
+  socket_keep_alive: apiOnly(text("Stored, but has no effect: unused connections are closed.")),
+  skip_verification: apiOnly(
+    boolean("Stored, but has no effect: verifying a connection only needs a login."),
+  ),
   base64pem: holdingPem(text("Couchbase: PEM of the CA certificates, in base64.")),
-  bucket_name: text("Stored, but has no effect: only Couchbase before 6.5 needed it."),
+  bucket_name: apiOnly(text("Stored, but has no effect: only Couchbase before 6.5 needed it.")),
   public_key: text("MongoDB Atlas: the public part of an API key."),
   project_id: text("MongoDB Atlas: the project in which Coffer creates database users."),
   region: text("ElastiCache: region of the cluster."),
@@ -87,12 +94,16 @@ export const DETAIL_FIELDS = {
   write_concern: text(
     'MongoDB: write concern of changes, as JSON such as {"wmode": "majority", "wtimeout": 5000}; default: majority.',
   ),
-  persistence_mode: text('Redis: "ACLFILE" or "REWRITE" to persist changes on the server; default "None".'),
+  persistence_mode: choice(
+    ["ACLFILE", "REWRITE", "None"],
+    'Redis: "ACLFILE" or "REWRITE" to persist changes on the server; default "None".',
+  ),
 };
 
 export const CONFIG_FIELDS = {
   name: text("Name of the connection."),
-  plugin_name: text(
+  plugin_name: choice(
+    PLUGIN_NAMES,
     `Type of database: ${PLUGIN_NAMES.map((name) => `"${name}"`).join(", ")}, or a registered plugin, ` +
       "which may have additional parameters.",
   ),

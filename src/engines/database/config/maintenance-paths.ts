@@ -60,6 +60,7 @@ const pluginFields = { plugin: text("Type of database, such as postgresql-databa
 export const maintenancePaths = [
   definePath<DatabaseMount>()(nameFields, {
     pattern: "rotate-root/:name",
+    writeEffect: "destroys",
     summary: "Rotate the root credentials.",
     operations: {
       update: changesCredential<DatabaseMount, typeof nameFields>(

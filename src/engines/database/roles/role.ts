@@ -4,6 +4,7 @@ import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textMap, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { DatabaseMount } from "../database-mount.ts";
@@ -34,7 +35,7 @@ const fields = {
   ),
   default_ttl: setting("defaultTtlSeconds", seconds("Default lease TTL of accounts.")),
   max_ttl: setting("maxTtlSeconds", narrowing(seconds("Maximum lease TTL of accounts."))),
-  credential_type: text('"password", "rsa_private_key" or "client_certificate".'),
+  credential_type: choice(["password", "rsa_private_key", "client_certificate"]),
   credential_config: holdingPem(textMap("Settings for new credentials, such as password_policy=strict.")),
 };
 const roleSettings = settingsOf(fields);

@@ -138,6 +138,7 @@ export function rotationPath(
   };
   return definePath<GcpMount>()(nameFields, {
     pattern: `${folder}:name/${pattern}`,
+    writeEffect: "destroys",
     summary,
     operations: { update: changesCredential<GcpMount, NameFields>(accountCredential, steps) },
   });

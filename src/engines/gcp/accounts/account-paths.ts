@@ -4,6 +4,7 @@ import { randomUuid } from "#lib/crypto/random-text.ts";
 import { changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads } from "#sdk/logical/path.ts";
 import type { GcpMount } from "../gcp-mount.ts";
@@ -21,7 +22,10 @@ import { type DesiredAccount, ROLESETS, STATIC_ACCOUNTS } from "./account-state.
 
 const fields = {
   ...nameFields,
-  secret_type: text('Type of the secret: "access_token" (default) or "service_account_key".'),
+  secret_type: choice(
+    ["access_token", "service_account_key"],
+    'Type of the secret: "access_token" (default) or "service_account_key".',
+  ),
   project: text("Project in which the service account is created."),
   bindings: text("Roles of the service account for each resource, in HCL or JSON."),
   token_scopes: textList("OAuth scopes of the access tokens."),
@@ -105,7 +109,10 @@ function newAccount(name: string, project: string): Pick<DesiredAccount, "email"
 
 const staticFields = {
   ...nameFields,
-  secret_type: text('Type of the secret: "access_token" (default) or "service_account_key".'),
+  secret_type: choice(
+    ["access_token", "service_account_key"],
+    'Type of the secret: "access_token" (default) or "service_account_key".',
+  ),
   service_account_email: text("Email address of an existing service account."),
   bindings: text("Roles that are granted to the service account for each resource, in HCL or JSON."),
   token_scopes: textList("OAuth scopes of the access tokens."),

@@ -2,6 +2,7 @@
 
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -25,7 +26,7 @@ import { newAuthority } from "./issue.ts";
 const nameField = { name: text("Name of the CA.") };
 const generateFields = {
   ...nameField,
-  key_type: text('"ec" (default) or "rsa".'),
+  key_type: choice(["ec", "rsa"], '"ec" (default) or "rsa".'),
   key_bits: integer("Key size. Default: 521 for ec, 2048 for rsa."),
   ttl: seconds("Validity period of the CA. Default: 10 years."),
 };

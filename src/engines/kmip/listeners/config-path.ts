@@ -2,7 +2,8 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
-import { ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
+import { ignored, integer, seconds } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -31,7 +32,7 @@ const fields = {
   ...serverNameFields,
   tls_ca_key_type: setting(
     "caKeyType",
-    text('Key type of the CA that the first write generates: "ec" (default) or "rsa".'),
+    choice(["ec", "rsa"], 'Key type of the CA that the first write generates: "ec" (default) or "rsa".'),
     {
       first: "ec",
       take: keyType,
@@ -42,7 +43,7 @@ const fields = {
   }),
   default_tls_client_key_type: setting(
     "clientKeyType",
-    text('Key type of client certificates: "ec" (default) or "rsa".'),
+    choice(["ec", "rsa"], 'Key type of client certificates: "ec" (default) or "rsa".'),
     { first: "ec", take: keyType },
   ),
   default_tls_client_key_bits: setting(

@@ -5,7 +5,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
 import { setting } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
-import { text } from "#sdk/logical/fields/scalars.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 
 const TLS_VERSIONS = ["tls12", "tls13"] as const;
 export type TlsVersion = (typeof TLS_VERSIONS)[number];
@@ -25,14 +25,14 @@ export const serverNameFields = {
       take: ipsOf,
     },
   ),
-  tls_min_version: setting("minVersion", text('"tls12" (default) or "tls13".'), {
+  tls_min_version: setting("minVersion", choice(["tls12", "tls13"], '"tls12" (default) or "tls13".'), {
     first: "tls12",
     take: (given) => versionOf(given, "tls12"),
   }),
 };
 
 export const tlsLimitFields = {
-  tls_max_version: setting("maxVersion", text('"tls12" or "tls13" (default).'), {
+  tls_max_version: setting("maxVersion", choice(["tls12", "tls13"], '"tls12" or "tls13" (default).'), {
     first: "tls13",
     take: (given) => versionOf(given, "tls13"),
   }),

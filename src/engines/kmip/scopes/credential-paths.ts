@@ -9,6 +9,7 @@ import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { holdingPem } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -32,7 +33,10 @@ const FORMATS = ["pem", "pem_bundle", "der"] as const;
 type Format = (typeof FORMATS)[number];
 
 const roleFields = { scope: text("Name of the scope."), role: text("Name of the role.") };
-const format = text('"pem" (default), "pem_bundle" (one PEM string) or "der" (base64).');
+const format = choice(
+  ["pem", "pem_bundle", "der"],
+  '"pem" (default), "pem_bundle" (one PEM string) or "der" (base64).',
+);
 const ca = text("Name of a CA created with ca/:name/generate. Default: the role's CA.");
 const serial = text("Serial number of the certificate, in decimal.");
 

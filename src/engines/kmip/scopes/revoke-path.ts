@@ -37,6 +37,7 @@ const MAX_CHAIN = 100;
 
 export const revokePath = definePath<KmipMount>()(fields, {
   pattern: "scope/:scope/role/:role/credential/revoke",
+  writeEffect: "destroys",
   summary: "Revocation of a client certificate.",
   operations: {
     update: writes(revoke, { summary: "Revoke a certificate. This takes effect immediately." }),

@@ -2,6 +2,7 @@
 import { OPERATION, type OperationName, wordsOf } from "#integrations/kmip/message/vocabulary.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { boolean, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -30,9 +31,13 @@ const certificateFields = {
     "ca",
     text("Generated CA that issues the role's certificates. Default: the mount's default CA."),
   ),
-  tls_client_key_type: setting("keyType", text('"ec" or "rsa". Default: as in the mount\'s config.'), {
-    take: (given) => (given === "" ? given : keyType(given)),
-  }),
+  tls_client_key_type: setting(
+    "keyType",
+    choice(["ec", "rsa"], '"ec" or "rsa". Default: as in the mount\'s config.'),
+    {
+      take: (given) => (given === "" ? given : keyType(given)),
+    },
+  ),
   tls_client_key_bits: setting("keyBits", integer("Key size. Default: as in the mount's config.")),
   tls_client_ttl: setting(
     "ttlSeconds",

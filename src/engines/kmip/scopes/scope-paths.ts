@@ -2,6 +2,7 @@
 // recreated scope starts empty.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { fittingStep, namesPath } from "#sdk/framework/list-names.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -12,7 +13,7 @@ import { deleteRoles } from "./role.ts";
 
 const fields = {
   scope: text("Name of the scope."),
-  force: boolean("DELETE: delete the scope even if it has objects."),
+  force: apiOnly(boolean("DELETE: delete the scope even if it has objects.")),
 };
 
 const scopeRecord = jsonRecord<{ readonly id: string }>("kmip-scope", 1);

@@ -6,6 +6,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -65,7 +66,7 @@ const dataFields = {
   path: secretPathField,
   data: dataField,
   options: object('"cas": the version that this write replaces.'),
-  version: integer("GET: the version to read; 0 is the latest."),
+  version: apiOnly(integer("GET: the version to read; 0 is the latest.")),
 };
 
 export const dataPath = definePath<KvMount>()(dataFields, {

@@ -59,6 +59,7 @@ function versionPath(type: string, summary: string, how: Change) {
   });
   return definePath<KvMount>()(versionFields, {
     pattern: `${type}/:path*`,
+    writeEffect: how === undeleted ? "ordinary" : "destroys",
     summary,
     operations: { update: writes(run, { summary, ...(how !== undeleted && { freesSpace: true }) }) },
   });

@@ -4,6 +4,7 @@ import type { Random } from "#lib/base/random.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { type Field, narrowing } from "#sdk/logical/fields/field.ts";
+import { withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, jsonOf } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -18,7 +19,7 @@ const MAX_VERSIONS = 4096;
 const configFields = {
   max_versions: setting(
     "maxVersions",
-    integer("Number of versions to keep; a key can have a larger number. Default: 10."),
+    withDefault(10, integer("Number of versions to keep; a key can have a larger number.")),
     { take: checkedMaxVersions },
   ),
   cas_required: setting("casRequired", narrowing(boolean("Require check-and-set for all writes."))),

@@ -9,6 +9,7 @@ import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
+import { withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -26,10 +27,10 @@ const fields = {
     textList("Existing service accounts, by their userattr values."),
     { take: withoutDoubles },
   ),
-  ttl: setting("ttlSeconds", seconds("Default check-out duration. Default: 24 hours."), {
+  ttl: setting("ttlSeconds", withDefault("24h", seconds("Default check-out duration.")), {
     first: DAY_SECONDS,
   }),
-  max_ttl: setting("maxTtlSeconds", narrowing(seconds("Maximum check-out duration. Default: 24 hours.")), {
+  max_ttl: setting("maxTtlSeconds", narrowing(withDefault("24h", seconds("Maximum check-out duration."))), {
     first: DAY_SECONDS,
   }),
   disable_check_in_enforcement: setting(

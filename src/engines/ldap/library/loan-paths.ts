@@ -108,6 +108,7 @@ export const checkInPaths = [
 ].map(({ pattern, summary, isForAll }) =>
   definePath<LdapMount>()(checkInFields, {
     pattern,
+    writeEffect: "destroys",
     orLowercase: findLibrary,
     summary,
     operations: { update: checkIn(isForAll) },

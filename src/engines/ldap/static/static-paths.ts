@@ -110,6 +110,7 @@ export const staticPaths = [
   definePath<LdapMount>()(nameFields, {
     pattern: "rotate-role/:name*",
     orLowercase: readStaticRole,
+    writeEffect: "destroys",
     summary: "Rotate the password of a static role.",
     operations: {
       update: changesCredential<LdapMount, typeof nameFields>(

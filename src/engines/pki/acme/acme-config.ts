@@ -5,6 +5,7 @@ import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import { nameList, textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -32,7 +33,7 @@ const fields = {
   eab_policy: text(
     "Whether accounts need an external account binding (acme/new-eab): not-required, new-account-required or always-required.",
   ),
-  max_ttl: narrowing(seconds("Maximum TTL of certificates, in addition to the role's; default 90 days.")),
+  max_ttl: narrowing(withDefault("90d", seconds("Maximum TTL of certificates, in addition to the role's."))),
   challenge_permitted_ip_ranges: narrowing(
     textList(
       "Networks whose hosts may be validated although they are local, link-local or a metadata service.",

@@ -99,6 +99,7 @@ export const acmePaths = PREFIXES.flatMap((prefix) => [
       access: "none",
       isRepeatable: true,
       responseHeaders: HEADERS,
+      writeEffect: path === "revoke-cert" ? "destroys" : "ordinary",
       summary,
       operations: {
         update: writes((mount, call) => handleSigned(mount, call, handler)),

@@ -32,6 +32,7 @@ export const managedAccountPaths = [
   }),
   definePath<PkiMount>()(FIELDS, {
     pattern: "acme/mgmt/account/keyid/:keyid",
+    writeEffect: "destroys",
     summary: "An ACME account with its orders.",
     operations: {
       read: reads(showAccount, { summary: "Read an account." }),

@@ -8,6 +8,7 @@ import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { managedKeyFields } from "#sdk/framework/managed-key-fields.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { choice, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { CaConstraints } from "../certificates/build-certificate.ts";
 import { formatFields } from "../certificates/response.ts";
@@ -23,8 +24,9 @@ export const caFields = {
   ...subjectFields,
   ...validityFields,
   ...formatFields,
-  not_before_duration: seconds(
-    "Backdate the certificate by this duration to allow for clock skew; default 30 s.",
+  not_before_duration: withDefault(
+    "30s",
+    seconds("Backdate the certificate by this duration to allow for clock skew."),
   ),
   signature_bits: integer("Signature hash size: 256, 384, 512, or 0 to choose by key."),
   use_pss: boolean("Use PSS signatures with an RSA key."),
@@ -64,7 +66,10 @@ export const newKeyFields = {
   exported: text(
     "internal: the key is not returned. exported: it is returned once. existing: use key_ref. kms: a managed key.",
   ),
-  key_type: text("Type of the key: rsa (default), ec, ed25519 or mldsa."),
+  key_type: choice(
+    ["rsa", "ec", "ed25519", "mldsa"],
+    "Type of the key: rsa (default), ec, ed25519 or mldsa.",
+  ),
   key_bits: integer(`Size of the key: ${KEY_BITS_HELP}`),
   key_name: text("Name of the new key."),
   key_ref: text('With type existing: key ID, key name or "default".'),

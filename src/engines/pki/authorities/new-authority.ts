@@ -53,6 +53,7 @@ export const newRootPaths = [
   definePath<PkiMount>()(rootFields, {
     pattern,
     takesBounds: true,
+    writeEffect: pattern.startsWith("root/rotate/") ? "destroys" : "ordinary",
     summary: "Create a root CA.",
     operations: {
       update: writes((mount, call) => generateRoot(mount, call, nameFor(pattern, call)), {

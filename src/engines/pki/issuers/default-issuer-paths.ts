@@ -25,6 +25,7 @@ const issuersConfig = definePath<PkiMount>()(defaultFields, {
 
 const replacePath = definePath<PkiMount>()(replaceField, {
   pattern: "root/replace",
+  writeEffect: "destroys",
   summary: "Complete a root rotation by making the next root the default.",
   operations: {
     update: writes((mount, call) => replaceRoot(mount, call, call.fields.default || NEXT_REFERENCE)),

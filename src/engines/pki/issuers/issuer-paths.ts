@@ -5,6 +5,7 @@ import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { filterInSlices, mapInSlices } from "#sdk/framework/time-slices.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
+import { choice, withChoices } from "#sdk/logical/fields/form.ts";
 import { boolean, ignored, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -40,11 +41,15 @@ const LICENSED = "Vault Enterprise only";
 const issuerFields = {
   issuer_ref: text('Issuer ID, issuer name or "default".'),
   issuer_name: text("New name of the issuer."),
-  leaf_not_after_behavior: text(
+  leaf_not_after_behavior: choice(
+    ["err", "truncate", "permit", "always_enforce_err"],
     "Handling of certificates that would expire after the issuer: err (default), truncate, permit, or always_enforce_err, which also rejects CA and ACME certificates.",
   ),
-  manual_chain: textList(
-    'IDs or names of the certificates in ca_chain, overriding the computed chain. The first is the issuer itself, or "self".',
+  manual_chain: withChoices(
+    ["self"],
+    textList(
+      'IDs or names of the certificates in ca_chain, overriding the computed chain. The first is the issuer itself, or "self".',
+    ),
   ),
   usage: textList("Allowed usages: read-only, issuing-certificates, crl-signing, ocsp-signing."),
   revocation_signature_algorithm: text(

@@ -3,6 +3,7 @@ import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -42,9 +43,9 @@ const configRecord = jsonRecord<CrlConfig>("pki-crl-config", 1, { defaults: UNWR
 
 const fields = {
   ...settingFields,
-  cross_cluster_revocation: boolean("Not supported: requires performance replication."),
-  unified_crl: boolean("Not supported: requires performance replication."),
-  unified_crl_on_existing_paths: boolean("Not supported: requires performance replication."),
+  cross_cluster_revocation: apiOnly(boolean("Not supported: requires performance replication.")),
+  unified_crl: apiOnly(boolean("Not supported: requires performance replication.")),
+  unified_crl_on_existing_paths: apiOnly(boolean("Not supported: requires performance replication.")),
 };
 
 export const crlConfigPath = definePath<PkiMount>()(fields, {

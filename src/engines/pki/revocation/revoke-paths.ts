@@ -49,6 +49,7 @@ const issuerField = { issuer_ref: text('Issuer ID, issuer name or "default".') }
 
 const revokePath = definePath<PkiMount>()(revokeFields, {
   pattern: "revoke",
+  writeEffect: "destroys",
   summary: "Revoke a certificate.",
   operations: {
     update: writes((mount, call) => revoke(mount, call, certificateFor(call))),
@@ -57,6 +58,7 @@ const revokePath = definePath<PkiMount>()(revokeFields, {
 
 const revokeWithKeyPath = definePath<PkiMount>()(withKeyFields, {
   pattern: "revoke-with-key",
+  writeEffect: "destroys",
   summary: "Revoke a certificate by proving possession of its private key.",
   operations: {
     update: writes((mount, call) => {
@@ -69,6 +71,7 @@ const revokeWithKeyPath = definePath<PkiMount>()(withKeyFields, {
 
 const revokeIssuerPath = definePath<PkiMount>()(issuerField, {
   pattern: "issuer/:issuer_ref/revoke",
+  writeEffect: "destroys",
   summary: "Revoke an issuer.",
   operations: {
     update: writes(revokeIssuer, {

@@ -13,6 +13,7 @@ import { isSignedBy } from "#lib/crypto/x509/signer.ts";
 import { mapInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { integer, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -29,7 +30,7 @@ const commonFields = {
     "Number of the complete CRL that this delta CRL extends; -1 for a complete CRL.",
   ),
   next_update: text("CRL validity period; default 72h."),
-  format: text("pem (default), or der in base64."),
+  format: choice(["pem", "der"], "pem (default), or der in base64."),
 };
 const signFields = {
   ...commonFields,

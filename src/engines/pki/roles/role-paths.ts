@@ -5,6 +5,7 @@ import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { ignored, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -26,7 +27,7 @@ type RoleWrite = WriteCall<typeof roleFields>;
 
 const roleFields = {
   name: text("Name of the role."),
-  backend: text("Not used."),
+  backend: apiOnly(text("Not used.")),
   // Reads return it, as in Vault, so a role that was read can be written back.
   allow_token_displayname: ignored("A setting of early Vault versions"),
   ...roleSettings,

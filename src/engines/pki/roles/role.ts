@@ -7,6 +7,7 @@ import { firstValues } from "#sdk/framework/setting.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import { nameList, textList } from "#sdk/logical/fields/collections.ts";
 import { allowing, type Field, type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { choice, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -18,12 +19,16 @@ const OID = /^[0-2](?:\.\d{1,39}){1,64}$/;
 export const roleSettings = {
   ttl: seconds("Default TTL of certificates."),
   max_ttl: narrowing(seconds("Maximum TTL of certificates.")),
-  not_before_duration: seconds(
-    "Backdate certificates by this duration to allow for clock skew; default 30 s.",
+  not_before_duration: withDefault(
+    "30s",
+    seconds("Backdate certificates by this duration to allow for clock skew."),
   ),
   not_before: text("Fixed start time of all certificates, like 2030-01-31T00:00:00Z."),
   not_before_bound: narrowing(
-    text("Start times that requests may set: permit (default), duration or forbid."),
+    choice(
+      ["permit", "duration", "forbid"],
+      "Start times that requests may set: permit (default), duration or forbid.",
+    ),
   ),
   not_after: text("Fixed expiration time of all certificates, like 2030-12-31T23:59:59Z."),
   not_after_bound: narrowing(
@@ -72,7 +77,10 @@ export const roleSettings = {
   ext_key_usage_oids: textList("Additional extended key usages, as OIDs."),
   basic_constraints_valid_for_non_ca: boolean("Add basic constraints that mark certificates as not a CA."),
   policy_identifiers: policyList("Certificate policies: OIDs, or objects with oid, notice and cps."),
-  key_type: text("Type of keys: rsa (default), ec, ed25519, mldsa, or any for CSRs."),
+  key_type: choice(
+    ["rsa", "ec", "ed25519", "mldsa", "any"],
+    "Type of keys: rsa (default), ec, ed25519, mldsa, or any for CSRs.",
+  ),
   key_bits: integer(`Size of keys: ${KEY_BITS_HELP}`),
   signature_bits: integer("Signature hash size: 256, 384, 512, or 0 to choose by key."),
   use_pss: boolean("Use PSS signatures with RSA issuers."),

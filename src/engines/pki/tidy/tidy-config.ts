@@ -2,6 +2,7 @@ import { describeDurationFault, formatDuration, parseDurationMs } from "#lib/bas
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { apiOnly, defaultFrom, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
@@ -9,36 +10,41 @@ import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts"
 export const tidyFields = {
   tidy_cert_store: boolean("Remove expired certificates."),
   tidy_revoked_certs: boolean("Remove expired certificates from the CRLs."),
-  tidy_revocation_list: boolean("Deprecated name of tidy_revoked_certs."),
-  tidy_invalid_certs: boolean("Accepted and ignored: Coffer never stores unparsable certificates."),
-  tidy_revoked_cert_issuer_associations: boolean(
-    "Accepted and ignored: revocations always record their issuer.",
+  tidy_revocation_list: apiOnly(boolean("Deprecated name of tidy_revoked_certs.")),
+  tidy_invalid_certs: apiOnly(boolean("Accepted and ignored: Coffer never stores unparsable certificates.")),
+  tidy_revoked_cert_issuer_associations: apiOnly(
+    boolean("Accepted and ignored: revocations always record their issuer."),
   ),
   tidy_expired_issuers: boolean("Remove expired issuers except the default one. Keys are kept."),
-  tidy_move_legacy_ca_bundle: boolean("Accepted and ignored: there is no legacy CA bundle."),
+  tidy_move_legacy_ca_bundle: apiOnly(boolean("Accepted and ignored: there is no legacy CA bundle.")),
   tidy_acme: boolean("Remove old ACME orders, and accounts without orders."),
-  tidy_revocation_queue: boolean("Accepted and ignored: there is no cross-cluster revocation queue."),
-  tidy_cross_cluster_revoked_certs: boolean("Accepted for compatibility with Vault; has no effect."),
-  revocation_queue_safety_buffer: seconds("Accepted for compatibility with Vault; has no effect."),
-  tidy_cmpv2_nonce_store: boolean("Accepted and ignored: CMPv2 is not supported."),
-  tidy_cert_metadata: boolean("Accepted and ignored: certificate metadata is not supported."),
-  safety_buffer: seconds("Keep certificates this long after they expire; default 72h."),
-  revoked_safety_buffer: seconds(
-    "Keep revoked certificates this long after they expire; default: safety_buffer.",
+  tidy_revocation_queue: apiOnly(
+    boolean("Accepted and ignored: there is no cross-cluster revocation queue."),
   ),
-  issuer_safety_buffer: seconds("Keep issuers this long after they expire; default 8760h."),
-  acme_account_safety_buffer: seconds("Keep ACME accounts without orders this long; default 720h."),
-  pause_duration: text("Accepted and ignored: tidy works in small batches."),
-  page_size: integer("Accepted for compatibility with Vault; has no effect."),
+  tidy_cross_cluster_revoked_certs: apiOnly(boolean("Accepted for compatibility with Vault; has no effect.")),
+  revocation_queue_safety_buffer: apiOnly(seconds("Accepted for compatibility with Vault; has no effect.")),
+  tidy_cmpv2_nonce_store: apiOnly(boolean("Accepted and ignored: CMPv2 is not supported.")),
+  tidy_cert_metadata: apiOnly(boolean("Accepted and ignored: certificate metadata is not supported.")),
+  safety_buffer: withDefault("72h", seconds("Keep certificates this long after they expire.")),
+  revoked_safety_buffer: defaultFrom(
+    "safety_buffer",
+    seconds("Keep revoked certificates this long after they expire."),
+  ),
+  issuer_safety_buffer: withDefault("8760h", seconds("Keep issuers this long after they expire.")),
+  acme_account_safety_buffer: withDefault("720h", seconds("Keep ACME accounts without orders this long.")),
+  pause_duration: apiOnly(text("Accepted and ignored: tidy works in small batches.")),
+  page_size: apiOnly(integer("Accepted for compatibility with Vault; has no effect.")),
 };
 export const autoTidyFields = {
   ...tidyFields,
   enabled: boolean("Tidy automatically."),
   interval_duration: seconds("Interval between tidy runs; 0 uses the default of 12h."),
-  min_startup_backoff_duration: seconds("Accepted and ignored: a new leader resumes a tidy immediately."),
-  max_startup_backoff_duration: seconds("Accepted for compatibility with Vault; has no effect."),
+  min_startup_backoff_duration: apiOnly(
+    seconds("Accepted and ignored: a new leader resumes a tidy immediately."),
+  ),
+  max_startup_backoff_duration: apiOnly(seconds("Accepted for compatibility with Vault; has no effect.")),
   maintain_stored_certificate_counts: boolean("Report certificate counts in tidy-status."),
-  publish_stored_certificate_count_metrics: boolean("Accepted and ignored."),
+  publish_stored_certificate_count_metrics: apiOnly(boolean("Accepted and ignored.")),
 };
 
 const { tidy_revocation_list: _oldName, ...optionFields } = tidyFields;

@@ -19,6 +19,7 @@ import {
 
 const tidyPath = definePath<PkiMount>()(tidyFields, {
   pattern: "tidy",
+  writeEffect: "destroys",
   summary: "Remove expired data.",
   operations: { update: writes(beginTidy, { freesSpace: true }) },
 });

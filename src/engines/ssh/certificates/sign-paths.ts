@@ -6,6 +6,7 @@ import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { itemsIn, nameList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -20,7 +21,7 @@ import { filledSetting, principalsFor, requireOneLine } from "./requested-names.
 const certificateFields = {
   role: text("Name of the role."),
   valid_principals: nameList("Users or hosts that the certificate is for; default: the role's default_user."),
-  cert_type: text('"user" (default) or "host".'),
+  cert_type: choice(["user", "host"], '"user" (default) or "host".'),
   key_id: text("Key ID, which sshd logs. The role must allow setting it."),
   critical_options: optionMap("Critical options, such as force-command."),
   extensions: optionMap("Extensions, such as permit-pty."),
@@ -41,7 +42,7 @@ const signFields = {
 };
 const issueFields = {
   ...certificateFields,
-  key_type: text("Type of the new key: rsa (default), ec or ed25519."),
+  key_type: choice(["rsa", "ec", "ed25519"], "Type of the new key: rsa (default), ec or ed25519."),
   key_bits: integer(
     "Size of the new key: 2048 to 8192 for rsa (default 4096); 256 (default), 384, 521 for ec.",
   ),

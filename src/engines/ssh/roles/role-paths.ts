@@ -8,6 +8,7 @@ import { withSent } from "#sdk/framework/setting.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { itemsIn, object } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { apiOnly, choice, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, commaText, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -36,7 +37,7 @@ const DEFAULT_PORT = 22;
 const { algorithm_signer, issuer_ref, not_before_duration } = NEW_CA_ROLE;
 const roleFields = {
   role: text("Name of the role."),
-  key_type: text('Credential type: "ca" for signed keys, "otp" for one-time passwords.'),
+  key_type: choice(["ca", "otp"], 'Credential type: "ca" for signed keys, "otp" for one-time passwords.'),
   default_user: text("Default user of certificates and passwords."),
   default_user_template: boolean("default_user contains identity templates."),
   allowed_users: narrowing(commaText('Comma-separated users that may be requested; "*" allows all.')),
@@ -65,22 +66,24 @@ const roleFields = {
   default_extensions: optionMap("Extensions to use if the request has none."),
   default_extensions_template: boolean("default_extensions contains identity templates."),
   allowed_user_key_lengths: narrowing(object("Allowed sizes by key type; empty: all keys.")),
-  algorithm_signer: text(
+  algorithm_signer: choice(
+    ["rsa-sha2-256", "rsa-sha2-512", "ssh-rsa"],
     "Signature algorithm for RSA issuers: rsa-sha2-256 (default), rsa-sha2-512 or ssh-rsa (SHA-1).",
   ),
   issuer_ref: text("ID or name of the issuer; default: the mount's default issuer."),
   ttl: seconds("Default TTL of certificates."),
   max_ttl: narrowing(seconds("Maximum TTL of certificates.")),
-  not_before_duration: seconds(
-    "Backdate certificates by this duration to allow for clock skew; default 30 s.",
+  not_before_duration: withDefault(
+    "30s",
+    seconds("Backdate certificates by this duration to allow for clock skew."),
   ),
-  port: integer("otp: port of sshd, returned to the client; default 22."),
+  port: withDefault(22, integer("otp: port of sshd, returned to the client.")),
   // hvac sends these with every role.
-  key: text("For the dynamic key type, which Vault removed; has no effect."),
-  key_bits: integer("For the dynamic key type; has no effect."),
-  admin_user: text("For the dynamic key type; has no effect."),
-  install_script: text("For the dynamic key type; has no effect."),
-  key_option_specs: text("For the dynamic key type; has no effect."),
+  key: apiOnly(text("For the dynamic key type, which Vault removed; has no effect.")),
+  key_bits: apiOnly(integer("For the dynamic key type; has no effect.")),
+  admin_user: apiOnly(text("For the dynamic key type; has no effect.")),
+  install_script: apiOnly(text("For the dynamic key type; has no effect.")),
+  key_option_specs: apiOnly(text("For the dynamic key type; has no effect.")),
 };
 
 type Values = FieldValues<typeof roleFields>;

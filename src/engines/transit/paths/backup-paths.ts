@@ -33,6 +33,7 @@ type RestoreCall = WriteCall<typeof restoreFields>;
 const restorePaths = ["restore", "restore/:name"].map((pattern) =>
   definePath<TransitMount>()(restoreFields, {
     pattern,
+    writeEffect: "destroys",
     summary: "Restores a key from its backup.",
     operations: { update: writes(restore, { summary: "Restore a key." }) },
   }),

@@ -37,6 +37,7 @@ const certificateFields = {
 
 const certificatePath = definePath<TransitMount>()(certificateFields, {
   pattern: "keys/:name/set-certificate",
+  writeEffect: "destroys",
   summary: "The certificate of a key.",
   operations: {
     update: writes(setCertificate, { summary: "Store a certificate chain with a version of the key." }),

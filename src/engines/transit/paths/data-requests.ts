@@ -2,7 +2,8 @@
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { base64, secretBase64 } from "#sdk/framework/json/base64-field.ts";
-import { integer, text } from "#sdk/logical/fields/scalars.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
+import { integer } from "#sdk/logical/fields/scalars.ts";
 import type { EncryptionPadding } from "../key-types/key-type.ts";
 import type { EncryptOptions } from "../use-key.ts";
 import { type VersionedText, versionedText } from "../versioned-text.ts";
@@ -12,7 +13,10 @@ export const associatedDataField = base64("Additional authenticated data; base64
 export const keyVersionField = integer("Version of the key to use; 0 is the latest.");
 export const plaintextField = secretBase64("Plaintext; base64.");
 export const ciphertextField = versionedText("Ciphertext.");
-export const paddingField = text('RSA padding: "oaep" (default), or "pkcs1v15" for legacy applications.');
+export const paddingField = choice(
+  ["oaep", "pkcs1v15"],
+  'RSA padding: "oaep" (default), or "pkcs1v15" for legacy applications.',
+);
 /** Declared only to be rejected: the server chooses nonces (CVE-2023-4680). */
 export const nonceField = base64("Not allowed: nonces are never chosen by a caller.");
 

@@ -1,6 +1,7 @@
 // <mount>/datakey/:plaintext/:name: generates a data key for envelope encryption.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
+import { withDefault } from "#sdk/logical/fields/form.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -26,7 +27,7 @@ const datakeyFields = {
     '"plaintext" also returns the new key in plain text; "wrapped" returns only its ciphertext.',
   ),
   name: nameField,
-  bits: integer(`Size of the new key: ${SIZES.join(", ")}; default ${DEFAULT_BITS}.`),
+  bits: withDefault(DEFAULT_BITS, integer(`Size of the new key: ${SIZES.join(", ")}.`)),
   context: contextField,
   associated_data: associatedDataField,
   key_version: keyVersionField,

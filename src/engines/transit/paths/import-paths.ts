@@ -3,12 +3,13 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { isOaepHash, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
 import { base64 } from "#sdk/framework/json/base64-field.ts";
 import { holdingPem } from "#sdk/logical/fields/field.ts";
+import { apiOnly, choice, irreversible } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { keyOfMaterial } from "../key-types/asymmetric-material.ts";
 import type { KeyType } from "../key-types/key-type.ts";
-import { DEFAULT_KEY_TYPE, KEY_TYPE_HELP, PARAMETER_SET_HELP } from "../key-types/key-types.ts";
+import { DEFAULT_KEY_TYPE, keyTypeField, parameterSetField } from "../key-types/key-types.ts";
 import type { KeyMaterial } from "../keys/key-settings.ts";
 import { createKey, type NewKeyRequest, requireKeyType } from "../keys/new-key.ts";
 import { findVersion, withChanged, withVersion, writeKey } from "../keys/stored-keys.ts";
@@ -31,21 +32,24 @@ const materialFields = {
     "An AES key wrapped with RSA-OAEP under the wrapping key, followed by the target key wrapped with " +
       "AES-KWP under that AES key.",
   ),
-  hash_function: text("Hash of OAEP: SHA1, SHA224, SHA256 (default), SHA384 or SHA512."),
+  hash_function: choice(
+    ["SHA1", "SHA224", "SHA256", "SHA384", "SHA512"],
+    "Hash of OAEP: SHA1, SHA224, SHA256 (default), SHA384 or SHA512.",
+  ),
   public_key: holdingPem(text("PEM of a public key, instead of a ciphertext.")),
 };
 type MaterialCall = WriteCall<typeof materialFields>;
 
 const importFields = {
   ...materialFields,
-  type: text(KEY_TYPE_HELP),
-  parameter_set: text(PARAMETER_SET_HELP),
+  type: keyTypeField,
+  parameter_set: parameterSetField,
   allow_rotation: boolean("Allow rotation by this mount."),
   derived: boolean("Derive a separate key for each context."),
-  exportable: boolean("Allow the key to be exported. Cannot be disabled again."),
-  allow_plaintext_backup: boolean("Allow plaintext backups of the key. Cannot be disabled again."),
+  exportable: irreversible(boolean("Allow the key to be exported.")),
+  allow_plaintext_backup: irreversible(boolean("Allow plaintext backups of the key.")),
   auto_rotate_period: seconds("Rotate the key at this interval; 0 disables it."),
-  context: base64("Not used."),
+  context: apiOnly(base64("Not used.")),
 };
 
 const importPath = definePath<TransitMount>()(importFields, {

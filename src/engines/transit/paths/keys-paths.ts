@@ -5,10 +5,11 @@ import { base64 } from "#sdk/framework/json/base64-field.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { managedKeyFields, managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
+import { irreversible } from "#sdk/logical/fields/form.ts";
 import { boolean, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import { DEFAULT_KEY_TYPE, KEY_TYPE_HELP, PARAMETER_SET_HELP } from "../key-types/key-types.ts";
+import { DEFAULT_KEY_TYPE, keyTypeField, parameterSetField } from "../key-types/key-types.ts";
 import { describeKey } from "../keys/describe-key.ts";
 import type { KeySettings, KeyVersion } from "../keys/key-settings.ts";
 import {
@@ -26,14 +27,14 @@ import type { TransitMount } from "../transit-mount.ts";
 export const nameField = text("Name of the key.");
 const keyFields = {
   name: nameField,
-  type: text(KEY_TYPE_HELP),
-  parameter_set: text(PARAMETER_SET_HELP),
+  type: keyTypeField,
+  parameter_set: parameterSetField,
   derived: boolean("Derive a separate key for each context."),
   convergent_encryption: boolean(
     "Enable convergent encryption: the same plaintext and context produce the same ciphertext.",
   ),
-  exportable: narrowing(boolean("Allow the key to be exported. Cannot be disabled again.")),
-  allow_plaintext_backup: narrowing(boolean("Allow plaintext backups of the key. Cannot be disabled again.")),
+  exportable: narrowing(irreversible(boolean("Allow the key to be exported."))),
+  allow_plaintext_backup: narrowing(irreversible(boolean("Allow plaintext backups of the key."))),
   auto_rotate_period: seconds("Rotate the key at this interval; 0 disables it."),
   key_size: integer("HMAC key size in bytes: 32 to 512."),
   ...managedKeyFields,
@@ -148,8 +149,8 @@ const configFields = {
     integer("Minimum version for encryption and signing; 0 allows only the latest."),
   ),
   deletion_allowed: narrowing(boolean("Whether the key may be deleted.")),
-  exportable: narrowing(boolean("Allow the key to be exported. Cannot be disabled again.")),
-  allow_plaintext_backup: narrowing(boolean("Allow plaintext backups of the key. Cannot be disabled again.")),
+  exportable: narrowing(irreversible(boolean("Allow the key to be exported."))),
+  allow_plaintext_backup: narrowing(irreversible(boolean("Allow plaintext backups of the key."))),
   auto_rotate_period: seconds("Rotate the key at this interval; 0 disables it."),
   // Vault ignores it too, and Terraform-managed keys rely on the resulting version number.
   min_encryption_versoin: ignored("A misspelled name that the Terraform provider sends"),

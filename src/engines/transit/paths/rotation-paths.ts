@@ -18,6 +18,7 @@ const rotateFields = { ...nameFields, ...managedKeyFields };
 
 const rotatePath = definePath<TransitMount>()(rotateFields, {
   pattern: "keys/:name/rotate",
+  writeEffect: "destroys",
   summary: "A new version of a key.",
   operations: {
     update: writes(rotateKey, { summary: "Create a new version. Older versions can still decrypt." }),
@@ -31,6 +32,7 @@ const trimFields = {
 
 const trimPath = definePath<TransitMount>()(trimFields, {
   pattern: "keys/:name/trim",
+  writeEffect: "destroys",
   summary: "Permanently delete old versions of a key.",
   operations: {
     update: writes(trimKey, { summary: "Delete the versions before this one.", freesSpace: true }),

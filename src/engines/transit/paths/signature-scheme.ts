@@ -1,5 +1,6 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { HASH_NAMES, type HashName, isHashName } from "#lib/crypto/hash-function.ts";
+import { apiOnly, choice } from "#sdk/logical/fields/form.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { SignatureScheme } from "../key-types/key-type.ts";
 import type { TransitKey } from "../keys/transit-key.ts";
@@ -10,13 +11,16 @@ const KNOWN = `one of ${HASH_NAMES.join(", ")}`;
 const hashFields = {
   urlalgorithm: text("Hash function, in the path. Overrides the parameters."),
   hash_algorithm: text(`Hash function; default ${DEFAULT_HASH}.`),
-  algorithm: text("Deprecated name of hash_algorithm."),
+  algorithm: apiOnly(text("Deprecated name of hash_algorithm.")),
 };
 
 export const schemeFields = {
   ...hashFields,
-  signature_algorithm: text('For RSA: "pss" (default) or "pkcs1v15".'),
-  marshaling_algorithm: text('"asn1" (default), or "jws" for the JSON Web Signature format.'),
+  signature_algorithm: choice(["pss", "pkcs1v15"], 'For RSA: "pss" (default) or "pkcs1v15".'),
+  marshaling_algorithm: choice(
+    ["asn1", "jws"],
+    '"asn1" (default), or "jws" for the JSON Web Signature format.',
+  ),
   salt_length: text('For PSS: "auto" (default), "hash", or a number of bytes.'),
   prehashed: boolean("The input is already hashed."),
 };

@@ -131,6 +131,7 @@ export function rotateRootPath<M extends KeyedMount>(
   type None = Record<never, never>;
   return definePath<M>()({
     pattern,
+    writeEffect: "destroys",
     summary: "Rotate the root credentials.",
     operations: {
       update: changesCredential<M, None>(

@@ -71,6 +71,7 @@ export function rotateBindPath<M extends DirectoryMount>(
   type None = Record<never, never>;
   return definePath<M>()({
     pattern,
+    writeEffect: "destroys",
     summary: "Rotate the root credentials.",
     operations: {
       update: changesCredential<M, None>(

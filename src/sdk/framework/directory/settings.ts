@@ -5,6 +5,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { itemsIn } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
 import {
   boolean,
   commaText,
@@ -52,14 +53,14 @@ export const DIRECTORY_FIELDS = {
   certificate: holdingPem(text("PEM CA certificates that verify the server's certificate.")),
   client_tls_cert: holdingPem(text("PEM client certificate to present to the server.")),
   client_tls_key: holdingPem(secretText("PEM data of the client certificate's key. Never returned.")),
-  tls_min_version: text('"tls12" or "tls13".'),
-  tls_max_version: text('"tls12" or "tls13".'),
+  tls_min_version: choice(["tls12", "tls13"]),
+  tls_max_version: choice(["tls12", "tls13"]),
   dereference_aliases: text("Stored but ignored: aliases are not dereferenced yet."),
   connection_timeout: seconds("Connection timeout before the next URL is tried; 0 uses the default."),
   request_timeout: seconds("Request timeout; 0 uses the default."),
   max_page_size: integer("Page size for searches; 0 or less disables paging."),
   password_policy: text("Password policy for rotating the password of binddn."),
-  schema: text('Directory schema: "openldap" (default) or "ad".'),
+  schema: choice(["openldap", "ad"], 'Directory schema: "openldap" (default) or "ad".'),
   rotation_url: text("URL for rotating the password of binddn, if it differs from url."),
   disable_automated_rotation: boolean("Suspend rotation by rotation_period or rotation_schedule."),
 };

@@ -1,6 +1,20 @@
 // A parameter of a path. Types are converted as leniently as in Vault.
 import type { Parameter } from "../request.ts";
 
+/** Declared with the functions of form.ts. */
+export interface FormHints {
+  readonly choices?: readonly string[];
+  /** What a form saves for an emptied number, since the handler may take 0 literally. */
+  readonly default?: string;
+  /** The field whose value is the default. */
+  readonly defaultFrom?: string;
+  /** Once true, it stays true. */
+  readonly irreversible?: boolean;
+  readonly hidden?: boolean;
+  /** The current name of a deprecated parameter. */
+  readonly aliasOf?: string;
+}
+
 export interface Field<T> {
   /** For help and OpenAPI. */
   type: "string" | "integer" | "number" | "boolean" | "array" | "object" | "duration" | "any";
@@ -11,6 +25,7 @@ export interface Field<T> {
   parse(parameter: Parameter): T | undefined;
   /** The value of an omitted parameter, for OpenAPI and forms. The handler still has to apply it. */
   byDefault?: true;
+  form?: FormHints;
   /** Marked as secret in OpenAPI and never part of a message. */
   sensitive?: boolean;
   /** Policies compare its values case-insensitively. */

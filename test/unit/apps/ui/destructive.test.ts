@@ -8,13 +8,13 @@ import {
   isDestructive,
   isStored,
   lossOf,
-  namesDestruction,
   overwritesUnread,
   permanentChanges,
   questionFor,
   rotatedAccounts,
   runsOperation,
 } from "#apps/ui/screens/api/destructive.ts";
+import { namesDestruction } from "#apps/ui/screens/api/guessed-forms.ts";
 import { pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { openApiOf } from "#core/help/open-api.ts";
 import { configPath } from "#engines/kv/v2/mount-settings.ts";

@@ -15,6 +15,7 @@ import {
   typedOf,
   unclearedFields,
 } from "#apps/ui/screens/api/field-values.ts";
+import { guessedHints } from "#apps/ui/screens/api/guessed-forms.ts";
 import { itemOf } from "#apps/ui/screens/api/match.ts";
 import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { awsLoginEngine } from "#auth/aws/aws-login-engine.ts";
@@ -31,7 +32,8 @@ import { aCore } from "#test/core-harness/a-core.ts";
 
 function field(name: string, type: string, more: Partial<ApiField> = {}): ApiField {
   const plain = { description: "", isDuration: false, isSensitive: false, options: [], byDefault: undefined };
-  return { ...plain, hasKeepFlag: false, name, type, ...more };
+  const described = { ...plain, hasKeepFlag: false, name, type, ...more };
+  return { ...described, form: guessedHints(described) };
 }
 
 function form(fields: ApiField[], stored: JsonObject, changes: Typed = {}) {

@@ -5,7 +5,8 @@ import type { Description, FormDescription } from "#sdk/logical/description.ts";
 import { textOf } from "../../api/json.ts";
 import { databaseKind } from "./database-kinds.ts";
 import type { Typed } from "./field-values.ts";
-import { type ApiField, IDLE } from "./open-api.ts";
+import { IDLE } from "./guessed-forms.ts";
+import type { ApiField } from "./open-api.ts";
 
 export interface FieldGroup {
   readonly title: string;
@@ -54,7 +55,7 @@ export function arrangedFields(form: FormDescription | undefined, all: readonly 
 
 const CONDITION = /^(?:With |Type )?([\w -]+(?:, [\w -]+)*): (.)/;
 /** Several choices may each have a sentence. */
-const SENTENCES = /(?<=\. )(?=[A-Z][\w ]+: )/;
+const SENTENCES = /(?<=\. )(?!Default: )(?=[A-Z][\w ]+: )/;
 
 /** The form's choices, keyed by the words that descriptions use, and whether each is selected. */
 function choicesOf(fields: readonly ApiField[], typed: Typed): ReadonlyMap<string, boolean> {

@@ -2,31 +2,18 @@
 import { changedFields, emptiedNumber, linesOf, type Sent, type Typed } from "./field-values.ts";
 import type { ApiField, ApiPath } from "./open-api.ts";
 
-const VERBS =
-  /\b(delete|destroy|revoke|remove|rotate|tidy|trim|seal|restore|merge|remount|replace|rollback|rekey|promote|demote|take-over|step-down|lock)\b(?!-)|\b(revoke|rotate|remove)-/i;
-
-/** Destructive actions that have no such verb, or whose status can be read. */
-const OTHERS =
-  /(take-over|^releases\/\{.*|^(sys\/)?import\/[^/]+|leases\/release|keyid\/.*|check-in|set-certificate|(rekey(-recovery-key)?|rotate\/(root|recovery))\/(update|verify))$/;
-
-/** @param text a path or the summary of an operation */
-export function namesDestruction(text: string): boolean {
-  return VERBS.test(text) || OTHERS.test(text);
-}
-
 /** The question for a destructive action. A namespace lock can be undone, but only with its key. */
 export function questionFor(path: string): "lockQuestion" | "runQuestion" {
   return /(^|\/)sys\/namespaces\/api-lock\/lock(\/|$)/.test(path) ? "lockQuestion" : "runQuestion";
 }
 
-/** Other paths that can be read store settings, and their forms list the changes instead. */
-export function isDestructive({ template, write = "", read }: ApiPath): boolean {
-  return OTHERS.test(template) || (read === undefined && namesDestruction(`${template} ${write}`));
+export function isDestructive({ effect }: ApiPath): boolean {
+  return effect === "destroys";
 }
 
-/** Whether a write runs an operation, although a read returns a status that looks like settings. */
-export function runsOperation(path: ApiPath): boolean {
-  return isDestructive(path) || /^(generate-root.*|(rekey|rotate).*\/init|init)$/.test(path.template);
+/** Whether a write runs an operation instead of saving settings. */
+export function runsOperation({ effect }: ApiPath): boolean {
+  return effect === "destroys" || effect === "runs";
 }
 
 /** Engines whose static roles rotate access keys. */
@@ -46,12 +33,8 @@ export function rotatedAccounts(type: string, { template }: ApiPath, input: Sent
   return linesOf(typed.service_account_names ?? "").filter((name) => !known.includes(name));
 }
 
-/** Paths that overwrite settings, but cannot be read. */
-const WRITE_ONLY =
-  /^(config\/connection|users\/\{username\}\/policies|(entity|group)(-alias)?|alias|persona|mfa\/method\/\w+)$/;
-
-export function overwritesUnread({ template, read }: ApiPath): boolean {
-  return read === undefined && WRITE_ONLY.test(template);
+export function overwritesUnread({ effect }: ApiPath): boolean {
+  return effect === "overwrites";
 }
 
 /** KV v2 keeps this many versions if neither the secret nor its mount has a limit. */
@@ -101,10 +84,10 @@ export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQu
 export function permanentChanges(input: Sent): readonly ApiField[] {
   const { typed, before, stored } = input;
   const isVersioned = ({ options = "" }: Typed): boolean => /\bversion\W+2/.test(options);
-  return changedFields(input).filter(({ name, description }) =>
+  return changedFields(input).filter(({ name, form }) =>
     name === "options"
       ? stored && isVersioned(typed) && !isVersioned(before)
-      : stored && typed[name] === "true" && description.includes("Cannot be disabled again"),
+      : stored && typed[name] === "true" && form?.irreversible,
   );
 }
 

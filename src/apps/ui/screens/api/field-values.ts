@@ -20,23 +20,14 @@ export function durationText(seconds: number): string {
   return `${seconds / size}${unit}`;
 }
 
-/** The default that a number's hint names. The server may take 0 literally, so empty must not mean 0. */
-function defaultNumber({ type, isDuration, description }: ApiField): string | undefined {
-  if (isDuration)
-    return /default:? (\d+) ?([smhd])(?:inutes|ours|ays)?[.;]/i.exec(description)?.slice(1).join("");
-  // Key sizes have a default for each key type, separated by semicolons.
-  const found = /default:? (\d+)[.;,]|^[^;]*\b(\d+) \(default\)[^;]*$/i.exec(description);
-  return type === "integer" ? (found?.[1] ?? found?.[2]) : undefined;
-}
-
 /** What saving an emptied number stores; `undefined` for other fields. */
 export function emptiedNumber(field: ApiField): string | 0 | undefined {
-  return field.isDuration || field.type === "integer" ? (defaultNumber(field) ?? 0) : undefined;
+  return field.isDuration || field.type === "integer" ? (field.form?.default ?? 0) : undefined;
 }
 
 /** Whether a stored 0 differs from the default, which may also be the value of another field. */
-export function showsZero(field: ApiField): boolean {
-  return defaultNumber(field) !== undefined || /default: \w+_\w+\./.test(field.description);
+export function showsZero({ form }: ApiField): boolean {
+  return (form?.default ?? form?.defaultFrom) !== undefined;
 }
 
 /** Multiline values that are sent unchanged, since the server splits them. */
@@ -174,7 +165,7 @@ export function unclearedFields(input: Sent, saved: JsonObject): readonly ApiFie
   const after = typedOf(input.fields, saved);
   // A number that already had its default keeps it.
   return clearedFields(input).filter(
-    (one) => after[one.name] === input.before[one.name] && !defaultNumber(one),
+    (one) => after[one.name] === input.before[one.name] && !one.form?.default,
   );
 }
 

@@ -1,5 +1,12 @@
 // Reads the paths of a mount, with their parameters and operations, from its OpenAPI description.
+
+import type { FormHints } from "#sdk/logical/fields/field.ts";
+import type { WriteEffect } from "#sdk/logical/operation.ts";
 import { isObject, type JsonObject, listOf, objectOf, textOf } from "../../api/json.ts";
+import { guessedEffect, guessedHints } from "./guessed-forms.ts";
+
+/** Every write that declares its form has it. */
+const EFFECT = "x-coffer-writeEffect";
 
 export interface ApiPath {
   /** Below the mount, such as `keys/{name}/rotate`. */
@@ -10,6 +17,7 @@ export interface ApiPath {
   readonly list: string | undefined;
   readonly write: string | undefined;
   readonly delete: string | undefined;
+  readonly effect?: WriteEffect;
   readonly fields: readonly ApiField[];
   /** Descriptions of the path parameters. */
   readonly parameters: Readonly<Record<string, string>>;
@@ -35,6 +43,7 @@ function pathOf(template: string, item: JsonObject, schemas: JsonObject): ApiPat
   );
   const flag = listOf(get?.parameters).find((one) => objectOf(one).name === "list");
   const onlyLists = flag !== undefined && objectOf(flag).required === true;
+  const read = get && !onlyLists ? textOf(get.summary) : undefined;
   const write = post ?? patch;
   const parameters = listOf(item.parameters).map((one) => {
     const { name, description } = objectOf(one);
@@ -43,10 +52,13 @@ function pathOf(template: string, item: JsonObject, schemas: JsonObject): ApiPat
   return {
     template,
     summary: textOf(item.description).replaceAll("`", ""),
-    read: get && !onlyLists ? textOf(get.summary) : undefined,
+    read,
     list: flag ? textOf(get?.summary) : undefined,
     write: write && textOf(write.summary),
     delete: isObject(item.delete) ? textOf(item.delete.summary) : undefined,
+    effect:
+      (write?.[EFFECT] as WriteEffect | undefined) ??
+      guessedEffect(template, textOf(write?.summary), read !== undefined),
     fields: fieldsOf(write ?? {}, schemas),
     parameters: Object.fromEntries(parameters),
   };
@@ -61,43 +73,35 @@ function fieldsOf(operation: JsonObject, schemas: JsonObject): readonly ApiField
   const { except } = objectOf(operation["x-coffer-keepsOmitted"]);
   const fields = Object.entries(all).map(([name, value]): ApiField => {
     const field = objectOf(value);
-    const description = textOf(field.description).replaceAll("`", "");
-    const oldName = name.replace(/^token_/, "");
+    const described = {
+      type: textOf(field.type),
+      description: textOf(field.description).replaceAll("`", ""),
+      isDuration: field.format === "seconds",
+    };
+    const form: FormHints = EFFECT in operation ? objectOf(field["x-coffer-form"]) : guessedHints(described);
     return {
       name,
-      type: textOf(field.type),
-      description,
-      isDuration: field.format === "seconds",
+      ...described,
+      form,
       isSensitive: objectOf(field["x-vault-displayAttrs"]).sensitive === true,
-      options: field.type === "string" && OPEN_ENDED.test(description) ? [] : optionsOf(description),
+      options: form.choices ?? [],
       byDefault: field.default,
       hasKeepFlag: `${name}_set` in all,
       isKept: Array.isArray(except) && !except.includes(name),
       isExternal: schema.$ref !== undefined,
       splitsItems: field["x-coffer-splitsItems"] === true,
-      ...(objectOf(all[oldName]).description === `Deprecated alias of ${name}.` && { oldName }),
     };
   });
   const flags = fields.filter(({ hasKeepFlag }) => hasKeepFlag).map(({ name }) => `${name}_set`);
-  return fields.filter(({ name, description }) => !IDLE.test(description) && !flags.includes(name));
+  return fields
+    .filter(({ name, form }) => !form?.hidden && !flags.includes(name))
+    .map((field) => {
+      const old = fields.find(
+        ({ name, form }) => form?.aliasOf === field.name && field.name === `token_${name}`,
+      );
+      return old ? { ...field, oldName: old.name } : field;
+    });
 }
-
-/** The quoted words are examples, so a choice among them would exclude valid values. */
-const OPEN_ENDED = /such as|\{"|, or a number/;
-
-/** Finds the values in `"a" or "b"`, and in `a (default), b or c`. */
-function optionsOf(description: string): readonly string[] {
-  const quoted = [...description.matchAll(/"([\w-]+)"/g)].flatMap(([, word]) => word ?? []);
-  const listed = description.match(LIST)?.find((list) => list.includes(DEFAULT));
-  return listed ? listed.replace(DEFAULT, "").split(/,? or |, /) : quoted;
-}
-
-const DEFAULT = " (default)";
-const LIST = /(?:[\w-]+(?: \(default\))?, )*[\w-]+(?: \(default\))?,? or [\w-]{2,}(?![\w'-])/g;
-
-/** Parameters that exist only for other operations than writes, or for compatibility with clients. */
-export const IDLE =
-  /^((LIST|SCAN|GET|DELETE):|Old (name|form)|Deprecated|Accepted|Not (used|supported|in Coffer)|Stored, but not used|Refused|Kept|Only (empty|false))|has no effect/;
 
 export interface ApiField {
   readonly name: string;
@@ -105,7 +109,7 @@ export interface ApiField {
   readonly description: string;
   readonly isDuration: boolean;
   readonly isSensitive: boolean;
-  /** The allowed values that the description lists. */
+  readonly form?: FormHints;
   readonly options: readonly string[];
   readonly byDefault: unknown;
   /** A write that omits this secret deletes it, unless it sends `NAME_set`. */

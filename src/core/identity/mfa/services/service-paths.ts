@@ -88,6 +88,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
       changesAccess: true,
       takesBounds: true,
       itemPaths: ({ key, mount }) => [`${mount}mfa/method/${type}/${key}`, `${mount}mfa/method/${key}`],
+      writeEffect: "overwrites",
       summary: "Manage the MFA methods of an external provider.",
       operations: {
         list: systemReads(({ transaction, request }) => {

@@ -1,6 +1,7 @@
 // identity/oidc/provider/<name>/authorize: a user logs in to an application. The web UI calls it, and passes
 // the code on to the application (OpenID Connect Core 1.0 §3.1.2).
 import { isAllowedRedirect } from "#sdk/framework/redirect-uris.ts";
+import { apiOnly, choice } from "#sdk/logical/fields/form.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -23,9 +24,9 @@ const FIELDS = {
   nonce: text("Returned in the identity token."),
   max_age: integer("Maximum age of the login in seconds."),
   code_challenge: text("PKCE code challenge; required for public clients."),
-  code_challenge_method: text('"S256" or "plain" (the default).'),
-  request: text("Not supported."),
-  request_uri: text("Not supported."),
+  code_challenge_method: choice(["S256", "plain"], '"S256" or "plain" (the default).'),
+  request: apiOnly(text("Not supported.")),
+  request_uri: apiOnly(text("Not supported.")),
   prompt: text("Used by the web UI."),
   display: text("Has no effect."),
 };

@@ -4,6 +4,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { nameList, urlList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
+import { choice, withDefault } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -21,9 +22,10 @@ const FIELDS = {
   assignments: allowing(
     nameList("Names of assignments. Their members can log in; allow_all allows every entity."),
   ),
-  id_token_ttl: seconds("TTL of its identity tokens. Default: 24h."),
-  access_token_ttl: seconds("TTL of its access tokens. Default: 24h."),
-  client_type: text(
+  id_token_ttl: withDefault("24h", seconds("TTL of its identity tokens.")),
+  access_token_ttl: withDefault("24h", seconds("TTL of its access tokens.")),
+  client_type: choice(
+    ["confidential", "public"],
     '"confidential" (the default) has a secret; "public" has none, and must use PKCE. Cannot be changed later.',
   ),
 };

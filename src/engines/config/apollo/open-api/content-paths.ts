@@ -6,6 +6,7 @@ import { needsApproval, permissionDenied } from "#lib/base/permission-denied.ts"
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { filterInSlices } from "#sdk/framework/time-slices.ts";
+import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -24,7 +25,7 @@ export const NAMESPACES = `${CLUSTERS}/:cluster/namespaces`;
 export const NAMESPACE = `${NAMESPACES}/:namespace`;
 
 /** The token identifies the author. */
-const operator = text("Accepted and ignored: the name of the token is recorded.");
+const operator = apiOnly(text("Accepted and ignored: the name of the token is recorded."));
 export const operatorFields = {
   dataChangeCreatedBy: operator,
   dataChangeLastModifiedBy: operator,
@@ -104,7 +105,7 @@ const releaseFields = {
   ...openFields,
   releaseTitle: text("A short name of the release."),
   releaseComment: text("What changes, and why."),
-  releasedBy: text("Accepted and ignored: the name of the token is recorded."),
+  releasedBy: apiOnly(text("Accepted and ignored: the name of the token is recorded.")),
   isEmergencyPublish: boolean("Has no effect: releases are always allowed."),
 };
 type ReleaseFields = typeof releaseFields;
