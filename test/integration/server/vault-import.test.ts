@@ -16,6 +16,7 @@ import {
   writtenTo,
 } from "#test/old-vault.ts";
 import { runCommand } from "#test/run-command.ts";
+import { InProcessServer } from "#test/server/in-process-server.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { until } from "#test/until.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
@@ -175,7 +176,7 @@ test("the seal block opens what a server that unsealed itself has left", {
 });
 
 test("a later import takes the place of an earlier one", { skip: archivesMissing }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const { root } = server;
   const written = writtenTo(NEWEST);
   const entries = await entriesOf(NEWEST);
@@ -286,7 +287,7 @@ test("a plan writes nothing to the audit devices of the old server", { skip: arc
 test("keys that do not belong to the data are refused, and nothing changes", {
   skip: archivesMissing,
 }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const ask = async (keys: object) => {
     const body = bodyOf("vault-2.0.1", keys);
     return (await server.root.send({ method: "POST", path: "/v1/sys/import", body })).expect(400).text;

@@ -32,9 +32,13 @@ export interface Disk {
 export class TestNode {
   readonly disk: Disk;
   readonly turns: Turns;
-  readonly status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
+  readonly memory = {
+    status: new SharedArrayBuffer(NODE_STATUS_BYTES),
+    keys: new SharedArrayBuffer(KEY_MEMORY_BYTES),
+  };
+  readonly status = new NodeStatus(this.memory.status);
   readonly ring = new SharedArrayBuffer(CHANGE_RING_BYTES);
-  readonly keys = new KeyMemory(new SharedArrayBuffer(KEY_MEMORY_BYTES));
+  readonly keys = new KeyMemory(this.memory.keys);
   readonly requestCounters = RequestCounters.memory();
   readonly logger = new RecordingLogger();
   readonly clusterId: string;

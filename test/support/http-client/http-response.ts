@@ -10,7 +10,7 @@ export class HttpResponse {
   readonly headers: IncomingHttpHeaders;
   readonly bytes: Buffer;
 
-  private constructor(status: number, headers: IncomingHttpHeaders, bytes: Buffer) {
+  constructor(status: number, headers: IncomingHttpHeaders, bytes: Buffer) {
     this.status = status;
     this.headers = headers;
     this.bytes = bytes;

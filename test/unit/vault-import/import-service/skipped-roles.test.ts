@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
-import { UnsealedServer } from "#test/server/unsealed-server.ts";
+import { InProcessServer } from "#test/server/in-process-server.ts";
 
 test("skipped roles", { skip: archivesMissing }, async (t) => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   const role = { role_type: "jwt", user_claim: "sub", bound_subject: "job" };
   const cel_program = { expression: "false" };

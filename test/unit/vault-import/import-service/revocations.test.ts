@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
 import { test } from "node:test";
 import { archivesMissing, bringEntries, NEWEST, OldVault, planEntries, writtenTo } from "#test/old-vault.ts";
-import { UnsealedServer } from "#test/server/unsealed-server.ts";
+import { InProcessServer } from "#test/server/in-process-server.ts";
 
 const folderOf = (path: string): string => `logical/${writtenTo(NEWEST).mounts[path].uuid}/`;
 const HOUR_NS = 3.6e12;
@@ -33,7 +33,7 @@ test("repeated imports", { skip: archivesMissing }, async (t) => {
   const vault = await OldVault.open();
   putKey(vault, {});
   putClient(vault, 24 * HOUR_NS);
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const { root } = server;
   await bringEntries(server, vault.entries);
   const importChanges = () => bringEntries(server, vault.entries, { since: true });
@@ -105,7 +105,7 @@ test("-since after an upgrade of the old server", { skip: archivesMissing }, asy
   };
   upgradeTo("1.19.0");
   vault.put(`${folderOf("pki/")}role/web`, { key_usage_list: ["KeyUsageDigitalSignature"] });
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const { root } = server;
   await bringEntries(server, vault.entries);
   const role = async () => (await root.get("/v1/pki/roles/web")).data;
@@ -141,7 +141,7 @@ for (const format of ["issuer", "legacy bundle"])
       for (const { key } of vault.entries) if (key.startsWith(`${folder}config/`)) vault.delete(key);
       vault.put(`${folder}config/ca_bundle`, { certificate, private_key });
     }
-    await using server = await UnsealedServer.start({ tls: false });
+    await using server = await InProcessServer.start();
     const { root } = server;
     await bringEntries(server, vault.entries);
     const write = async (path: string, body: object) => (await root.put(`/v1/pki/${path}`, body)).expect(200);
@@ -165,7 +165,7 @@ test("-since and issuers that depend on the old server's", { skip: archivesMissi
   const vault = await OldVault.open();
   const folder = folderOf("pki/");
   const first = vault.json(`${folder}config/issuer/${vault.json(`${folder}config/issuers`).default}`);
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   await bringEntries(server, vault.entries);
   const write = async (path: string, body: object) =>
     (await server.root.put(`/v1/pki/${path}`, body)).expect(200);
@@ -212,7 +212,7 @@ test("-since lists only the headers that this cluster has changed", { skip: arch
   const key = "sys/audited-headers-config/audited-headers";
   const headers = { "x-same": { hmac: false }, "x-edited": { hmac: false } };
   vault.put(key, headers);
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   await bringEntries(server, vault.entries);
   for (const name of ["x-own", "x-edited"])
     (await server.root.put(`/v1/sys/config/auditing/request-headers/${name}`, { hmac: true })).expect(204);

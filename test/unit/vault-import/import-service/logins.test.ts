@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
-import { UnsealedServer } from "#test/server/unsealed-server.ts";
+import { InProcessServer } from "#test/server/in-process-server.ts";
 
 describe("logins after an import", { skip: archivesMissing }, () => {
   test("an LDAP auth method without login_compatibility is converted again, or cannot be kept", async () => {
-    await using server = await UnsealedServer.start({ tls: false });
+    await using server = await InProcessServer.start();
     const vault = await OldVault.open();
     vault.mount("core/auth", "ldap", { config: { url: "ldap://127.0.0.1:1" } }, "staff");
     const config = "/v1/auth/staff/config";
@@ -22,7 +22,7 @@ describe("logins after an import", { skip: archivesMissing }, () => {
   });
 
   test("a skipped role that was written again is deleted once the old server changes it", async () => {
-    await using server = await UnsealedServer.start({ tls: false });
+    await using server = await InProcessServer.start();
     const vault = await OldVault.open();
     const role = (expression: string) => ({ cel_program: { expression } });
     const names = ["same", "changed", "deleted"];
@@ -39,7 +39,7 @@ describe("logins after an import", { skip: archivesMissing }, () => {
   });
 
   test("a token of a login without an alias is renewed by its auth method", async () => {
-    await using server = await UnsealedServer.start({ tls: false });
+    await using server = await InProcessServer.start();
     const vault = await OldVault.open();
     vault.mount("core/auth", "jwt", {}, "ci");
     const [id, path, hour] = ["s.withoutAlias", "auth/ci/cel/login", 3_600_000_000_000];
@@ -78,7 +78,7 @@ describe("logins after an import", { skip: archivesMissing }, () => {
       "struct/map/teams/b": { value: "dev, ops,\n" },
     };
     vault.mount("core/auth", "github", teams, "staff");
-    await using server = await UnsealedServer.start({ tls: false });
+    await using server = await InProcessServer.start();
     const obstacles = String((await planEntries(server, vault.entries)).obstacles);
     assert.match(obstacles, /teams\/a cannot be imported/);
     assert.doesNotMatch(obstacles, /teams\/b/);
@@ -87,7 +87,7 @@ describe("logins after an import", { skip: archivesMissing }, () => {
   test("a rejected LDAP configuration stops the import", async () => {
     const vault = await OldVault.open();
     vault.mount("core/auth", "ldap", { config: { url: "ldap://127.0.0.1:1/dc=example" } }, "staff");
-    await using server = await UnsealedServer.start({ tls: false });
+    await using server = await InProcessServer.start();
     assert.match(
       String((await planEntries(server, vault.entries)).obstacles),
       /auth\/staff\/config cannot be imported/,
@@ -95,7 +95,7 @@ describe("logins after an import", { skip: archivesMissing }, () => {
   });
 
   test("lockouts apply to names with accents or uppercase letters", async () => {
-    await using server = await UnsealedServer.start({ tls: false });
+    await using server = await InProcessServer.start();
     const vault = await OldVault.open();
     vault.mount("core/auth", "ldap", {}, "staff");
     vault.mount("core/auth", "approle", {}, "robots");

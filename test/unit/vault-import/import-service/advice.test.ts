@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
-import { UnsealedServer } from "#test/server/unsealed-server.ts";
+import { InProcessServer } from "#test/server/in-process-server.ts";
 
 test("the suggested -replace flag quotes the mount's path", { skip: archivesMissing }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   vault.mount("core/mounts", "kv", { kept: { a: "1" } }, "r&d");
   const bring = () => bringEntries(server, vault.entries, { only: ["r&d/"] });

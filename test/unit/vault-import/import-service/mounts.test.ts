@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
-import { UnsealedServer } from "#test/server/unsealed-server.ts";
+import { InProcessServer } from "#test/server/in-process-server.ts";
 
 const HOUR = 3_600_000_000_000;
 const KEY = "projects/p1/serviceAccounts/web@p1.iam.gserviceaccount.com/keys/k1";
@@ -129,7 +129,7 @@ test("mounts for directories and clouds come with all that they hold", {
   // Number 2 is a batch token.
   vault.put("sys/token/roles/machines", { name: "machines", orphan: true, renewable: false, token_type: 2 });
   vault.rotates({ Disabled: false, MaxOperations: 3_000_000_000, Interval: 90 * 86_400 * 1e9 });
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const { root } = server;
   const { left_behind: left } = await bringEntries(server, vault.entries);
   assert.deepEqual(

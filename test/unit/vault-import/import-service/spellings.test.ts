@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
-import { UnsealedServer } from "#test/server/unsealed-server.ts";
+import { InProcessServer } from "#test/server/in-process-server.ts";
 
 test("the plan warns about names that need their lowercase spelling", { skip: archivesMissing }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   const role = { allowed_kubernetes_namespaces: ["shop"], service_account_name: "deployer" };
   vault.mount("core/mounts", "kubernetes", { "roles/deployer": role }, "cluster");

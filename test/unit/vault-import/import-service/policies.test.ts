@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
-import { UnsealedServer } from "#test/server/unsealed-server.ts";
+import { InProcessServer } from "#test/server/in-process-server.ts";
 
 describe("policies that would grant more", { skip: archivesMissing }, () => {
-  let server: UnsealedServer;
+  let server: InProcessServer;
   before(async () => {
-    server = await UnsealedServer.start({ tls: false });
+    server = await InProcessServer.start();
   });
   after(() => server[Symbol.asyncDispose]());
 
@@ -135,7 +135,7 @@ describe("policies that would grant more", { skip: archivesMissing }, () => {
 test("-since stops if the old server reuses the path of a kept mount", {
   skip: archivesMissing,
 }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   vault.mount("core/mounts", "kv", {}, "hr");
   await bringEntries(server, vault.entries, { only: ["hr/"] });

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { anEntity } from "#test/in-process-import.ts";
 import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
-import { UnsealedServer } from "#test/server/unsealed-server.ts";
+import { InProcessServer } from "#test/server/in-process-server.ts";
 
 test("an import keeps entity aliases on the token auth method", { skip: archivesMissing }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   vault.changeMount("core/auth", "token/", { accessor: "auth_token_old" });
   const { uuid } = vault
@@ -19,7 +19,7 @@ test("an import keeps entity aliases on the token auth method", { skip: archives
 });
 
 test("an import stops if it would change a policy's expiration", { skip: archivesMissing }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const policy = 'path "kv/*" { capabilities = ["read"] }';
   (await server.root.put("/v1/sys/policies/acl/temporary", { policy, ttl: "1h" })).expect(204);
   const vault = await OldVault.open();
@@ -29,7 +29,7 @@ test("an import stops if it would change a policy's expiration", { skip: archive
 });
 
 test("a token role that -since changes keeps no earlier setting", { skip: archivesMissing }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   vault.put("sys/token/roles/ci", { token_period: 60e9 });
   await bringEntries(server, vault.entries);
@@ -41,7 +41,7 @@ test("a token role that -since changes keeps no earlier setting", { skip: archiv
 test("an import stops if it would allow slashes in a policy's templates", {
   skip: archivesMissing,
 }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const policy = 'path "kv/{{identity.entity.name}}" { capabilities = ["read"] }';
   (await server.root.put("/v1/sys/policies/acl/own", { policy })).expect(204);
   const vault = await OldVault.open();
@@ -53,7 +53,7 @@ test("an import stops if it would allow slashes in a policy's templates", {
 test("an import does not split a list item that Vault reads as one name", {
   skip: archivesMissing,
 }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   vault.put("sys/token/roles/joined", { allowed_policies: ["admin,web"] });
   const role = { bound_service_account_names: ["web"], bound_service_account_namespaces: ["shop"] };
@@ -71,7 +71,7 @@ test("an import does not split a list item that Vault reads as one name", {
 test("-since lists the tuning of auth/token/ only if this cluster changed it", {
   skip: archivesMissing,
 }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   await bringEntries(server, vault.entries);
   const overwrittenBy = async (fields: object) => {

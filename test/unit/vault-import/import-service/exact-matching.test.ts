@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
-import { UnsealedServer } from "#test/server/unsealed-server.ts";
+import { InProcessServer } from "#test/server/in-process-server.ts";
 
 const PATH = "/v1/sys/policies/acl/limited";
 const ROLE = "/v1/auth/token/roles/ci";
@@ -23,7 +23,7 @@ async function vault119(): Promise<OldVault> {
 }
 
 test("allowed_parameters from Vault before 1.21", { skip: archivesMissing }, async (t) => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   const { root } = server;
   const vault = await vault119();
   await bringEntries(server, vault.entries);
@@ -69,7 +69,7 @@ test("allowed_parameters from Vault before 1.21", { skip: archivesMissing }, asy
 test("an import stops if it would change how a policy matches values", {
   skip: archivesMissing,
 }, async () => {
-  await using server = await UnsealedServer.start({ tls: false });
+  await using server = await InProcessServer.start();
   (await server.root.put(PATH, { policy })).expect(204);
   const { obstacles } = await planEntries(server, (await vault119()).entries);
   assert.match(String(obstacles), /policy limited .* exact_allowed_parameters=true/);
