@@ -76,8 +76,8 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       [`${REQUEST}events/event-delivery.ts`]: "filters each event for each subscriber, too often for routing",
       "cluster/membership/lineage/missing-writes-view.ts": "filters lost writes, whose mounts may be gone",
       "cluster/membership/paths/failover-paths.ts": "filters lost writes, whose mounts may be gone",
-      "vault-import/content/policy-versions.ts": "analyzes the old server's policies; authorizes no request",
-      "vault-import/content/dormant-grants.ts": "analyzes the old server's policies; authorizes no request",
+      "vault-import/checks/policy-versions.ts": "analyzes the old server's policies; authorizes no request",
+      "vault-import/checks/dormant-grants.ts": "analyzes the old server's policies; authorizes no request",
     },
   },
   {

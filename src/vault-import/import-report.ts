@@ -3,20 +3,20 @@ import type { NamespaceRecord } from "#core/state/namespace-record.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { CallerLogin } from "./caller-login.ts";
 
-interface LeftBehind {
+interface Skipped {
   readonly what: string;
   readonly reason: string;
 }
 
 /** More lines than an operator would read. */
-const MAX_LEFT = 1000;
+const MAX_LINES = 1000;
 
 /** Totals across all namespaces. */
 interface Found {
-  readonly came: Map<string, number>;
+  readonly imported: Map<string, number>;
   readonly removed: Map<string, number>;
   readonly overwritten: Set<string>;
-  readonly left: LeftBehind[];
+  readonly skipped: Skipped[];
   readonly obstacles: string[];
   readonly warnings: string[];
   readonly unknown: Set<string>;
@@ -33,10 +33,10 @@ export class ImportReport {
   constructor(login = new CallerLogin(), found?: Found, place = "") {
     this.login = login;
     this.#found = found ?? {
-      came: new Map(),
+      imported: new Map(),
       removed: new Map(),
       overwritten: new Set(),
-      left: [],
+      skipped: [],
       obstacles: [],
       warnings: [],
       unknown: new Set(),
@@ -52,8 +52,8 @@ export class ImportReport {
   }
 
   /** @param kind in the plural, such as `secrets` */
-  came(kind: string, count = 1): void {
-    add(this.#found.came, kind, count);
+  imported(kind: string, count = 1): void {
+    add(this.#found.imported, kind, count);
   }
 
   /** Data of an earlier import that the old server no longer has. */
@@ -66,25 +66,25 @@ export class ImportReport {
    */
   overwritten(what: string): void {
     const { overwritten } = this.#found;
-    if (overwritten.size < MAX_LEFT) overwritten.add(what + this.#place);
+    if (overwritten.size < MAX_LINES) overwritten.add(what + this.#place);
   }
 
-  left(what: string, reason: string): void {
-    const { left } = this.#found;
-    if (left.length < MAX_LEFT) left.push({ what: what + this.#place, reason });
+  skipped(what: string, reason: string): void {
+    const { skipped } = this.#found;
+    if (skipped.length < MAX_LINES) skipped.push({ what: what + this.#place, reason });
     else this.#found.unlisted++;
   }
 
   /** A consequence that the operator must know before confirming the plan. */
   warning(text: string): void {
     const { warnings } = this.#found;
-    if (warnings.length < MAX_LEFT) warnings.push(text);
+    if (warnings.length < MAX_LINES) warnings.push(text);
   }
 
   /** Stops the import, because the new cluster would be less secure than the old server. */
   obstacle(reason: string): void {
     const { obstacles } = this.#found;
-    if (obstacles.length < MAX_LEFT) obstacles.push(reason);
+    if (obstacles.length < MAX_LINES) obstacles.push(reason);
   }
 
   /** Something that restricts access cannot be imported, which stops the import. */
@@ -110,8 +110,8 @@ export class ImportReport {
   unknown(what: string): void {
     const { unknown, skipsUnknown } = this.#found;
     if (unknown.has(what + this.#place)) return;
-    if (unknown.size < MAX_LEFT) unknown.add(what + this.#place);
-    if (skipsUnknown) this.left(what, "Coffer does not know it (-skip-unknown)");
+    if (unknown.size < MAX_LINES) unknown.add(what + this.#place);
+    if (skipsUnknown) this.skipped(what, "Coffer does not know it (-skip-unknown)");
     else
       this.obstacle(
         `${what}${this.#place} is unknown to Coffer and may restrict access: if it does not, add -skip-unknown`,
@@ -123,13 +123,13 @@ export class ImportReport {
   }
 
   describe(): JsonObject {
-    const { came, removed, overwritten, left, obstacles, unlisted } = this.#found;
+    const { imported, removed, overwritten, skipped, obstacles, unlisted } = this.#found;
     const warnings = [...this.#found.warnings, ...(this.isBlocked ? this.login.cautions : [])];
     return {
-      imported: sorted(came),
+      imported: sorted(imported),
       ...(removed.size > 0 && { removed: sorted(removed) }),
       ...(overwritten.size > 0 && { overwritten: [...overwritten].sort() }),
-      left_behind: left.map(({ what, reason }) => ({ what, reason })),
+      left_behind: skipped.map(({ what, reason }) => ({ what, reason })),
       ...(unlisted > 0 && { left_behind_unlisted: unlisted }),
       ...(warnings.length > 0 && { warnings }),
       obstacles,

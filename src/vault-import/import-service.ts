@@ -27,7 +27,7 @@ import {
 import { ArchiveError } from "#storage/storage-errors.ts";
 import { DamagedEntryError, type StoredVault } from "#vault-import/reader/stored-vault.ts";
 import { CallerLogin, type CallerToken } from "./caller-login.ts";
-import { lostLimits } from "./content/server-limits.ts";
+import { lostLimits } from "./checks/server-limits.ts";
 import { ImportProgress, progressAt } from "./import-progress.ts";
 import { ImportReport } from "./import-report.ts";
 import { clusterIdOf, importVault } from "./import-vault.ts";

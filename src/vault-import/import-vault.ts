@@ -3,13 +3,27 @@ import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { NamespaceRecord } from "#core/state/namespace-record.ts";
 import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
+import { checkExternalGroups } from "./checks/external-groups.ts";
+import { checkForeignMembers } from "./checks/foreign-members.ts";
+import { checkIdentityNames } from "./checks/identity-names.ts";
+import { warnOfHold, warnOfSharedAccess } from "./checks/live-cluster.ts";
+import { checkLoginPaths } from "./checks/login-paths.ts";
+import { checkLoginRestrictions } from "./checks/login-restrictions.ts";
+import { checkMovedMounts } from "./checks/moved-mounts.ts";
+import { checkOidcNames } from "./checks/name-clashes.ts";
+import { checkOwnAccess } from "./checks/own-access.ts";
+import type { ImportedNamespace } from "./checks/path-check.ts";
+import { checkPolicyNames, extendedDenylists, ownPolicies } from "./checks/policy-names.ts";
+import { checkPolicyPaths } from "./checks/policy-paths.ts";
+import { checkPolicyTemplates } from "./checks/policy-templates.ts";
+import { checkPolicyVerdicts } from "./checks/policy-verdicts.ts";
+import { checkPolicyVersions } from "./checks/policy-versions.ts";
+import { checkSharedCredentials } from "./checks/shared-credentials.ts";
+import { warnOfWiderAccess } from "./checks/wider-access.ts";
 import { type CopiedMount, copyMounts } from "./content/copy-mounts.ts";
 import { copyNamespaces, folderOf } from "./content/copy-namespaces.ts";
-import { checkExternalGroups } from "./content/external-groups.ts";
 import { fillMount } from "./content/fill-mount.ts";
-import { checkForeignMembers } from "./content/foreign-members.ts";
 import { FormerMounts } from "./content/former-mounts.ts";
-import { checkIdentityNames } from "./content/identity-names.ts";
 import type { ImportPart } from "./content/import-part.ts";
 import { importApplications } from "./content/imported-applications.ts";
 import { importAuditDevices } from "./content/imported-audit.ts";
@@ -31,22 +45,8 @@ import {
   removeIdentityKeys,
 } from "./content/imported-signatures.ts";
 import { importTokens } from "./content/imported-tokens.ts";
-import { warnOfHold, warnOfSharedAccess } from "./content/live-cluster.ts";
-import { checkLoginPaths } from "./content/login-paths.ts";
-import { checkLoginRestrictions } from "./content/login-restrictions.ts";
-import { checkMovedMounts } from "./content/moved-mounts.ts";
-import { checkOidcNames } from "./content/name-clashes.ts";
 import { type OldServer, oldServerOf } from "./content/old-server.ts";
-import { checkOwnAccess } from "./content/own-access.ts";
-import type { ImportedNamespace } from "./content/path-check.ts";
-import { checkPolicyNames, extendedDenylists, ownPolicies } from "./content/policy-names.ts";
-import { checkPolicyPaths } from "./content/policy-paths.ts";
-import { checkPolicyTemplates } from "./content/policy-templates.ts";
-import { checkPolicyVerdicts } from "./content/policy-verdicts.ts";
-import { checkPolicyVersions } from "./content/policy-versions.ts";
-import { checkSharedCredentials } from "./content/shared-credentials.ts";
 import { checkSystemData } from "./content/unknown-data.ts";
-import { warnOfWiderAccess } from "./content/wider-access.ts";
 import { EVERY_MOUNT, type ImportChoice } from "./import-choice.ts";
 
 /** Mounts with their paths on both servers, by the path of their namespace. */
@@ -115,7 +115,7 @@ async function importMounts(
 
 async function listWorkflows({ vault, report }: ImportPart): Promise<void> {
   for await (const name of vault.names("workflows/"))
-    report.left(`the workflow ${name}`, "Coffer does not support OpenBao workflows");
+    report.skipped(`the workflow ${name}`, "Coffer does not support OpenBao workflows");
 }
 
 /** Imports a namespace's identities, tokens and leases. @param above its ancestors */

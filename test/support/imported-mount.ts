@@ -65,9 +65,9 @@ export async function imported(
       await mount.write("change-of-the-import", {});
       return result;
     },
-    came: () => {},
+    imported: () => {},
     removed: () => {},
-    left: (what: string) => void left.push(what),
+    skipped: (what: string) => void left.push(what),
     stop: (path: string) => void stopped.push(path),
   } as unknown as ImportedMount;
   await engine.vaultImport?.fill(mount);

@@ -32,7 +32,7 @@ const vaultImport: VaultImport = {
   async fill(mount) {
     for await (const [name, role] of mount.data.records("role/")) {
       await mount.write(`role/${name}`, { arn: role.arn?.Full ?? role.arn, ...tokenParameters(role) });
-      mount.came("Alibaba Cloud auth roles");
+      mount.imported("Alibaba Cloud auth roles");
     }
   },
   login: ({ name, metadata: { role_name: role, arn, ...facts } }) =>

@@ -88,7 +88,7 @@ async function fillRole(
       });
     return role !== undefined;
   }, ROLES + name);
-  if (isWritten) mount.came("AppRoles");
+  if (isWritten) mount.imported("AppRoles");
 }
 
 /** @param isCreated this import has created the role, so it has no secret IDs yet */
@@ -104,12 +104,12 @@ async function fillSecretIds(mount: ImportedMount, stored: string, isCreated: bo
   const path = `${ROLES}${name}/secret-id`;
   const add = async (hash: string, secretId: VaultRecord): Promise<void> => {
     if (!hasAccessor(mount, record, secretId))
-      return mount.left(
+      return mount.skipped(
         `a secret ID of ${name}`,
         "the old server rejects it, because its accessor was deleted",
       );
     await mount.change((views) => putSecretId(views, role, secretIdOf(secretId, hash, name)), path);
-    mount.came("secret IDs");
+    mount.imported("secret IDs");
   };
   if (isCreated) {
     for await (const [hash, secretId] of data.records(prefix)) await add(hash, secretId);

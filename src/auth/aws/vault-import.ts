@@ -55,7 +55,7 @@ export const vaultImport: VaultImport = {
       const { role } = readTag(tag.includes(":") ? tag : utf8Text(decodeBase64(tag) ?? EMPTY_BYTES));
       if (await mount.change(({ storage }) => readRole(storage, role)))
         await mount.write(`roletag-denylist/${tag}`, {});
-      else mount.left("a denied role tag", "its role no longer exists, so it cannot be used to log in");
+      else mount.skipped("a denied role tag", "its role no longer exists, so it cannot be used to log in");
     }
   },
 };
@@ -78,7 +78,7 @@ async function fillInstance(mount: ImportedMount, id: string, instance: VaultRec
       expiresAtMs: timeMsOf(instance.expiration_time),
     }),
   );
-  mount.came("known EC2 instances");
+  mount.imported("known EC2 instances");
 }
 
 async function fillRole(mount: ImportedMount, name: string, role: VaultRecord): Promise<void> {
@@ -86,7 +86,7 @@ async function fillRole(mount: ImportedMount, name: string, role: VaultRecord): 
   const stored = listOf(role.bound_iam_principal_arn_list);
   const arns = stored.filter((arn) => canMatch(arn, role.resolve_aws_unique_ids === true));
   for (const arn of stored.filter((one) => !arns.includes(one)))
-    mount.left(
+    mount.skipped(
       arns.length > 0 ? `${arn} of the role ${name}` : `the role ${name}`,
       "Vault matches no principal to an ARN with an inner *, or with a path but no wildcard or unique ID",
     );
@@ -111,7 +111,7 @@ async function fillRole(mount: ImportedMount, name: string, role: VaultRecord): 
       // Existing role tags are signed with this key.
       ...(written.ec2 && { ec2: { ...written.ec2, tagSecret: role.hmac_key || written.ec2.tagSecret } }),
     });
-    mount.came("AWS auth roles");
+    mount.imported("AWS auth roles");
   });
 }
 

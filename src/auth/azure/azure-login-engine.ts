@@ -75,7 +75,7 @@ const vaultImport: VaultImport<{ readonly needsIds: boolean }> = {
     const { needsIds } = mount.serverRules;
     for await (const [name, record] of mount.data.records("role/")) {
       if (needsIds && !record.bound_service_principal_ids?.length && !record.bound_group_ids?.length) {
-        mount.left(
+        mount.skipped(
           `the role ${name}`,
           "Vault 1.20 and later deny its logins: set bound_service_principal_ids or bound_group_ids",
         );
@@ -86,14 +86,14 @@ const vaultImport: VaultImport<{ readonly needsIds: boolean }> = {
         .map((member) => [member, listOf(record[member])] as const);
       const [blank] = bounds.find(([, ids]) => losesConstraint(ids)) ?? [];
       if (blank) {
-        mount.left(
+        mount.skipped(
           `the role ${name}`,
           `${blank} has an empty item, without which it would allow every login`,
         );
         continue;
       }
       await mount.write(`role/${name}`, { ...Object.fromEntries(bounds), ...tokenParameters(record) });
-      mount.came("Azure roles");
+      mount.imported("Azure roles");
     }
   },
   login({ name, metadata, internal, stored }) {

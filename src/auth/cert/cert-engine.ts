@@ -63,7 +63,7 @@ const vaultImport: VaultImport = {
         // Vault denies a login that has no name for its alias.
         require_cn: true,
       });
-      mount.came("certificate auth roles");
+      mount.imported("certificate auth roles");
     }
     for await (const [name, record] of mount.data.records("crls/")) await importList(mount, name, record);
   },

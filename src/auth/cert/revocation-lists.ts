@@ -119,7 +119,7 @@ export async function importList(mount: ImportedMount, name: string, record: Vau
   await mount.change((views) =>
     saveList({ commitPart: (work) => mount.change(work) }, views, name.toLowerCase(), list),
   );
-  mount.came("CRLs");
+  mount.imported("CRLs");
 }
 
 export async function deleteList({ storage, cachedStorage }: MountViews, name: string): Promise<void> {

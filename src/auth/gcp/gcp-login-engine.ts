@@ -60,7 +60,7 @@ const vaultImport: VaultImport<{ readonly hasKnownAliases: boolean }> = {
     for await (const [name, record] of caselessRecords(mount, "role/")) {
       haveIds.add(Boolean(record.role_id));
       if (record.role_type === "gce" && listOf(record.bound_service_accounts).includes("*")) {
-        mount.left(
+        mount.skipped(
           `the role ${name}`,
           "Vault does not treat * as a wildcard in gce roles: remove it to allow all service accounts",
         );
@@ -68,7 +68,7 @@ const vaultImport: VaultImport<{ readonly hasKnownAliases: boolean }> = {
       }
       await mount.write(`role/${name}`, { ...roleParameters(record), ...tokenParameters(record) });
       await keepId(mount, name, record.role_id);
-      mount.came("Google Cloud roles");
+      mount.imported("Google Cloud roles");
     }
     // Vault names aliases after role IDs by default, unlike Coffer and the versions that predate these IDs.
     const usualAlias = haveIds.has(true) || haveIds.size === 0 ? "role_id" : "";

@@ -46,12 +46,12 @@ const vaultImport: VaultImport = {
       for await (const [name, record] of mount.data.records(`struct/${map}/`)) {
         const value = record.value ?? "";
         if (typeof value !== "string") {
-          mount.left(`${map}/${name}`, "the old server ignores its value, which is not a string");
+          mount.skipped(`${map}/${name}`, "the old server ignores its value, which is not a string");
           continue;
         }
         // The old server splits only at commas. As a list, an item with a line break stops the import.
         await mount.write(`${map}/${name}`, { value: value.split(",") });
-        mount.came(map === "map/teams" ? "GitHub teams" : "users of GitHub");
+        mount.imported(map === "map/teams" ? "GitHub teams" : "users of GitHub");
       }
     }
   },

@@ -36,7 +36,7 @@ const vaultImport: VaultImport = {
       try {
         await mount.write("config", settingsOf(config));
       } catch (error) {
-        mount.left(
+        mount.skipped(
           "the provider's settings",
           `${(error as Error).message}: write ${"config"} again once it responds`,
         );
@@ -48,7 +48,7 @@ const vaultImport: VaultImport = {
           .flat()
           .some((value) => typeof value === "number")
       ) {
-        mount.left(
+        mount.skipped(
           `the role ${name}`,
           "Coffer also matches a number in bound_claims against a list claim: if that is acceptable, write the role again",
         );
@@ -60,7 +60,7 @@ const vaultImport: VaultImport = {
         role_type: record.role_type || "jwt",
         require_groups_claim: Boolean(record.groups_claim),
       });
-      mount.came("JWT roles");
+      mount.imported("JWT roles");
     }
     await skipCelRoles(mount);
   },

@@ -51,7 +51,7 @@ const vaultImport: VaultImport = {
     const config = mount.data.json("config");
     if (config) await mount.write("config", configParameters(config));
     if (config && !config.disable_iss_validation && !config.issuer)
-      mount.left(
+      mount.skipped(
         "logins with an issuer other than kubernetes/serviceaccount",
         "some versions of Vault allow them: if your pods need that, set issuer or disable_iss_validation=true",
       );
@@ -59,7 +59,7 @@ const vaultImport: VaultImport = {
       const selector = record.bound_service_account_namespace_selector ?? "";
       const skipsSelector = selector !== "" && config && mayLackReviewer(config);
       if (skipsSelector)
-        mount.left(
+        mount.skipped(
           `the namespace selector of the role ${name}`,
           "without token_reviewer_jwt, the old server applies it only if it runs in a pod: if it does, write the role again",
         );
@@ -71,7 +71,7 @@ const vaultImport: VaultImport = {
         audience: record.audience ?? "",
         alias_name_source: record.alias_name_source || "serviceaccount_uid",
       });
-      mount.came("Kubernetes roles");
+      mount.imported("Kubernetes roles");
     }
   },
   login: ({ metadata }) => ({

@@ -85,7 +85,7 @@ export const vaultImport: VaultImport<string> = {
     /** Such a record remains from before case_sensitive_names was turned off. */
     const isUnused = (kind: string, name: string): boolean => {
       if (login?.case_sensitive_names !== false || name === name.toLowerCase()) return false;
-      mount.left(
+      mount.skipped(
         `the ${kind} ${name}`,
         "without case_sensitive_names, the old server uses only lowercase names",
       );
@@ -98,7 +98,7 @@ export const vaultImport: VaultImport<string> = {
       if (isUnused("user", name)) continue;
       const groups = listOf(record.Groups);
       await mount.write(`users/${name}`, { groups, policies: listOf(record.Policies) });
-      mount.came("LDAP users");
+      mount.imported("LDAP users");
     }
   },
   login: ({ metadata, internal, policies }) => ({

@@ -67,7 +67,7 @@ const vaultImport: VaultImport = {
     for await (const [name, record] of mount.data.records("user/")) {
       const groups = listOf(record.Groups);
       await write(`users/${name}`, { groups, policies: listOf(record.Policies) });
-      mount.came("Okta users");
+      mount.imported("Okta users");
     }
   },
   login: ({ metadata, internal, policies }) => ({

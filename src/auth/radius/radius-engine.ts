@@ -59,7 +59,7 @@ const vaultImport: VaultImport = {
       if (name !== name.toLowerCase())
         mount.stop(`users/${name}`, "Coffer would apply it to every spelling of the name; use lowercase");
       await mount.write(`users/${name}`, { policies: listOf(record.Policies) });
-      mount.came("RADIUS users");
+      mount.imported("RADIUS users");
     }
   },
   login: ({ metadata, internal, policies }) => ({

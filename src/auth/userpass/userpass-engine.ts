@@ -134,14 +134,14 @@ const vaultImport: VaultImport = {
     for await (const [name, record] of caselessRecords(mount, "user/")) {
       const hash = utf8Text(decodeBase64(String(record.PasswordHash ?? "")) ?? EMPTY_BYTES);
       if (hash === "") {
-        mount.left(
+        mount.skipped(
           `the user ${name}`,
           "its password is stored without a hash, as versions before 0.6 did: set it again",
         );
         continue;
       }
       await mount.write(`users/${encodeURI(name)}`, { ...tokenParameters(record), password_hash: hash });
-      mount.came("users");
+      mount.imported("users");
     }
   },
   login: ({ name, policies }) => ({ username: name, policies }),

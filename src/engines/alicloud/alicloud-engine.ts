@@ -122,7 +122,7 @@ const vaultImport: VaultImport = {
     }
     for await (const [name, role] of mount.data.records("role/")) {
       await mount.write(`role/${name}`, roleParameters(role));
-      mount.came("Alibaba Cloud roles");
+      mount.imported("Alibaba Cloud roles");
     }
   },
   lease(type, internal) {

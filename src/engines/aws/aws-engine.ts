@@ -60,7 +60,7 @@ const vaultImport: VaultImport = {
       });
     for await (const [name, role] of mount.data.records("role/")) {
       await mount.write(`roles/${name}`, roleParameters(role));
-      mount.came("AWS roles");
+      mount.imported("AWS roles");
     }
     for await (const [name, role] of mount.data.records("static-roles/")) await fillStatic(mount, name, role);
   },
@@ -110,11 +110,11 @@ async function fillStatic(mount: ImportedMount, name: string, role: VaultRecord)
   const periodSeconds = secondsOf(role.rotation_period);
   const key = mount.data.json(`static-creds/${name}`);
   if (!key?.secret_key) {
-    mount.left(`the static role ${name}`, "the old server has no access key for it");
+    mount.skipped(`the static role ${name}`, "the old server has no access key for it");
     return;
   }
   if (role.assume_role_arn) {
-    mount.left(
+    mount.skipped(
       `the static role ${name}`,
       "Coffer does not support cross-account access with assume_role_arn",
     );
@@ -132,5 +132,5 @@ async function fillStatic(mount: ImportedMount, name: string, role: VaultRecord)
     credentials.put(STATIC, name, { connection: AWS, value });
     credentials.reschedule(STATIC, name);
   });
-  mount.came("AWS static roles");
+  mount.imported("AWS static roles");
 }

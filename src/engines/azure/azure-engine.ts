@@ -65,13 +65,13 @@ const vaultImport: VaultImport = {
     if (config) await mount.write("config", parametersOf(configFields, config));
     for await (const [name, record] of mount.data.records("roles/")) {
       if (record.persist_app)
-        mount.left(
+        mount.skipped(
           `persist_app of the role ${name}`,
           "the role keeps its application, but changing or deleting the role no longer changes the application or its permissions",
         );
       // Bypasses the API, which would look up the role's references in Azure.
       await mount.change(({ cachedStorage }) => storedRoles.write(cachedStorage, name, roleOf(record)), name);
-      mount.came("Azure roles");
+      mount.imported("Azure roles");
     }
   },
   lease(type, internal) {

@@ -159,7 +159,7 @@ const vaultImport: VaultImport = {
     }
     for await (const [name, record] of mount.data.records("policy/")) {
       if (record.policy || record.token_type === "management") {
-        mount.left(
+        mount.skipped(
           `the Consul role ${name}`,
           "its tokens are of a type that Consul 1.11 and later do not support",
         );
@@ -167,14 +167,14 @@ const vaultImport: VaultImport = {
       }
       // The old server limits `web:` to no datacenter, where Coffer would allow all of them.
       if ((record.service_identities ?? []).some((identity: string) => /:(?:$|.*:)/.test(identity))) {
-        mount.left(
+        mount.skipped(
           `the Consul role ${name}`,
           'a service identity is not of the form "web" or "web:dc1,dc2": write the role again',
         );
         continue;
       }
       await mount.write(`roles/${name}`, parametersOf(roleFields, record));
-      mount.came("Consul roles");
+      mount.imported("Consul roles");
     }
   },
   /** `token` is the accessor ID, except for legacy tokens. */

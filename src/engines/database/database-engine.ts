@@ -59,7 +59,7 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
   const url =
     plugin === "mssql-database-plugin" ? String(record.connection_details?.connection_url ?? "") : "";
   if (/[?&;]\s*servercertificate\s*=/i.test(url))
-    return mount.left(
+    return mount.skipped(
       `the connection ${name}`,
       "Coffer would ignore serverCertificate in connection_url: write the connection again with tls_ca and encrypt=true",
     );
@@ -85,7 +85,7 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
     if (written) storeConnection(cachedStorage, name, { ...written, verifiesConnection });
     return written !== undefined;
   }, `config/${name}`);
-  if (isWritten) mount.came("database connections");
+  if (isWritten) mount.imported("database connections");
 }
 
 /** Removes the options that skip certificate verification only in Coffer. */
@@ -126,10 +126,10 @@ async function fillRole(
   };
   const database = databases.get(record.db_name) ?? "";
   const fault = statementFault(database, statements, mount.serverRules);
-  if (fault) return mount.left(`the role ${name}`, fault);
+  if (fault) return mount.skipped(`the role ${name}`, fault);
   const renewals = listOr(renewal, legacy.renew_statements);
   const skipsRenewals = WITHOUT_RENEWAL.test(database) && statementsOf(renewals).length > 0;
-  if (skipsRenewals) mount.left(`renew_statements of the role ${name}`, "the old server ignores them");
+  if (skipsRenewals) mount.skipped(`renew_statements of the role ${name}`, "the old server ignores them");
   await mount.write(`roles/${name}`, {
     db_name: record.db_name,
     creation_statements: statements.creation,
@@ -140,7 +140,7 @@ async function fillRole(
     max_ttl: secondsOf(record.max_ttl),
     ...credentialOf(record),
   });
-  mount.came("database roles");
+  mount.imported("database roles");
 }
 
 const CREDENTIAL_TYPES = ["password", "rsa_private_key", "client_certificate"];
@@ -181,7 +181,7 @@ async function fillStaticRole(mount: ImportedMount, name: string, record: VaultR
       ...changeOfVault(account),
     });
   }, `static-roles/${name}`);
-  mount.came("database static roles");
+  mount.imported("database static roles");
 }
 
 export const databaseEngine = defineEngine<DatabaseMount>({

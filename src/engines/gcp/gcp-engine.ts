@@ -116,7 +116,7 @@ const vaultImport: VaultImport = {
       const kept = { email, project, scopes: listOf(TokenScopes), ttlSeconds };
       const path = IMPERSONATED + name;
       await mount.change(({ cachedStorage }) => cachedStorage.write(impersonatedRecord, path, kept), path);
-      mount.came("Google Cloud accounts");
+      mount.imported("Google Cloud accounts");
     }
   },
   lease(type, { key_name: name, role_set: roleset, static_account: account, ...hashes }) {
@@ -250,7 +250,7 @@ async function fillAccount(
   const { SecretType: secretType = TOKEN, TokenGen: token, Bindings: bindings } = record;
   const unsupported = Object.keys(bindings ?? {}).find((resource) => !isSupported(resource));
   if (unsupported !== undefined)
-    return mount.left(
+    return mount.skipped(
       path,
       `Coffer cannot remove roles from ${unsupported}, so it could not delete the account or revoke its permissions`,
     );
@@ -271,7 +271,7 @@ async function fillAccount(
     cachedStorage.write(accountRecord, path, { secretType, scopes: listOf(token?.Scopes), importedBindings });
     credentials.put(ACCOUNT, path, { connection: GCP, value: secretOf({ account, remainders: [] }) });
   }, path);
-  mount.came("Google Cloud accounts");
+  mount.imported("Google Cloud accounts");
 }
 
 function isSupported(resource: string): boolean {

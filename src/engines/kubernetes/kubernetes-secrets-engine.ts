@@ -117,14 +117,14 @@ const vaultImport: VaultImport = {
       const { name: _, ...parameters } = parametersOf(roleFields, record);
       const key = await unknownRuleKey(record.generated_role_rules ?? "");
       if (key !== undefined) {
-        mount.left(
+        mount.skipped(
           `the role ${name}`,
           `Kubernetes would ignore the key ${JSON.stringify(key)} in generated_role_rules: correct it, then write the role again`,
         );
         continue;
       }
       await mount.write(`roles/${name}`, parameters);
-      mount.came("Kubernetes roles");
+      mount.imported("Kubernetes roles");
     }
   },
   lease(type, internal) {

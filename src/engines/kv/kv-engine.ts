@@ -166,7 +166,7 @@ async function fillVersion1(mount: ImportedMount): Promise<void> {
     const { ttl, lease } = JSON.parse(utf8Text(body)) as JsonObject;
     const value = { leaseSeconds: leaseSecondsIn(ttl ?? lease), data: new RawJson(body) };
     await mount.change(({ storage }) => storage.write(valueRecord, valueKey(path), value), path);
-    mount.came("secrets");
+    mount.imported("secrets");
   }
 }
 
@@ -198,7 +198,7 @@ async function fillVersion2(mount: ImportedMount): Promise<void> {
       if (!isGone) writeSecret(storage, metadata, readVersion);
     }, path);
     if (isGone) mount.removed("secrets");
-    else mount.came("secrets");
+    else mount.imported("secrets");
   }
 }
 

@@ -43,7 +43,7 @@ const vaultImport: VaultImport = {
     if (config) await fillConfig(mount, config);
     for await (const [name, record] of caselessRecords(mount, "role/")) {
       await mount.write(`role/${name}`, parametersOf(roleFields, record));
-      mount.came("LDAP dynamic roles");
+      mount.imported("LDAP dynamic roles");
     }
     for await (const [name, record] of mount.data.records("static-role/"))
       await fillStaticRole(mount, name, record.static_account ?? {});
@@ -133,7 +133,7 @@ async function fillStaticRole(mount: ImportedMount, name: string, account: Vault
         ...changeOfVault(account),
       }),
     );
-  mount.came("LDAP static roles");
+  mount.imported("LDAP static roles");
 }
 
 /** Bypasses the API, which would look up the accounts in the directory. */
@@ -163,5 +163,5 @@ async function fillLibrary(mount: ImportedMount, name: string, record: VaultReco
       });
     }
   }, LIBRARIES + name);
-  mount.came("LDAP library sets");
+  mount.imported("LDAP library sets");
 }

@@ -76,7 +76,7 @@ const vaultImport: VaultImport = {
       await mount.write("config/lease", { ttl: secondsOf(lease.ttl), max_ttl: secondsOf(lease.max_ttl) });
     for await (const [name, record] of mount.data.records("role/")) {
       await mount.write(`role/${name}`, parametersOf(roleFields, record));
-      mount.came("Nomad roles");
+      mount.imported("Nomad roles");
     }
   },
   lease(type, { accessor_id: accessor }) {

@@ -60,12 +60,12 @@ export const vaultImport: VaultImport<RoleRules> = {
     for await (const [name, record] of mount.data.records("role/")) {
       const role = importedRole(mount, name, record);
       if (localNames.includes(record.issuer)) {
-        mount.left(`the role ${name}`, `only this cluster has its issuer ${record.issuer}`);
+        mount.skipped(`the role ${name}`, `only this cluster has its issuer ${record.issuer}`);
         continue;
       }
       const issuer = typeof role.issuer_ref === "string" && { issuer_ref: localId(role.issuer_ref) };
       await mount.write(`roles/${name}`, { ...role, ...issuer });
-      mount.came("certificate roles");
+      mount.imported("certificate roles");
     }
     await skipCelRoles(mount);
     // After the roles, which the settings of ACME may name.
@@ -94,7 +94,7 @@ async function fillAuthorities(
     const key = readPrivateKey(private_key);
     if (key)
       ids.set(id, await mount.change(({ cachedStorage }) => storeKey(cachedStorage, key, name, id).id));
-    else mount.left(`the key ${name || id}`, "it is of a type that Coffer does not support");
+    else mount.skipped(`the key ${name || id}`, "it is of a type that Coffer does not support");
   }
   for await (const [id, record] of data.records("config/issuer/")) {
     const keyId = ids.get(record.key_id) ?? record.key_id ?? "";
@@ -105,7 +105,7 @@ async function fillAuthorities(
     const { name = "" } = record;
     oldNames.add(name).add(localId(id));
     if (localId(id) !== id) duplicates.set(id, name);
-    mount.came("issuers");
+    mount.imported("issuers");
   }
   for (const [id, name] of duplicates) await adoptIssuer(mount, { id, name }, localId);
   const issuers = await mount.change(({ cachedStorage }) => allIssuers(cachedStorage));
@@ -151,7 +151,8 @@ async function adoptIssuer(mount: ImportedMount, { id, name }: Named, localId: L
   });
   if (name !== "" && localName !== name)
     mount.stop(`issuer/${name}`, `this cluster has the same certificate under the name ${localName}`);
-  else mount.left(`the ID of the issuer ${name || id}`, `this cluster has its certificate as ${localId(id)}`);
+  else
+    mount.skipped(`the ID of the issuer ${name || id}`, `this cluster has its certificate as ${localId(id)}`);
 }
 
 function linkKey(cachedStorage: StorageView, id: string): void {
@@ -175,7 +176,7 @@ async function fillBundle(
 ): Promise<void> {
   const bundle = [private_key, certificate, ...listOf(ca_chain)].filter(Boolean).join("\n");
   await mount.write("config/ca", { pem_bundle: bundle });
-  mount.came("issuers");
+  mount.imported("issuers");
 }
 
 /** Vault's bits of the usages; reading is always allowed. */
@@ -257,7 +258,7 @@ async function acmeRoles(mount: ImportedMount, acme: VaultRecord): Promise<JsonO
     else if (role) kept.push(name);
   }
   if (!hasUnstored) return {};
-  mount.left(
+  mount.skipped(
     isAll
       ? "the ACME directories without a role or with a no_store role"
       : "the ACME directories of no_store roles",
@@ -266,13 +267,13 @@ async function acmeRoles(mount: ImportedMount, acme: VaultRecord): Promise<JsonO
   return { allowed_roles: kept };
 }
 
-async function fillAcmeClients({ data, change, came }: ImportedMount): Promise<void> {
+async function fillAcmeClients({ data, change, imported }: ImportedMount): Promise<void> {
   for await (const [id, record] of data.records("acme/eab/")) {
     const key = encodeBase64Url(decodeBase64(record["private-bytes"]) ?? EMPTY_BYTES);
     const directory = directoryOf(record);
     const createdMs = timeMsOf(record["created-on"]);
     await change(({ storage }) => writeBinding(storage, id, { key, directory, createdMs }));
-    came("ACME EAB keys");
+    imported("ACME EAB keys");
   }
   for await (const [id, record] of data.records("acme/accounts/")) {
     // Skips the account's orders: they expire within a day, and clients create new ones.
@@ -289,7 +290,7 @@ async function fillAcmeClients({ data, change, came }: ImportedMount): Promise<v
       createdMs: timeMsOf(record["account-created-date"]),
     };
     await change(({ storage }) => writeAccount(storage, account));
-    came("ACME accounts");
+    imported("ACME accounts");
   }
 }
 
@@ -326,7 +327,7 @@ async function fillCertificates(mount: ImportedMount): Promise<void> {
         holder: requesterFor(undefined, { commonName: certificate.commonName, role: "" }),
       });
     });
-    mount.came("certificates");
+    mount.imported("certificates");
   }
   const caIds = new Set<string>();
   for await (const [name, record] of mount.data.records("revoked/")) {
@@ -347,7 +348,7 @@ async function fillCertificates(mount: ImportedMount): Promise<void> {
       writeRevocation(storage, revocation, storage.nowMs);
       caIds.add(revocation.caId);
     });
-    mount.came("revoked certificates");
+    mount.imported("revoked certificates");
   }
   for (const caId of await mount.change(listRevokedIssuers)) caIds.add(caId);
   if (caIds.size === 0) return;

@@ -109,7 +109,7 @@ const vaultImport: VaultImport = {
       await mount.write("config/lease", { ttl: secondsOf(lease.ttl), max_ttl: secondsOf(lease.max_ttl) });
     for await (const [name, record] of mount.data.records("role/")) {
       await mount.write(`roles/${name}`, parametersOf(roleFields, record));
-      mount.came("RabbitMQ roles");
+      mount.imported("RabbitMQ roles");
     }
   },
   lease(type, { username }) {

@@ -33,12 +33,12 @@ export const vaultImport: VaultImport = {
     for await (const [name, record] of mount.data.records("roles/")) {
       const issuer = await issuerOfRole(mount, record, oldIds);
       if (issuer) await fillRole(mount, name, record, issuer);
-      else mount.left(`the role ${name}`, `only this cluster has its issuer ${record.issuer_ref}`);
+      else mount.skipped(`the role ${name}`, `only this cluster has its issuer ${record.issuer_ref}`);
     }
     await fillZeroAddress(mount);
     let passwords = 0;
     for await (const _ of mount.data.names("otp/")) passwords++;
-    if (passwords > 0) mount.left(`unused one-time passwords: ${passwords}`, "request new ones");
+    if (passwords > 0) mount.skipped(`unused one-time passwords: ${passwords}`, "request new ones");
   },
   lease: (type, { otp }) =>
     type === "secret_otp_type" && typeof otp === "string"
@@ -65,9 +65,14 @@ async function fillRole(
   record: VaultRecord,
   issuer: JsonObject,
 ): Promise<void> {
-  const lists = effectiveLists(record, (what, reason) => mount.left(`${what} of the role ${name}`, reason));
+  const lists = effectiveLists(record, (what, reason) =>
+    mount.skipped(`${what} of the role ${name}`, reason),
+  );
   if (lists.allowed_critical_options === "") {
-    mount.left(`the role ${name}`, "it would allow all critical options: correct allowed_critical_options");
+    mount.skipped(
+      `the role ${name}`,
+      "it would allow all critical options: correct allowed_critical_options",
+    );
     return;
   }
   const hasNameTemplate = NAME_TEMPLATES.some((setting) => record[setting] === true);
@@ -86,7 +91,7 @@ async function fillRole(
       const role = storedRoles.find(cachedStorage, name);
       if (role?.key_type === "ca") storedRoles.write(cachedStorage, name, { ...role, requiresValues: true });
     }, `roles/${name}`);
-  mount.came("SSH roles");
+  mount.imported("SSH roles");
 }
 
 async function fillSingleCa(mount: ImportedMount): Promise<void> {
@@ -101,7 +106,7 @@ async function fillSingleCa(mount: ImportedMount): Promise<void> {
     public_key: publicKey,
     generate_signing_key: false,
   });
-  mount.came("SSH CAs");
+  mount.imported("SSH CAs");
 }
 
 /**
@@ -119,19 +124,19 @@ async function fillIssuers(mount: ImportedMount): Promise<Map<string, string>> {
       issuer = { ...converted, id, publicKey: record.public_key || converted.publicKey };
     } catch (error) {
       if (!(error instanceof VaultError)) throw error;
-      mount.left(`the issuer ${record.name || id}`, error.message);
+      mount.skipped(`the issuer ${record.name || id}`, error.message);
       continue;
     }
     const namesake = await mount.change(({ cachedStorage }) => findIssuer(cachedStorage, issuer.name));
     if (namesake && namesake.id !== id) {
-      mount.left(`the name ${issuer.name} of the issuer ${id}`, "an issuer of this cluster has that name");
+      mount.skipped(`the name ${issuer.name} of the issuer ${id}`, "an issuer of this cluster has that name");
       issuer.name = "";
     }
     await mount.change(({ cachedStorage }) => {
       writeIssuer(cachedStorage, issuer);
       if (id === defaultId) setDefaultIssuer(cachedStorage, id);
     }, `issuer/${id}`);
-    mount.came("SSH CAs");
+    mount.imported("SSH CAs");
   }
   return ids;
 }

@@ -117,7 +117,7 @@ const vaultImport: VaultImport = {
         period: period >= 1e9 ? secondsOf(period) : period || 30,
         skew: record.skew ?? 1,
       });
-      mount.came("TOTP keys");
+      mount.imported("TOTP keys");
     }
   },
 };

@@ -55,9 +55,9 @@ const vaultImport: VaultImport = {
       const backup = concatBytes(utf8('{"policy":'), policy, utf8(',"archived_keys":'), archive, utf8("}"));
       try {
         await mount.write(`restore/${name}`, { backup: encodeBase64(backup), force: true });
-        mount.came("transit keys");
+        mount.imported("transit keys");
       } catch (error) {
-        mount.left(`the transit key ${name}`, String((error as Error).message));
+        mount.skipped(`the transit key ${name}`, String((error as Error).message));
       } finally {
         backup.fill(0);
       }

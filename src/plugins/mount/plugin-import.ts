@@ -45,7 +45,7 @@ async function write(mount: ImportedMount, batch: readonly (readonly [string, Ui
   await mount.change(({ storage }) => {
     for (const [name, value] of batch) storage.put(PLUGIN_DATA + name, value);
   });
-  mount.came("plugin records", batch.length);
+  mount.imported("plugin records", batch.length);
 }
 
 /** Converts field names of Vault's records to those of the plugin protocol. */

@@ -11,6 +11,6 @@ export async function* caselessRecords(
 ): AsyncIterable<readonly [name: string, record: VaultRecord]> {
   for await (const [name, record] of mount.data.records(prefix)) {
     if (name === name.toLowerCase()) yield [name, record];
-    else mount.left(prefix + name, "the old server ignores it, because its name has uppercase letters");
+    else mount.skipped(prefix + name, "the old server ignores it, because its name has uppercase letters");
   }
 }

@@ -52,13 +52,13 @@ export interface ImportedMount<Rules = unknown> {
   /** One bounded change to the mount's storage. @param path the API path shown to users */
   change<T>(work: (views: ImportViews) => T, path?: string): Promise<T>;
   /** Counts imported items. @param kind in the plural, such as `secrets` */
-  came(kind: string, count?: number): void;
+  imported(kind: string, count?: number): void;
   /** Counts previously imported items that are now deleted. */
   removed(kind: string, count?: number): void;
   /** Whether requests can address this path; Vault allows backslashes. If not, the item is skipped. */
   canName(path: string): boolean;
   /** Reports a skipped item. @param what its kind and name, never a value */
-  left(what: string, reason: string): void;
+  skipped(what: string, reason: string): void;
   /** Stops the import, because both converting and skipping this item could widen access. */
   stop(path: string, reason: string): void;
 }

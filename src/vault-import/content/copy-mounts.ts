@@ -110,7 +110,7 @@ function busyMount(
 ): CopiedMount | undefined {
   const path = core.namespacePath + present.path;
   if (present.isClosing && former.isIncremental) {
-    report.left(
+    report.skipped(
       `the secrets engine ${old.entry.path} (${old.entry.type})`,
       "it was disabled in this cluster",
     );
@@ -146,7 +146,7 @@ function hasBase({ core, former }: Options, present: MountEntry): boolean {
 }
 
 async function keepMount({ core, report }: Options, present: MountEntry): Promise<MountEntry> {
-  report.left(`the data and tuning of ${present.path}`, "this cluster keeps its own (-keep)");
+  report.skipped(`the data and tuning of ${present.path}`, "this cluster keeps its own (-keep)");
   const entry = { ...present, lacksImportBase: true };
   await core.run((transaction) => core.parts.mounts.change(transaction, core.namespace, entry));
   return entry;
@@ -207,13 +207,16 @@ async function copyMount(
     report.obstacle(
       `${core.namespacePath}${path} is still being disabled in this cluster: import again when that has finished. If the old server moved this mount from another namespace, first disable it at its former path in this cluster`,
     );
-  else if (problem === undefined) report.came(kind === "auth" ? "auth methods" : "secrets engines");
+  else if (problem === undefined) report.imported(kind === "auth" ? "auth methods" : "secrets engines");
   // Otherwise the next import would treat the skipped changes as imported.
   else if (present && only.length === 0)
     report.obstacle(`${core.namespacePath}${path} cannot be imported again: ${problem}`);
   else if (replace.includes(path)) report.obstacle(`${path} cannot be replaced: ${problem}`);
   else
-    report.left(`${kind === "auth" ? "the auth method" : "the secrets engine"} ${path} (${type})`, problem);
+    report.skipped(
+      `${kind === "auth" ? "the auth method" : "the secrets engine"} ${path} (${type})`,
+      problem,
+    );
   return problem === undefined ? entry : undefined;
 }
 

@@ -28,7 +28,7 @@ export async function copyNamespaces(root: ImportPart): Promise<NamespaceRecord[
   const former = vault.before ? await storedNamespaces(vault.before) : [];
   const stored = await storedNamespaces(vault);
   if (stored.length === 0 && (await hasAny(vault, FOLDERS)))
-    report.left("the namespaces", "only OpenBao namespaces can be imported");
+    report.skipped("the namespaces", "only OpenBao namespaces can be imported");
   const copied: NamespaceRecord[] = [];
   const skipped: string[] = [];
   for (const old of stored) {
@@ -36,17 +36,20 @@ export async function copyNamespaces(root: ImportPart): Promise<NamespaceRecord[
     const above = skipped.find((path) => old.path.startsWith(path));
     skipped.push(old.path);
     if (above !== undefined) {
-      report.left(`the namespace ${old.path}`, `its parent ${above} was not imported`);
+      report.skipped(`the namespace ${old.path}`, `its parent ${above} was not imported`);
       continue;
     }
     if (vault.has(folderOf(old) + KEYRING)) {
-      report.left(`the namespace ${old.path}`, "it has its own seal, and an import does not have those keys");
+      report.skipped(
+        `the namespace ${old.path}`,
+        "it has its own seal, and an import does not have those keys",
+      );
       continue;
     }
     await attempt(report, `the namespace ${old.path}`, async () => {
       const before = former.find(({ id }) => id === old.id);
       const isChanged = await copyNamespace(root, old, before);
-      if (isChanged) report.came("namespaces");
+      if (isChanged) report.imported("namespaces");
       copied.push(old);
       skipped.pop();
     });

@@ -6,8 +6,8 @@ import { canonicalPath } from "#lib/http/request-target.ts";
 import type { ImportedMount, LocalItems, VaultImport } from "#sdk/logical/vault-import.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
+import { onlyGrants } from "../checks/dropped-restrictions.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
-import { onlyGrants } from "./dropped-restrictions.ts";
 import type { FormerMounts } from "./former-mounts.ts";
 import { attempt, attemptRestriction, type ImportPart } from "./import-part.ts";
 import { checkRawRecord, knownDataOf } from "./known-mount-data.ts";
@@ -216,19 +216,19 @@ function importedMount(
       if (core.takeOverwritten(wasImported, isDerived)) report.overwritten(entry.path + (path ?? ""));
       return result;
     },
-    came(kind, count) {
-      if (rejected === undefined) report.came(kind, count);
+    imported(kind, count) {
+      if (rejected === undefined) report.imported(kind, count);
       rejected = undefined;
     },
     removed: (kind, count) => report.removed(kind, count),
     canName: (path) => {
       const fault = faultInName(path);
-      if (fault) report.left(entry.path + path, `${fault}: copy it to another name on the old server`);
+      if (fault) report.skipped(entry.path + path, `${fault}: copy it to another name on the old server`);
       return !fault;
     },
-    left: (what, reason) => {
+    skipped: (what, reason) => {
       hasFailed = true;
-      report.left(`${what} in ${entry.path}`, reason);
+      report.skipped(`${what} in ${entry.path}`, reason);
     },
     stop: (path, reason) => report.restrictionLost(entry.path + path, reason),
   };

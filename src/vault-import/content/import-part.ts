@@ -39,12 +39,12 @@ export async function setByRequest(
     for (const field of ignoredParameters(warnings))
       if (isInEffect(field, parameters[field])) report.unknown(`the field ${field} of ${what}`);
     await finish?.();
-    report.came(kind);
+    report.imported(kind);
   });
   if (failure !== undefined) {
     // The version from the last import would stay in force, and may allow more.
     if (restricts || (wasImported && (await exists(core, path)))) report.restrictionLost(what, failure);
-    else report.left(what, failure);
+    else report.skipped(what, failure);
   }
   if (core.takeOverwritten(wasImported)) report.overwritten(what);
 }
@@ -91,7 +91,7 @@ export async function attempt(
   advice = "",
 ): Promise<boolean> {
   const reason = await failureOf(work);
-  if (reason !== undefined) report.left(what, reason + advice);
+  if (reason !== undefined) report.skipped(what, reason + advice);
   return reason === undefined;
 }
 

@@ -53,9 +53,13 @@ const KINDS: readonly Kind[] = [
     remove: deleteClient,
     // OpenBao's clients choose their flows. Coffer's all have the authorization code flow, and no other.
     admits(report, name, { authorization_code: hasCodeFlow = true, client_credentials }) {
-      if (!hasCodeFlow) report.left(`the OIDC client ${name}`, "it may not use the authorization code flow");
+      if (!hasCodeFlow)
+        report.skipped(`the OIDC client ${name}`, "it may not use the authorization code flow");
       else if (client_credentials)
-        report.left(`the client credentials flow of the OIDC client ${name}`, "Coffer does not support it");
+        report.skipped(
+          `the client credentials flow of the OIDC client ${name}`,
+          "Coffer does not support it",
+        );
       return hasCodeFlow;
     },
   },
@@ -92,7 +96,7 @@ export async function importApplications(
       });
       if (core.takeOverwritten(vault.before?.has(prefix + name)))
         report.overwritten(`identity/oidc/${folder}${name}`);
-      if (isImported) report.came(title);
+      if (isImported) report.imported(title);
     }
   }
 }

@@ -37,7 +37,7 @@ async function importDevice(
   });
   const what = `the audit device ${name}`;
   if (isEnabled) {
-    if (!vault.before) report.left(what, "this cluster keeps its own device of that name");
+    if (!vault.before) report.skipped(what, "this cluster keeps its own device of that name");
     return;
   }
   // Vault's format jsonx does not exist here.
@@ -47,12 +47,12 @@ async function importDevice(
   const command = commandLine("vault audit enable", { path: name.replace(/\/$/, "") }, type, ...words);
   const folder = type === "file" && dirname(options?.file_path ?? options?.path ?? ".");
   if (folder && !existsSync(folder)) {
-    report.left(what, `the directory ${folder} does not exist: create it on all nodes, then: ${command}`);
+    report.skipped(what, `the directory ${folder} does not exist: create it on all nodes, then: ${command}`);
     return;
   }
   const work = async () => {
     await core.request("update", `sys/audit/${path}`, { type, description, options: options ?? {}, local });
-    report.came("audit devices");
+    report.imported("audit devices");
   };
   await attempt(report, what, work, `; enable it later: ${command}`);
 }

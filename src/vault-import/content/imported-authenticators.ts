@@ -33,7 +33,7 @@ export async function importAuthenticators(
       if (next) authenticators.put(entityId, methodId, next.secret, next.settings);
       else authenticators.remove({ entityId, formerIds: [] }, methodId);
     });
-    if (next) report.came("TOTP authenticators");
+    if (next) report.imported("TOTP authenticators");
     else report.removed("TOTP authenticators");
     if (core.takeOverwritten(next && last !== undefined))
       report.overwritten(`the TOTP authenticator of the entity ${entityId}`);

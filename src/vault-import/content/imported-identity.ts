@@ -7,6 +7,7 @@ import type { Transaction } from "#core/state/transaction.ts";
 import { Message } from "#sdk/vault-format/message.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
+import { restrictedIdentities } from "../checks/restricted-identities.ts";
 import {
   type DeletedIdentity,
   GroupGraph,
@@ -29,7 +30,6 @@ import {
   yieldToEntity,
   yieldToGroup,
 } from "./local-identities.ts";
-import { restrictedIdentities } from "./restricted-identities.ts";
 
 export interface IdentityImportOptions extends ImportPart {
   /** The imported mounts by their old accessor. */
@@ -60,7 +60,7 @@ export async function importIdentity(options: IdentityImportOptions): Promise<vo
       former.fingerprint !== graph.fingerprint(stored) ||
       former.successors.some((id) => !own.entities.has(id) && !own.groups.has(id));
     if (isChanged) report.overwritten(`the ${kind} ${stored.name}`);
-    else report.left(`the ${kind} ${stored.name}`, "it was deleted in this cluster");
+    else report.skipped(`the ${kind} ${stored.name}`, "it was deleted in this cluster");
     return isChanged;
   };
   const local = await addedAliases(options);
@@ -83,7 +83,7 @@ export async function importIdentity(options: IdentityImportOptions): Promise<vo
       identity.records(transaction, core.namespace).groups.save(undefined, linked),
     );
     if (core.takeOverwritten()) report.overwritten(`the group ${group.name}`);
-    report.came("groups");
+    report.imported("groups");
   }
   await relinkOwnGroups(options, own.groups);
   const groupsOf = idsBy(groups, ({ members }) => members);
@@ -201,14 +201,14 @@ async function importEntities(
       const isTaken = owner !== undefined && owner.id !== entity.id;
       const name = isTaken ? substituteName(entity) : entity.name;
       if (isTaken)
-        report.left(
+        report.skipped(
           `the name of the entity ${entity.name}`,
           `another entity already has this name: it was renamed to ${name}`,
         );
       records.entities.save(records.entities.byId(entity.id), { ...entity, name });
     });
     if (core.takeOverwritten()) report.overwritten(`the entity ${entity.name}`);
-    report.came("entities");
+    report.imported("entities");
   }
 }
 

@@ -30,7 +30,7 @@ export async function importLeases(options: LeaseImportOptions): Promise<void> {
     const mount = mountAt(stored.path);
     const converted = mount && convert(options, mount, stored);
     if (!converted) {
-      report.left(
+      report.skipped(
         `the lease ${stored.lease_id}`,
         "Coffer cannot revoke its credentials, which remain in the external system",
       );
@@ -58,7 +58,7 @@ export async function importLeases(options: LeaseImportOptions): Promise<void> {
       return true;
     });
     if (!isImported) continue;
-    report.came("leases");
+    report.imported("leases");
     await owners.note(id, entry);
   }
   await owners.expireOrphans();

@@ -29,7 +29,7 @@ export async function importLockouts(
       ? rule.durationMs
       : failedAtMs + rule.durationMs - thread.clock.wallMs();
     if (leftMs <= 0) continue;
-    if (await locks.add({ mount: entry.accessor, name }, leftMs)) report.came("user lockouts");
+    if (await locks.add({ mount: entry.accessor, name }, leftMs)) report.imported("user lockouts");
     else return report.restrictionLost("a user lockout", "too many users are locked out");
   }
 }

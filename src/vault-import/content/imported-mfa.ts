@@ -85,7 +85,7 @@ function merge<T extends { readonly id: string; readonly name: string }>(
       report.overwritten(`the ${kind} ${name || id}`);
     if (next) {
       merged.set(id, next);
-      report.came(`${kind}s`);
+      report.imported(`${kind}s`);
     } else if (merged.delete(id)) report.removed(`${kind}s`);
   }
   return [...merged.values()];

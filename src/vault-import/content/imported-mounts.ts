@@ -54,7 +54,7 @@ export async function listTaintedMounts({
 }: Pick<ImportPart, "vault" | "report">): Promise<void> {
   for await (const [{ tainted, path }, isAuth] of storedMounts(vault))
     if (tainted)
-      report.left(
+      report.skipped(
         isAuth ? `the auth method auth/${path}` : `the secrets engine ${path}`,
         "the old server has not finished moving or disabling it: to import it, complete the move first",
       );

@@ -29,7 +29,7 @@ export async function importPlugins({ core, vault, report }: ImportPart): Promis
       else transaction.delete(key);
     });
     if (isGone) report.removed("registered plugins");
-    else report.came("registered plugins");
+    else report.imported("registered plugins");
   }
 }
 

@@ -5,13 +5,13 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { ServerVersion } from "#sdk/logical/server-version.ts";
 import { timeMsOf } from "#sdk/vault-format/values.ts";
 import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
+import { numberFault } from "../checks/dormant-grants.ts";
+import { changedPolicies, rulesOf } from "../checks/policy-index.ts";
+import { recordIn } from "../checks/policy-names.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
-import { numberFault } from "./dormant-grants.ts";
 import { needsExactMatching } from "./exact-matching.ts";
 import { attemptRestriction, type ImportPart } from "./import-part.ts";
 import { importKind, POLICIES, presentPolicy, type SettingKind } from "./imported-settings.ts";
-import { recordIn } from "./policy-names.ts";
-import { rulesOf } from "./policy-paths.ts";
 import { isVaultPolicy } from "./vault-policies.ts";
 
 /** Vault always allows slashes in template values (GitLab project shop/web); OpenBao has a setting. */
@@ -114,14 +114,14 @@ async function updateMatching({ core, vault, report }: ImportPart, version: Serv
     if (!present || Boolean(present.matchesExactly) === isExact) continue;
     await attemptRestriction(report, `the policy ${name}`, async () => {
       await core.request("patch", POLICIES.path + name, { exact_allowed_parameters: isExact });
-      report.came("policies");
+      report.imported("policies");
     });
   }
 }
 
 async function checkAllowedNumbers({ core, vault, report }: ImportPart): Promise<void> {
-  for await (const { name, isGone } of vault.changes(POLICIES.folder)) {
-    const fault = !isGone && numberFault(rulesOf(vault.json(POLICIES.folder + name)?.Raw));
+  for (const [name, rules] of await changedPolicies(vault)) {
+    const fault = numberFault(rules);
     if (fault) report.obstacle(`the policy ${core.namespacePath}${name} ${fault}`);
   }
 }

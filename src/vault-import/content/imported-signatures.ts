@@ -140,7 +140,7 @@ export async function importWrappingKey({ core, vault, report }: ImportPart): Pr
     const { secret } = AsymmetricKey.ofSecretJwk(jwk).toBytes();
     const { result: isAdopted } = await core.run((transaction) => adoptWrappingKey(transaction, secret));
     if (!isAdopted)
-      report.left(
+      report.skipped(
         "responses wrapped as JWT",
         "this cluster has already signed such responses with its own key",
       );

@@ -42,12 +42,12 @@ export async function importTokens(options: TokenImportOptions): Promise<void> {
     const former = vault.before?.json(TOKENS + name);
     const lease = token && vault.json(`${LEASES}${token.path}/${name}${suffix}`);
     const problem = token ? problemOf(token, lease, core.namespace) : "";
-    if (problem) report.left(`a token of ${token.display_name || "unknown"}`, problem);
+    if (problem) report.skipped(`a token of ${token.display_name || "unknown"}`, problem);
     if (problem !== undefined && former) gone.push(nameOf(utf8(former.id)));
     if (problem !== undefined) continue;
     const entry = entryOf(options, token, { name, lease });
     if (!(await writeToken(options, records, entry, { former, lease }))) continue;
-    report.came("tokens");
+    report.imported("tokens");
     if (entry.parent) children.push([entry.name, entry.parent]);
   }
   await dropWithoutParent(options, records, children);
@@ -120,8 +120,8 @@ async function dropWithoutParent(
   for (const name of dropped.toReversed())
     await core.run((transaction) => core.parts.tokens.revokeByName(transaction, name));
   if (dropped.length === 0) return;
-  report.came("tokens", -dropped.length);
-  report.left(`${dropped.length} child token(s)`, "their parent token was not imported");
+  report.imported("tokens", -dropped.length);
+  report.skipped(`${dropped.length} child token(s)`, "their parent token was not imported");
 }
 
 /** OpenBao adds the ID of a namespace to the names of leases in it. */

@@ -62,8 +62,8 @@ export class LeaseOwners {
     for await (const token of tokenIdsIn([this.#options, ...above]))
       for (const id of this.#orphans.get(nameOf(utf8(token))) ?? []) {
         await core.run((transaction) => expire(transaction, core.namespace, id));
-        report.came("leases", -1);
-        report.left(
+        report.imported("leases", -1);
+        report.skipped(
           `the lease ${id}`,
           "its token was revoked in this cluster or skipped, so Coffer revokes its credentials after the release",
         );

@@ -98,7 +98,7 @@ export class LocalChanges {
     const { vault, report } = this.#part;
     const { entry } = this.#copied;
     const staysDeleted = found.isDeleted && vault.isIncremental && this.#isUnchanged(name);
-    if (staysDeleted) report.left(entry.path + found.path, "it was deleted in this cluster");
+    if (staysDeleted) report.skipped(entry.path + found.path, "it was deleted in this cluster");
     else report.overwritten(entry.path + found.path);
     return !staysDeleted;
   }
@@ -143,9 +143,9 @@ export class LocalChanges {
         return result;
       },
       canName: () => true,
-      came: ignore,
+      imported: ignore,
       removed: ignore,
-      left: ignore,
+      skipped: ignore,
       stop: ignore,
     };
   }

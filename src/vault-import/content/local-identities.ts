@@ -6,8 +6,8 @@ import type { IdentityRecords } from "#core/identity/identity-records.ts";
 import type { IndexedRecords } from "#core/identity/indexed-records.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { resolvePolicyName } from "#sdk/logical/policy-names.ts";
+import type { Restrictions } from "../checks/restricted-identities.ts";
 import type { ImportPart } from "./import-part.ts";
-import type { Restrictions } from "./restricted-identities.ts";
 
 export interface Named {
   readonly id: string;

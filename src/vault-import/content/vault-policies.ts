@@ -2,7 +2,7 @@
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
-import { isSameRule } from "./policy-reach.ts";
+import { isSameRule } from "../checks/policy-reach.ts";
 
 /** The capabilities that each grants, by path. Depending on the server, users can edit or create them. */
 const GRANTS: ReadonlyMap<string, Readonly<Record<string, readonly string[]>>> = new Map([

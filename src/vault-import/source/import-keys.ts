@@ -2,7 +2,7 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import { isMembers } from "#lib/base/json/merge-patch.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import type { OldLimits } from "../content/server-limits.ts";
+import type { OldLimits } from "../checks/server-limits.ts";
 import type { GivenChoice } from "../import-choice.ts";
 
 export interface ImportKeys extends GivenChoice {

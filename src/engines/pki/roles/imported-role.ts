@@ -43,7 +43,7 @@ export function importedRole(mount: ImportedMount<RoleRules>, name: string, reco
     const kept = items.map(String).filter((item) => !ignored.test(item));
     if (kept.length === items.length) continue;
     const dropped = items.filter((item) => ignored.test(String(item)));
-    mount.left(`${field}=${dropped.join()} of the role ${name}`, "the old server may ignore it");
+    mount.skipped(`${field}=${dropped.join()} of the role ${name}`, "the old server may ignore it");
     parameters[field] = kept;
   }
   // A server without this field does not let requests backdate certificates.

@@ -6,7 +6,7 @@ import type { ImportedMount } from "#sdk/logical/vault-import.ts";
  */
 export async function skipCelRoles(mount: ImportedMount): Promise<void> {
   for await (const [name] of mount.data.records("cel/role/"))
-    mount.left(
+    mount.skipped(
       `the CEL role ${name}`,
       "its program could allow more in Coffer: write the role again and test it",
     );

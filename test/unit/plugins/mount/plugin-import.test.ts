@@ -14,7 +14,7 @@ test("records of a Vault's plugin are taken over as they are, in changes of a bo
       changes++;
       work({ storage: { put: (key: string, value: Uint8Array) => stored.set(key, utf8Text(value)) } });
     },
-    came: () => {},
+    imported: () => {},
   } as unknown as ImportedMount;
   await pluginImport.fill(mount);
   assert.equal(stored.size, 450);

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { aVault } from "#test/in-process-import.ts";
 import { policyText } from "#test/policies/acl-of.ts";
+import { checkPolicyVerdicts } from "#vault-import/checks/policy-verdicts.ts";
+import { warnOfWiderAccess } from "#vault-import/checks/wider-access.ts";
 import type { ImportPart } from "#vault-import/content/import-part.ts";
-import { checkPolicyVerdicts } from "#vault-import/content/policy-verdicts.ts";
-import { warnOfWiderAccess } from "#vault-import/content/wider-access.ts";
 
 async function warningsOf(entries: Record<string, object>, check: (part: ImportPart) => Promise<void>) {
   const warnings: string[] = [];

@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { type Entity, seenAt } from "#core/identity/entity.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { aGroup, anEntity, aStagedCore, aVault } from "#test/in-process-import.ts";
+import { restrictedIdentities } from "#vault-import/checks/restricted-identities.ts";
 import { importIdentity } from "#vault-import/content/imported-identity.ts";
 import { yieldToEntity } from "#vault-import/content/local-identities.ts";
-import { restrictedIdentities } from "#vault-import/content/restricted-identities.ts";
 import { ImportReport } from "#vault-import/import-report.ts";
 
 const FIRST = { ...anEntity("ada", "a"), ...aGroup("team", { members: ["ada"] }) };

@@ -21,7 +21,7 @@ test("autopilot thresholds that Vault stores as 0 are imported as their defaults
       },
       takeOverwritten: () => false,
     },
-    report: { came() {} },
+    report: { imported() {} },
   } as unknown as ImportPart);
   assert.deepEqual(written, [
     {
