@@ -101,7 +101,7 @@ function assembled(node: TestNode, thread: CoreResources, dataDirectory: string)
     isAudited: false,
     auditRules: {},
     members: { ids: { clusterId: node.clusterId } },
-    membership: { below: () => [] },
+    membership: { below: () => [], withoutLeases: () => [], withoutNamespaces: () => [] },
     node: { facts: { apiAddress: "http://127.0.0.1:8200" } },
     plugins: { isEnabled: false },
     telemetry: { systemPaths: [], instruments: { tokens: unmeasured, externalCalls: unmeasured } },
