@@ -22,6 +22,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     // One end-to-end sample of each area that otherwise runs nightly.
     "integration/apps/ui/page",
     "integration/server/vault-import",
+    "integration/server/vault-import-self-initialized",
     "compatibility/vault-program",
   ],
   [
