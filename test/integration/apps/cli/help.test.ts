@@ -139,7 +139,7 @@ function wordsOf(example: string): string[] {
 
 /** They need a token that belongs to its password, an endless stream, a browser, a CA, files or keys of a server, or take minutes. */
 const TESTED_ELSEWHERE =
-  /generate-root -decode|^monitor|operator (diagnose|drill|migrate|site|upgrade-check)|raft (log|recover) |-method=oidc|^events subscribe|^broker run|^import |^export |^config (?:get|import|export)|^kubernetes |^pki |^setup|^ssh |^debug|^chaos/;
+  /generate-root -decode|^monitor|operator (diagnose|drill|migrate|site|upgrade-check)|raft (log|recover) |-method=oidc|^events subscribe|^broker run|^import |^export |^config (?:get|import|export)|^kubernetes |^pki |^policy test |^setup|^ssh |^debug|^chaos/;
 
 test("every example works as it stands", async () => {
   await using vault = await FakeVault.start(({ url, method }, response) => {
