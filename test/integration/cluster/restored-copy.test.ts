@@ -82,6 +82,10 @@ test("its schedules and listeners start only after the release, and leave the or
   assert.match((await cli(copy, "operator verify")).stdout, /restored from another cluster/);
   assert.equal((await rootOf(copy).get(`${AUTO}/status/daily`)).data.snapshot_start, status.snapshot_start);
   assert.doesNotMatch(copy.output, /KMIP listener started/);
+  assert.match(
+    (await rootOf(copy).get("/v1/sys/metrics?format=prometheus")).text,
+    /^coffer_leases_on_hold\S* 1$/m,
+  );
   (await rootOf(copy).put("/v1/sys/leases/release")).expect(204);
   await until("it listens", async () => /KMIP listener started/.test(copy.output) || undefined);
   await until(
