@@ -44,6 +44,21 @@ export function isKnownColumn(column: string): boolean {
   return roleOf(column) !== undefined || isNameColumn(column) || OTHER_COLUMN.test(normalized(column));
 }
 
+/** Column names without a special meaning for the import. Common passwords such as `admin` stay out. */
+const PLAIN_COLUMNS = new Set(
+  `# 2fa access added address answer api auth card category changed client code company connection contact
+  created customer date db department details dev development domain endpoint env environment expiration
+  expires expiry favorite field fields hint hostname id info instance ip issuer label license link location
+  mfa modified no number otp owner passphrase phone pin platform prod production project provider purpose pw
+  pwd qa question recovery region remarks role rotated schema scope ssh staging status tag tags team tenant
+  type updated uri used vendor version webhook`.split(/\s+/),
+);
+
+/** The only cells of an undeclared header that may be displayed. Any other could be a password. */
+export function isUsualColumn(column: string): boolean {
+  return isKnownColumn(column) || PLAIN_COLUMNS.has(normalized(column));
+}
+
 /** Such as `Password` or `Token`, but not a title such as `Passwords`. */
 export function isSecretColumn(column: string): boolean {
   return isKnownColumn(column) && isSensitiveColumn(column);

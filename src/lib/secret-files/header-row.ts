@@ -1,5 +1,5 @@
-// The first row of a table is its header unless it clearly is data. Column names are displayed, so a row that
-// has both a label and something like a password stops the import, as does one that only looks like the rest.
+// The first row of a table is its header unless it clearly is data. The import stops if the row has signs of
+// both, or of neither. Secrecy does not depend on this verdict: see `SecretFile.hiddenKeys`.
 import {
   COLUMN_TITLE,
   isHeaderOfPairs,
@@ -7,11 +7,11 @@ import {
   isNameColumn,
   isPair,
   isSecretLabel,
+  isUsualColumn,
   isVariableName,
   mayHoldSecrets,
   productOf,
 } from "./columns.ts";
-import { showsHeader } from "./header-evidence.ts";
 import { AmbiguousFile } from "./secret-file.ts";
 
 type Cells = readonly string[];
@@ -22,6 +22,9 @@ const MAX_JUDGED_LENGTH = 200;
 const MANY_LABELS = 5;
 /** No secret has such a name. */
 const FIRST_HEADING = /^(?:name|title|variable|setting|path)$/i;
+/** Headings of password columns, beyond those of `isSecretLabel`. */
+const SECRET_HEADING =
+  /^(?:key|psk|mdp|clave|zugang|schlüssel|wachtwoord|hasło|heslo|jelszó|lösenord|passord|adgangskode|salasana|şifre|parola|口令|密碼|パスワード|비밀번호)$/i;
 
 /** @param below the following rows. @throws AmbiguousFile */
 export function hasHeader(row: Cells, below: readonly Cells[]): boolean {
@@ -59,6 +62,29 @@ function isWideHeader(cells: Cells, below: readonly Cells[]): boolean | undefine
   const isData = hasValue || hasNumberedWord(cells) || (labels < 2 && (repeatsBelow || below.length === 0));
   if (!isData) return showsHeader(cells, below) || undefined;
   return hasSecretLabel || labels > 2 || looksLikeValue(first) ? undefined : false;
+}
+
+function showsHeader(cells: Cells, below: readonly Cells[]): boolean {
+  const isFamiliar = (cell: string) => cell === "" || cell.split(/[\s_/().,-]+/).some(isUsualColumn);
+  if (cells.every(isFamiliar) || cells.some((cell) => SECRET_HEADING.test(cell))) return true;
+  const isCapitalized = !cells.some((cell) => /^\p{Ll}/u.test(cell));
+  // In `db,password,swordfish`, the label may belong to the next cell instead of its column.
+  const labelsColumn = (cell: string, at: number) =>
+    isCapitalized ||
+    !isKnownColumn(cell) ||
+    isFamiliar(cells[at + 1] ?? "") ||
+    below.some((row) => /\P{Ll}/u.test(row[at] ?? ""));
+  if (cells.some((cell, at) => isSecretLabel(cell) && labelsColumn(cell, at))) return true;
+  const differing = cells.filter((cell, at) => {
+    const column = below.flatMap((row) => row[at]?.trim() || []);
+    return column.length > 0 && column.every((other) => styleOf(other) !== styleOf(cell));
+  });
+  // One column or row can differ by chance.
+  return differing.length > 1 && (isCapitalized || below.length > 1);
+}
+
+function styleOf(cell: string): number {
+  return [/[^\p{L}\p{M} ]/u, /^\p{Lu}/u, /^\p{Ll}/u].findIndex((style) => style.test(cell));
 }
 
 /** Such as `hunter2` or `5432`, but not `S3`, `Account 2`, or `Phone1` next to `Phone2`. */

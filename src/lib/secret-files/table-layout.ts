@@ -10,6 +10,7 @@ export interface Table {
   readonly warnings: readonly Warning[];
   /** Titles and comments above the table. */
   readonly preamble: readonly Row[];
+  readonly firstLine: number;
   readonly header: readonly string[] | undefined;
   /** None has a value beyond `width`. */
   readonly rows: readonly Row[];
@@ -55,7 +56,8 @@ export function parseTable(source: string, options: ReadOptions): Table {
   if (!/^rf_?fields/i.test(header?.at(-1) ?? "")) rejectExtraCells(rows, width, used);
   const warnings: Warning[] = isPadded ? [{ line: first.line, about: "padding" }] : [];
   if (options.header === undefined) warnings.push(...headerWarnings(first, header));
-  return { preamble: all.slice(0, start), header: header?.slice(0, used), rows, width: used, warnings };
+  const preamble = all.slice(0, start);
+  return { preamble, firstLine: first.line, header: header?.slice(0, used), rows, width: used, warnings };
 }
 
 /** An unquoted value that contains the delimiter shifts the cells after it. */

@@ -4,6 +4,7 @@ import {
   firstColumnOf,
   isSecretLabel,
   isTitleColumn,
+  isUsualColumn,
   mayHoldSecrets,
   normalized,
   productOf,
@@ -21,6 +22,7 @@ import {
   type ReadOptions,
   type SecretFile,
   UnreadableFile,
+  warningsAt,
 } from "./secret-file.ts";
 import { parseTable, type Table } from "./table-layout.ts";
 
@@ -41,16 +43,21 @@ export function readTable(text: string, title: string, options: ReadOptions): Se
   const { header = [], width } = table;
   const roles = header.map(roleOf);
   const hasLogins = roles.includes("password") && (roles.includes("title") || roles.includes("url"));
-  const found = new FoundItems((hasLogins && productOf(header)?.name) || "CSV");
+  const product = hasLogins ? productOf(header) : undefined;
+  const isHeaderAssumed = table.header !== undefined && options.header === undefined && !product;
+  const hidesKey = (key: string) => isHeaderAssumed && !isUsualColumn(key) && !/^column \d+$/.test(key);
+  const found = new FoundItems(product?.name ?? "CSV", hidesKey);
   for (const { line } of table.preamble) found.leaveOut(`line ${line}`, "no name and value");
   const firstColumn = options.firstColumn ?? inferredFirstColumn(table);
   // The columns of a known export are not ambiguous, and only its reader skips deleted entries.
-  if (hasLogins && (options.firstColumn === undefined || productOf(header))) addLogins(found, table);
+  if (hasLogins && (options.firstColumn === undefined || product)) addLogins(found, table);
   else if (firstColumn === undefined) throw new AmbiguousFile("firstColumn", FIRST_COLUMNS);
   else if (firstColumn === "values") addRecords(found, table, title);
   else if (width === 2) addPairs(found, table, title);
   else addNamedRows(found, table);
-  return { ...found.file, warnings: table.warnings };
+  const { file } = found;
+  const hidden = warningsAt({ hidden: file.hiddenKeys ? [table.firstLine] : [] });
+  return { ...file, warnings: [...table.warnings, ...hidden] };
 }
 
 /** Leaves out comments and single cells, which may be part of a value and so must not be displayed. */

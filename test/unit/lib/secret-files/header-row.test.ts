@@ -1,4 +1,6 @@
-// Column names are displayed and stored as key names, so a row with something like a password is no header.
+// Column names are stored as key names, so a row with something like a password is no header.
+import { shownKeys } from "#lib/secret-files/secret-file.ts";
+import { readTable } from "#lib/secret-files/table.ts";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseTable } from "#lib/secret-files/table-layout.ts";
@@ -22,8 +24,6 @@ for (const text of [
   "db_host,db_password\ndb1,Made4up",
   "db,root,swordfish\nwiki,bob,letmein",
   "db,root,swordfish\nwiki,bob,Made4up\nmail,ann,Made5up",
-  "db,root,supersecret\nwiki,bob,Made4up",
-  "db,root,top-secret\nwiki,bob,Made4up",
   "db,root,swordfish\nwiki,bob@example.com,Made4up",
   "db,root,swordfish\nweb-1,bob.smith,Made4up",
   "api_key,bob,swordfish\nwiki,ann,letmein",
@@ -81,3 +81,11 @@ for (const text of [
   "DB_PASSWORD,swordfish\nDB_USER,app",
 ])
   test(`${JSON.stringify(text)} has no header`, () => assert.equal(parseTable(text, {}).header, undefined));
+
+for (const password of ["swordfish", "Open Sesame", "top-secret", "dev_password", "admin", "my api key"])
+  test(`the first-row password ${password} is not displayed when its row passes for a header`, () => {
+    const text = `name,user,${password}, ${password}\nwiki,bob,Made4up,Made4up\nmail,ann,{REF:P@I:1},`;
+    const file = readTable(text, "a", {});
+    assert.deepEqual(file.secrets.map((secret) => shownKeys(file, secret)), [["user", "***", "***"], ["user"]]);
+    assert.deepEqual(file.leftOut, [{ name: "mail: ***", why: "not supported" }]);
+  });

@@ -13,7 +13,7 @@ const FILES: readonly (readonly [name: string, text: string, secrets: object, wa
   ["a.properties", "u=a\\:b\nh[0]=\xfc", { a: { u: "a:b", "h[0]": "ü" } }],
   ["a.properties", 'p="x"\ndb.user app', { a: { p: '"x"', "db.user": "app" } }, "1 literal,2 separator"],
   ["a.properties", "export A=1\nexport B='x'", { a: { A: "1", B: "x" } }],
-  ["a.csv", "nom;identifiant;mdp\nmail;u;p", { mail: { identifiant: "u", mdp: "p" } }],
+  ["a.csv", "nom;identifiant;mdp\nmail;u;p", { mail: { identifiant: "u", mdp: "p" } }, "1 hidden"],
   ["a.json", '// a\n{"M": {"u": "//,}", /* " */},}', { M: { u: "//,}" } }],
   ["a.json", '{"a": "1",\n"\\u0061": "2"}', { a: { a: "2" } }, "2 repeated"],
   ["a.yaml", "p: #later\nu: &user app", { a: { p: "", u: "app" } }, "1 comment,2 anchor"],
@@ -30,10 +30,10 @@ const FILES: readonly (readonly [name: string, text: string, secrets: object, wa
   ],
   ["a.csv", "key, value\nA, b", { a: { A: "b" } }, "1 padding"],
   ["a.csv", "Eintrag;Wert\nA;b", { a: { A: "b" } }, "1 header"],
-  ["a.csv", "Dienst;Konto;Wert\nmail;u;p", { mail: { Konto: "u", Wert: "p" } }],
+  ["a.csv", "Dienst;Konto;Wert\nmail;u;p", { mail: { Konto: "u", Wert: "p" } }, "1 hidden"],
   ["a.csv", "Key,Dev,Prod\nDB_HOST,a,b", { DB_HOST: { Dev: "a", Prod: "b" } }],
   ["a.csv", "mail,ann,Made4up", { mail: { "column 2": "ann", "column 3": "Made4up" } }, "1 data"],
-  ["a.csv", "Name,Pwd,Rf_fields\nm,p,a,b", { m: { Pwd: "p", Rf_fields: "a", "column 4": "b" } }],
+  ["a.csv", "Name,Pwd,Rf_fields\nm,p,a,b", { m: { Pwd: "p", Rf_fields: "a", "column 4": "b" } }, "1 hidden"],
   ["a.csv", '"Name","Site","Notes"\n"m","s","","a;b"', { m: { Site: "s", "column 4": "a;b" } }],
 ];
 

@@ -1,6 +1,7 @@
 // Finds the secrets that 0.1.0 imported from the same file under other paths, where applications read them.
 import { readdir, readFile, stat } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { objectOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
@@ -10,8 +11,11 @@ import type { SecretPath } from "./secret-path.ts";
 
 type Values = FoundSecret["data"];
 
-/** "separate": the former path exists, but may hold another secret. "unknown": the token may not check. */
-export type EarlierState = "none" | "only former" | "separate" | "unknown";
+/** "separate": the former path holds another secret. "unknown": the token may not check. */
+export type EarlierState = "none" | "former" | "separate" | "unknown" | { readonly doubt: string };
+
+/** The files that 0.1.0 imported as `env`, except templates. */
+const ENV_FILE = /^\.env(?:\.(?!(?:example|sample|template|dist)$)\w+)?$/;
 
 export class EarlierImport {
   readonly #client: VaultClient;
@@ -25,36 +29,43 @@ export class EarlierImport {
     this.#file = file;
   }
 
-  async stateOf({ path, data }: FoundSecret, former: FormerPath): Promise<EarlierState> {
+  /** @param isClaimed the user has declared that the former path belongs to this file */
+  async stateOf({ path, data }: FoundSecret, former: FormerPath, isClaimed = false): Promise<EarlierState> {
     const hasFormer = await this.#exists(former);
     if (hasFormer === undefined) return "unknown";
     if (!hasFormer) return "none";
+    if (isClaimed) return "former";
     const hasCurrent = await this.#exists({ path, isSensitive: false });
     if (hasCurrent === undefined) return "unknown";
     if (hasCurrent) return "separate";
-    return former.isOfFile ? await this.#stateByContent(former.path, data) : "only former";
+    return former.isOfFile ? await this.#stateByContent(former.path, data) : "former";
   }
 
-  /** The secret is this file's only if it would lose no key, and no other file explains it better. */
+  /** Nothing records a secret's source, so it is updated only if it has the same keys and loses no value. */
   async #stateByContent(path: string, data: Values): Promise<EarlierState> {
     const response = (await this.#read(path).catch(unlessRejected))?.data;
     if (!response) return "unknown";
     const stored = objectOf(this.#target.isVersioned ? response.data : response);
     const keys = Object.keys(stored);
     if (keys.length === 0 || !keys.every((key) => Object.hasOwn(data, key))) return "separate";
-    return path === "env" && (await this.#fitsNeighbor(stored, data)) ? "separate" : "only former";
+    const rivals = path === "env" ? await this.#neighborsWith(keys) : [];
+    if (rivals.some(({ values }) => keys.every((key) => values[key] === stored[key]))) return "separate";
+    if (rivals[0]) return { doubt: `${rivals[0].name} has its keys too` };
+    if (keys.length < Object.keys(data).length) return { doubt: "it lacks some keys of the file" };
+    return this.#target.isVersioned || keys.every((key) => isDeepStrictEqual(stored[key], data[key]))
+      ? "former"
+      : { doubt: "KV version 1 would not keep its values" };
   }
 
-  async #fitsNeighbor(stored: Values, data: Values): Promise<boolean> {
+  async #neighborsWith(keys: readonly string[]): Promise<{ name: string; values: Values }[]> {
     const folder = dirname(this.#file);
-    const own = similarity(stored, data);
+    const found = [];
     for (const name of await readdir(folder).catch(() => [".env"])) {
-      if (!/^\.env(?:\.\w+)?$/.test(name)) continue;
-      const other = similarity(stored, await envValues(join(folder, name)).catch(() => ({})));
-      // `env` is the current path of `.env`, so that file wins a tie.
-      if (other > own || (other === own && name === ".env")) return true;
+      if (!ENV_FILE.test(name) || name === basename(this.#file)) continue;
+      const values = await envValues(join(folder, name)).catch(() => ({}));
+      if (keys.every((key) => Object.hasOwn(values, key))) found.push({ name, values });
     }
-    return false;
+    return found;
   }
 
   /** Lists folders, because the audit log shows the path of a read. */
@@ -83,12 +94,6 @@ export class EarlierImport {
   #read(path: string): ReturnType<VaultClient["read"]> {
     return this.#client.read(`${this.#target.apiPath("data")}/${path}`);
   }
-}
-
-/** Counts the shared keys and the shared values. */
-function similarity(stored: Values, data: Values): number {
-  const shared = Object.keys(stored).filter((key) => Object.hasOwn(data, key));
-  return shared.length + shared.filter((key) => stored[key] === data[key]).length;
 }
 
 /** Reading a named pipe could block. */

@@ -14,6 +14,7 @@ import {
   type FormerPath,
   type ReadOptions,
   type SecretFile,
+  shownKeys,
   TEXT_FORMATS,
   UnreadableFile,
   WARNINGS,
@@ -52,6 +53,7 @@ const OVERRIDES: Partial<Record<Warning["about"], string>> = {
   backslash: "-dotenv-escapes=true decodes them",
   data: "-header-row=true overrides this",
   header: "-header-row=false overrides this",
+  hidden: "-header-row=true shows them, and -header-row=false reads the row as data",
   padding: "-delimiter keeps them",
 };
 
@@ -74,6 +76,9 @@ const flags = {
   "first-column": textFlag(
     'What the first column of a CSV file holds: "names", which are displayed, or secret "values". ' +
       "By default the header decides.",
+  ),
+  "former-paths": maybeFlag(
+    "Whether -replace updates a secret at the path that version 0.1.0 gave it, such as env for .env.production.",
   ),
   "header-row": maybeFlag(
     "Whether the first row of a CSV file names the columns. By default it is detected.",
@@ -115,7 +120,7 @@ export const importFile = defineCommand({
     const { secrets, leftOut, splitPaths, archivedPaths } = file;
     const target = await findSecret(call, call.argument(1), call.flags.mount);
     requireKv(target);
-    const rows = secrets.map(({ path, data }) => [path, Object.keys(data).map(inOneLine).join(", ")]);
+    const rows = secrets.map((secret) => [secret.path, shownKeys(file, secret).map(inOneLine).join(", ")]);
     printTable(call, [["Secret", "Keys"], ...rows]);
     for (const { name, why } of leftOut) call.warn(`Left out: ${name} (${why})`);
     if (splitPaths.length > 0) call.warn(`${SPLIT_WARNING}: ${splitPaths.join(", ")}`);
@@ -151,21 +156,30 @@ async function earlierPaths(
   { secrets, formerPaths }: SecretFile,
 ): Promise<ReadonlyMap<string, string>> {
   const replaced = new Map<string, string>();
-  const { replace } = call.flags;
+  const { replace, "former-paths": usesFormer } = call.flags;
+  if (usesFormer === false) return replaced;
   // These flags print the first request, which must be the write.
   if (call.shared["output-policy"] || call.shared["output-curl-string"]) return replaced;
-  await call.request("Error looking for an earlier import", async (client) => {
-    const earlier = new EarlierImport(client, target, call.argument(0));
-    for (const secret of secrets) {
-      const { path } = secret;
-      const former = formerPaths.get(path);
-      if (!former) continue;
-      const state = await earlier.stateOf(secret, former);
-      if (state === "only former" && replace) replaced.set(path, former.path);
-      const warning = earlierWarning(state, path, former, replace);
-      if (warning) call.warn(`Warning: ${warning}.`);
-    }
-  });
+  let earlier: EarlierImport | undefined;
+  for (const secret of secrets) {
+    const { path } = secret;
+    const former = formerPaths.get(path);
+    if (!former) continue;
+    const state = await call.request("Error looking for an earlier import", (client) => {
+      earlier ??= new EarlierImport(client, target, call.argument(0));
+      return earlier.stateOf(secret, former, usesFormer);
+    });
+    if (replace && typeof state === "object")
+      throw new CliError(
+        `${former.path} may be version 0.1.0's import of this file or another secret, and ${state.doubt}: ` +
+          `specify -former-paths=true to replace ${former.path}, or -former-paths=false to write ${path}`,
+      );
+    if (replace && usesFormer && state === "unknown")
+      throw new CliError("-former-paths=true needs the list and read capabilities under PATH");
+    if (replace && state === "former") replaced.set(path, former.path);
+    const warning = earlierWarning(state, path, former, replace);
+    if (warning) call.warn(`Warning: ${warning}.`);
+  }
   return replaced;
 }
 
@@ -174,8 +188,8 @@ function earlierWarning(state: EarlierState, path: string, former: FormerPath, r
   const place = `${former.isSensitive ? "the secret with its full title" : former.path}, its path in version 0.1.0`;
   if (state === "unknown")
     return replace ? `without the list and read capabilities, ${path} cannot replace ${place}` : "";
-  return state === "only former" && replace
-    ? `${path} replaces ${place}. To create ${path} instead, omit -replace`
+  return state === "former" && replace
+    ? `${path} replaces ${place}. To create ${path} instead, specify -former-paths=false`
     : `${path} does not replace ${place}`;
 }
 

@@ -1,13 +1,7 @@
 // Previews and imports a file of secrets into a folder.
 
 import { useState } from "preact/hooks";
-import type {
-  AmbiguousFile,
-  FoundSecret,
-  LeftOut,
-  ReadOptions,
-  SecretFile,
-} from "#lib/secret-files/secret-file.ts";
+import { type AmbiguousFile, type LeftOut, type ReadOptions, type SecretFile, shownKeys } from "#lib/secret-files/secret-file.ts";
 import { Button } from "../../parts/button.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
 import { FileButton } from "../../parts/file-button.tsx";
@@ -132,7 +126,7 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
       {name !== undefined && !isDone && <Field label={t.secretName} value={name} onValue={setName} isCode />}
       <ul class="rows">
         {(isWhole ? secrets : secrets.slice(0, MAX_SHOWN)).map((secret) => (
-          <Found key={secret.path} secret={secret} isTaken={taken.has(secret.path)} />
+          <Found key={secret.path} path={secret.path} keys={shownKeys(plan, secret)} isTaken={taken.has(secret.path)} />
         ))}
       </ul>
       {!isWhole && secrets.length > MAX_SHOWN && (
@@ -181,11 +175,11 @@ function fileAdvice({ secrets, leftOut, warnings = [] }: SecretFile, imported: n
   return isComplete ? t.importedDeleteFile : t.importedPartly;
 }
 
-function Found({ secret: { path, data }, isTaken }: { secret: FoundSecret; isTaken: boolean }) {
+function Found({ path, keys, isTaken }: { path: string; keys: readonly string[]; isTaken: boolean }) {
   return (
     <li>
       <span class="code">{path}</span>
-      <span class="muted grow">{Object.keys(data).join(", ")}</span>
+      <span class="muted grow">{keys.join(", ")}</span>
       {isTaken && <span class="tag bad">{t.existsAlready}</span>}
     </li>
   );
