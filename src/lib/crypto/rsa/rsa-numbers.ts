@@ -84,3 +84,8 @@ function write(value: bigint): string {
 export function modulusBits(key: AsymmetricKey): number {
   return key.publicHalf.asymmetricKeyDetails?.modulusLength ?? 0;
 }
+
+/** RFC 8017 §8.1.2 and Go require this. OpenSSL accepts a PSS signature without its leading zeros. */
+export function hasModulusLength(key: AsymmetricKey, signature: Uint8Array): boolean {
+  return signature.length === Math.ceil(modulusBits(key) / 8);
+}

@@ -6,7 +6,7 @@ import { sameBytes } from "#lib/base/bytes.ts";
 import type { AsymmetricKey } from "../asymmetric-key.ts";
 import { describeHash, type HashName } from "../hash-function.ts";
 import { encodePkcs1, encodePss, pssMatches } from "./emsa.ts";
-import { modulusBits } from "./rsa-numbers.ts";
+import { hasModulusLength, modulusBits } from "./rsa-numbers.ts";
 
 export interface RsaScheme {
   padding: "pss" | "pkcs1v15";
@@ -42,6 +42,7 @@ export function verifyRsa(
   signature: Uint8Array,
   scheme: RsaScheme,
 ): boolean {
+  if (!hasModulusLength(key, signature)) return false;
   if (scheme.isDigest || scheme.hash === "none") return verifyDigest(key, input, signature, scheme);
   const { openssl } = describeHash(scheme.hash);
   return verify(openssl, input, { key: key.publicHalf, ...opensslScheme(scheme) }, signature);
@@ -93,7 +94,6 @@ function verifyDigest(
 }
 
 function rawPublic(key: AsymmetricKey, signature: Uint8Array): Uint8Array | undefined {
-  if (signature.length !== modulusBits(key) / 8) return undefined;
   try {
     return publicDecrypt({ key: key.publicHalf, padding: constants.RSA_NO_PADDING }, signature);
   } catch {

@@ -1,5 +1,6 @@
 // Signatures of certificates, CSRs and CRLs (RFC 5280 §4.1.1, RFC 4055, RFC 5758, RFC 8410, RFC 9881).
 
+import { hasModulusLength } from "../rsa/rsa-numbers.ts";
 import { constants, hash as digest, sign, verify } from "node:crypto";
 import { promisify } from "node:util";
 import type { AsymmetricKey } from "../asymmetric-key.ts";
@@ -244,7 +245,7 @@ function isPssSigned({ body, algorithm, bytes }: Signature, key: AsymmetricKey):
   const hash = [...derValues(algorithm)].find(({ tag }) => tag === 0xa0);
   const id = hash && derValue(derValue(hash.content).content);
   const bits = SIGNATURE_BITS.find((one) => id && HASH_IDS[one] === oidText(id.content));
-  if (!bits) return false;
+  if (!bits || !hasModulusLength(key, bytes)) return false;
   const padding = { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_AUTO };
   return verify(HASHES[bits], body, { key: key.publicHalf, ...padding }, bytes);
 }

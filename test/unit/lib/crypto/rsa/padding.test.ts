@@ -55,15 +55,21 @@ for (const hash of HASH_NAMES) {
         hash === "sha2-256" && saltLength <= 32 ? 1 : 64,
       ).slice(1);
       const forged = encodings.map((encoding) => privateEncrypt(raw, encoding));
-      // OpenSSL reads a PSS signature without its leading zero as the same number.
-      const changed = tampered(signature, 64).filter(
-        (wrong) => !signature.equals(Uint8Array.of(0, ...wrong)),
-      );
-      for (const wrong of [...forged, ...changed, new Uint8Array(BYTES).fill(0xff)])
+      for (const wrong of [...forged, ...tampered(signature, 64), new Uint8Array(BYTES).fill(0xff)])
         assert.deepEqual(verdicts(wrong), [false, false]);
     });
   }
 }
+
+test("a PSS signature without its leading zero is invalid", async () => {
+  const scheme: RsaScheme = { padding: "pss", hash: "sha2-256", saltLength: "hash", isDigest: false };
+  // With this modulus size, at least one in 16 signatures starts with zero.
+  const short = AsymmetricKey.ofPair(generateKeyPairSync("rsa", { modulusLength: 1028 }));
+  let signature = await signRsa(short, message, scheme);
+  while (signature[0] !== 0) signature = await signRsa(short, message, scheme);
+  assert.ok(verifyRsa(short, message, signature, scheme));
+  assert.ok(!verifyRsa(short, message, signature.subarray(1), scheme));
+});
 
 for (const [name, reference] of [
   ["sha1", "sha1"],
