@@ -141,4 +141,27 @@ export const POLICY_DIFFERENCES: readonly PolicyDifference[] = [
     findings:
       /^\w+ sys\/(plugins\/(pins|runtimes\/catalog)|storage\/raft\/snapshot-force)\S*: only (Vault allows .* with \w+$|Coffer declares sudo)/,
   },
+  // Vault Community has only stubs of the following routes, but applies policies to them.
+  {
+    row: ["`sys/namespaces/api-lock`", "Needs `update`", "Also needs `sudo`"],
+    examples: [denies({ "sys/namespaces/api-lock/*": "update" }, post("sys/namespaces/api-lock/lock/a", {}))],
+    findings: /^POST sys\/namespaces\/api-lock\/\S+: only Vault allows a new object with update$/,
+  },
+  {
+    row: ["Writing or testing a managed key that does not exist", "Needs `create`", "Needs `update`"],
+    examples: [denies({ "sys/managed-keys/*": "create" }, post("sys/managed-keys/pkcs11/example", {}))],
+    findings:
+      /^POST sys\/managed-keys\/\S+: only (Coffer allows a new object with update|Vault allows a new object with create)/,
+  },
+  {
+    row: ["`sys/control-group/request`", "Needs `update`", "Allows the requester and approvers, unless denied"],
+    examples: [allows({ "kv/a": "read" }, post("sys/control-group/request", {}))],
+    findings: /^POST sys\/control-group\/request: only Coffer allows a new object with (?!deny)/,
+  },
+  {
+    row: ["`sys/replication/dr/secondary/promote`", "Needs a DR operation token", "Needs `sudo`"],
+    examples: [],
+    findings:
+      /^POST sys\/replication\/dr\/secondary\/promote: only (Vault declares unauthenticated|Coffer declares sudo)$/,
+  },
 ];
