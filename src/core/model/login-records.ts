@@ -29,9 +29,7 @@ export interface CurrentLogin {
   readonly isConfirmed: boolean;
 }
 
-/**
- * Removal from a directory or identity provider is invisible, so a login vouches for a user only this long.
- */
+/** How long an external login keeps a delegation of version 0.2.0 working. */
 const CONFIRMED_FOR_MS = 30 * 86_400_000;
 
 /** The folder whose records each belong to one user: `users`, or `map/users` for GitHub. */

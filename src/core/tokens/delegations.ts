@@ -206,8 +206,10 @@ export class Delegations {
     if (isTokenRoleDeleted(delegator, transaction) || this.#hasLostAncestor(delegator, transaction))
       return undefined;
     // Version 0.1.0 stored no token. Any other delegator without a login depends on the token.
-    const confirmed = login || !delegator.token ? current.filter(({ isConfirmed }) => isConfirmed) : [];
-    if (!isValid && confirmed.length === 0) return undefined;
+    if (!isValid && !login && delegator.token) return undefined;
+    // Only records of version 0.2.0 need a recent login, so that those that have stopped do not resume.
+    const needsRecentLogin = login !== undefined && !login.followsRole;
+    if (!isValid && !current.some(({ isConfirmed }) => isConfirmed || !needsRecentLogin)) return undefined;
     const ofLogin = current.flatMap((one) => one.policies);
     const isKept = (name: string) => !login?.policies.includes(name) || ofLogin.includes(name);
     const ofToken = isValid ? delegator.policies.filter(isKept) : [];

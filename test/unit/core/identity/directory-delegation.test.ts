@@ -68,13 +68,9 @@ test("the groups of the author's latest login count", async () => {
   assert.equal(await status(), 403);
 });
 
-test("a service stops 30 days after its author's last login, until the next one", async () => {
-  const { core, logIn, status } = await aService();
-  core.clock.advanceSeconds(29 * DAY);
-  assert.equal(await status(), 200);
-  core.clock.advanceSeconds(DAY);
-  assert.equal(await status(), 403);
-  await logIn();
+test("a service needs no recent login of its author", async () => {
+  const { core, status } = await aService();
+  core.clock.advanceSeconds(31 * DAY);
   assert.equal(await status(), 200);
 });
 
@@ -91,11 +87,4 @@ test("a policy that is removed from a group stops counting, and cannot be delega
   await map("teams/ops", "gives");
   assert.equal(await status(), 403);
   assert.match((await writeService(token)).errors.join(), /"finance" was removed after this login/);
-});
-
-test("a userpass author needs no recent login", async () => {
-  const { core, user, writeService, status } = await aService();
-  await done(writeService(await user("mona", "gives,finance")));
-  core.clock.advanceSeconds(31 * DAY);
-  assert.equal(await status(), 200);
 });

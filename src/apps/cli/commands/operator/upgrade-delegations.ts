@@ -28,9 +28,9 @@ const CHANGES: readonly Change[] = [
   {
     from: "0.2.",
     grantState: "stopped",
-    // Only here does an entity alias lead to the role or groups, which 0.1.0 did not store.
-    affects: (method) => ["approle", "github", "kerberos", "ldap", "okta", "radius"].includes(method),
-    message: "may resume if it was last written on 0.1.0 and stopped with the token of",
+    // Those of a userpass user never stopped, and those without a login stay stopped.
+    affects: (method) => !["userpass", "token", ""].includes(method),
+    message: "may resume if it was last written on 0.1.0 and stopped with the token or last login of",
     advice: "If it must stay stopped, delete the service or revoke the grant before the upgrade.",
   },
 ];
@@ -58,7 +58,7 @@ async function checksIn(client: VaultClient, change: Change, namespace: string):
   };
   const methods = await fetch("read", "sys/auth");
   for await (const [path, author] of delegationsOf(fetch, change)) {
-    if (!change.affects(String(methodOf(author, methods)))) continue;
+    if (!change.affects(String(methodOf(author, methods) ?? ""))) continue;
     checks.push({
       name: escapeControls(namespace + path),
       status: "warn",
