@@ -41,6 +41,7 @@ export interface Identity {
   readonly user: string;
   readonly metadata: Readonly<Record<string, string>>;
   readonly groups: readonly string[];
+  readonly lacksGroupsClaim?: true;
 }
 
 /** @throws VaultError invalid_request that names the claim */
@@ -57,10 +58,11 @@ export function identityOf(claims: JsonObject, roleName: string, role: Role): Id
     if (typeof value !== "string") throwInvalid(`error converting claim '${claim}' to string`);
     metadata[name] = value;
   }
-  return { role: roleName, user, metadata, groups: groupsOf(claims, role) };
+  const groups = groupsOf(claims, role);
+  return { role: roleName, user, metadata, groups: groups ?? [], ...(!groups && { lacksGroupsClaim: true }) };
 }
 
-function groupsOf(claims: JsonObject, { groupsClaim, requiresGroups }: Role): string[] {
+function groupsOf(claims: JsonObject, { groupsClaim, requiresGroups }: Role): string[] | undefined {
   if (groupsClaim === "") return [];
   const value = claimAt(claims, groupsClaim);
   if (value === undefined || value === null) {
@@ -69,7 +71,7 @@ function groupsOf(claims: JsonObject, { groupsClaim, requiresGroups }: Role): st
       throwInvalid(`claim "${groupsClaim}": the token contains only a link to the user's groups`);
     if (requiresGroups) throwInvalid(`"${groupsClaim}" claim not found in token`);
     // Many providers leave the claim out for users who have no groups.
-    return [];
+    return undefined;
   }
   const groups = scalarsOf(value);
   if (!groups?.every((group) => typeof group === "string"))
@@ -77,7 +79,8 @@ function groupsOf(claims: JsonObject, { groupsClaim, requiresGroups }: Role): st
   return groups.filter((group) => group !== "");
 }
 
-export function grantOf(identity: Identity, { settings }: Role, address: string): AuthGrant {
+export function grantOf(identity: Identity, role: Role, address: string): AuthGrant {
+  const { settings, groupsClaim, protectsDenyRules } = role;
   const { user, metadata, groups } = identity;
   return {
     settings: settingsAt(settings, address),
@@ -85,6 +88,9 @@ export function grantOf(identity: Identity, { settings }: Role, address: string)
     metadata,
     alias: { name: user, metadata },
     groupAliases: groups,
+    ...(identity.lacksGroupsClaim && protectsDenyRules && {
+      unknownGroupsError: `"${groupsClaim}" claim not found in token, and a group of this auth method has a deny rule. If the provider omits the claim only for users without groups, set require_groups_claim=false`,
+    }),
     renewable: true,
     internal: { ...identity },
   };

@@ -126,8 +126,7 @@ const ownFields = {
   groups_claim: setting("groupsClaim", text("Claim, or JSON pointer to it, that lists the user's groups.")),
   require_groups_claim: setting(
     "requiresGroups",
-    narrowing(boolean("Deny logins whose token lacks the claim that groups_claim names.")),
-    { show: (isRequired) => isRequired || undefined },
+    narrowing(boolean("Deny logins whose token lacks the claim that groups_claim names; default: if a group has a deny rule.")),
   ),
 };
 const roleSettings = settingsOf(ownFields);
@@ -140,6 +139,11 @@ export const roleFields = {
 };
 
 export interface Role extends SettingsOf<typeof ownFields>, RoleTokens {
+  /**
+   * `require_groups_claim` is unset, so the claim is required only if a group has a deny rule. Versions
+   * before 0.3 ignore this, and their roles lack it. A new record version would make a rollback lose roles.
+   */
+  protectsDenyRules?: true;
   leeways: Leeways;
   browser: SettingsOf<typeof browserFields>;
 }
@@ -218,6 +222,7 @@ export const rolePaths = defineRoles<Jwt>()({
 function describeRole(role: Role): JsonObject {
   return {
     ...roleSettings.describe(role),
+    require_groups_claim: hasGroupsChoice(role) ? role.requiresGroups : undefined,
     ...leewaySettings.describe(role.leeways),
     token_policies_template_claims: false,
     ...browserSettings.describe(role.browser),
@@ -225,15 +230,22 @@ function describeRole(role: Role): JsonObject {
   };
 }
 
+function hasGroupsChoice({ requiresGroups, groupsClaim, protectsDenyRules }: Role): boolean {
+  return requiresGroups || (groupsClaim !== "" && !protectsDenyRules);
+}
+
 function saveRole(jwt: Jwt, { storage, fields, warn }: WriteCall<typeof roleFields>): undefined {
   const { name = "" } = fields;
-  const before = readRole(storage, name) ?? NEW_ROLE;
+  const stored = readRole(storage, name) ?? NEW_ROLE;
+  const { protectsDenyRules: _, ...before } = stored;
   const role: Role = {
     ...roleSettings.after(before, fields),
     leeways: leewaySettings.after(before.leeways, fields),
     browser: browserAfter(before.browser, fields),
     ...tokensAfter(before, fields),
   };
+  if (role.groupsClaim !== "" && fields.require_groups_claim === undefined && !hasGroupsChoice(stored))
+    role.protectsDenyRules = true;
   requireUsable(role);
   if (role.requiresGroups) jwt.requireUpgraded?.();
   if (role.browser.isVerbose)

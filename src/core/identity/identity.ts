@@ -230,8 +230,12 @@ export class Identity implements IdentityService {
   policiesOfGroups(transaction: Transaction, mount: MountEntry, names: readonly string[]): readonly string[] {
     const records = this.records(transaction, storedAt(mount).namespace);
     const direct = names.flatMap((name) => reportedGroup(records, mount.uuid, name) ?? []);
-    const inherited = groupsHolding(direct, (id) => records.groups.byId(id));
-    return unitedPolicies([], { direct, inherited });
+    return policiesWithInherited(records, direct);
+  }
+
+  async policiesOfAllGroups(transaction: Transaction, mount: MountEntry): Promise<readonly string[]> {
+    const records = this.records(transaction, storedAt(mount).namespace);
+    return policiesWithInherited(records, await records.groupsOfMount(mount.uuid));
   }
 
   policiesOf(
@@ -249,6 +253,10 @@ export class Identity implements IdentityService {
 export function currentEntity(records: IdentityRecords, id: string): Entity | undefined {
   const { entities, namespace } = records;
   return entities.byId(id) ?? entities.byIndex(mergedKey(namespace, id));
+}
+
+function policiesWithInherited(records: IdentityRecords, direct: readonly Group[]): readonly string[] {
+  return unitedPolicies([], { direct, inherited: groupsHolding(direct, (id) => records.groups.byId(id)) });
 }
 
 /** Lookups ignore surrounding whitespace, but to an identity provider, `admin ` is not `admin`. */

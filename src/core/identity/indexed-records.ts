@@ -32,6 +32,11 @@ export class IndexedRecords<T extends { readonly id: string }> {
     return index && this.byId(index.id);
   }
 
+  peekByIndex(key: string): T | undefined {
+    const index = this.#transaction.peek(idRecord, key);
+    return index && this.#transaction.peek(this.#kind.record, this.#kind.keyOf(index.id));
+  }
+
   /** @param before undefined for a create @param after undefined for a delete */
   save(before: T | undefined, after: T | undefined): void {
     const { record, keyOf, indexesOf } = this.#kind;

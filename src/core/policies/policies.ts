@@ -13,7 +13,7 @@ import type { PolicySubject } from "../model/policy-subject.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import { AclCache, type CachedAcl } from "./acl-cache.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
-import { bitOfWord, NOTHING } from "./capability-set.ts";
+import { bitOfWord, DENY, NOTHING } from "./capability-set.ts";
 import { CompileBudget } from "./compile-budget.ts";
 import type { Rule } from "./document/rule.ts";
 import { bytesOfRules } from "./matching/acl-size.ts";
@@ -220,6 +220,15 @@ export class Policies {
   /** Whether a policy of that name exists and has not expired. @param name normalized */
   exists(namespace: string, name: string): boolean {
     return this.current(namespace, name) !== undefined;
+  }
+
+  /** @param name normalized */
+  async hasDenyRule(namespace: string, name: string): Promise<boolean> {
+    if (!this.exists(namespace, name)) return false;
+    await this.#library.load(namespace, name);
+    const rules = this.#library.find(namespace, name)?.parsed?.rules;
+    // A policy that cannot be parsed denies everything.
+    return rules?.some(({ capabilities }) => capabilities === DENY) ?? true;
   }
 
   /** The policy, unless it has expired. @param name normalized */

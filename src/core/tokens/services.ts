@@ -22,6 +22,7 @@ export interface PolicyService {
   authPreconditions(): readonly Check[];
   /** @param name normalized */
   exists(namespace: string, name: string): boolean;
+  hasDenyRule(namespace: string, name: string): Promise<boolean>;
 }
 
 export interface MountService extends AuthMounts {

@@ -1,5 +1,6 @@
 // The token service of one thread: identifies tokens, counts uses, issues tokens for logins, and declares the
 // API paths.
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
@@ -196,6 +197,21 @@ export class Tokens implements TokenService {
   }
 
   issueLogin(transaction: Transaction, grant: AuthGrant, origin: LoginOrigin): MaybePromise<IssuedLogin> {
+    const { unknownGroupsError } = grant;
+    if (unknownGroupsError === undefined) return this.#issueLogin(transaction, grant, origin);
+    return this.#hasDenyingGroup(transaction, origin).then((hasOne) =>
+      hasOne ? throwInvalid(unknownGroupsError) : this.#issueLogin(transaction, grant, origin),
+    );
+  }
+
+  async #hasDenyingGroup(transaction: Transaction, { namespace, mount }: LoginOrigin): Promise<boolean> {
+    const { identities, policies } = this.#options;
+    for (const name of await identities.policiesOfAllGroups(transaction, mount))
+      if (await policies.hasDenyRule(namespace, name)) return true;
+    return false;
+  }
+
+  #issueLogin(transaction: Transaction, grant: AuthGrant, origin: LoginOrigin): MaybePromise<IssuedLogin> {
     const { identities, mounts } = this.#options;
     const spec = loginToken(grant, origin, mounts.limitsOf(origin.mount), transaction.nowMs);
     const identity = identities.logIn(transaction, {

@@ -35,6 +35,8 @@ export interface AuthGrant {
   groupAliases?: readonly string[];
   /** Those that the directory reported, without the ones that a user's record adds. Absent: all. */
   directoryGroups?: readonly string[];
+  /** The user's groups are unknown. The login fails with this message if it could avoid a group's `deny`. */
+  unknownGroupsError?: string;
 }
 
 /** A secret that is returned with a lease. The lease stores `internal` for renewal and revocation. */

@@ -34,6 +34,10 @@ export class SimplePolicies {
     return name === "root" || name === "default" || this.#rules.has(name);
   }
 
+  async hasDenyRule(_namespace: string, name: string): Promise<boolean> {
+    return Object.values(this.#rules.get(name) ?? {}).some((capabilities) => capabilities.includes("deny"));
+  }
+
   /** None is stored. */
   authPreconditions() {
     return [];

@@ -17,8 +17,8 @@ type Keys = Awaited<ReturnType<typeof generateKeyPair>>;
 const provider = await generateKeyPair("ES256");
 const publicPem = await exportSPKI(provider.publicKey);
 
-async function withRole(role: object = {}): Promise<TestCore> {
-  const core = await aCore({ engines: [jwtEngine], mounts });
+async function withRole(role: object = {}, options: Parameters<typeof aCore>[0] = {}): Promise<TestCore> {
+  const core = await aCore({ engines: [jwtEngine], mounts, ...options });
   demand(
     await core.post(`${MOUNT}/config`, { jwt_validation_pubkeys: publicPem, bound_issuer: "https://ci" }),
   );
@@ -78,6 +78,27 @@ test("require_groups_claim denies a token without the claim", async () => {
   assert.match((await login(core, await tokenOf(core))).errors.join(), /"groups" claim not found/);
   assert.equal((await login(core, await tokenOf(core, { groups: [] }))).status, 200);
 });
+
+for (const [rule, required, status] of [
+  ['path "kv/a" { capabilities = ["deny"] }', undefined, 400],
+  ['path "kv/{{identity.entity.id}}" { capabilities = ["deny"] }', undefined, 400],
+  ['path "kv/a" { capabilities = ["read"] }', undefined, 200],
+  ['path "kv/a" { capabilities = ["deny"] }', false, 200],
+] as const)
+  test(`with require_groups_claim=${required} and a group's ${rule}, a missing claim gives ${status}`, async () => {
+    const core = await withRole(
+      { groups_claim: "groups", require_groups_claim: required },
+      { mounts: [...mounts, { path: "identity/", type: "identity" }], policyTexts: { default: "", rule } },
+    );
+    const { id } = (await core.post("identity/group", { type: "external" })).data;
+    const mount_accessor = core.thread.mounts.at("root", `${MOUNT}/`)?.accessor;
+    demand(await core.post("identity/group-alias", { name: "guests", canonical_id: id, mount_accessor }));
+    demand(await core.post("identity/group", { policies: "default,rule,absent", member_group_ids: id }));
+    demand(await core.post(`${MOUNT}/role/ci`, { groups_claim: "groups" }));
+    assert.equal((await core.get(`${MOUNT}/role/ci`)).data.require_groups_claim, required);
+    assert.equal((await login(core, await tokenOf(core))).status, status);
+    assert.equal((await login(core, await tokenOf(core, { groups: [] }))).status, 200);
+  });
 
 const rejected: [string, object, JWTPayload, RegExp][] = [
   ["another issuer", {}, { iss: "https://other" }, /invalid issuer/],

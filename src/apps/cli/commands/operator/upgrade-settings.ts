@@ -1,4 +1,4 @@
-// Finds the snapshot schedules that stop after an upgrade, and the policy rules that then allow more.
+// Finds the snapshot schedules, policy rules and JWT roles that an operator should review for an upgrade.
 import type { Check } from "#lib/base/check.ts";
 import { HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
@@ -28,7 +28,7 @@ export async function settingChecks(
       return objectOf((await client[how](path))?.data);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      const message = `cannot ${how} it to check schedules and policies (status ${error.status})`;
+      const message = `cannot ${how} it to check schedules, policies and roles (status ${error.status})`;
       checks.push({ name: escapeControls(path), status: "skipped", message });
       return {};
     }
@@ -36,7 +36,7 @@ export async function settingChecks(
   if (versions.some((one) => one.startsWith("0.1.")))
     for await (const check of scheduleChecks(fetch)) checks.push(check);
   if (versions.some((one) => /^0\.[12]\./.test(one)))
-    for await (const check of policyChecks(fetch, "", [])) checks.push(check);
+    for await (const check of namespaceChecks(fetch, "", [])) checks.push(check);
   return checks;
 }
 
@@ -67,7 +67,7 @@ interface EditRule {
 }
 
 /** @param inherited the rules of the namespace's ancestors, which can reach into it */
-async function* policyChecks(
+async function* namespaceChecks(
   fetch: Fetch,
   namespace: string,
   inherited: readonly EditRule[],
@@ -89,8 +89,26 @@ async function* policyChecks(
       advice: "If the rule must allow only edits, limit it to existing objects.",
     };
   }
+  yield* groupsClaimChecks(fetch, namespace);
   for (const child of textsOf((await fetch("list", `${namespace}sys/namespaces`)).keys))
-    yield* policyChecks(fetch, namespace + child, rules);
+    yield* namespaceChecks(fetch, namespace + child, rules);
+}
+
+async function* groupsClaimChecks(fetch: Fetch, namespace: string): AsyncGenerator<Check> {
+  for (const [mount, entry] of Object.entries(await fetch("read", `${namespace}sys/auth`))) {
+    if (!["jwt", "oidc"].includes(String(objectOf(entry).type))) continue;
+    const folder = `${namespace}auth/${mount}role`;
+    for (const name of textsOf((await fetch("list", folder)).keys)) {
+      const { groups_claim, require_groups_claim } = await fetch("read", `${folder}/${name}`);
+      if (!groups_claim || require_groups_claim) continue;
+      yield {
+        name: escapeControls(`${folder}/${name}`),
+        status: "warn",
+        message: "keeps accepting tokens without the groups claim, which avoid the deny rules of groups",
+        advice: "If a group has a deny rule, set require_groups_claim=true once all nodes run 0.2 or later.",
+      };
+    }
+  }
 }
 
 function updateOnlyPaths(policy: string): string[] {

@@ -25,3 +25,15 @@ test("upgrade-check names the schedules and policies that an upgrade from each v
   assert.deepEqual(await named("0.2.0"), ["sys/policies/acl/editor"]);
   assert.deepEqual(await named("0.3.0"), []);
 });
+
+test("upgrade-check names the JWT roles that accept a missing groups claim", async () => {
+  const data: typeof DATA = {
+    "sys/auth": { "sso/": { type: "oidc" } },
+    "auth/sso/role": { keys: ["open", "strict", "plain"] },
+    "auth/sso/role/open": { groups_claim: "groups" },
+    "auth/sso/role/strict": { groups_claim: "groups", require_groups_claim: true },
+  };
+  const read = async (path: string) => ({ data: data[path] });
+  const checks = await settingChecks({ read, list: read } as never, ["0.2.0"]);
+  assert.deepEqual(checks.map(({ name }) => name), ["auth/sso/role/open"]);
+});
