@@ -73,7 +73,7 @@ export function peerOf(socket: Socket | TLSSocket): Connection {
   const { address: remoteAddress, port: remotePort } = clientOf(socket);
   const address = { remoteAddress: plainAddress(remoteAddress), remotePort };
   if (!certificate) return address;
-  const clientIntermediates = intermediatesOf(socket as TLSSocket, certificate);
+  const clientIntermediates = intermediatesOf(socket as TLSSocket, certificate).slice(0, MAX_INTERMEDIATES);
   return {
     ...address,
     clientCertificate: certificate.raw,
@@ -81,7 +81,16 @@ export function peerOf(socket: Socket | TLSSocket): Connection {
   };
 }
 
+/** The client's certificate, then all CA certificates that it sent. */
+export function sentChainOf(socket: TLSSocket): Uint8Array[] {
+  const certificate = socket.getPeerX509Certificate();
+  return certificate ? [certificate.raw, ...intermediatesOf(socket, certificate)] : [];
+}
+
+/** Of a request, which a certificate login may use. */
 const MAX_INTERMEDIATES = 8;
+/** OpenSSL's default depth. */
+const MAX_SENT_INTERMEDIATES = 100;
 type PeerCertificate = NonNullable<ReturnType<TLSSocket["getPeerX509Certificate"]>>;
 
 /** Intermediate CAs by the fingerprint of the client's certificate, least recently used first. */
@@ -117,7 +126,7 @@ function issuersOf(certificate: PeerCertificate): Uint8Array[] {
   const issuers: Uint8Array[] = [];
   let { issuerCertificate: issuer } = certificate;
   // A self-signed certificate may be its own issuer.
-  while (issuer && issuers.length < MAX_INTERMEDIATES && issuer !== issuer.issuerCertificate) {
+  while (issuer && issuers.length < MAX_SENT_INTERMEDIATES && issuer !== issuer.issuerCertificate) {
     issuers.push(issuer.raw);
     issuer = issuer.issuerCertificate;
   }

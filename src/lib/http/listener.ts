@@ -1,5 +1,6 @@
 // One listening port of one thread: HTTP/1.1 in clear, or HTTP/2 and HTTP/1.1 over TLS, chosen by ALPN.
 // Several threads listen on the same port (`reusePort`), and the kernel distributes the connections.
+import { acceptLongChains } from "./long-client-chains.ts";
 import {
   createServer,
   type IncomingMessage,
@@ -87,10 +88,14 @@ export class Listener {
   readonly #options: ListenerOptions;
   readonly #sessions = new Set<ServerHttp2Session>();
   readonly #connections: OpenConnections;
+  #clientCa: Uint8Array | undefined;
 
   constructor(app: Pick<App, "fetch">, options: ListenerOptions) {
     this.#options = options;
     this.#server = makeServer(options);
+    this.#clientCa = options.tls?.clientCa;
+    if (options.tls?.requireClientCertificate)
+      acceptLongChains(this.#server as Http2SecureServer, () => this.#clientCa);
     this.#attend(app);
     this.#watchSessions();
     this.#endHalfClosed();
@@ -117,6 +122,7 @@ export class Listener {
   /** Affects new connections only. @throws if certificate and key do not match; the old ones stay in use */
   setTls(tls: TlsOptions): void {
     if ("setSecureContext" in this.#server) this.#server.setSecureContext(secureContextOf(tls));
+    this.#clientCa = tls.clientCa;
   }
 
   /** Finishes requests in flight and accepts no others. Connections still busy at the deadline are closed. */

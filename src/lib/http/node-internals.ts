@@ -2,6 +2,7 @@
 // parser's at every start, and this directory's tests check the rest.
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import type { Server as TlsServer, TLSSocket } from "node:tls";
 
 type Incoming = (request: IncomingMessage, keepAlive: boolean) => unknown;
 
@@ -75,4 +76,25 @@ export function respondToHalfClosed(server: Server): void {
 export function errorListenerOf(socket: Socket): ((error: Error) => void) | undefined {
   const found = socket.listeners("error").find((listener) => listener.name === "socketOnError");
   return found as ((error: Error) => void) | undefined;
+}
+
+type VerifiedSocket = TLSSocket & { _handle: { verifyError(): unknown }; _rejectUnauthorized: boolean };
+
+/**
+ * Lets `accepts` admit a client whose certificate OpenSSL has rejected. If it throws, or these members change,
+ * the client stays rejected.
+ */
+export function reviewRejectedClients(server: TlsServer, accepts: (socket: TLSSocket) => boolean): void {
+  function review(this: VerifiedSocket): void {
+    try {
+      if (this._handle.verifyError() && accepts(this)) this._rejectUnauthorized = false;
+    } catch {
+      this.destroy();
+    }
+  }
+  // No other event provides the socket before Node closes it.
+  server.on("keylog", (line, socket) => {
+    line.fill(0);
+    if (socket.listenerCount("secure", review) === 0) socket.prependListener("secure", review);
+  });
 }

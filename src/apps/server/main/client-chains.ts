@@ -2,9 +2,8 @@
 // per handshake, even of an untrusted chain, on the thread that serves requests or runs Raft. It has no
 // option for the depth, so this overrides OpenSSL's verification parameters for TLS clients.
 import type * as Ffi from "node:ffi";
+import { HANDSHAKE_DEPTH } from "#lib/http/long-client-chains.ts";
 
-/** Above the number of intermediate CAs that certificate logins accept. */
-const MAX_DEPTH = 10;
 /** X509_VP_FLAG_DEFAULT: these parameters take precedence over the defaults. */
 const OVERRIDES_DEFAULTS = 1;
 const NAME = "ssl_client";
@@ -40,7 +39,7 @@ function overrideDepth(): boolean {
   // The copy keeps the checks of purpose and trust.
   if (!openssl.X509_VERIFY_PARAM_set1(parameters, openssl.X509_VERIFY_PARAM_lookup(NAME))) return false;
   if (!openssl.X509_VERIFY_PARAM_set1_name(parameters, NAME)) return false;
-  openssl.X509_VERIFY_PARAM_set_depth(parameters, MAX_DEPTH);
+  openssl.X509_VERIFY_PARAM_set_depth(parameters, HANDSHAKE_DEPTH);
   openssl.X509_VERIFY_PARAM_set_inh_flags(parameters, OVERRIDES_DEFAULTS);
   openssl.X509_VERIFY_PARAM_add0_table(parameters);
   // The first lookup sorts the table.

@@ -91,6 +91,37 @@ async function isValid({ pause }: ChainSearch, chain: readonly Certificate[], wo
     await pause?.();
     if (!isSignedBy(chain[at - 1] as Certificate, chain[at] as Certificate)) return false;
   }
+  return meetsConstraints(chain, work);
+}
+
+/**
+ * Validates a chain of any length. Like OpenSSL, it tries only the first issuer that fits, and so checks each
+ * signature at most once.
+ * @throws VaultError invalid_request if checking name constraints takes too many steps
+ */
+export function hasDirectChain({ client, trusted, intermediates, nowMs }: ChainSearch): boolean {
+  if (!isUsable(client, nowMs)) return false;
+  const unused = new Set([
+    ...trusted.filter((one) => one.isCa || isVersion1Root(one)),
+    ...intermediates.filter((one) => one.isCa),
+  ]);
+  const chain = [client];
+  for (let last = client, casBelow = 0; !trusted.includes(last); ) {
+    const issuer = unused
+      .values()
+      .find((one) => last.native.checkIssued(one.native) && mayIssue(one, casBelow, nowMs));
+    if (!issuer) return false;
+    unused.delete(issuer);
+    chain.push(issuer);
+    if (!isSelfIssued(issuer)) casBelow++;
+    last = issuer;
+  }
+  for (let at = chain.length - 1; at > 0; at--)
+    if (!isSignedBy(chain[at - 1] as Certificate, chain[at] as Certificate)) return false;
+  return meetsConstraints(chain, { links: 0, signatureChecks: 0, constraints: constraintBudget() });
+}
+
+function meetsConstraints(chain: readonly Certificate[], work: Work): boolean {
   return chain.every((issuer, at) => allowsAll(issuer, chain.slice(0, at), work)) && hasValidPolicies(chain);
 }
 
