@@ -1,9 +1,10 @@
 // Deletes a schedule's old snapshots: after a new one is stored, or before that if it would not fit.
+import { earlierFiles } from "./earlier-series.ts";
 import { isOwn, outdated, type Series, unmanaged } from "./plan.ts";
-import type { Schedule, ScheduleStatus } from "./schedule-record.ts";
+import type { EarlierSeries, Schedule, ScheduleStatus } from "./schedule-record.ts";
 import { requireIntact, SnapshotFolder, type SnapshotStorage } from "./snapshot-storage.ts";
 
-export interface Run extends Pick<ScheduleStatus, "failedUploadsMs"> {
+export interface Run extends Pick<ScheduleStatus, "failedUploadsMs" | "history"> {
   readonly storage: SnapshotStorage;
   readonly schedule: Schedule;
   readonly series: Series;
@@ -18,23 +19,40 @@ export interface Run extends Pick<ScheduleStatus, "failedUploadsMs"> {
 /** One locked object must not block the rest, but an account that may not delete is denied every time. */
 const MAX_FAILED_DELETIONS = 5;
 
-/** Call after the new snapshot is stored. @returns warnings; a failed cleanup does not fail the run */
-export async function applyRetention(run: Run): Promise<string[]> {
-  const { storage, schedule, series, newest, signal } = run;
+export interface Retained {
+  readonly warnings: readonly string[];
+  readonly earlierSeries: readonly EarlierSeries[];
+}
+
+/** Call after the new snapshot is stored. A failed cleanup does not fail the run. */
+export async function applyRetention(run: Run): Promise<Retained> {
+  const { storage, schedule, series, newest, signal, history = [] } = run;
   let names: readonly string[];
   try {
     names = await storage.names();
   } catch (error) {
-    return [`cannot list old snapshots: ${messageOf(error)}`];
+    return { warnings: [`cannot list old snapshots: ${messageOf(error)}`], earlierSeries: [] };
   }
   const failures: string[] = [];
-  for (const name of outdated(run, schedule, names)) {
+  const remaining = new Set(names);
+  const pruned = earlierFiles(history, series.filePrefix, names).flatMap((one) =>
+    one.isPrunable && schedule.pruned?.includes(one.tag) ? one.names : [],
+  );
+  for (const name of [...outdated(run, schedule, names), ...pruned]) {
     if (signal.aborted || !run.isCurrent() || failures.length === MAX_FAILED_DELETIONS) break;
-    await storage.remove(name).catch((error: unknown) => {
-      failures.push(`cannot delete the old snapshot ${name}: ${messageOf(error)}`);
-    });
+    await storage.remove(name).then(
+      () => remaining.delete(name),
+      (error: unknown) => failures.push(`cannot delete the old snapshot ${name}: ${messageOf(error)}`),
+    );
   }
-  return [...failures.slice(0, 1), ...unmanaged(series, newest, names)];
+  return {
+    warnings: [...failures.slice(0, 1), ...unmanaged(series, newest, [...remaining])],
+    earlierSeries: earlierFiles(history, series.filePrefix, [...remaining]).map((one) => ({
+      series: one.tag,
+      files: one.names.length,
+      prunable: one.isPrunable,
+    })),
+  };
 }
 
 /** Bytes of the schedule's own snapshots. 0 in a bucket, which has no size limit. */

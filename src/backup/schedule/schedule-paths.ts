@@ -15,6 +15,7 @@ import { clusterKey } from "#storage/key-areas.ts";
 import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
 import { bucketOf, locationOf, requireOutsideData } from "./destination.ts";
 import { withDirectoryDeadline } from "./directory-deadline.ts";
+import { prunePath } from "./prune-path.ts";
 import {
   COMMON_FIELDS,
   FILE_PREFIX,
@@ -74,6 +75,7 @@ const statusPath = (loaded: Loaded) =>
             snapshot_start: timeOf(startedMs),
             snapshot_url: url,
             next_snapshot_start: timeOf(Math.max(dueMs, transaction.nowMs)),
+            ...(kept.earlierSeries?.length && { earlier_series: kept.earlierSeries }),
             ...loadedBy(loaded, name),
             ...(status.loadingError && { loading_error: status.loadingError }),
           },
@@ -130,6 +132,7 @@ export function schedulePaths(dataDirectory: string, loaded: Loaded): AnyPath<un
       },
     }),
     statusPath(loaded),
+    prunePath,
   ];
 }
 
@@ -144,7 +147,7 @@ function timeOf(ms: number): string {
 /** Omits the schedule's secrets. */
 function show(schedule: Schedule | undefined): Response | undefined {
   if (!schedule) return undefined;
-  const { storage, ...common } = schedule;
+  const { storage, pruned: _, ...common } = schedule;
   const fields: Fields = STORAGE_FIELDS[schedule.storage_type];
   const shown = Object.entries(storage).filter(([name]) => fields[name]?.sensitive !== true);
   return {

@@ -72,9 +72,20 @@ export interface Schedule {
   readonly storage_type: StorageType;
   /** Absent: never set. */
   readonly autoload_enabled?: boolean;
+  /** Tags of the earlier series that an operator has pruned. */
+  readonly pruned?: readonly string[];
   /** The fields of its storage type. */
   readonly storage: Readonly<Record<string, string | number | boolean>>;
 }
+
+export interface StartedSeries {
+  readonly tag: string;
+  readonly lineageId: string;
+  readonly startedMs: number;
+}
+
+/** The remaining files of a series from before a restore or failover. */
+export type EarlierSeries = { readonly series: string; readonly files: number; readonly prunable: boolean };
 
 /** All times are log time. 0: never. */
 export interface ScheduleStatus {
@@ -91,9 +102,12 @@ export interface ScheduleStatus {
     readonly allBytes: number;
     /** Problems that did not fail the run, such as a denied deletion; "": none. */
     readonly warning: string;
+    readonly earlierSeries?: readonly EarlierSeries[];
     /** The node that wrote it. Absent in records of 0.1.0. */
     readonly node?: string;
   };
+  /** Oldest first. A restore replaces it with the snapshot's, which may be of another cluster. */
+  readonly history?: readonly StartedSeries[];
   /** The last attempt's error, or "". */
   readonly error: string;
   /** How many attempts have failed since the last success. */

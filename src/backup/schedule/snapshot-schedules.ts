@@ -1,4 +1,5 @@
 // Takes the scheduled snapshots while this node leads. The next leader continues from the stored status.
+import { withSeries } from "./earlier-series.ts";
 import type { SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import type { AuditLog } from "#core/model/audit-log.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -15,7 +16,7 @@ import { closeAfter } from "#storage/snapshot/read-archive.ts";
 import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
 import type { ServerCloudAccess } from "./open-storage.ts";
 import { checkLimitMs, dueAfter, type Series, seriesOf, snapshotName } from "./plan.ts";
-import { applyRetention, messageOf, type Run, usedBytes } from "./retention.ts";
+import { applyRetention, messageOf, type Retained, type Run, usedBytes } from "./retention.ts";
 import {
   BEGUN_KEY,
   begunRecord,
@@ -245,7 +246,10 @@ export class SnapshotSchedules {
     const { startedMs, failedUploadsMs = [] } = progress.status;
     const begunMs = thread.monotonicMs();
     const series = this.#seriesOf(one);
+    const lineageId = this.#options.lineageId() ?? "";
+    const history = withSeries(one.status.history ?? [], { tag: series.tag, lineageId, startedMs });
     const run = {
+      history,
       storage,
       schedule,
       series,
@@ -257,11 +261,8 @@ export class SnapshotSchedules {
     const url = storage.urlOf(run.newest);
     // Recorded as failed first, since this node may stop mid-run. A local file appears only once verified.
     const pending = schedule.storage_type === "local" ? [] : [startedMs];
-    const started = {
-      startedMs,
-      url,
-      failedUploadsMs: [...failedUploadsMs, ...pending].slice(-MAX_RETAINED),
-    };
+    const failed = [...failedUploadsMs, ...pending].slice(-MAX_RETAINED);
+    const started = { startedMs, url, history, failedUploadsMs: failed };
     progress.status = { ...progress.status, ...started };
     await this.#write(one, { ...one.status, ...started });
     const taken = await takeSnapshot({ ...this.#options, ...run });
@@ -278,9 +279,10 @@ export class SnapshotSchedules {
     signal.throwIfAborted();
     // Before retention: if this node stops, the status must not name a snapshot that it has deleted.
     await this.#writeResult(one, progress.status);
-    const warning = [taken.warning, ...(await this.#retain(name, run))].filter(Boolean).join("; ");
+    const { warnings, earlierSeries } = await this.#retain(name, run);
+    const warning = [taken.warning, ...warnings].filter(Boolean).join("; ");
     const allBytes = await usedBytes(run);
-    progress.status = { ...progress.status, kept: { ...kept, warning, allBytes } };
+    progress.status = { ...progress.status, kept: { ...kept, warning, allBytes, earlierSeries } };
   }
 
   #hasSameSettings({ name, schedule }: NamedSchedule): boolean {
@@ -330,13 +332,12 @@ export class SnapshotSchedules {
     }
   }
 
-  /** @returns warnings */
-  async #retain(name: string, run: Run): Promise<string[]> {
+  async #retain(name: string, run: Run): Promise<Retained> {
     const { thread, meter } = this.#options;
     const begunMs = thread.monotonicMs();
-    const warnings = await applyRetention(run);
+    const retained = await applyRetention(run);
     meter.rotated(name, thread.monotonicMs() - begunMs);
-    return warnings;
+    return retained;
   }
 
   #writeResult(one: NamedSchedule, status: ScheduleStatus): Promise<void> {

@@ -31,6 +31,8 @@ interface ScheduledSnapshots {
   readonly checkMs: number;
   /** Time since the next run became due. */
   readonly overdueMs: number;
+  /** From before a restore or failover. */
+  readonly earlierSeries?: readonly { series: string; files: number; prunable: boolean }[] | undefined;
 }
 
 const DAY_MS = 86_400_000;
@@ -211,7 +213,7 @@ function ofCluster({
   lacksRecoveryKeys,
   snapshots,
 }: ClusterFacts): readonly Check[] {
-  const checks = snapshots ? [...ofSnapshots(snapshots)] : [];
+  const checks = snapshots ? [...ofSnapshots(snapshots), ...snapshots.flatMap(ofEarlierSeries)] : [];
   if (lacksRecoveryKeys) {
     const message = "there are no recovery keys, so losing the administrator login would be permanent";
     checks.push(found("warn", "seal", message, "Create them: coffer operator rekey -target=recovery -init"));
@@ -263,6 +265,17 @@ function ofMissingSnapshots({ snapshotProblems = {} }: NodeReport): readonly Che
   return Object.entries(snapshotProblems).map(([name, problem]) => {
     const advice = `Check the storage, then write sys/storage/raft/snapshot-auto/config/${name} again to take a new snapshot.`;
     return found("fail", `snapshots ${name}`, problem, advice);
+  });
+}
+
+/** Keeping these is no fault, so they do not change the exit code. */
+function ofEarlierSeries({ name, earlierSeries = [] }: ScheduledSnapshots): readonly Check[] {
+  return earlierSeries.map(({ series, files, prunable }) => {
+    const advice = prunable
+      ? `To delete them: coffer write sys/storage/raft/snapshot-auto/config/${name}/prune series=${series}`
+      : `If no other cluster or DR site needs them, delete the files *${series}.snap.`;
+    const message = `retention ignores ${files} snapshot(s) from before a restore or failover`;
+    return found("ok", `snapshots ${name}`, message, advice);
   });
 }
 

@@ -101,6 +101,7 @@ export function systemPaths(options: AssembleOptions, parts: SystemPathServices)
           intervalMs: schedule.interval * 1000,
           ageMs: status.kept.endedMs === 0 ? undefined : transaction.nowMs - status.kept.endedMs,
           error: status.error,
+          earlierSeries: status.kept.earlierSeries,
           checkMs: checkLimitMs(status.kept),
           overdueMs: transaction.nowMs - status.dueMs,
         })),

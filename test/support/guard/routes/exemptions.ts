@@ -81,6 +81,10 @@ export const EXEMPTIONS: readonly Exemption[] = [
     routes: /^POST sys\/storage\/raft\/(snapshot-auto\/)?snapshot-load/,
     reason: "Only one snapshot can be loaded, and the setup has loaded it.",
   },
+  {
+    routes: /^POST sys\/storage\/raft\/snapshot-auto\/config\/.*\/prune$/,
+    reason: "It needs snapshots from before a restore or failover.",
+  },
   { routes: /^LIST sys\/well-known/, reason: "Coffer registers no well-known paths, so the list is empty." },
 ];
 
