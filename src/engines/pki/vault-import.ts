@@ -42,7 +42,7 @@ import { keepLocalAuthorities } from "./local-authorities.ts";
 import { rotateLists } from "./revocation/crl-config.ts";
 import { absentCaIdOf, caIdOf, findRevocation, noteRemoval, writeRevocation } from "./revocation/revoked.ts";
 import { importedRole, type RoleRules, roleRulesOf } from "./roles/imported-role.ts";
-import { storedRoles } from "./roles/role.ts";
+import { importedRoles, storedRoles } from "./roles/role.ts";
 
 export const vaultImport: VaultImport<RoleRules> = {
   serverRules: roleRulesOf,
@@ -65,6 +65,9 @@ export const vaultImport: VaultImport<RoleRules> = {
       }
       const issuer = typeof role.issuer_ref === "string" && { issuer_ref: localId(role.issuer_ref) };
       await mount.write(`roles/${name}`, { ...role, ...issuer });
+      await mount.change(({ cachedStorage }) => {
+        if (storedRoles.has(cachedStorage, name)) importedRoles.write(cachedStorage, name, {});
+      }, `roles/${name}`);
       mount.imported("certificate roles");
     }
     await skipCelRoles(mount);

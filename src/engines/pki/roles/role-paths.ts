@@ -14,7 +14,7 @@ import { newKeyShape, signatureBits } from "../keys/key-shape.ts";
 import { parseOtherNames } from "../names/special-names.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { usagesOfRole, warnOfUnknownUsages } from "./key-usages.ts";
-import { DEFAULT_ROLE, policiesOf, type Role, roleSettings, storedRoles } from "./role.ts";
+import { DEFAULT_ROLE, policiesOf, type Role, roleSettings, importedRoles, storedRoles } from "./role.ts";
 
 const rolesPath = namesPath<PkiMount>({
   pattern: "roles",
@@ -51,12 +51,7 @@ const rolePath = definePath<PkiMount>()(roleFields, {
       summary: "Create or replace a role.",
     }),
     patch: writes(changeRole, { summary: "Change some settings of a role." }),
-    delete: writes(
-      (_mount, { cachedStorage, fields }) => void storedRoles.delete(cachedStorage, fields.name ?? ""),
-      {
-        summary: "Delete a role. Its certificates stay valid.",
-      },
-    ),
+    delete: writes(deleteRole, { summary: "Delete a role. Its certificates stay valid." }),
   },
 });
 
@@ -73,7 +68,8 @@ function showRole(_mount: PkiMount, { cachedStorage, fields }: RoleCall): Respon
 
 /** An import sets these to match Vault, whose clients cannot send them when they replace the role. */
 function keptRestrictions({ cachedStorage, fields, request, warn }: RoleWrite): Partial<Role> {
-  const before = request.recovery ? undefined : storedRoles.find(cachedStorage, fields.name ?? "");
+  if (request.recovery || !importedRoles.has(cachedStorage, fields.name ?? "")) return {};
+  const before = storedRoles.find(cachedStorage, fields.name ?? "");
   const kept = {
     ...(before?.not_before_bound === "duration" &&
       fields.not_before_bound === undefined && { not_before_bound: "duration" }),
@@ -84,6 +80,11 @@ function keptRestrictions({ cachedStorage, fields, request, warn }: RoleWrite): 
   for (const [name, value] of Object.entries(kept))
     warn(`The role keeps ${name}=${value}: send ${name} to change it`);
   return kept;
+}
+
+function deleteRole(_mount: PkiMount, { cachedStorage, fields: { name = "" } }: RoleWrite): undefined {
+  storedRoles.delete(cachedStorage, name);
+  if (importedRoles.has(cachedStorage, name)) importedRoles.delete(cachedStorage, name);
 }
 
 function changeRole(mount: PkiMount, call: RoleWrite): Response {

@@ -127,6 +127,12 @@ export const storedRoles = new StoredFolder(
   }),
 );
 
+/** Marks the roles that an import created. A mark inside a role would prevent its exact recovery. */
+export const importedRoles = new StoredFolder(
+  "imported-role/",
+  jsonRecord<Record<string, never>>("pki-imported-role", 1),
+);
+
 export function requireRole(cachedStorage: ReadStorageView, name: string): Role {
   return (
     storedRoles.find(cachedStorage, name) ?? throwInvalid("unknown role: write it to roles/<name> first")
