@@ -88,9 +88,10 @@ export function grantOf(identity: Identity, role: Role, address: string): AuthGr
     metadata,
     alias: { name: user, metadata },
     groupAliases: groups,
-    ...(identity.lacksGroupsClaim && protectsDenyRules && {
-      unknownGroupsError: `"${groupsClaim}" claim not found in token, and a group of this auth method has a deny rule. If the provider omits the claim only for users without groups, set require_groups_claim=false`,
-    }),
+    ...(identity.lacksGroupsClaim &&
+      protectsDenyRules && {
+        unknownGroupsError: `"${groupsClaim}" claim not found in token, and a group of this auth method has a deny rule. If the provider omits the claim only for users without groups, set require_groups_claim=false`,
+      }),
     renewable: true,
     internal: { ...identity },
   };

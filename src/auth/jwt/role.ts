@@ -126,7 +126,11 @@ const ownFields = {
   groups_claim: setting("groupsClaim", text("Claim, or JSON pointer to it, that lists the user's groups.")),
   require_groups_claim: setting(
     "requiresGroups",
-    narrowing(boolean("Deny logins whose token lacks the claim that groups_claim names; default: if a group has a deny rule.")),
+    narrowing(
+      boolean(
+        "Deny logins whose token lacks the claim that groups_claim names; default: if a group has a deny rule.",
+      ),
+    ),
   ),
 };
 const roleSettings = settingsOf(ownFields);

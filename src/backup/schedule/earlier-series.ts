@@ -11,7 +11,10 @@ interface EarlierFiles {
   readonly isPrunable: boolean;
 }
 
-export function withSeries(history: readonly StartedSeries[], current: StartedSeries): readonly StartedSeries[] {
+export function withSeries(
+  history: readonly StartedSeries[],
+  current: StartedSeries,
+): readonly StartedSeries[] {
   if (history.at(-1)?.tag === current.tag) return history;
   return [...history.filter(({ tag }) => tag !== current.tag), current].slice(-MAX_HISTORY);
 }

@@ -1,5 +1,5 @@
 // Takes the scheduled snapshots while this node leads. The next leader continues from the stored status.
-import { withSeries } from "./earlier-series.ts";
+
 import type { SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import type { AuditLog } from "#core/model/audit-log.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -14,6 +14,7 @@ import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { closeAfter } from "#storage/snapshot/read-archive.ts";
 import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
+import { withSeries } from "./earlier-series.ts";
 import type { ServerCloudAccess } from "./open-storage.ts";
 import { checkLimitMs, dueAfter, type Series, seriesOf, snapshotName } from "./plan.ts";
 import { applyRetention, messageOf, type Retained, type Run, usedBytes } from "./retention.ts";

@@ -1,9 +1,10 @@
 // The token service of one thread: identifies tokens, counts uses, issues tokens for logins, and declares the
 // API paths.
-import { throwInvalid } from "#lib/base/vault-error.ts";
+
 import { utf8Text } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Engine } from "#sdk/logical/engine.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";

@@ -1,6 +1,6 @@
 // One listening port of one thread: HTTP/1.1 in clear, or HTTP/2 and HTTP/1.1 over TLS, chosen by ALPN.
 // Several threads listen on the same port (`reusePort`), and the kernel distributes the connections.
-import { acceptLongChains } from "./long-client-chains.ts";
+
 import {
   createServer,
   type IncomingMessage,
@@ -23,6 +23,7 @@ import { shortenHostAddress } from "./framing.ts";
 import { MAX_HEADER_BYTES, MAX_HEADERS } from "./limits.ts";
 import { acceptListMethod, proveListMethod } from "./list-method.ts";
 import { listen } from "./listen.ts";
+import { acceptLongChains } from "./long-client-chains.ts";
 import { respondToHalfClosed } from "./node-internals.ts";
 import { drain, OpenConnections } from "./open-connections.ts";
 import {

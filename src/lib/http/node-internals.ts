@@ -2,7 +2,7 @@
 // parser's at every start, and this directory's tests check the rest.
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import type { Server as TlsServer, TLSSocket } from "node:tls";
+import type { TLSSocket, Server as TlsServer } from "node:tls";
 
 type Incoming = (request: IncomingMessage, keepAlive: boolean) => unknown;
 
@@ -81,8 +81,8 @@ export function errorListenerOf(socket: Socket): ((error: Error) => void) | unde
 type VerifiedSocket = TLSSocket & { _handle: { verifyError(): unknown }; _rejectUnauthorized: boolean };
 
 /**
- * Lets `accepts` admit a client whose certificate OpenSSL has rejected. If it throws, or these members change,
- * the client stays rejected.
+ * Lets `accepts` admit a client whose certificate OpenSSL has rejected. If it throws, or these members
+ * change, the client stays rejected.
  */
 export function reviewRejectedClients(server: TlsServer, accepts: (socket: TLSSocket) => boolean): void {
   function review(this: VerifiedSocket): void {

@@ -112,7 +112,10 @@ export class FoundItems {
       ...references.map(([key]) => ({ name: key, why: "not supported" as const })),
       ...skipped,
     ])
-      this.leaveOut(`${name}: ${reveals(part.name) || this.#hidesKey(part.name) ? "***" : part.name}`, part.why);
+      this.leaveOut(
+        `${name}: ${reveals(part.name) || this.#hidesKey(part.name) ? "***" : part.name}`,
+        part.why,
+      );
     if (Object.keys(data).length === 0) {
       if (!skipped.some(({ why }) => why === "attachment")) this.leaveOut(name, "empty");
       return;

@@ -154,7 +154,11 @@ export const POLICY_DIFFERENCES: readonly PolicyDifference[] = [
       /^POST sys\/managed-keys\/\S+: only (Coffer allows a new object with update|Vault allows a new object with create)/,
   },
   {
-    row: ["`sys/control-group/request`", "Needs `update`", "Allows the requester and approvers, unless denied"],
+    row: [
+      "`sys/control-group/request`",
+      "Needs `update`",
+      "Allows the requester and approvers, unless denied",
+    ],
     examples: [allows({ "kv/a": "read" }, post("sys/control-group/request", {}))],
     findings: /^POST sys\/control-group\/request: only Coffer allows a new object with (?!deny)/,
   },

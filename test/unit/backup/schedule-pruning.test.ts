@@ -1,9 +1,9 @@
+import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { jsonRecord } from "#sdk/logical/record.ts";
-import { CLUSTER_KEY } from "#core/state/cluster-record.ts";
-import assert from "node:assert/strict";
 import { test } from "node:test";
+import { CLUSTER_KEY } from "#core/state/cluster-record.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { CONFIG, STATUS, scheduleFixture } from "#test/snapshot-schedules.ts";
 
 const { folder, scheduling, leading, inFolder, filesIn } = scheduleFixture();

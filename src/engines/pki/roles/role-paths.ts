@@ -14,7 +14,7 @@ import { newKeyShape, signatureBits } from "../keys/key-shape.ts";
 import { parseOtherNames } from "../names/special-names.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { usagesOfRole, warnOfUnknownUsages } from "./key-usages.ts";
-import { DEFAULT_ROLE, policiesOf, type Role, roleSettings, importedRoles, storedRoles } from "./role.ts";
+import { DEFAULT_ROLE, importedRoles, policiesOf, type Role, roleSettings, storedRoles } from "./role.ts";
 
 const rolesPath = namesPath<PkiMount>({
   pattern: "roles",

@@ -1,11 +1,11 @@
 // Signatures of certificates, CSRs and CRLs (RFC 5280 §4.1.1, RFC 4055, RFC 5758, RFC 8410, RFC 9881).
 
-import { hasModulusLength } from "../rsa/rsa-numbers.ts";
 import { constants, hash as digest, sign, verify } from "node:crypto";
 import { promisify } from "node:util";
 import type { AsymmetricKey } from "../asymmetric-key.ts";
 import { signMlDsa } from "../ml-dsa.ts";
 import { hasUsableSize } from "../rsa/key-size.ts";
+import { hasModulusLength } from "../rsa/rsa-numbers.ts";
 import type { Certificate } from "./certificate.ts";
 import { derValue, derValues, oidText } from "./der.ts";
 import { bitString, explicit, integer, NULL, objectId, sequence } from "./write-der.ts";

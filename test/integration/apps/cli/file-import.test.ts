@@ -28,11 +28,16 @@ for (const place of ["shop", "shop/default/routes.yaml"])
   });
 
 /** Imports the first file into a mount whose secrets all hold A=old. */
-async function importAgain(files: Record<string, string>, keys: readonly string[], { mayList = true, version = "2", flags = "-replace" } = {}) {
+async function importAgain(
+  files: Record<string, string>,
+  keys: readonly string[],
+  { mayList = true, version = "2", flags = "-replace" } = {},
+) {
   await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder.path, name), text);
   await using vault = await FakeVault.start(({ method, url }) => {
-    if (url.includes("/sys/")) return { json: { data: { path: "secret/", type: "kv", options: { version } } } };
+    if (url.includes("/sys/"))
+      return { json: { data: { path: "secret/", type: "kv", options: { version } } } };
     if (url.includes("list=true"))
       return mayList ? { json: { data: { keys } } } : { status: 403, json: { errors: ["denied"] } };
     const isFound = method !== "GET" || keys.some((key) => url.endsWith(`/${key}`));

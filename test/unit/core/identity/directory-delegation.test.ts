@@ -1,10 +1,12 @@
 // Delegations by users whose account and groups are in an external directory.
+
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { githubEngine } from "#auth/github/github-engine.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { standIn } from "#test/core-harness/stand-in.ts";
 import { FakeGithub } from "#test/github/fake-github.ts";
-import { aCompany, done } from "./stage/delegating-company.ts";
+import { aCompany, commit, done } from "./stage/delegating-company.ts";
 
 const DAY = 86_400;
 const ann = (token: string, ...teams: string[]) => ({
@@ -71,6 +73,23 @@ test("the groups of the author's latest login count", async () => {
 test("a service needs no recent login of its author", async () => {
   const { core, status } = await aService();
   core.clock.advanceSeconds(31 * DAY);
+  assert.equal(await status(), 200);
+});
+
+test("a service of version 0.2.0 stops 30 days after its author's last login, until the next one", async () => {
+  const { core, logIn, status } = await aService();
+  const service = jsonRecord<{ author: { login: { followsRole?: true } } }>("broker-service", 1);
+  const key = core.store.allKeys("settings/").find((one) => one.endsWith("/service/pay")) ?? "";
+  await commit(core, (transaction) => {
+    const stored = transaction.read(service, key) ?? assert.fail(key);
+    delete stored.author.login.followsRole;
+    transaction.write(service, key, stored);
+  });
+  core.clock.advanceSeconds(29 * DAY);
+  assert.equal(await status(), 200);
+  core.clock.advanceSeconds(DAY);
+  assert.equal(await status(), 403);
+  await logIn();
   assert.equal(await status(), 200);
 });
 

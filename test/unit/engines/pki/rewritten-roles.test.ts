@@ -4,7 +4,11 @@ import { pkiEngine } from "#engines/pki/pki-engine.ts";
 import { imported } from "#test/imported-mount.ts";
 
 async function withImportedRole() {
-  const { core } = await imported(pkiEngine, { "role/web": { key_type: "any" } }, { serverVersion: "vault-2.0.1" });
+  const { core } = await imported(
+    pkiEngine,
+    { "role/web": { key_type: "any" } },
+    { serverVersion: "vault-2.0.1" },
+  );
   const write = async (more: object) => {
     const { data } = await core.post("old/roles/web", { key_type: "any", ...more });
     return [data.not_before_bound, data.require_csr];

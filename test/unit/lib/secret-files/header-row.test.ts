@@ -1,8 +1,9 @@
 // Column names are stored as key names, so a row with something like a password is no header.
-import { shownKeys } from "#lib/secret-files/secret-file.ts";
-import { readTable } from "#lib/secret-files/table.ts";
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { shownKeys } from "#lib/secret-files/secret-file.ts";
+import { readTable } from "#lib/secret-files/table.ts";
 import { parseTable } from "#lib/secret-files/table-layout.ts";
 
 for (const text of [
@@ -86,6 +87,9 @@ for (const password of ["swordfish", "Open Sesame", "top-secret", "dev_password"
   test(`the first-row password ${password} is not displayed when its row passes for a header`, () => {
     const text = `name,user,${password}, ${password}\nwiki,bob,Made4up,Made4up\nmail,ann,{REF:P@I:1},`;
     const file = readTable(text, "a", {});
-    assert.deepEqual(file.secrets.map((secret) => shownKeys(file, secret)), [["user", "***", "***"], ["user"]]);
+    assert.deepEqual(
+      file.secrets.map((secret) => shownKeys(file, secret)),
+      [["user", "***", "***"], ["user"]],
+    );
     assert.deepEqual(file.leftOut, [{ name: "mail: ***", why: "not supported" }]);
   });

@@ -71,7 +71,7 @@ async function show(call: Call<FlagSet>, result: JsonObject): Promise<number> {
       );
   }
   const findings = listOf(result.findings).filter(isJsonObject).map(checkOf);
-  if (findings.length === 0) call.say("No problems found.");
+  if (findings.every((finding) => finding.status === "ok")) call.say("No problems found.");
   for (const finding of findings) for (const line of linesOf(finding, call.terminal, 0)) call.say(line);
   return exitCodeOf(status);
 }

@@ -1,7 +1,13 @@
 // Previews and imports a file of secrets into a folder.
 
 import { useState } from "preact/hooks";
-import { type AmbiguousFile, type LeftOut, type ReadOptions, type SecretFile, shownKeys } from "#lib/secret-files/secret-file.ts";
+import {
+  type AmbiguousFile,
+  type LeftOut,
+  type ReadOptions,
+  type SecretFile,
+  shownKeys,
+} from "#lib/secret-files/secret-file.ts";
 import { Button } from "../../parts/button.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
 import { FileButton } from "../../parts/file-button.tsx";
@@ -126,7 +132,12 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
       {name !== undefined && !isDone && <Field label={t.secretName} value={name} onValue={setName} isCode />}
       <ul class="rows">
         {(isWhole ? secrets : secrets.slice(0, MAX_SHOWN)).map((secret) => (
-          <Found key={secret.path} path={secret.path} keys={shownKeys(plan, secret)} isTaken={taken.has(secret.path)} />
+          <Found
+            key={secret.path}
+            path={secret.path}
+            keys={shownKeys(plan, secret)}
+            isTaken={taken.has(secret.path)}
+          />
         ))}
       </ul>
       {!isWhole && secrets.length > MAX_SHOWN && (

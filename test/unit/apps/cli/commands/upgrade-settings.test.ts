@@ -35,5 +35,8 @@ test("upgrade-check names the JWT roles that accept a missing groups claim", asy
   };
   const read = async (path: string) => ({ data: data[path] });
   const checks = await settingChecks({ read, list: read } as never, ["0.2.0"]);
-  assert.deepEqual(checks.map(({ name }) => name), ["auth/sso/role/open"]);
+  assert.deepEqual(
+    checks.map(({ name }) => name),
+    ["auth/sso/role/open"],
+  );
 });

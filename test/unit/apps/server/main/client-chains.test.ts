@@ -1,13 +1,13 @@
-import { Agent, get } from "node:https";
-import { utf8 } from "#lib/base/bytes.ts";
-import { aFront } from "#test/http/front.ts";
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { Agent, get } from "node:https";
 import { test } from "node:test";
 import { connect, createServer } from "node:tls";
 import { limitClientChains } from "#apps/server/main/client-chains.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 import { listen } from "#lib/http/listen.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
+import { aFront } from "#test/http/front.ts";
 
 // The limit cannot be lifted again, and matches that of every real server.
 test("a handshake verifies up to ten intermediate CAs", async () => {
@@ -56,13 +56,19 @@ for (const maxVersion of ["TLSv1.2", "TLSv1.3"] as const)
     });
     const agent = new Agent({ rejectUnauthorized: false });
     const statusOf = ({ pems, key }: typeof own) =>
-      once(get(`https://127.0.0.1:${front.port}/v1/a`, { agent, cert: pems.join("\n"), key }), "response").then(
+      once(
+        get(`https://127.0.0.1:${front.port}/v1/a`, { agent, cert: pems.join("\n"), key }),
+        "response",
+      ).then(
         ([response]) => response.resume().statusCode,
         () => "rejected",
       );
     // The second connection resumes the session of the first.
     assert.deepEqual([await statusOf(own), await statusOf(own)], [200, 200]);
-    assert.deepEqual(front.requests.map(({ connection }) => connection.clientIntermediates?.length), [8, 8]);
+    assert.deepEqual(
+      front.requests.map(({ connection }) => connection.clientIntermediates?.length),
+      [8, 8],
+    );
     for (const at of [1, 6, 13]) {
       const pems = [...foreign.pems.slice(0, at), ...own.pems.slice(at)];
       assert.equal(await statusOf({ ...foreign, pems }), "rejected");
