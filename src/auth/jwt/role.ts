@@ -128,7 +128,7 @@ const ownFields = {
     "requiresGroups",
     narrowing(
       boolean(
-        "Deny logins whose token lacks the claim that groups_claim names; default: if a group has a deny rule.",
+        "Deny logins whose token lacks the claim that groups_claim names. Unset: if a group has a deny rule.",
       ),
     ),
   ),

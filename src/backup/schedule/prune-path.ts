@@ -14,6 +14,7 @@ const FIELDS = {
 export const prunePath: AnyPath<unknown> = systemPath(FIELDS, {
   pattern: "storage/raft/snapshot-auto/config/:name/prune",
   access: "sudo",
+  writeEffect: "destroys",
   alsoDeniedBy: (path) => path.replace(/\/prune$/, ""),
   summary: "Take a snapshot, then delete an earlier series that retention ignores.",
   operations: {
