@@ -48,7 +48,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "unit/engines/kmip/{large-objects,unsupported}",
     "unit/engines/rabbitmq/rabbitmq",
     "unit/lib/{base/hcl/oracle,templates/secret-errors}",
-    "unit/vault-import/import-service/*",
+    "unit/vault-import/service-*",
   ],
   [
     "cluster",

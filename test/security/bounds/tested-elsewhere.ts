@@ -103,7 +103,7 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "a token without an entity, a foreign client and a key in use are rejected":
       "identity allowed_client_ids",
   },
-  "unit/vault-import/import-service/exact-matching.test.ts": {
+  "unit/vault-import/service-exact-matching.test.ts": {
     "deny empty values, combinations and other spellings": "sys exact_allowed_parameters",
   },
   "unit/core/policies/paths/policy-change.test.ts": {
