@@ -4,7 +4,7 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
-  name: vault-quorum-guard
+  name: quorum-guard-vault
 spec:
   failurePolicy: Ignore
   paramKind: { apiVersion: apps/v1, kind: StatefulSet }
@@ -41,9 +41,9 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: vault-quorum-guard
+  name: quorum-guard-vault
 spec:
-  policyName: vault-quorum-guard
+  policyName: quorum-guard-vault
   validationActions: [Deny]
   paramRef: { name: vault, parameterNotFoundAction: Allow }
   matchResources:
@@ -53,9 +53,9 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: vault-peer-quorum-guard
+  name: quorum-guard-vault-peer
 spec:
-  policyName: vault-quorum-guard
+  policyName: quorum-guard-vault
   validationActions: [Deny]
   paramRef: { name: vault-peer, parameterNotFoundAction: Allow }
   matchResources:
