@@ -1,5 +1,7 @@
 # The cluster of docs/kubernetes/tutorial.md.
 server:
+  # Lets clients in other namespaces follow redirects.
+  ha: { apiAddr: "https://$(VAULT_K8S_POD_NAME).vault-internal.vault.svc:8200" }
   seal:
     transit: { address: "https://peer.vault.svc:8200", secretName: peer-unseal }
   snapshotStorage: { enabled: true }

@@ -30,7 +30,7 @@ describe("the Helm chart in operation", { skip }, () => {
     );
   });
 
-  test("the overrides for a repair replace no pod", () => {
+  test("the overrides for a repair replace no pod, and the return to rolling updates is checked", () => {
     const seal = { static: true };
     const server = { seal, quorumGuard: { enabled: false }, updateStrategyType: "OnDelete" };
     const { metadata, spec } = find(manifestsWith({ server }), "StatefulSet");
@@ -38,7 +38,10 @@ describe("the Helm chart in operation", { skip }, () => {
       [metadata.annotations["coffer/quorum-guard"], spec.updateStrategy.type],
       ["false", "OnDelete"],
     );
-    assert.deepEqual(spec.template, find(manifestsWith({ server: { seal } }), "StatefulSet").spec.template);
+    const rolling = find(manifestsWith({ server: { seal } }), "StatefulSet");
+    assert.deepEqual(spec.template, rolling.spec.template);
+    const checksum = "coffer/pod-template";
+    assert.notEqual(metadata.annotations[checksum], rolling.metadata.annotations[checksum]);
   });
 
   test("a variable replaces the chart's own", () => {
@@ -61,6 +64,11 @@ describe("the Helm chart in operation", { skip }, () => {
       assert.deepEqual(variables(workload, expected.name), [expected]);
   });
 
+  test("keeping all rotated logs keeps the declared audit device", () => {
+    const server = { auditStorage: { enabled: true }, auditRotation: { maxFiles: 0 } };
+    assert.ok(find(manifestsWith({ server }), "ConfigMap", "vault-config").data["audit.hcl"]);
+  });
+
   test("OpenShift assigns all IDs, also those of agents", () => {
     const manifests = manifestsWith({ global: { openshift: true }, operator: { enabled: true } });
     assert.doesNotMatch(JSON.stringify(manifests), /"(runAsUser|runAsGroup|fsGroup)"/);
@@ -68,11 +76,11 @@ describe("the Helm chart in operation", { skip }, () => {
     assert.equal(variables(injector, "AGENT_INJECT_SET_SECURITY_CONTEXT")[0].value, "false");
   });
 
-  test("pods advertise a qualified name, unless the certificate may lack it", () => {
+  test("pods advertise their short name, unless the values have an address", () => {
     const addressWith = (server: object) =>
       variables(find(manifestsWith({ server }), "StatefulSet"), "VAULT_API_ADDR")[0].value;
-    assert.match(addressWith({}), /\.vault-internal\.vault\.svc:8200$/);
-    assert.match(addressWith({ tls: { secretName: "own" } }), /\.vault-internal:8200$/);
+    assert.match(addressWith({}), /\.vault-internal:8200$/);
+    assert.equal(addressWith({ ha: { apiAddr: "https://vault.test" } }), "https://vault.test");
   });
 
   test("grants optional permissions only on request", () => {

@@ -163,13 +163,9 @@ job=~"coffer|{{ include "coffer.name" . }}-internal"
 {{- end }}
 {{- end }}
 
-{{/* Only the qualified name resolves in other namespaces, but a certificate from elsewhere may lack it. */}}
+{{/* The default stays unqualified: existing certificates may lack other names, and it is the default OIDC issuer. */}}
 {{- define "coffer.apiAddress" -}}
-{{- $host := printf "$(VAULT_K8S_POD_NAME).%s-internal" (include "coffer.name" .) }}
-{{- if not (or .Values.server.tls.secretName .Values.server.ha.raft.config (include "coffer.hasFixedCertificate" .)) }}
-{{- $host = printf "%s.%s.svc" $host .Release.Namespace }}
-{{- end }}
-{{- .Values.server.ha.apiAddr | default (printf "%s://%s:8200" (include "coffer.scheme" .) $host) }}
+{{- .Values.server.ha.apiAddr | default (printf "%s://$(VAULT_K8S_POD_NAME).%s-internal:8200" (include "coffer.scheme" .) (include "coffer.name" .)) }}
 {{- end }}
 
 {{/*
@@ -198,7 +194,7 @@ such a reference itself.
 {{- end }}
 
 {{- define "coffer.declaresAudit" -}}
-{{- if or .Values.server.auditRotation.bytes .Values.server.auditRotation.maxFiles }}true{{ end -}}
+{{- if or .Values.server.auditRotation.bytes (include "coffer.text" .Values.server.auditRotation.maxFiles) }}true{{ end -}}
 {{- end }}
 
 {{/* The Secrets that `vault kubernetes generate-secrets` creates, by its flags. */}}

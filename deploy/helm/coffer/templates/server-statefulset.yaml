@@ -4,15 +4,17 @@
 {{- $server := .Values.server }}
 {{- $pod := include "coffer.serverPod" . }}
 {{- $strategy := include "coffer.updateStrategy" . }}
+{{- /* With the strategy, because a return to RollingUpdate also starts a rollout. */}}
+{{- $checksum := sha256sum (print $strategy $pod) }}
 {{- $isGuarded := ne (toString $server.quorumGuard.enabled) "false" }}
-{{- if and $isGuarded (eq $strategy "RollingUpdate") }}{{ include "coffer.requireQuorum" (list . (sha256sum $pod)) }}{{ end }}
+{{- if and $isGuarded (eq $strategy "RollingUpdate") }}{{ include "coffer.requireQuorum" (list . $checksum) }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
   annotations:
-    coffer/pod-template: {{ sha256sum $pod | quote }}
+    coffer/pod-template: {{ $checksum | quote }}
     {{- if not $isGuarded }}
     coffer/quorum-guard: "false"
     {{- end }}
