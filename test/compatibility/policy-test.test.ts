@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
 import { ComparedServer } from "#test/compare/compared-server.ts";
 import { EXAMPLE_METADATA, POLICY_DIFFERENCES, SHARED_VERDICTS } from "#test/compare/policy-differences.ts";
 import { drop, get, list, patch, post, type Step } from "#test/compare/step.ts";
@@ -21,7 +22,7 @@ const MOUNTS = ["kv", "kv-v2", "pki", "transit", "auth/approle", "auth/github", 
 const typeOf = (mount: string): string => mount.replace("auth/", "");
 
 class AuditedServer extends ComparedServer {
-  readonly policies: Record<string, string> = {};
+  readonly policies: Record<string, string> = { "default.hcl": DEFAULT_POLICY_TEXT };
   readonly #directory = mkdtempSync(join(tmpdir(), "coffer-audit-"));
 
   static async start(t: TestContext, program: string): Promise<AuditedServer> {

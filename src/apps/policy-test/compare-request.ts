@@ -35,8 +35,13 @@ function gapOf(
   return reason === undefined ? undefined : { kind: "unsupported", reason };
 }
 
-function changeOf({ wasAllowed, isSubRequest }: LoggedRequest, { verdict, ...why }: Decision): Comparison {
+function changeOf(
+  { wasAllowed, wasHeld, isSubRequest }: LoggedRequest,
+  { verdict, ...why }: Decision,
+): Comparison {
   if (verdict === "undecidable") return { ...why, kind: verdict };
+  if (wasHeld && verdict === "allow")
+    return { ...why, kind: "now_allowed", reason: "no longer needs approval" };
   // An approved request runs as a sub-request.
   if (wasAllowed && verdict === "approval" && !isSubRequest)
     return { ...why, kind: "now_denied", unless: "approval" };
@@ -78,8 +83,8 @@ function decideWithoutCaller(
     : withoutRules("deny", "needs a token");
 }
 
-/** Combines the decisions for each possible value of something that the log omits. */
-function agreed(decisions: readonly Decision[], doubt: string): Decision {
+/** Combines the decisions for each possible value of something unknown. */
+export function agreed(decisions: readonly Decision[], doubt: string): Decision {
   const [first] = decisions;
   const rules = [...new Set(decisions.flatMap((one) => one.rules))];
   const isAgreed = first && decisions.every(({ verdict }) => verdict === first.verdict);

@@ -14,7 +14,7 @@ import { RawJson } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { isListOperation } from "#sdk/logical/operation.ts";
-import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
+import { DEFAULT_POLICY, ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { PolicyFiles } from "./policy-files.ts";
 import type { RuleSource, Verdict } from "./report.ts";
@@ -30,6 +30,8 @@ export interface Question extends Target {
   readonly parameters: Readonly<Record<string, unknown>>;
   readonly wrapTtlSeconds: number | undefined;
   readonly isRecovery?: boolean;
+  /** The server that wrote a log may have had any `default` policy, so the built-in one cannot replace it. */
+  readonly needsDefaultFile?: boolean;
 }
 
 export interface Decision {
@@ -90,7 +92,9 @@ export class Evaluator {
       );
     }
     if (policies.includes(ROOT_POLICY)) return withoutRules("allow", "has the root policy");
-    const missing = this.missingPolicy(home, policies);
+    const lacksDefault =
+      question.needsDefaultFile && policies.includes(DEFAULT_POLICY) && !this.#files.hasDefault(home);
+    const missing = this.missingPolicy(home, policies) ?? (lacksDefault ? DEFAULT_POLICY : undefined);
     if (missing !== undefined) return withoutRules("undecidable", `${home}${missing}.hcl is missing`);
     const { set, shared } = this.#compiled(home, policies);
     const own = set.problem ? { problem: set.problem } : set.forEntity(identity);

@@ -22,6 +22,8 @@ export interface LoggedRequest {
   /** The namespaces that the token may belong to. */
   readonly homes: readonly string[];
   readonly wasAllowed: boolean;
+  /** Whether it was allowed only with a control group's approval. */
+  readonly wasHeld: boolean;
   /** Whether an update is known not to be a create in Coffer. */
   readonly isOperationExact: boolean;
   readonly mount: Mount | undefined;
@@ -85,9 +87,11 @@ export function readRequest(entry: LogEntry): LoggedRequest | undefined {
       parameters: membersOf(request.data),
       wrapTtlSeconds: (typeof request.wrap_ttl === "number" && request.wrap_ttl) || undefined,
       isRecovery: request.recovery === true,
+      needsDefaultFile: true,
     },
     homes: homesOf(granting[0] ?? {}, membersOf(request.namespace)),
     wasAllowed,
+    wasHeld: entry.unserved === "approval",
     isOperationExact: checked !== undefined,
     mount: mountOf(request, namespacePath),
     isPlugin: request.mount_is_external_plugin === true,

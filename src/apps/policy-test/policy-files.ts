@@ -34,8 +34,8 @@ export class PolicyFiles {
     return [...this.#sources.values()].filter(({ file }) => file !== BUILT_IN);
   }
 
-  get usesBuiltInDefault(): boolean {
-    return this.#builtIn.has(DEFAULT_POLICY);
+  hasDefault(namespacePath: string): boolean {
+    return this.#files.has(namespacePath.toLowerCase() + DEFAULT_POLICY);
   }
 
   /** @throws VaultError */

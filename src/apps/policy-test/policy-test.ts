@@ -2,20 +2,16 @@
 // so it returns errors as data.
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { compareRequest } from "./compare-request.ts";
-import { Evaluator } from "./evaluator.ts";
+import { agreed, compareRequest } from "./compare-request.ts";
+import { type Decision, Evaluator, type Question, withoutRules } from "./evaluator.ts";
 import { lint } from "./lint.ts";
 import { PolicyFiles, type SourceFile } from "./policy-files.ts";
-import { Replay } from "./replay.ts";
+import { type AuditLog, Replay } from "./replay.ts";
 import type { Message, ReplayReport, Report, TestResult } from "./report.ts";
 import { missingRoute, Routes } from "./routes.ts";
 import { type TestCase, TestFiles } from "./test-files.ts";
 
-/** @param logs uncompressed. @throws what they throw */
-export async function testPolicies(
-  files: readonly SourceFile[],
-  logs: readonly AsyncIterable<Buffer>[],
-): Promise<Report> {
+export async function testPolicies(files: readonly SourceFile[], logs: readonly AuditLog[]): Promise<Report> {
   const routes = new Routes();
   const { policies, cases, errors } = parseFiles(files, routes);
   const warnings = [...policies.warnings, ...lint(policies.rules, routes)];
@@ -28,14 +24,9 @@ export async function testPolicies(
     const run = new Replay(policies.rules, (logged) => compareRequest(logged, evaluator, routes));
     for (const log of logs) await run.read(log);
     replay = run.finish();
+    errors.push(...run.errors);
     if (replay.requests === replay.ignored_requests)
       errors.push({ file: "-audit-log", line: 0, message: "found no request to replay" });
-    if (policies.usesBuiltInDefault)
-      warnings.push({
-        file: "default.hcl",
-        line: 0,
-        message: "not found, so Coffer's default policy applies",
-      });
   }
   const passed =
     errors.length === 0 &&
@@ -71,8 +62,21 @@ function parseFiles(
 function runTest({ question, ...test }: TestCase, evaluator: Evaluator, routes: Routes): TestResult {
   const mount = routes.mountOf(question);
   const route = mount && routes.find(mount, question.path);
-  const { verdict, reason, rules } = evaluator.decide(question, route);
+  const { verdict, reason, rules } = mount
+    ? evaluator.decide(question, route)
+    : decideWithoutMount(question, evaluator);
   // Like the server, reports a denial before a missing route.
   const missing = route && verdict !== "deny" ? missingRoute(route, question.operation) : undefined;
   return { ...test, actual: missing ? "unsupported" : verdict, reason: missing ?? reason, rules };
+}
+
+function decideWithoutMount(question: Question, evaluator: Evaluator): Decision {
+  // No rule would match, so an expected denial would always pass.
+  if (question.path.startsWith("v1/")) return withoutRules("undecidable", "omit the API's v1/ prefix");
+  const decision = evaluator.decide(question, undefined);
+  if (question.operation !== "create") return decision;
+  return agreed(
+    [decision, evaluator.decide({ ...question, operation: "update" }, undefined)],
+    "declare the mount, because some routes treat every write as an update",
+  );
 }

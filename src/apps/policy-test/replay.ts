@@ -3,8 +3,14 @@ import { piecesOf } from "#core/activity/read-lines.ts";
 import type { Comparison } from "./compare-request.ts";
 import { FindingGroups, findingOf } from "./finding-groups.ts";
 import { type LogEntry, type LoggedRequest, readEntry, readRequest } from "./logged-request.ts";
-import type { Finding, FindingKind, ReplayReport, RuleSource } from "./report.ts";
+import type { Finding, FindingKind, Message, ReplayReport, RuleSource } from "./report.ts";
 import { SeenKeys } from "./seen-keys.ts";
+
+export interface AuditLog {
+  readonly file: string;
+  /** Uncompressed UTF-8. Throws an error for the user if the rest cannot be read. */
+  readonly content: AsyncIterable<Buffer>;
+}
 
 /** A finding that its response entry can still cancel. */
 interface Pending extends Pick<Comparison, "unless"> {
@@ -13,8 +19,12 @@ interface Pending extends Pick<Comparison, "unless"> {
 }
 
 const MAX_PENDING = 2000;
+/** Binary data, or part of an entry that is indented or wrapped in other JSON. */
+const OTHER_FORMAT = /\0|\ufffd.?\ufffd|"request\\?"\s*:/;
 
 export class Replay {
+  /** The logs whose requests are not all in the report. */
+  readonly errors: Message[] = [];
   readonly #compare: (logged: LoggedRequest) => Comparison;
   readonly #unused: Set<RuleSource>;
   readonly #seen = new SeenKeys();
@@ -34,11 +44,22 @@ export class Replay {
     this.#compare = compare;
   }
 
-  async read(content: AsyncIterable<Buffer>): Promise<void> {
-    for await (const piece of piecesOf(withFinalLineBreak(content))) {
-      if (!Buffer.isBuffer(piece)) this.#counts.skipped_lines++;
-      else for (const line of piece.toString().split("\n")) this.#readLine(line);
+  async read(log: AuditLog): Promise<void> {
+    // A log with only server lines is valid, because a standby may have served no request.
+    let format: "text" | "other" | "audit" = "text";
+    for await (const piece of piecesOf(this.#readablePart(log))) {
+      if (!Buffer.isBuffer(piece)) {
+        this.#counts.skipped_lines++;
+        if (format === "text") format = "other";
+        continue;
+      }
+      for (const line of piece.toString().split("\n")) {
+        if (this.#readLine(line)) format = "audit";
+        else if (format === "text" && OTHER_FORMAT.test(line)) format = "other";
+      }
     }
+    if (format === "other")
+      this.#fail(log, "no readable entry: expected one JSON entry per line, plain or gzip");
   }
 
   finish(): ReplayReport {
@@ -54,12 +75,27 @@ export class Replay {
     };
   }
 
-  #readLine(line: string): void {
-    if (line.trim() === "") return;
+  /** Ends with a line break, so that the last line is read. */
+  async *#readablePart(log: AuditLog): AsyncGenerator<Buffer> {
+    try {
+      yield* log.content;
+    } catch (error) {
+      this.#fail(log, `${(error as Error).message}, so the report is incomplete`);
+    }
+    yield Buffer.from("\n");
+  }
+
+  #fail({ file }: AuditLog, message: string): void {
+    this.errors.push({ file, line: 0, message });
+  }
+
+  /** @returns whether the line is an audit entry */
+  #readLine(line: string): boolean {
+    if (line.trim() === "") return false;
     const entry = readEntry(line);
     if (!entry) {
       this.#counts.skipped_lines++;
-      return;
+      return false;
     }
     const { id, timeMs, isResponse, unserved } = entry;
     if (timeMs < this.#firstMs) this.#firstMs = timeMs;
@@ -67,8 +103,10 @@ export class Replay {
     const isNew = id === "" || this.#seen.add(id);
     if (isNew) this.#counts.requests++;
     // A repeated request is evaluated again, since its first attempt may have failed before authorization.
-    if (isNew || !isResponse) this.#replay(entry, isNew);
+    // Only the response shows that a control group held the request.
+    if (isNew || !isResponse || unserved === "approval") this.#replay(entry, isNew);
     if (isResponse) this.#settle(id, unserved);
+    return true;
   }
 
   #replay(entry: LogEntry, isNew: boolean): void {
@@ -101,9 +139,4 @@ export class Replay {
     this.#pending.delete(id);
     if (pending && pending.unless !== unserved) this.#found[pending.kind].add(pending.finding);
   }
-}
-
-async function* withFinalLineBreak(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  yield* content;
-  yield Buffer.from("\n");
 }

@@ -10,7 +10,7 @@ export function decodeText(bytes: Uint8Array): string | undefined {
 }
 
 /** PowerShell's `>` and Notepad's "Unicode" write UTF-16. */
-function encodingOf(bytes: Uint8Array): string {
+export function encodingOf(bytes: Uint8Array): string {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return "utf-16le";
   if (first === 0xfe && second === 0xff) return "utf-16be";

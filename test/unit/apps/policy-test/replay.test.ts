@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { gzipSync } from "node:zlib";
+import { gzipSync, zstdCompressSync } from "node:zlib";
 import { policyText } from "#test/policies/acl-of.ts";
 import { findingsOf, policyReport, runPolicyTest } from "#test/policies/policy-directory.ts";
 
@@ -19,7 +19,7 @@ function entry(id: string, { auth, request, ...others }: Details = {}): string {
     type: "request",
     auth: {
       display_name: "web",
-      policies: ["app", "default"],
+      policies: ["app"],
       policy_results: { allowed: !others.error },
       ...auth,
     },
@@ -31,6 +31,7 @@ function entry(id: string, { auth, request, ...others }: Details = {}): string {
 const DENIED = { error: "permission denied" };
 const ENTITY = { auth: { entity_id: "e1" } };
 const TOKENLESS = { auth: { policies: undefined } };
+const WITH_DEFAULT = { auth: { policies: ["app", "default"] } };
 const READ = { "kv/*": "read" };
 const NAMED = "kv/{{identity.entity.name}}";
 const TEAM = { namespace: { id: "n1", path: "team/" }, mount_point: "team/kv/" };
@@ -105,7 +106,10 @@ const CASES: Readonly<Record<string, readonly [string, string | Record<string, s
       entry("read kv/a", { auth: grantedBy({}), error: "unavailable" }) + entry("read kv/a"),
     ],
   ],
-  now_allowed: [["an added rule", READ, entry("read kv/a", DENIED)]],
+  now_allowed: [
+    ["an added rule", READ, entry("read kv/a", DENIED)],
+    ["a removed control group", READ, withResponse("read kv/a", { response: { awaits_approval: true } })],
+  ],
   unsupported: [
     ["an engine", { "*": "update" }, withResponse("update transform/encode/a", {})],
     ["an auth method", {}, entry("update auth/saml/token", TOKENLESS)],
@@ -113,6 +117,7 @@ const CASES: Readonly<Record<string, readonly [string, string | Record<string, s
   ],
   undecidable: [
     ["a missing policy", READ, entry("read kv/a", { auth: { identity_policies: ["other"] } })],
+    ["a missing default policy", READ, entry("read kv/a", WITH_DEFAULT)],
     ["a hashed value", rule('denied_parameters = { a = ["x"] }'), entry("update kv/a", hashed("A"))],
     [
       "a hashed alias",
@@ -146,7 +151,7 @@ test("the report groups requests, and lists unused rules", async () => {
   const { code, stdout } = await runPolicyTest({
     "app.hcl": policyText({ "kv/*": "read", "kv/a": "deny" }),
     "default.hcl": "",
-    "audit.log": entry("read kv/a 1", { time: "2026-02-01T00:00:00Z" }) + entry("read kv/a 2"),
+    "audit.log": entry("read kv/a 1", { time: "2026-02-01T00:00:00Z" }) + entry("read kv/a 2", WITH_DEFAULT),
   });
   assert.equal(code, 2);
   assert.equal(
@@ -185,12 +190,32 @@ test("logs may have gzip, prefixes, other lines and any last line", async () => 
 
 for (const [log, message] of [
   ["[INFO] core: ready\n", /found no request/],
-  [gzipSync(entry("read kv/a")).subarray(0, 40), /audit\.log: unexpected end of file/],
+  [gzipSync(entry("read kv/a")).subarray(0, 40), /audit\.log: error: unexpected end of file/],
 ] as const)
   test(`an unusable log fails: ${message.source}`, async () => {
     const { code, stdout, stderr } = await runPolicyTest({ "app.hcl": "", "audit.log": log });
     assert.match(stdout + stderr, message);
     assert.equal(code, 1);
+  });
+
+for (const [name, log, requests, errors] of [
+  ["UTF-16", Buffer.from(`\ufeff${entry("read kv/b")}`, "utf16le"), 2, []],
+  ["only server lines", "[INFO] core: entering standby mode\n", 1, []],
+  ["truncated gzip", gzipSync(entry("read kv/b")).subarray(0, -4), 2, ["audit.1"]],
+  ["another compression", zstdCompressSync(entry("read kv/b").repeat(9)), 1, ["audit.1"]],
+  ["wrapped entries", JSON.stringify({ log: entry("read kv/b") }), 1, ["audit.1"]],
+  ["indented entries", JSON.stringify(JSON.parse(entry("read kv/b")), null, 2), 1, ["audit.1"]],
+] as const)
+  test(`each of several logs is read or rejected by name: ${name}`, async () => {
+    const report = await policyReport({
+      "app.hcl": policyText(READ),
+      "audit.1": log,
+      "audit.2": entry("read kv/a"),
+    });
+    assert.deepEqual(
+      [report.replay?.requests, report.errors.map(({ file }) => file), report.passed],
+      [requests, errors, errors.length === 0],
+    );
   });
 
 for (const format of ["table", "json", "yaml"])

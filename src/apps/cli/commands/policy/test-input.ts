@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import type { SourceFile } from "#apps/policy-test/policy-files.ts";
-import { withLineFeeds } from "#lib/base/text-file.ts";
+import type { AuditLog } from "#apps/policy-test/replay.ts";
+import { encodingOf, withLineFeeds } from "#lib/base/text-file.ts";
 import { CliError } from "../../cli-error.ts";
 import { fileFault, readTextFile } from "../../input/text.ts";
 import { megabytes } from "../../output/progress.ts";
@@ -14,6 +15,7 @@ import type { Terminal } from "../../terminal.ts";
 const EXTENSION = /\.hcl$/i;
 /** No text starts with this control character, and a pipe may deliver the second magic byte later. */
 const GZIP_FIRST_BYTE = 0x1f;
+const ENCODING_SAMPLE_BYTES = 16;
 const BAR_WIDTH = 20;
 
 function failToRead(path: string): (error: Error) => never {
@@ -43,8 +45,8 @@ export async function readPolicyDirectory(terminal: Terminal, directory: string)
 }
 
 export class AuditLogs {
-  /** Each opens its file when it is first read, and throws CliError. */
-  readonly contents: AsyncIterable<Buffer>[] = [];
+  /** Each opens its file when it is first read. */
+  readonly contents: AuditLog[] = [];
   /** Infinite with a pipe. */
   #totalBytes = 0;
   #readBytes = 0;
@@ -56,7 +58,10 @@ export class AuditLogs {
     for (const path of matches.length > 0 ? matches : [name]) {
       const found = path === "-" ? undefined : await stat(path).catch(failToRead(path));
       this.#totalBytes += found?.isFile() ? found.size : Number.POSITIVE_INFINITY;
-      this.contents.push(this.#uncompressed(path));
+      this.contents.push({
+        file: path === "-" ? "standard input" : path,
+        content: inUtf8(this.#uncompressed(path)),
+      });
     }
   }
 
@@ -76,7 +81,7 @@ export class AuditLogs {
       // The loop over the last stream receives any error of the pipeline.
       yield* first[0] === GZIP_FIRST_BYTE ? pipeline(all, createGunzip(), () => {}) : all;
     } catch (error) {
-      failToRead(path === "-" ? "standard input" : path)(error as Error);
+      throw new CliError(fileFault(error as Error), 1, error as Error);
     }
   }
 
@@ -85,6 +90,14 @@ export class AuditLogs {
       this.#readBytes += chunk.length;
       yield chunk;
     }
+  }
+}
+
+async function* inUtf8(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  for await (const chunk of content) {
+    decoder ??= new TextDecoder(encodingOf(chunk.subarray(0, ENCODING_SAMPLE_BYTES)));
+    yield decoder.encoding === "utf-8" ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }));
   }
 }
 
