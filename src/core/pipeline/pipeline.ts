@@ -276,6 +276,8 @@ export class Pipeline {
       if (attempt.onlyReads && !attempt.hasStarted && attempt.isOutdated)
         attempt = await onCurrentState(attempt);
       result = await this.#perform(attempt);
+      // The use proves leadership. If a further proof failed, the request would be resent and charged again.
+      if (pending.isCharged) result.isCommitted = true;
       await this.#recordResponse(pending, result, trail);
       this.#noteLogin(result, pending.request);
       return result;

@@ -3,9 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { CoreResponse } from "#core/model/core-response.ts";
 import { serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
+import { transitEngine } from "#engines/transit/transit-engine.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { asRequest } from "#test/core-harness/test-request.ts";
 
 const COMMITTED = { isCommitted: true } as CoreResponse;
 const NOTHING_WRITTEN = { isCommitted: false } as CoreResponse;
@@ -70,4 +73,16 @@ test("what wrote nothing, or was refused for what was read, is proved afterwards
 test("a proof of a later term says nothing of what was read in this one", async () => {
   const again = { isOpen: true, term: 7 };
   assert.equal(await serve("patch", "kv/a", NOTHING_WRITTEN, again), "served, proved, no_leader");
+});
+
+test("a committed use of a token is proof enough, so the request is not resent and charged again", async () => {
+  const core = await aCore({ engines: [transitEngine], mounts: [{ path: "transit/", type: "transit" }] });
+  await core.post("transit/keys/a");
+  const token = (await core.post("auth/token/create", { num_uses: 1 })).auth.client_token;
+  const request = asRequest(
+    { method: "POST", path: "transit/encrypt/a", body: { plaintext: "YQ==" } },
+    token,
+  );
+  const result = await core.node.turns.during(Promise.resolve(core.thread.pipeline.handle(request)));
+  assert.equal(await serve("update", request.path, result, { isOpen: false, term: 5 }), "served, answered");
 });
