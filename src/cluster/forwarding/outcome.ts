@@ -24,7 +24,7 @@ export class Redirection {
 }
 
 /**
- * The leader did not respond. The outcomes:
+ * The leader did not report a result. The outcomes:
  * - `not-executed`: the request was not sent, or was declined. It may be retried.
  * - `not-committed`: the leader was lost, and the log proves that the request had no effect.
  * - `unknown`: it may have reached the leader.
@@ -32,10 +32,13 @@ export class Redirection {
  */
 export class ForwardError extends Error {
   readonly outcome: "not-executed" | "not-committed" | "unknown" | "in-log";
+  /** The leader's own 409, for the client if the log proves nothing more. */
+  readonly response: RelayedResponse | undefined;
 
-  constructor(outcome: ForwardError["outcome"], reason: string) {
+  constructor(outcome: ForwardError["outcome"], reason: string, response?: RelayedResponse) {
     super(reason);
     this.name = "ForwardError";
     this.outcome = outcome;
+    this.response = response;
   }
 }

@@ -1,4 +1,4 @@
-// Forwards a request with a ticket. If no response comes, this node's log tells what became of the request
+// Forwards a request with a ticket. If no result comes, this node's log tells what became of the request
 // (docs/decisions/receipts.md).
 import type { CoreResponse } from "#core/model/core-response.ts";
 import { responseIn } from "#core/pipeline/receipt.ts";
@@ -49,10 +49,9 @@ export class TrackedForwarding {
     } catch (error) {
       if (!(error instanceof ForwardError) || error.outcome !== "in-log") throw error;
       const verdict = await this.#verdict(issued, request);
-      if (verdict.kind === "unknown") throw error;
       if (verdict.kind === "not-committed") throw new ForwardError("not-committed", error.message);
       const response = verdict.kind === "committed" && responseIn(verdict.response, ticket, request.id);
-      if (!response) throw outcomeUnknown("the leader was lost after it had begun the request");
+      if (!response) return unproven(verdict, error);
       await audit(request, response).catch((cause: unknown) => {
         // Clients retry after a 500 or 503.
         throw outcomeUnknown("the leader was lost, and this node cannot audit the response", cause);
@@ -72,6 +71,12 @@ export class TrackedForwarding {
     };
     return new Promise((resolve) => receipts.inquire(ticket, waits, resolve));
   }
+}
+
+function unproven(verdict: Verdict, error: ForwardError): RelayedResponse {
+  if (error.response) return error.response;
+  if (verdict.kind === "unknown") throw error;
+  throw outcomeUnknown("the leader was lost after it had begun the request");
 }
 
 function outcomeUnknown(reason: string, cause?: unknown): VaultError {

@@ -252,6 +252,8 @@ export class LeaderLink {
       call.reject(new ForwardError("unknown", "the leader's response cannot be read"));
     else if (response.isNotExecuted)
       call.reject(new ForwardError("not-executed", "the leader did not execute it"));
+    else if (call.hasTicket && this.#writesReceipts && isOutcomeUnknown(response.response))
+      call.reject(new ForwardError("in-log", "the leader does not know the outcome", response.response));
     else call.resolve(response.response);
   }
 
@@ -279,4 +281,9 @@ export class LeaderLink {
     this.#calls.clear();
     this.#options.onClosed(reason);
   }
+}
+
+/** ACME's conflicts have the same status, but another content type. */
+function isOutcomeUnknown({ status, contentType }: RelayedResponse): boolean {
+  return status === 409 && contentType === "application/json";
 }

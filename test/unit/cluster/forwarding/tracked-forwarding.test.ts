@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
-import { ForwardError } from "#cluster/forwarding/outcome.ts";
+import { ForwardError, RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { TrackedForwarding } from "#cluster/forwarding/tracked-forwarding.ts";
 import type { CoreResponse } from "#core/model/core-response.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
@@ -43,6 +43,7 @@ interface Loss {
   /** How many of the request's proposals commit. */
   readonly commits?: number;
   readonly outcome?: ForwardError["outcome"];
+  readonly response?: RelayedResponse;
   /** Default: the standby applies an entry of the next term. */
   readonly afterward?: () => void;
 }
@@ -72,7 +73,7 @@ function lose(standby: Awaited<ReturnType<typeof aStandby>>, asked: TestRequest,
       seen.original = await core.node.turns.during(handled).catch(() => undefined);
       stop();
       afterward();
-      throw new ForwardError(outcome, "the connection broke");
+      throw new ForwardError(outcome, "the connection broke", loss.response);
     },
     audit: (request, response) => core.thread.pipeline.auditCommitted(request, response),
   });
@@ -194,3 +195,11 @@ for (const [what, leader, waitMs] of [
     assert.equal(seen.nowMs, waitMs);
   });
 }
+
+test("a deposed leader's 409 reaches the client only if the log proves nothing", async () => {
+  const response = new RelayedResponse({ status: 409, contentType: undefined, headers: {}, body: undefined });
+  const resultOf = async (loss: Loss) => lose(await aStandby(), WRITE, { ...loss, response }).result;
+  assert.equal(writeOutcome(await resultOf({})).status, 200);
+  await assert.rejects(resultOf({ commits: 0 }), { outcome: "not-committed" });
+  assert.equal(await resultOf({ commits: 0, afterward: () => {} }), response);
+});
