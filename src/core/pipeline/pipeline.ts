@@ -12,7 +12,7 @@
 // skips `#handleLater` and completes without a promise (`#handleSync`).
 
 import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { NOT_EXECUTED, VaultError } from "#lib/base/vault-error.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request, Ticket } from "#sdk/logical/request.ts";
@@ -39,6 +39,7 @@ import type { Proposer, Try } from "../state/proposer.ts";
 import { Transaction } from "../state/transaction.ts";
 import { Attempt, type AttemptDependencies } from "./attempt.ts";
 import { AuditTrail } from "./audit-trail.ts";
+import { effectSoFar, withoutResend } from "./failure-after-effect.ts";
 import { type CallerRecorders, callerIfValid, identifyAfterUse, identifyCaller } from "./identify-caller.ts";
 import { isTransactional } from "./receipt.ts";
 import { routeOfRecovery } from "./recover.ts";
@@ -283,8 +284,8 @@ export class Pipeline {
       return result;
     } catch (error) {
       if (result) await this.#withhold(result, pending.request);
-      else await trail?.rejection(error);
-      throw pending.isCharged ? afterChargedUse(error) : error;
+      const auditError = result ? undefined : await trail?.rejection(error).catch((cause: unknown) => cause);
+      throw withoutResend(auditError ?? error, effectSoFar(pending, result, error));
     } finally {
       // After its last use a token is revoked, whatever the outcome of the request.
       if (pending.isCharged && pending.principal?.entry.isLastUse) await tokens.retire(pending.principal);
@@ -454,13 +455,6 @@ async function withHeaders(
   headers: Readonly<Record<string, string>>,
 ): Promise<CoreResponse> {
   return { ...(await responding), headers };
-}
-
-/** After "not executed" the client would resend the request, but the token's use is already consumed. */
-function afterChargedUse(error: unknown): unknown {
-  if (!(error instanceof VaultError) || !NOT_EXECUTED.has(error.code)) return error;
-  const reason = `the request was not completed, but it has consumed one use of the token: ${error.message}`;
-  return new VaultError("outcome_unknown", reason);
 }
 
 /**
