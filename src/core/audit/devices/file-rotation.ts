@@ -42,10 +42,13 @@ export class FileRotation {
   readonly #options: FileRotationOptions;
   readonly #lock: Int32Array;
   #retryAtMs = Number.NEGATIVE_INFINITY;
+  /** A new limit cannot wait for the next rotation: on a full volume, there is none. */
+  #needsPruning: boolean;
 
   constructor(options: FileRotationOptions) {
     this.#options = options;
     this.#lock = new Int32Array(options.lock);
+    this.#needsPruning = options.maxFiles > 0;
   }
 
   static makeLock(): SharedArrayBuffer {
@@ -56,11 +59,13 @@ export class FileRotation {
   rotate(path: string, descriptor: number): boolean {
     const { files, maxBytes, clock, logger } = this.#options;
     const open = files.fstatSync(descriptor);
-    if (open.size < maxBytes) return false;
+    const isFull = open.size >= maxBytes;
+    if (!isFull && !this.#needsPruning) return false;
     // Without the lock, a second thread could rename the new file. No thread waits for it.
     if (clock.monotonicMs() >= this.#retryAtMs && Atomics.compareExchange(this.#lock, 0, 0, 1) === 0) {
       try {
-        if (this.#isAt(path, open)) this.#archive(path);
+        if (isFull && this.#isAt(path, open)) this.#archive(path);
+        this.#prune(path);
       } catch (error) {
         // A file that grows is better than failed requests.
         this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
@@ -69,7 +74,7 @@ export class FileRotation {
         Atomics.store(this.#lock, 0, 0);
       }
     }
-    return !this.#isAt(path, open);
+    return isFull && !this.#isAt(path, open);
   }
 
   #isAt(path: string, { dev, ino }: Stats): boolean {
@@ -78,12 +83,17 @@ export class FileRotation {
   }
 
   #archive(path: string): void {
-    const { files, maxFiles, clock } = this.#options;
+    const { files, clock } = this.#options;
     const earlier = this.#archivesOf(path);
     // Names stay unique and in order when the clock goes back.
     const time = new Date(Math.max(clock.wallMs(), (earlier[0]?.timeMs ?? 0) + 1));
     files.renameSync(path, `${path}.${time.toISOString().replace(/[-:]/g, "")}`);
-    if (maxFiles > 0) for (const old of earlier.slice(maxFiles - 1)) files.unlinkSync(old.path);
+  }
+
+  #prune(path: string): void {
+    const { files, maxFiles } = this.#options;
+    if (maxFiles > 0) for (const old of this.#archivesOf(path).slice(maxFiles)) files.unlinkSync(old.path);
+    this.#needsPruning = false;
   }
 
   /** Newest first. Files with other suffixes belong to the operator or to logrotate. */

@@ -57,6 +57,15 @@ test("only the oldest rotated files are deleted, even if the clock goes back", (
   assert.deepEqual(contents(scratch), ["i", "other", "other", "ef", "gh", "other"]);
 });
 
+test("a new limit frees space before the next rotation", () => {
+  using scratch = new ScratchDirectory();
+  using unlimited = writer(scratch);
+  unlimited.write("abcdefg");
+  using limited = writer(scratch, { maxFiles: 1 });
+  limited.write("h");
+  assert.deepEqual(contents(scratch), ["gh", "ef"]);
+});
+
 test("a thread that writes and reopens during a rotation loses nothing, and does not rotate again", () => {
   using scratch = new ScratchDirectory();
   const lock = FileRotation.makeLock();
