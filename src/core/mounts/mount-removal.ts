@@ -2,6 +2,7 @@
 // and invalidates its tokens. Bounded steps then delete those tokens and its data. After a crash the job
 // continues.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import { storageKey } from "#storage/key-areas.ts";
@@ -9,7 +10,7 @@ import type { MountDependents, MountLeases } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
 import { CLUSTER_KEY } from "../state/cluster-record.ts";
 import { type JobEntry, type JobKind, JobPostponed, jobKey, jobRecord } from "../state/job-record.ts";
-import { type MountEntry, mountKey, mountRecord } from "../state/mount-entry.ts";
+import { type MountEntry, mountKey, mountRecord, pathFromRoot } from "../state/mount-entry.ts";
 import { MOUNT_REMOVAL, mountRemovalId, mountRemovalKey } from "../state/mount-removal-job.ts";
 import { markRevoked } from "../state/revoked-paths.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -36,6 +37,8 @@ type Removal = RemovalState & {
   returningIn?: number;
   /** The seal epoch of that recovery. Sealing interrupts it too, and a single node keeps its term. */
   sealEpoch?: number;
+  /** The entry of a mount that may be deleted only if it is empty. */
+  ifEmpty?: MountEntry & JsonObject;
 };
 
 export interface MountRemovalOptions {
@@ -46,6 +49,7 @@ export interface MountRemovalOptions {
   leases: MountLeases;
   /** Records that a mount keeps when it moves. */
   belongings: readonly MountDependents[];
+  logger: Pick<Logger, "warn">;
   leaderTerm(): number | undefined;
   sealEpoch(): number;
   /** Whether passwords of its revoked leases are still being rotated. Absent: never. */
@@ -80,6 +84,20 @@ export class MountRemoval implements JobKind<Removal> {
   /** Frees the path in this transaction. The caller has deleted the mount's leases. */
   beginWithoutLeases(transaction: Transaction, namespace: string, entry: MountEntry): string {
     return this.#begin(transaction, namespace, entry, false);
+  }
+
+  /**
+   * Frees the path of a KV mount that the caller found empty. No commit can check that it still is, so the
+   * job checks again, and keeps a mount with data at another path.
+   */
+  beginIfEmpty(transaction: Transaction, namespace: string, entry: MountEntry): string {
+    const { mounts, jobs } = this.#options;
+    const { uuid, path, accessor } = entry;
+    const id = mountRemovalId(uuid);
+    const state = { namespace, uuid, path, accessor, ifEmpty: entry as MountEntry & JsonObject };
+    mounts.remove(transaction, namespace, entry);
+    jobs.begin<Removal>(transaction, { id, kind: this.name, state });
+    return id;
   }
 
   #begin(transaction: Transaction, namespace: string, entry: MountEntry, hasLeases: boolean): string {
@@ -157,6 +175,7 @@ export class MountRemoval implements JobKind<Removal> {
     const { namespace, uuid, accessor, returningIn } = state;
     if (this.#isReturning(transaction, state)) throw new JobPostponed("the mount is coming back");
     if (returningIn !== undefined) return withoutReturn(state);
+    if (state.ifEmpty && (await this.#keepIfUsed(transaction, namespace, state.ifEmpty))) return undefined;
     if (state.leasesAfter !== undefined) return this.#close(transaction, state, state.leasesAfter);
     if (!(await this.endDependents(transaction, state))) return state;
     for (const belonging of this.#options.belongings) {
@@ -177,6 +196,18 @@ export class MountRemoval implements JobKind<Removal> {
       if (left === 0) return state;
     }
     return undefined;
+  }
+
+  async #keepIfUsed(transaction: Transaction, namespace: string, entry: MountEntry): Promise<boolean> {
+    const keys = await transaction.keys(storageKey("logical", namespace, `${entry.uuid}/`), 1);
+    if (keys.length === 0) return false;
+    const kept = { ...entry, path: `replaced-${entry.accessor}/` };
+    await this.#options.mounts.putBack(transaction, namespace, kept);
+    this.#options.logger.warn("an empty mount received data while it was being replaced: moving it", {
+      from: pathFromRoot(entry),
+      to: pathFromRoot(kept),
+    });
+    return true;
   }
 
   /** Revokes some leases of a disabled mount, and removes the mount from the table after the last one. */

@@ -57,9 +57,7 @@ export async function removeEmptyMount(
   const prefix = storageKey("logical", core.namespace, `${present.uuid}/`);
   if ((await core.thread.store.keys({ prefix, limit: 1 })).length > 0) return;
   core.dependOn(prefix);
-  await core.run((transaction) =>
-    core.parts.removal.beginWithoutLeases(transaction, core.namespace, present),
-  );
+  await core.run((transaction) => core.parts.removal.beginIfEmpty(transaction, core.namespace, present));
   report.warning(
     `the old server's ${core.namespacePath}${old.path} replaces this cluster's empty mount and its settings`,
   );

@@ -167,6 +167,7 @@ export class TestThread {
     const { transactor, tokens, effectServices, mounts, jobs } = this;
     const { leases } = effectServices;
     this.removal = new MountRemoval({
+      logger,
       sealEpoch: () => status.get("sealEpoch"),
       leaderTerm: () => status.openLeaderTerm,
       mounts,

@@ -174,7 +174,9 @@ function mountJobs(
   { mounts, jobs, tokens, identity, effectServices: { leases } }: Pick<ServerServices, MountJobNeeds>,
   { thread, plugins }: AssembleOptions,
 ): Pick<ServerServices, "removal" | "move" | "upgrade" | "namespaceRemoval"> {
+  const logger = thread.logger.named("mounts");
   const removal = new MountRemoval({
+    logger,
     mounts,
     jobs,
     dependents: [tokens.mountLogins],
@@ -186,7 +188,6 @@ function mountJobs(
     leaderTerm: () => thread.status.openLeaderTerm,
     sealEpoch: () => thread.barrier.epoch,
   });
-  const logger = thread.logger.named("mounts");
   const move = new MountMove({ mounts, jobs, removal, leases, logger });
   const revokeTokens = tokens.revokeSomeOf.bind(tokens);
   const namespaceRemoval = new NamespaceRemoval({ mounts, removal, jobs, leases, revokeTokens });

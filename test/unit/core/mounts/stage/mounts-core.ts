@@ -45,6 +45,7 @@ export async function mountsCore(): Promise<MountsCore> {
   const monotonicMs = () => clock.monotonicMs();
   const jobs = new Jobs({ store, monotonicMs, pause: clock.pause });
   const removal = new MountRemoval({
+    logger: node.logger,
     sealEpoch: () => node.status.get("sealEpoch"),
     leaderTerm: () => node.status.openLeaderTerm,
     mounts,
