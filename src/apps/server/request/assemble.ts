@@ -68,6 +68,7 @@ import { createControlGroups } from "./control-group-wiring.ts";
 import { createEffectServices } from "./effect-services.ts";
 import { hasIdentityKey, type IdentityTokens, identityTokens } from "./identity-tokens.ts";
 import { listenProblem } from "./kmip/node-ports.ts";
+import { mountCode, withMountCode } from "./mount-code.ts";
 import { ownCloudIdentity } from "./own-cloud-identity.ts";
 import { lastCleanup } from "./plugins/last-cleanup.ts";
 import type { AssembleOptions, ServerServices, SystemPathServices } from "./server-services.ts";
@@ -120,7 +121,7 @@ export function assemble(options: AssembleOptions): ServerServices {
   };
   const system = systemEngine(systemPaths(options, parts));
   const builtIn = [system, tokenEngine(tokens), identityEngine({ ...oidcOptions(options, identity), jobs })];
-  catalog.add([...builtIn, ...ENGINES, ...pluginEngines(options.plugins)]);
+  catalog.add([...builtIn, ...[...ENGINES, ...pluginEngines(options.plugins)].map(withMountCode)]);
   const nodeRoutes = new NodeRoutes(system);
   const paths = declaredPaths(thread, router, system.paths);
   const pipeline: Pipeline = createPipeline(options, parts, nodeRoutes);
@@ -264,7 +265,7 @@ function mountContext(
     ownIdentity: ownCloudIdentity({ egress, pause, wallMs }),
     identityToken: (wanted) => tokensOf(entry, wanted),
     otherListeners: async () => {
-      const { otherListeners } = await import("./kmip/mount-listeners.ts");
+      const { otherListeners } = await mountCode.kmip();
       return await otherListeners({ thread, mounts, namespacePorts: data.kmipNamespacePorts }, entry);
     },
     listenProblem: (address) => listenProblem(data, entry, address),

@@ -42,6 +42,7 @@ import { SiteSteps } from "./forwarding/failover-steps.ts";
 import { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import { KeyThreads } from "./key-threads.ts";
 import { createMembership } from "./membership-parts.ts";
+import { mountCode } from "./mount-code.ts";
 import { serverCloudAccess } from "./own-cloud-identity.ts";
 import { PluginLink } from "./plugins/plugin-link.ts";
 import { RemoteNode } from "./remote-node.ts";
@@ -185,7 +186,7 @@ function withArchives(
   const loaded = new LoadedSnapshots({
     ...archives,
     requireFreePorts: async (snapshot, entry) =>
-      (await import("./kmip/mount-listeners.ts")).requireFreePorts(
+      (await mountCode.kmip()).requireFreePorts(
         { thread, mounts: parts.mounts, namespacePorts: options.data.kmipNamespacePorts },
         snapshot,
         entry,

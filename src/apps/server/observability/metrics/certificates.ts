@@ -11,6 +11,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import type { GaugeName } from "#lib/metrics/catalogue.ts";
 import { type GaugeReading, gauge, type Labels } from "#lib/metrics/reading.ts";
 import { type LocalMountDependencies, localMountData } from "../../request/local-mount-data.ts";
+import { mountCode } from "../../request/mount-code.ts";
 
 export interface CertificateFiguresOptions extends LocalMountDependencies {
   readonly wallMs: () => number;
@@ -83,7 +84,7 @@ export class CertificateFigures {
     const { wallMs } = this.#options;
     const found: (readonly [string, NextExpirations])[] = [];
     for (const entry of await this.#pkiMounts()) {
-      const { nextExpirations } = await import("#engines/pki/next-expirations.ts");
+      const { nextExpirations } = await mountCode.pki();
       found.push([
         pathFromRoot(entry),
         await nextExpirations(localMountData(this.#options, entry), wallMs()),

@@ -9,6 +9,7 @@ import { Transaction } from "#core/state/transaction.ts";
 import type { KmipListener } from "#integrations/kmip/server/kmip-listener.ts";
 import { parseHostPort } from "#lib/address/host-port.ts";
 import { storageKey } from "#storage/key-areas.ts";
+import { mountCode } from "../mount-code.ts";
 import type { NodeRequester } from "../requests-of-node.ts";
 import type { MountListener } from "./mount-listeners.ts";
 import { listenProblem, type NodePorts } from "./node-ports.ts";
@@ -143,7 +144,7 @@ export class KmipListeners {
       return storageKey("settings", namespace, `${uuid}/`);
     });
     if (entries.length === 0) return new Map();
-    const { assignPorts, listenersOf } = await import("./mount-listeners.ts");
+    const { assignPorts, listenersOf } = await mountCode.kmip();
     const { granted, denied } = assignPorts(await listenersOf(thread, entries));
     for (const { wanted } of denied) this.#warn(wanted.address, "another KMIP listener uses this port");
     return new Map(granted.map((one) => [one.wanted.address, one]));

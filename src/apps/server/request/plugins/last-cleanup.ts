@@ -3,6 +3,7 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { type MountEntry, pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
 import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import type { PluginPort } from "#plugins/mount/plugin-port.ts";
+import { mountCode } from "../mount-code.ts";
 
 /** Other jobs wait meanwhile. */
 const TIMEOUT_MS = 10_000;
@@ -18,7 +19,8 @@ export function lastCleanup(
   return async (entry) => {
     if (!entry.plugin) return;
     const mount = { namespace: storedAt(entry).namespace, accessor: entry.accessor };
-    const asked = import("#plugins/mount/rollback.ts")
+    const asked = mountCode
+      .plugin()
       .then(({ requireRolledBack, rollbackRequest }) =>
         port.handle({ mount, request: rollbackRequest(true), timeoutMs: TIMEOUT_MS }).then(requireRolledBack),
       )
