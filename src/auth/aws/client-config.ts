@@ -49,9 +49,7 @@ const fields = {
   max_retries: setting(
     "maxRetries",
     apiOnly(integer("Stored, but not used: each call is tried three times.")),
-    {
-      first: -1,
-    },
+    { first: -1 },
   ),
   rotation_period: ignored(OF_LICENSED),
   rotation_schedule: ignored(OF_LICENSED),

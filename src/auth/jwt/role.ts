@@ -99,10 +99,7 @@ const ownFields = {
   role_type: setting(
     "type",
     choice(["oidc", "jwt"], '"oidc" (default) for browser logins, or "jwt" for logins with a JWT.'),
-    {
-      first: "oidc",
-      take: oneOf("role_type", ["jwt", "oidc"]),
-    },
+    { first: "oidc", take: oneOf("role_type", ["jwt", "oidc"]) },
   ),
   bound_audiences: setting("boundAudiences", narrowing(textList("Allowed audiences of tokens."))),
   bound_subject: setting("boundSubject", narrowing(text("Required subject (sub) of tokens."))),

@@ -104,7 +104,7 @@ export class CredentialWork implements ExternalWorker {
       // No client could read the new password. Revocations try `next` too, so an unfinished change can wait.
       // A leased password still changes, because its borrower knows it.
       if (isBeingRemoved(transaction, mount) && !credentials.kindOf(kind)?.isLeased) {
-        credentials.change(kind, name, { ...entry, dueAtMs: transaction.nowMs + MAX_RETRY_MS });
+        credentials.write(kind, name, { ...entry, dueAtMs: transaction.nowMs + MAX_RETRY_MS });
         return undefined;
       }
       const started =
@@ -119,7 +119,7 @@ export class CredentialWork implements ExternalWorker {
           credentials.kindOf(kind)?.describedAt?.(name)[0] ?? "",
         );
       const running = attempted(started, transaction.nowMs);
-      credentials.change(kind, name, running);
+      credentials.write(kind, name, running);
       const mayBeLate = mayArriveLate(entry);
       return { mount, credential: shownCredential(running), next: started.next, mayBeLate };
     });
@@ -139,7 +139,7 @@ export class CredentialWork implements ExternalWorker {
       return undefined;
     }
     if ((entry.quietUntilMs ?? 0) > credentials.nowMs) {
-      credentials.change(kind, name, { ...entry, dueAtMs: entry.quietUntilMs ?? 0 });
+      credentials.write(kind, name, { ...entry, dueAtMs: entry.quietUntilMs ?? 0 });
       return undefined;
     }
     try {
@@ -191,7 +191,7 @@ export class CredentialWork implements ExternalWorker {
     const retryMs = phaseOf(entry) === "reapplying" ? Math.min(backoffMs, rotationMs) : backoffMs;
     const fields = { kind, name, refusals: rejections, reason };
     this.#options.logger.warn("could not change a password; will retry", fields);
-    credentials.change(kind, name, rejected(entry, credentials.nowMs + retryMs));
+    credentials.write(kind, name, rejected(entry, credentials.nowMs + retryMs));
   }
 
   /** `undefined` when the mount is gone. */

@@ -57,7 +57,7 @@ export class MountCredentials implements Credentials {
   put(kind: string, name: string, { value, connection, width, ...given }: CredentialInForce): void {
     const { changedAtWallMs = this.#options.wallMs } = given;
     const entry = { connection, ...(width !== undefined && { width }), current: textOf(value) };
-    this.#write(kind, name, this.#scheduled(kind, name, { ...entry, changedAtWallMs }));
+    this.write(kind, name, this.#scheduled(kind, name, { ...entry, changedAtWallMs }));
   }
 
   reschedule(kind: string, name: string, place?: Connection): void {
@@ -68,7 +68,7 @@ export class MountCredentials implements Credentials {
       // The repetition would keep the password of a revoked lease valid.
       const replaced = this.#scheduled(kind, name, superseded(entry, this));
       if (replaced.dueAtMs !== undefined) {
-        this.#write(kind, name, replaced);
+        this.write(kind, name, replaced);
         return;
       }
     }
@@ -76,7 +76,7 @@ export class MountCredentials implements Credentials {
   }
 
   delete(kind: string, name: string): void {
-    if (this.entry(kind, name)) this.#write(kind, name, undefined);
+    if (this.entry(kind, name)) this.write(kind, name, undefined);
   }
 
   release(kind: string, name: string): string | undefined {
@@ -133,8 +133,8 @@ export class MountCredentials implements Credentials {
     if (entry?.next !== value) return;
     // Each request that joins a change postpones the leader, which might never see the rejection itself.
     if (isRejected && this.#isResettable(kind, name))
-      this.#write(kind, name, { ...uncertain(entry), refusals: entry.refusals ?? 1 });
-    else if (!entry.isDoubtful) this.#write(kind, name, uncertain(entry));
+      this.write(kind, name, { ...uncertain(entry), refusals: entry.refusals ?? 1 });
+    else if (!entry.isDoubtful) this.write(kind, name, uncertain(entry));
   }
 
   /** Whether to replace the pending value. A password history that has accepted it rejects it forever. */
@@ -163,7 +163,7 @@ export class MountCredentials implements Credentials {
     const dueAtMs = nowMs + ABANDONED_AFTER_MS;
     if (before?.next !== undefined) {
       const joined = { ...uncertain(before), dueAtMs };
-      this.#write(kind, name, joined);
+      this.write(kind, name, joined);
       return joined;
     }
     const quietMs = (before?.quietUntilMs ?? 0) - nowMs;
@@ -176,7 +176,7 @@ export class MountCredentials implements Credentials {
     const started = { changedAtWallMs: 0, ...before, ...place, next: textOf(next), dueAtMs };
     // The stuck value may be active, so the change that replaces it must not be withdrawn.
     const entry = isStuck ? uncertain(started) : started;
-    this.#write(kind, name, entry);
+    this.write(kind, name, entry);
     return entry;
   }
 
@@ -192,7 +192,7 @@ export class MountCredentials implements Credentials {
     const isChanged = before.current !== value;
     // Clients see the time of the next rotation, although the repetition is due first.
     if (isChanged && after.repeatAtMs !== undefined)
-      this.#write(kind, name, { ...this.#scheduled(kind, name, after), dueAtMs: after.repeatAtMs });
+      this.write(kind, name, { ...this.#scheduled(kind, name, after), dueAtMs: after.repeatAtMs });
     else this.#writeScheduled(kind, name, after);
     if (isChanged) this.#emitEvent(kind, name);
     return true;
@@ -204,10 +204,6 @@ export class MountCredentials implements Credentials {
     if (entry?.next !== value || entry.isDoubtful) return false;
     this.#writeScheduled(kind, name, withdrawn(entry, this.nowMs));
     return true;
-  }
-
-  change(kind: string, name: string, entry: CredentialEntry | undefined): void {
-    this.#write(kind, name, entry);
   }
 
   /** Log time. */
@@ -251,10 +247,10 @@ export class MountCredentials implements Credentials {
 
   /** Schedules the next rotation, unless a pending value must be applied first. */
   #writeScheduled(kind: string, name: string, entry: CredentialEntry | undefined): void {
-    this.#write(kind, name, entry && phaseOf(entry) === "idle" ? this.#scheduled(kind, name, entry) : entry);
+    this.write(kind, name, entry && phaseOf(entry) === "idle" ? this.#scheduled(kind, name, entry) : entry);
   }
 
-  #write(kind: string, name: string, entry: CredentialEntry | undefined): void {
+  write(kind: string, name: string, entry: CredentialEntry | undefined): void {
     const { transaction } = this.#options;
     writeCredential(transaction, this.#place(kind, name), entry);
     if ((entry?.dueAtMs ?? Number.POSITIVE_INFINITY) <= transaction.nowMs) bumpWorkGeneration(transaction);

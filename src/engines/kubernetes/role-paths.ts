@@ -32,10 +32,7 @@ export const roleFields = {
   kubernetes_role_type: setting(
     "roleKind",
     choice(["Role", "ClusterRole"], '"Role" (default) or "ClusterRole".'),
-    {
-      first: "Role",
-      take: kindOf,
-    },
+    { first: "Role", take: kindOf },
   ),
   generated_role_rules: setting(
     "rules",

@@ -14,10 +14,7 @@ export const roleFields = {
   type: setting(
     "type",
     choice(["client", "management"], '"client" (default), or "management" for unrestricted tokens.'),
-    {
-      first: "client",
-      take: typeOf,
-    },
+    { first: "client", take: typeOf },
   ),
   global: setting("isGlobal", boolean("Create global tokens, which are replicated to all regions.")),
 };

@@ -37,9 +37,7 @@ export const fields = {
   max_retries: setting(
     "maxRetries",
     apiOnly(integer("Stored, but not used: each call is tried three times.")),
-    {
-      first: -1,
-    },
+    { first: -1 },
   ),
 };
 export const rootSettings = settingsOf(fields);

@@ -109,10 +109,7 @@ function newAccount(name: string, project: string): Pick<DesiredAccount, "email"
 
 const staticFields = {
   ...nameFields,
-  secret_type: choice(
-    ["access_token", "service_account_key"],
-    'Type of the secret: "access_token" (default) or "service_account_key".',
-  ),
+  secret_type: fields.secret_type,
   service_account_email: text("Email address of an existing service account."),
   bindings: text("Roles that are granted to the service account for each resource, in HCL or JSON."),
   token_scopes: textList("OAuth scopes of the access tokens."),

@@ -34,9 +34,7 @@ const certificateFields = {
   tls_client_key_type: setting(
     "keyType",
     choice(["ec", "rsa"], '"ec" or "rsa". Default: as in the mount\'s config.'),
-    {
-      take: (given) => (given === "" ? given : keyType(given)),
-    },
+    { take: (given) => (given === "" ? given : keyType(given)) },
   ),
   tls_client_key_bits: setting("keyBits", integer("Key size. Default: as in the mount's config.")),
   tls_client_ttl: setting(

@@ -8,13 +8,13 @@ import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { managedKeyFields } from "#sdk/framework/managed-key-fields.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
-import { choice, withDefault } from "#sdk/logical/fields/form.ts";
+import { withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { CaConstraints } from "../certificates/build-certificate.ts";
 import { formatFields } from "../certificates/response.ts";
 import { subjectFields } from "../certificates/subject.ts";
 import { validityFields } from "../certificates/validity.ts";
-import { KEY_BITS_HELP } from "../keys/key-shape.ts";
+import { keyShapeFields } from "../keys/key-shape.ts";
 import { nameFields } from "../names/requested-names.ts";
 import { extendedUsagesOf, keyUsagesOf, warnOfUnknownUsages } from "../roles/key-usages.ts";
 import { FREE_ROLE, type Role } from "../roles/role.ts";
@@ -66,11 +66,7 @@ export const newKeyFields = {
   exported: text(
     "internal: the key is not returned. exported: it is returned once. existing: use key_ref. kms: a managed key.",
   ),
-  key_type: choice(
-    ["rsa", "ec", "ed25519", "mldsa"],
-    "Type of the key: rsa (default), ec, ed25519 or mldsa.",
-  ),
-  key_bits: integer(`Size of the key: ${KEY_BITS_HELP}`),
+  ...keyShapeFields,
   key_name: text("Name of the new key."),
   key_ref: text('With type existing: key ID, key name or "default".'),
   ...managedKeyFields,

@@ -5,8 +5,7 @@ import { keyIdOf, shapeOf } from "#lib/crypto/x509/signer.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { managedKeyFields, managedKeyIn, requireNoManagedKey } from "#sdk/framework/managed-key-fields.ts";
 import { holdingPem } from "#sdk/logical/fields/field.ts";
-import { choice } from "#sdk/logical/fields/form.ts";
-import { integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -16,7 +15,7 @@ import { catalogueOf, pageOfEntries, requireFreeName, writeCatalogue } from "../
 import { bundleBlocks, connectKeys, importKey } from "../issuers/import-paths.ts";
 import { allIssuers } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
-import { KEY_BITS_HELP, newKeyShape, requireShape } from "./key-shape.ts";
+import { keyShapeFields, newKeyShape, requireShape } from "./key-shape.ts";
 import {
   addKey,
   deleteKey,
@@ -32,11 +31,7 @@ const makeFields = {
   exported: text("internal: the key is not returned. exported: it is returned once. kms: a managed key."),
   ...managedKeyFields,
   key_name: text("Name of the key."),
-  key_type: choice(
-    ["rsa", "ec", "ed25519", "mldsa"],
-    "Type of the key: rsa (default), ec, ed25519 or mldsa.",
-  ),
-  key_bits: integer(`Size of the key: ${KEY_BITS_HELP}`),
+  ...keyShapeFields,
 };
 const importFields = {
   key_name: text("Name of the key."),

@@ -9,6 +9,8 @@ import {
   type SignatureChoice,
   shapeOf,
 } from "#lib/crypto/x509/signer.ts";
+import { choice } from "#sdk/logical/fields/form.ts";
+import { integer } from "#sdk/logical/fields/scalars.ts";
 
 const SIZES = {
   rsa: [2048, 3072, 4096, 8192],
@@ -20,6 +22,11 @@ type KeyType = keyof typeof SIZES;
 
 export const KEY_BITS_HELP =
   "2048 (default), 3072, 4096, 8192 for rsa; 224, 256 (default), 384, 521 for ec; 44 (default), 65, 87 for mldsa.";
+
+export const keyShapeFields = {
+  key_type: choice(Object.keys(SIZES), "Type of the key: rsa (default), ec, ed25519 or mldsa."),
+  key_bits: integer(`Size of the key: ${KEY_BITS_HELP}`),
+};
 
 /** @param type "" for rsa; `ml-dsa-65` for mldsa with 65. @param bits 0 for the usual size. */
 export function newKeyShape(type: string, bits: number): KeyShape {

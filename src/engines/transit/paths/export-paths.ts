@@ -3,7 +3,6 @@ import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
-import { choice } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -15,7 +14,7 @@ import { findVersion, readKey, usableVersions } from "../keys/stored-keys.ts";
 import { newestOf, requireUsable, type TransitKey } from "../keys/transit-key.ts";
 import { wrapForExport } from "../keys/wrapping-key.ts";
 import type { TransitMount } from "../transit-mount.ts";
-import { hashOf } from "./import-paths.ts";
+import { hashField, hashOf } from "./import-paths.ts";
 import { findKey, nameField } from "./keys-paths.ts";
 
 interface ExportKind {
@@ -125,10 +124,7 @@ const byokFields = {
   destination: text("Name of the RSA key to encrypt with."),
   source: text("Name of the key to export."),
   version: text('Version of that key, or "latest"; default all.'),
-  hash: choice(
-    ["SHA1", "SHA224", "SHA256", "SHA384", "SHA512"],
-    "Hash of OAEP: SHA1, SHA224, SHA256 (default), SHA384 or SHA512.",
-  ),
+  hash: hashField,
 };
 type ByokCall = ReadCall<typeof byokFields>;
 

@@ -18,6 +18,11 @@ import { showWrappingKey, unwrapImported } from "../keys/wrapping-key.ts";
 import type { TransitMount } from "../transit-mount.ts";
 import { findKey, nameField, nameOf, requireKey } from "./keys-paths.ts";
 
+export const hashField = choice(
+  ["SHA1", "SHA224", "SHA256", "SHA384", "SHA512"],
+  "Hash of OAEP: SHA1, SHA224, SHA256 (default), SHA384 or SHA512.",
+);
+
 const wrappingKeyPath = definePath<TransitMount>()({
   pattern: "wrapping_key",
   summary: "The public key for wrapping imported keys.",
@@ -32,10 +37,7 @@ const materialFields = {
     "An AES key wrapped with RSA-OAEP under the wrapping key, followed by the target key wrapped with " +
       "AES-KWP under that AES key.",
   ),
-  hash_function: choice(
-    ["SHA1", "SHA224", "SHA256", "SHA384", "SHA512"],
-    "Hash of OAEP: SHA1, SHA224, SHA256 (default), SHA384 or SHA512.",
-  ),
+  hash_function: hashField,
   public_key: holdingPem(text("PEM of a public key, instead of a ciphertext.")),
 };
 type MaterialCall = WriteCall<typeof materialFields>;
