@@ -54,7 +54,9 @@ export class VaultCluster implements AsyncDisposable {
     const cluster = new VaultCluster(options);
     try {
       if (options.isDeployed) cluster.#ca = await writeCertificate(options.folder);
-      for (let at = 0; at < (options.nodes ?? 1); at++) await cluster.#add(join(options.folder, `node${at}`));
+      const ports: number[] = [];
+      while (ports.length < (options.nodes ?? 1)) ports.push(await freePort());
+      for (const [at, port] of ports.entries()) await cluster.#add(join(options.folder, `node${at}`), port, ports[at === 0 ? 1 : 0]);
       await cluster.#unseal();
       return cluster;
     } catch (error) {
@@ -138,13 +140,13 @@ export class VaultCluster implements AsyncDisposable {
     return first;
   }
 
-  async #add(folder: string): Promise<void> {
+  /** As in a StatefulSet, the first node has `retry_join` too, which affects its number of threads. */
+  async #add(folder: string, port: number, leaderPort: number | undefined): Promise<void> {
     const { program, isDeployed, domain } = this.#options;
-    const port = await freePort();
     mkdirSync(join(folder, "data"), { recursive: true, mode: 0o700 });
     const config = join(folder, "server.hcl");
     const tlsFolder = isDeployed ? this.#options.folder : undefined;
-    writeFileSync(config, configText({ folder, port, leaderPort: this.#nodes[0]?.port, tlsFolder, domain }));
+    writeFileSync(config, configText({ folder, port, leaderPort, tlsFolder, domain }));
     const child = this.#spawn(config);
     const gone = new Promise<never>((_, reject) => {
       child.once("error", reject);
