@@ -94,7 +94,7 @@ export class PendingReads {
     while (this.#confirmed[0] !== undefined && this.#confirmed[0].startedAtMs <= beforeMs) {
       respondToAll(this.#confirmed.shift()?.reads ?? [], false);
     }
-    // The awaited commit index comes with the next heartbeat; a round triggers one immediately.
+    // The awaited commit index comes with the next heartbeat; a round brings it immediately.
     if (this.awaitsState && this.#rounds.size === 0) this.#begin([]);
   }
 

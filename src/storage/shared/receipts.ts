@@ -6,7 +6,7 @@ import { setUint64At } from "#lib/base/bytes.ts";
 import type { EntryEvents, EventRingReader } from "./event-ring.ts";
 import type { NodeStatus } from "./node-status.ts";
 
-export const TICKET_ID_BYTES = 20;
+const TICKET_ID_BYTES = 20;
 /** The receipts of about 12,000 KV writes. */
 export const RECEIPT_RING_BYTES = 4 * 1024 * 1024;
 
