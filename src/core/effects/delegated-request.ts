@@ -33,9 +33,10 @@ export class DelegatedRequest implements StartedEffect {
     const { instance } = this.#origin.openMount;
     const received = await this.#send();
     try {
-      return await commit(async (call) => ({
+      const result = await commit(async (call) => ({
         response: await this.#effect.commitOutcome(instance, received, call),
       }));
+      return { ...result, isDelegated: true };
     } catch (error) {
       // The lease may have been committed. Then its revocation removes what was created.
       if (error instanceof VaultError && error.code === "outcome_unknown") throw error;

@@ -80,6 +80,8 @@ export interface CoreResponse {
   mountType: string;
   dataAtTop?: boolean;
   isCommitted?: boolean;
+  /** A plugin or external system executed the request, so it may have had an effect without a commit. */
+  isDelegated?: boolean;
   /** An effect to perform after the commit. Its result replaces this one. */
   begun?: StartedEffect | undefined;
   /** Runs after the commit and before the response is sent. Its result replaces `response`. */

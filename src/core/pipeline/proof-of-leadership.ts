@@ -9,6 +9,7 @@ import type { Request } from "#sdk/logical/request.ts";
 import type { CoreResponse } from "../model/core-response.ts";
 import { isEnginePath } from "../state/mount-entry.ts";
 import type { CoreResources } from "./core-resources.ts";
+import { effectSoFar, withoutResend } from "./failure-after-effect.ts";
 
 /** This node's knowledge of its own leadership. */
 export interface Leadership {
@@ -64,18 +65,24 @@ function serveThenProve(
 ): MaybePromise<CoreResponse> {
   const term = leadership.openTerm();
   requireLeading(term !== undefined);
-  const prove = (): MaybePromise<void> =>
-    andThen(leadership.readGate(), (isOpen) => requireLeading(isOpen && leadership.openTerm() === term));
+  const prove = (result: CoreResponse | undefined, error?: unknown): MaybePromise<void> =>
+    andThen(leadership.readGate(), (isOpen) => {
+      if (!isOpen || leadership.openTerm() !== term)
+        throw withoutResend(noLeader(), effectSoFar({}, result, error));
+    });
   const served = orElse(serve, (error) => {
     if (error instanceof VaultError && OF_COMMITTING.has(error.code)) throw error;
-    return andThen(prove(), () => {
+    return andThen(prove(undefined, error), () => {
       throw error;
     });
   });
-  return andThen(served, (result) => (result.isCommitted ? result : andThen(prove(), () => result)));
+  return andThen(served, (result) => (result.isCommitted ? result : andThen(prove(result), () => result)));
 }
 
 function requireLeading(isLeading: boolean): void {
-  if (!isLeading)
-    throw new VaultError("no_leader", "local node not active but active cluster node not found");
+  if (!isLeading) throw noLeader();
+}
+
+function noLeader(): VaultError {
+  return new VaultError("no_leader", "local node not active but active cluster node not found");
 }

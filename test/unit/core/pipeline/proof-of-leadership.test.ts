@@ -1,6 +1,7 @@
 // When a leader proves that it still is one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { DelegatedRequest } from "#core/effects/delegated-request.ts";
 import type { CoreResponse } from "#core/model/core-response.ts";
 import { serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
 import { transitEngine } from "#engines/transit/transit-engine.ts";
@@ -85,4 +86,40 @@ test("a committed use of a token is proof enough, so the request is not resent a
   );
   const result = await core.node.turns.during(Promise.resolve(core.thread.pipeline.handle(request)));
   assert.equal(await serve("update", request.path, result, { isOpen: false, term: 5 }), "served, answered");
+});
+
+for (const [name, path, uses, expected] of [
+  ["a committed write whose audit fails is not resent", "transit/keys/a", 0, "outcome_unknown"],
+  ["a rejection that consumed a token use is not resent", "transit/decrypt/a", 2, "outcome_unknown"],
+  ["a rejection without an effect is resent", "transit/decrypt/a", 0, "no_leader"],
+] as const)
+  test(`after a failed proof, ${name}`, async () => {
+    const core = await aCore({
+      engines: [transitEngine],
+      mounts: [{ path: "transit/", type: "transit" }],
+      audit: {
+        isEnabled: true,
+        request: () => {},
+        response: ({ request }) => {
+          if (request.path === "transit/keys/a") throw new VaultError("audit_failed", "the disk is full");
+        },
+      },
+    });
+    const token = (await core.post("auth/token/create", { num_uses: uses })).auth.client_token;
+    const handled = core.thread.pipeline.handle(asRequest({ method: "POST", path, body: {} }, token));
+    const error = await core.node.turns.during(Promise.resolve(handled).catch((cause: VaultError) => cause));
+    assert.equal(
+      await serve("update", path, error, { isOpen: false, term: 5 }),
+      `served, proved, ${expected}`,
+    );
+  });
+
+test("after a failed proof, a request that a plugin executed is not resent", async () => {
+  const options = { externalCalls: { run: async () => undefined } };
+  const delegated = new DelegatedRequest(options as never, {} as never, { openMount: {} } as never);
+  const result = await delegated.perform(async () => NOTHING_WRITTEN);
+  assert.equal(
+    await serve("update", "notes/a", result, { isOpen: false, term: 5 }),
+    "served, proved, outcome_unknown",
+  );
 });
