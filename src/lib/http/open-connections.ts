@@ -10,24 +10,27 @@ export class OpenConnections {
   readonly #accepted = new Set<Socket>();
   /** TLS sockets after their handshake. Each wraps one of the accepted. */
   readonly #secured = new Set<TLSSocket>();
-  /** Bytes read from each at the last call of `endSilent`. */
-  #bytesRead = new Map<Socket, number>();
+  /** Bytes read and written on each at the last call of `endSilent`. */
+  #traffic = new Map<Socket, number>();
 
   constructor(server: NetServer) {
     server.on("connection", (socket: Socket) => keep(this.#accepted, socket));
     server.on("secureConnection", (socket: TLSSocket) => keep(this.#secured, socket));
   }
 
-  /** Closes connections that have no request in flight and have sent nothing since the last call. */
+  /**
+   * Closes connections without a request in flight, and without traffic since the last call. A client that
+   * has just received a response may be sending its next request.
+   */
   endSilent(): void {
     const secured = new Set([...this.#secured].map(nameOf));
     const plain = [...this.#accepted].filter((socket) => !secured.has(nameOf(socket)));
     // HTTP/2 sessions are closed by their own message (GOAWAY).
     const candidates = [...plain, ...[...this.#secured].filter(({ alpnProtocol }) => alpnProtocol !== "h2")];
-    const before = this.#bytesRead;
-    this.#bytesRead = new Map(candidates.map((socket) => [socket, socket.bytesRead]));
+    const before = this.#traffic;
+    this.#traffic = new Map(candidates.map((socket) => [socket, socket.bytesRead + socket.bytesWritten]));
     for (const socket of candidates) {
-      if (!isBusy(socket) && before.get(socket) === socket.bytesRead) socket.destroy();
+      if (!isBusy(socket) && before.get(socket) === this.#traffic.get(socket)) socket.destroy();
     }
   }
 }
@@ -75,8 +78,8 @@ export async function drain(
   };
   // Delayed, since another request may be in transit. Its response tells the client to close.
   const sweep = setInterval(() => {
-    server.closeIdleConnections();
-    connections.endSilent();
+    // After a stall, timers run before the requests that arrived meanwhile are read.
+    setImmediate(() => connections.endSilent());
     closeSessions();
   }, SWEEP_MS);
   const deadline = setTimeout(() => closeAll(server, sessions), deadlineMs);
