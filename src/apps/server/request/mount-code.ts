@@ -2,8 +2,14 @@
 // the files of a running server. Node caches a resolved import per importing file, so import it only here.
 import type { ListedEngine } from "#core/model/engine-catalog.ts";
 
+const kmipPorts = () => import("./kmip/mount-listeners.ts");
+const kmipClients = () => import("./kmip/serve-clients.ts");
+
 export const mountCode = {
-  kmip: () => import("./kmip/mount-listeners.ts"),
+  kmip: async () => {
+    const [ports, clients] = await Promise.all([kmipPorts(), kmipClients()]);
+    return { ...ports, ...clients };
+  },
   pki: () => import("#engines/pki/next-expirations.ts"),
   plugin: () => import("#plugins/mount/rollback.ts"),
 };

@@ -183,7 +183,7 @@ export class KmipListeners {
     }
     const from = { ask, mountPath: pathFromRoot(entry), wallMs: () => thread.clock.wallMs() };
     try {
-      const { kmipListener } = await import("./serve-clients.ts");
+      const { kmipListener } = await mountCode.kmip();
       const listener = await kmipListener(wanted, from, {
         ...place,
         rejected: (reason, { remoteAddress }) => this.#complain(address, reason, remoteAddress),

@@ -13,3 +13,7 @@ for (const [type, loadCode] of Object.entries(mountCode))
     t.after(() => hooks.deregister());
     await assert.doesNotReject(loadCode());
   });
+
+test("the code of a KMIP mount can start its first listener", async () => {
+  assert.equal(typeof (await mountCode.kmip()).kmipListener, "function");
+});
