@@ -6,6 +6,7 @@ import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { settingsAt } from "#sdk/framework/token-settings.ts";
 import { defineEngine, type RenewalCall } from "#sdk/logical/engine.ts";
+import { multiline } from "#sdk/logical/fields/form.ts";
 import { json, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -39,11 +40,11 @@ const fields = {
     ...json("Headers of the signed request, as an object or as its JSON in base64."),
     sensitive: true,
   },
-  pkcs7: secretText(
-    "For instances: the PKCS #7 signature of the identity document, from the metadata service.",
+  pkcs7: multiline(
+    secretText("For instances: the PKCS #7 signature of the identity document, from the metadata service."),
   ),
-  identity: secretText("For instances, instead of pkcs7: the identity document, in base64."),
-  signature: secretText("Signature of the identity document, in base64."),
+  identity: multiline(secretText("For instances, instead of pkcs7: the identity document, in base64.")),
+  signature: multiline(secretText("Signature of the identity document, in base64.")),
   nonce: secretText(
     "For instances: a secret that is the same at each login. If the first login has none, the server creates it. If it is empty, the instance cannot log in again.",
   ),

@@ -13,7 +13,7 @@ import {
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
-import { choice } from "#sdk/logical/fields/form.ts";
+import { choice, onlyWith } from "#sdk/logical/fields/form.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadCall, WriteCall } from "#sdk/logical/path.ts";
 import { accessOf } from "./access.ts";
@@ -42,12 +42,16 @@ const instanceFields = {
   bound_iam_role_arn: narrowing(
     textList('Allowed instance profile roles, including their paths. A trailing "*" is a wildcard.'),
   ),
-  bound_region: narrowing(textList("With ec2: allowed regions.")),
-  role_tag: text("With ec2: key of the tag that instances must have. role/:role/tag creates its value."),
-  allow_instance_migration: boolean(
-    "With ec2: instances can log in without their nonce after they were stopped and started.",
+  bound_region: onlyWith("ec2", narrowing(textList("allowed regions."))),
+  role_tag: onlyWith(
+    "ec2",
+    text("key of the tag that instances must have. role/:role/tag creates its value."),
   ),
-  disallow_reauthentication: narrowing(boolean("With ec2: each instance can log in only once.")),
+  allow_instance_migration: onlyWith(
+    "ec2",
+    boolean("instances can log in without their nonce after they were stopped and started."),
+  ),
+  disallow_reauthentication: onlyWith("ec2", narrowing(boolean("each instance can log in only once."))),
 };
 type Given = FieldValues<typeof instanceFields>;
 

@@ -5,6 +5,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
+import { longText } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -28,7 +29,7 @@ const MAX_SHOWN_DIGITS = 5_000_000;
 const nameFields = { name: text("Name of the CRL. Case-insensitive.") };
 const listFields = {
   ...nameFields,
-  crl: text("CRLs as PEM, or as base64-encoded DER. Their expiration is ignored; delete them by name."),
+  crl: longText("CRLs as PEM, or as base64-encoded DER. Their expiration is ignored; delete them by name."),
   url: text("URL of the CRL. It is fetched immediately and then every hour."),
 };
 

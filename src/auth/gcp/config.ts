@@ -29,7 +29,7 @@ import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framewor
 import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import { textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, holdingPem } from "#sdk/logical/fields/field.ts";
-import { apiOnly, choice } from "#sdk/logical/fields/form.ts";
+import { apiOnly, choice, multiline } from "#sdk/logical/fields/form.ts";
 import { ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
@@ -105,8 +105,11 @@ const fields = {
   credentials: setting(
     "credentials",
     holdingPem(
-      secretText(
-        "JSON key file of a service account that can look up accounts and machines. Never returned.",
+      multiline(
+        secretText(
+          "JSON key file of a service account that can look up accounts and machines. Never returned.",
+        ),
+        false,
       ),
     ),
     { show: () => undefined },

@@ -15,7 +15,7 @@ import {
 } from "#sdk/framework/token-settings.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
-import { apiOnly, choice, withDefault } from "#sdk/logical/fields/form.ts";
+import { apiOnly, choice, onlyForType, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, defaultTrue, ignored, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -43,31 +43,39 @@ function requireConsistent(role: Role): void {
 
 /** Limits the lifetime of service account tokens. */
 const ACCOUNT_FIELDS = {
-  max_jwt_exp: setting(
-    "maxTokenSeconds",
-    narrowing(withDefault("15m", seconds("Type iam: maximum lifetime of the signed token."))),
-    { first: 900 },
+  max_jwt_exp: onlyForType(
+    "iam",
+    setting(
+      "maxTokenSeconds",
+      narrowing(withDefault("15m", seconds("maximum lifetime of the signed token."))),
+      { first: 900 },
+    ),
   ),
-  allow_gce_inference: setting(
-    "allowsMachines",
-    defaultTrue("Type iam: machines can log in with the token of their service account. Default: true."),
-    { first: true },
+  allow_gce_inference: onlyForType(
+    "iam",
+    setting(
+      "allowsMachines",
+      defaultTrue("machines can log in with the token of their service account. Default: true."),
+      { first: true },
+    ),
   ),
 };
 const MACHINE_FIELDS = {
-  bound_zones: setting("zones", narrowing(nameList("Type gce: allowed zones of the machine."))),
-  bound_regions: setting(
-    "regions",
-    narrowing(nameList("Type gce: allowed regions, if bound_zones is empty.")),
+  bound_zones: onlyForType("gce", setting("zones", narrowing(nameList("allowed zones of the machine.")))),
+  bound_regions: onlyForType(
+    "gce",
+    setting("regions", narrowing(nameList("allowed regions, if bound_zones is empty."))),
   ),
-  bound_instance_groups: setting(
-    "instanceGroups",
-    narrowing(nameList("Type gce: instance groups. The machine must be in one of them.")),
+  bound_instance_groups: onlyForType(
+    "gce",
+    setting("instanceGroups", narrowing(nameList("instance groups. The machine must be in one of them."))),
   ),
-  bound_labels: setting(
-    "labels",
-    narrowing(nameList("Type gce: labels that the machine must have, as key:value.")),
-    { first: {}, take: labelsIn },
+  bound_labels: onlyForType(
+    "gce",
+    setting("labels", narrowing(nameList("labels that the machine must have, as key:value.")), {
+      first: {},
+      take: labelsIn,
+    }),
   ),
   bound_zone: oldNameOf("bound_zones", nameList),
   bound_region: oldNameOf("bound_regions", nameList),

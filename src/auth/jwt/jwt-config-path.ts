@@ -7,7 +7,7 @@ import { type KeySetPlace, requirePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { object, objects, pemList, textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
-import { apiOnly, choice, withChoices } from "#sdk/logical/fields/form.ts";
+import { apiOnly, choice, pemBlocks, withChoices } from "#sdk/logical/fields/form.ts";
 import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
 import { boolean, defaultTrue, ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -23,7 +23,9 @@ import {
 import type { Jwt } from "./role.ts";
 
 const configFields = {
-  jwt_validation_pubkeys: holdingPem(pemList("Public keys or certificates for verifying tokens, as PEM.")),
+  jwt_validation_pubkeys: pemBlocks(
+    holdingPem(pemList("Public keys or certificates for verifying tokens, as PEM.")),
+  ),
   jwks_url: text("URL of the provider's keys (JWKS)."),
   jwks_ca_pem: holdingPem(text("PEM of the CA of jwks_url. Default: the CAs of the system.")),
   jwks_pairs: holdingPem(

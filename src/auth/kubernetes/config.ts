@@ -9,6 +9,7 @@ import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts"
 import type { Egress } from "#sdk/logical/egress.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import { holdingPem } from "#sdk/logical/fields/field.ts";
+import { pemBlocks } from "#sdk/logical/fields/form.ts";
 import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
 import { boolean, defaultTrue, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -37,9 +38,11 @@ const configFields = {
     { take: (token) => token.trim(), show: () => undefined },
   ),
   token_reviewer_jwt_set: keepFlag("token_reviewer_jwt"),
-  pem_keys: setting(
-    "pemKeys",
-    holdingPem(pemList("PEM public keys or certificates for also verifying token signatures locally.")),
+  pem_keys: pemBlocks(
+    setting(
+      "pemKeys",
+      holdingPem(pemList("PEM public keys or certificates for also verifying token signatures locally.")),
+    ),
   ),
   issuer: setting("issuer", text("Issuer that tokens must name, if disable_iss_validation is false.")),
   disable_iss_validation: setting(

@@ -1,7 +1,7 @@
 // The stored configuration and status of snapshot schedules.
 import type { Transaction } from "#core/state/transaction.ts";
 import { type Fields, type FieldValues, holdingPem } from "#sdk/logical/fields/field.ts";
-import { choice, withDefault } from "#sdk/logical/fields/form.ts";
+import { choice, multiline, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
@@ -45,7 +45,7 @@ export const STORAGE_FIELDS = {
   "google-gcs": {
     google_gcs_bucket: text("Name of the bucket."),
     google_service_account_key: holdingPem(
-      secretText("Key file of a service account. Default: the server's own credentials."),
+      multiline(secretText("Key file of a service account. Default: the server's own credentials."), false),
     ),
     google_endpoint: text("Host or URL of a custom endpoint."),
     google_disable_tls: boolean("Use HTTP if the endpoint has no scheme."),

@@ -82,6 +82,7 @@ function pathItem(path: AnyPath<unknown>, given: readonly JsonObject[]): JsonObj
   const body = bodySchema(path, captured);
   return {
     description: path.description ?? summary,
+    "x-coffer-unsupported": path.isUnsupported ?? false,
     ...accessFlag(access),
     ...(exists && { "x-vault-createSupported": true }),
     ...(parameters.length > 0 && { parameters }),

@@ -7,6 +7,7 @@ import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
+import { multiline } from "#sdk/logical/fields/form.ts";
 import { json, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { AliCloudMount } from "./alicloud-mount.ts";
@@ -23,11 +24,13 @@ const fields = {
     "roleArn",
     text("ARN of the RAM role to assume. Without it, users with the policies of this role are created."),
   ),
-  inline_policies: setting("inlinePolicies", json("Policy documents in JSON: a list or a single one."), {
-    first: [],
-    take: (sent) => documentsIn(sent.parse()),
-    show: (documents) => orNull(documents.map(described)),
-  }),
+  inline_policies: multiline(
+    setting("inlinePolicies", json("Policy documents in JSON: a list or a single one."), {
+      first: [],
+      take: (sent) => documentsIn(sent.parse()),
+      show: (documents) => orNull(documents.map(described)),
+    }),
+  ),
   remote_policies: setting(
     "managedPolicies",
     wholeTexts('Policies to attach, for example "name:AliyunOSSReadOnlyAccess,type:System".'),

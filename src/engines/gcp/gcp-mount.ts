@@ -21,6 +21,7 @@ import {
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
+import { multiline } from "#sdk/logical/fields/form.ts";
 import { boolean, ignored, seconds, secretText } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -50,7 +51,10 @@ export class GcpMount {
 
 const fields = {
   credentials: holdingPem(
-    secretText("JSON key file of a service account that can manage others. Never returned."),
+    multiline(
+      secretText("JSON key file of a service account that can manage others. Never returned."),
+      false,
+    ),
   ),
   ttl: setting("ttlSeconds", seconds("Lifetime of keys, unless the lease is renewed. Default: the mount's.")),
   max_ttl: setting("maxTtlSeconds", narrowing(seconds("Maximum lifetime of keys. Default: the mount's."))),

@@ -8,7 +8,7 @@ import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/set
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { nameList, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { allowing, narrowing } from "#sdk/logical/fields/field.ts";
-import { choice } from "#sdk/logical/fields/form.ts";
+import { choice, longText } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { callCluster, type KubernetesMount } from "./cluster.ts";
@@ -45,7 +45,7 @@ export const roleFields = {
     textList("Default audiences of tokens. Default: the cluster's API."),
     { show: orNull },
   ),
-  name_template: setting("nameTemplate", text("Go template for the names of created objects.")),
+  name_template: setting("nameTemplate", longText("Go template for the names of created objects.")),
   extra_labels: setting("labels", textMap("Additional labels of created objects."), { show: orNull }),
   extra_annotations: setting("annotations", textMap("Annotations of created objects."), { show: orNull }),
 };

@@ -49,6 +49,7 @@ const unsupportedPaths = Object.entries(PATTERNS).flatMap(([operation, patterns]
     definePath<PkiMount>()({
       pattern,
       summary: "Not supported: see crl and ocsp.",
+      isUnsupported: true,
       operations: { [operation]: reads(rejectUnified) },
     }),
   ),

@@ -9,6 +9,7 @@ import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/exter
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { longText } from "#sdk/logical/fields/form.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath } from "#sdk/logical/path.ts";
@@ -55,7 +56,7 @@ const fields = {
   password: secretText("Password of that user. Never returned."),
   verify_connection: boolean("Verify the connection before storing it; default true."),
   password_policy: text("Password policy for new users."),
-  username_template: text("Go template for the names of new users."),
+  username_template: longText("Go template for the names of new users."),
 };
 type ConnectionFields = typeof fields;
 

@@ -175,6 +175,8 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   keepsOmitted?: true | { readonly except: readonly (keyof F & string)[] };
   /** Default "ordinary". */
   writeEffect?: WriteEffect;
+  /** Exists only to return an error, so the web UI does not list it. */
+  isUnsupported?: true;
   /** Default "token". */
   access?: Access;
   /** Default "leader". */

@@ -3,7 +3,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { mountOfRedirect } from "#sdk/framework/redirect-uris.ts";
-import { apiOnly } from "#sdk/logical/fields/form.ts";
+import { apiOnly, longText } from "#sdk/logical/fields/form.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -28,7 +28,7 @@ const callbackFields = {
   client_nonce: secretText("The client_nonce that was sent to auth_url."),
   error: text("Error code from the provider."),
   error_description: text("Error description from the provider."),
-  error_uri: text("URL of the provider's error documentation."),
+  error_uri: longText("URL of the provider's error documentation."),
   iss: text("Issuer identifier of the provider. The signed token contains the same value."),
   session_state: apiOnly(text("Not used.")),
   scope: apiOnly(text("Not used.")),

@@ -4,7 +4,7 @@ import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
-import { withDefault } from "#sdk/logical/fields/form.ts";
+import { longText, withDefault } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -43,7 +43,7 @@ const ROLE_FIELDS = {
   ...NAME,
   key: text("Name of the key that signs."),
   client_id: text("Audience (aud) of the tokens. Default: a random ID."),
-  template: text("Additional claims: a JSON template, plain or base64-encoded."),
+  template: longText("Additional claims: a JSON template, plain or base64-encoded."),
   ttl: withDefault("24h", seconds("TTL of the tokens.")),
 };
 

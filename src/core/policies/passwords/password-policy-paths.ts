@@ -3,6 +3,7 @@ import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { PasswordMaker } from "#sdk/framework/passwords/password-maker.ts";
 import { newPasswordPolicy, parsePasswordPolicy } from "#sdk/framework/passwords/password-policy.ts";
+import { longText } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -20,7 +21,7 @@ import { passwordPolicyPrefix, passwordPolicyRecord } from "./password-policies.
 const nameFields = { name: text("Name of the password policy.") };
 const policyFields = {
   ...nameFields,
-  policy: text("The policy: HCL or JSON, or base64 of either."),
+  policy: longText("The policy: HCL or JSON, or base64 of either."),
   entropy_source: text('Source of randomness. Only "platform" is supported.'),
 };
 

@@ -3,7 +3,7 @@ import type { JsonValue } from "#lib/base/json/raw-json.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Field, type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
-import { apiOnly } from "#sdk/logical/fields/form.ts";
+import { apiOnly, longText } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import { decodePolicyText } from "../document/decode-policy.ts";
@@ -33,7 +33,7 @@ function timeOf(value: JsonValue): number | "never" | undefined {
 
 export const policyFields = {
   name: text("The name of the policy."),
-  policy: givesAnyRight(text("The policy: HCL or JSON, or base64 of either.")),
+  policy: givesAnyRight(longText("The policy: HCL or JSON, or base64 of either.")),
   cas: integer("Check-and-set: the current version. 0 or -1: the policy must not exist yet."),
   cas_required: narrowing(boolean("Require `cas` for later changes.")),
   expiration: narrowing(endTime("Time when the policy expires.")),

@@ -3,7 +3,7 @@ import { ROLE_IDENTITY_FIELDS, type RoleIdentity } from "#integrations/clouds/aw
 import { NO_ROTATION, ROTATION_FIELDS, type RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList, urlList } from "#sdk/logical/fields/collections.ts";
-import { apiOnly } from "#sdk/logical/fields/form.ts";
+import { apiOnly, longText } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -23,7 +23,7 @@ export const fields = {
   sts_region: setting("stsRegion", text("Region of STS, if it is not `region`.")),
   sts_fallback_endpoints: urlList("STS endpoints to try in order if sts_endpoint is unreachable."),
   sts_fallback_regions: textList("Region of each URL in sts_fallback_endpoints."),
-  username_template: setting("usernameTemplate", text("Template for the names of users and sessions."), {
+  username_template: setting("usernameTemplate", longText("Template for the names of users and sessions."), {
     first: DEFAULT_NAMES,
     take: (given) => given || DEFAULT_NAMES,
   }),

@@ -9,7 +9,7 @@ import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts"
 import type { Delegator } from "#sdk/logical/delegator.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { allowing, caseless, narrowing } from "#sdk/logical/fields/field.ts";
-import { choice } from "#sdk/logical/fields/form.ts";
+import { choice, longText } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type Place, TEMPLATES } from "./templates.ts";
@@ -26,7 +26,7 @@ export const serviceFields = {
   name: text("Name of the service."),
   template: setting(
     "template",
-    text(
+    longText(
       "Template that supplies default settings, such as github. Changing it resets the hosts and the other settings that it supplies. `LIST templates` lists them.",
     ),
     {

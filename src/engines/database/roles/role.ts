@@ -4,7 +4,7 @@ import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textMap, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
-import { choice } from "#sdk/logical/fields/form.ts";
+import { choice, multiline } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { DatabaseMount } from "../database-mount.ts";
@@ -20,18 +20,23 @@ import {
 const fields = {
   name: text("Name of the role."),
   db_name: setting("connection", text("Name of the connection.")),
-  creation_statements: setting(
-    "creation",
-    wholeTexts("Statements that create an account, with {{name}}, {{password}} and {{expiration}}."),
+  creation_statements: multiline(
+    setting(
+      "creation",
+      wholeTexts("Statements that create an account, with {{name}}, {{password}} and {{expiration}}."),
+    ),
   ),
-  revocation_statements: setting(
-    "revocation",
-    wholeTexts("Statements that delete an account. Default: revoke its permissions and drop it."),
+  revocation_statements: multiline(
+    setting(
+      "revocation",
+      wholeTexts("Statements that delete an account. Default: revoke its permissions and drop it."),
+    ),
   ),
-  rollback_statements: setting("rollback", wholeTexts("Statements that roll back an incomplete creation.")),
-  renew_statements: setting(
-    "renewal",
-    wholeTexts("Statements to run when a lease is renewed. Default: the plugin's."),
+  rollback_statements: multiline(
+    setting("rollback", wholeTexts("Statements that roll back an incomplete creation.")),
+  ),
+  renew_statements: multiline(
+    setting("renewal", wholeTexts("Statements to run when a lease is renewed. Default: the plugin's.")),
   ),
   default_ttl: setting("defaultTtlSeconds", seconds("Default lease TTL of accounts.")),
   max_ttl: setting("maxTtlSeconds", narrowing(seconds("Maximum lease TTL of accounts."))),

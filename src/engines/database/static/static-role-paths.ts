@@ -11,7 +11,7 @@ import {
 import { changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import { textMap, wholeTexts } from "#sdk/logical/fields/collections.ts";
-import { choice } from "#sdk/logical/fields/form.ts";
+import { choice, multiline } from "#sdk/logical/fields/form.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -42,7 +42,7 @@ const fields = {
   ...nameFields,
   db_name: text("Name of the connection."),
   username: text("Name of the existing database account."),
-  rotation_statements: wholeTexts("Statements that rotate the password. Default: the plugin's."),
+  rotation_statements: multiline(wholeTexts("Statements that rotate the password. Default: the plugin's.")),
   credential_type: choice(["password", "rsa_private_key"]),
   credential_config: textMap("Settings for new credentials, such as password_policy=strict."),
   password: secretText(

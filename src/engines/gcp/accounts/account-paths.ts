@@ -4,7 +4,7 @@ import { randomUuid } from "#lib/crypto/random-text.ts";
 import { changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
-import { choice } from "#sdk/logical/fields/form.ts";
+import { choice, longText } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads } from "#sdk/logical/path.ts";
 import type { GcpMount } from "../gcp-mount.ts";
@@ -27,7 +27,7 @@ const fields = {
     'Type of the secret: "access_token" (default) or "service_account_key".',
   ),
   project: text("Project in which the service account is created."),
-  bindings: text("Roles of the service account for each resource, in HCL or JSON."),
+  bindings: longText("Roles of the service account for each resource, in HCL or JSON."),
   token_scopes: textList("OAuth scopes of the access tokens."),
 };
 type RolesetFields = typeof fields;
@@ -111,7 +111,7 @@ const staticFields = {
   ...nameFields,
   secret_type: fields.secret_type,
   service_account_email: text("Email address of an existing service account."),
-  bindings: text("Roles that are granted to the service account for each resource, in HCL or JSON."),
+  bindings: longText("Roles that are granted to the service account for each resource, in HCL or JSON."),
   token_scopes: textList("OAuth scopes of the access tokens."),
 };
 type StaticFields = typeof staticFields;

@@ -6,6 +6,7 @@ import { listFields } from "#sdk/framework/list-names.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import type { DirectoryChange } from "#sdk/logical/egress.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
+import { longText } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -27,7 +28,7 @@ export const roleFields = {
     text("LDIF to apply after a partly failed creation, before deletion_ldif."),
     { take: withoutBase64 },
   ),
-  username_template: setting("usernameTemplate", text("Go template for the names of accounts.")),
+  username_template: setting("usernameTemplate", longText("Go template for the names of accounts.")),
   default_ttl: setting("ttlSeconds", seconds("Default TTL of accounts.")),
   max_ttl: setting("maxTtlSeconds", narrowing(seconds("Maximum TTL."))),
   ...listFields,

@@ -6,10 +6,11 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { longText } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 
 export const formatFields = {
-  format: text("pem (default), der in base64, or pem_bundle: key, certificate and chain in one value."),
+  format: longText("pem (default), der in base64, or pem_bundle: key, certificate and chain in one value."),
   private_key_format: text('Private key format: "der" (default), encoded according to format, or pkcs8.'),
 };
 

@@ -3,7 +3,7 @@ import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
-import { apiOnly } from "#sdk/logical/fields/form.ts";
+import { apiOnly, onlyWith } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -16,10 +16,11 @@ const settingFields = {
   ocsp_disable: boolean("Disable the OCSP responder."),
   ocsp_expiry: text("Validity of an OCSP response; default 12h. With 0 the response has no expiration."),
   auto_rebuild: boolean("Rebuild CRLs periodically instead of at each revocation."),
-  auto_rebuild_grace_period: text(
-    "With auto_rebuild: rebuild a CRL this long before it expires; default 12h.",
+  auto_rebuild_grace_period: onlyWith(
+    "auto_rebuild",
+    text("rebuild a CRL this long before it expires; default 12h."),
   ),
-  enable_delta: boolean("With auto_rebuild: also build delta CRLs."),
+  enable_delta: onlyWith("auto_rebuild", boolean("also build delta CRLs.")),
   delta_rebuild_interval: text("Delta CRL rebuild interval; default 15m."),
   allow_expired_cert_revocation: boolean("Allow expired certificates to be revoked."),
   max_crl_entries: integer(

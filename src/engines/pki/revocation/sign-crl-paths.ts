@@ -13,7 +13,7 @@ import { isSignedBy } from "#lib/crypto/x509/signer.ts";
 import { mapInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
-import { choice } from "#sdk/logical/fields/form.ts";
+import { choice, pemBlocks } from "#sdk/logical/fields/form.ts";
 import { integer, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -37,7 +37,10 @@ const signFields = {
   revoked_certs: objects("Entries with serial_number, revocation_time and extensions."),
   extensions: objects("Extensions with id, critical, and value in base64."),
 };
-const resignFields = { ...commonFields, crls: pemList("CRLs signed with this issuer's key, in PEM.") };
+const resignFields = {
+  ...commonFields,
+  crls: pemBlocks(pemList("CRLs signed with this issuer's key, in PEM.")),
+};
 
 export const signListPaths = [
   definePath<PkiMount>()(signFields, {

@@ -8,6 +8,7 @@ import { ListDetails } from "#sdk/framework/list-details.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { type FieldValues, holdingPem } from "#sdk/logical/fields/field.ts";
+import { multiline } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -33,7 +34,10 @@ import {
 const newIssuerFields = {
   issuer_name: text("Name of the issuer, by which roles can refer to it."),
   private_key: holdingPem(
-    secretText("The private key to sign with, as ssh-keygen writes it, without a passphrase."),
+    multiline(
+      secretText("The private key to sign with, as ssh-keygen writes it, without a passphrase."),
+      false,
+    ),
   ),
   public_key: text("The matching public key; optional."),
   generate_signing_key: boolean("Generate the key. Default: true if none is provided."),

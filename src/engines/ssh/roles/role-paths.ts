@@ -8,7 +8,7 @@ import { withSent } from "#sdk/framework/setting.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { itemsIn, object } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
-import { apiOnly, choice, withDefault } from "#sdk/logical/fields/form.ts";
+import { apiOnly, choice, longText, onlyFor, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, commaText, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -42,8 +42,11 @@ const roleFields = {
   default_user_template: boolean("default_user contains identity templates."),
   allowed_users: narrowing(commaText('Comma-separated users that may be requested; "*" allows all.')),
   allowed_users_template: boolean("allowed_users contains identity templates."),
-  cidr_list: narrowing(commaText("otp: comma-separated CIDRs of hosts that passwords may be issued for.")),
-  exclude_cidr_list: narrowing(commaText("otp: exceptions from cidr_list.")),
+  cidr_list: onlyFor(
+    ["otp"],
+    narrowing(commaText("comma-separated CIDRs of hosts that passwords may be issued for.")),
+  ),
+  exclude_cidr_list: onlyFor(["otp"], narrowing(commaText("exceptions from cidr_list."))),
   allowed_domains: narrowing(commaText('Domains of host certificates, separated by commas; "*": all.')),
   allowed_domains_template: boolean("allowed_domains contains identity templates."),
   allow_bare_domains: narrowing(boolean("Host certificates may name the domains themselves.")),
@@ -55,7 +58,9 @@ const roleFields = {
     boolean("Allow certificates without principals. OpenSSH does not accept them for any user."),
   ),
   allow_commas_in_identity_templates: boolean("Allow comma-separated lists in identity template values."),
-  key_id_format: text("Key ID template, with {{token_display_name}}, {{role_name}} and {{public_key_hash}}."),
+  key_id_format: longText(
+    "Key ID template, with {{token_display_name}}, {{role_name}} and {{public_key_hash}}.",
+  ),
   allowed_critical_options: narrowing(
     commaText("Critical options that requests may set, separated by commas; empty: all."),
   ),
@@ -77,7 +82,7 @@ const roleFields = {
     "30s",
     seconds("Backdate certificates by this duration to allow for clock skew."),
   ),
-  port: withDefault(22, integer("otp: port of sshd, returned to the client.")),
+  port: onlyFor(["otp"], withDefault(22, integer("port of sshd, returned to the client."))),
   // hvac sends these with every role.
   key: apiOnly(text("For the dynamic key type, which Vault removed; has no effect.")),
   key_bits: apiOnly(integer("For the dynamic key type; has no effect.")),

@@ -1,7 +1,7 @@
 // The table of key types, with the numbers of Vault's backups; OpenBao has others for hmac and xchacha20.
 // ML-DSA has OpenBao's numbers, since Vault's format of these keys is not published.
 
-import { choice } from "#sdk/logical/fields/form.ts";
+import { choice, onlyForType } from "#sdk/logical/fields/form.ts";
 import { ecdsa } from "./ecdsa.ts";
 import { ed25519 } from "./ed25519.ts";
 import type { KeyType } from "./key-type.ts";
@@ -43,9 +43,9 @@ export const keyTypeField = choice(
   `Type of the key: ${KEY_TYPE_NAMES.map((name) => `"${name}"`).join(", ")}; default ${DEFAULT_KEY_TYPE}.`,
 );
 
-export const parameterSetField = choice(
-  ["44", "65", "87"],
-  'Type ml-dsa: parameter set, "44", "65" or "87".',
+export const parameterSetField = onlyForType(
+  "ml-dsa",
+  choice(["44", "65", "87"], 'parameter set, "44", "65" or "87".'),
 );
 
 /** Identifies a type in stored keys. */

@@ -5,7 +5,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { itemsIn } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
-import { choice } from "#sdk/logical/fields/form.ts";
+import { choice, onlyWith } from "#sdk/logical/fields/form.ts";
 import {
   boolean,
   commaText,
@@ -29,7 +29,7 @@ export const DIRECTORY_FIELDS = {
   userattr: { ...text("Attribute that contains the username."), isCaseless: true as const },
   userfilter: text("User search filter, with {{.UserAttr}} and {{.Username}}. Empty: search by userattr."),
   upndomain: text("Active Directory UPN domain: users bind as name@domain."),
-  enable_samaccountname_login: boolean("With upndomain: also allow logins by sAMAccountName."),
+  enable_samaccountname_login: onlyWith("upndomain", boolean("also allow logins by sAMAccountName.")),
   groupdn: text("Base DN for group searches."),
   groupattr: text("Attribute that contains the group name."),
   groupfilter: text("Group search filter, with {{.UserDN}} or {{.Username}}. Empty: no group search."),

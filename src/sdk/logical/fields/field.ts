@@ -13,7 +13,19 @@ export interface FormHints {
   readonly hidden?: boolean;
   /** The current name of a deprecated parameter. */
   readonly aliasOf?: string;
+  /** Needs a text area. "pem": a list whose items are PEM blocks. */
+  readonly multiline?: boolean | "pem";
+  /** The field applies only in these cases. */
+  readonly cases?: readonly FormCase[];
 }
+
+export type FormCase = {
+  /** Any of these: a selected choice or database type, or the name of a field that is set. */
+  readonly when: readonly string[];
+  readonly description: string;
+  readonly hidden?: boolean;
+  readonly multiline?: boolean | "pem";
+};
 
 export interface Field<T> {
   /** For help and OpenAPI. */
@@ -87,9 +99,9 @@ export function caseless<T>(field: Field<T>): Field<T> {
   return { ...field, isCaseless: true };
 }
 
-/** Marks a field whose certificates, CSRs or keys are parsed (`holdsPem`). */
+/** Marks a field whose certificates, CSRs or keys are parsed (`holdsPem`). Multiline by default. */
 export function holdingPem<T>(field: Field<T>): Field<T> {
-  return { ...field, holdsPem: true };
+  return { ...field, form: { multiline: true, ...field.form }, holdsPem: true };
 }
 
 /** Marks a constraint (`narrows`). */

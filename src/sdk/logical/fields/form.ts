@@ -1,8 +1,8 @@
 // What a form needs to know about a field. OpenAPI carries it to the web UI. None of it validates a request.
-import type { Field, FormHints } from "./field.ts";
+import type { Field, FormCase, FormHints } from "./field.ts";
 import { text } from "./scalars.ts";
 
-function hinted<T>(field: Field<T>, hints: FormHints, help = ""): Field<T> {
+function hinted<F extends Field<unknown>>(field: F, hints: FormHints, help = ""): F {
   return { ...field, description: field.description + help, form: { ...field.form, ...hints } };
 }
 
@@ -30,6 +30,36 @@ export function defaultFrom<T>(name: string, field: Field<T>): Field<T> {
 
 export function irreversible(field: Field<boolean>): Field<boolean> {
   return hinted(field, { irreversible: true }, " Cannot be disabled again.");
+}
+
+export function multiline<F extends Field<unknown>>(field: F, isMultiline = true): F {
+  return hinted(field, { multiline: isMultiline });
+}
+
+export function longText(description: string): Field<string> {
+  return multiline(text(description));
+}
+
+export function pemBlocks<F extends Field<unknown>>(field: F): F {
+  return hinted(field, { multiline: "pem" });
+}
+
+/** Generates the field's description from the cases. */
+export function byCase<F extends Field<unknown>>(field: F, cases: readonly FormCase[], prefix = ""): F {
+  const help = cases.map(({ when, description }) => `${prefix}${when.join(", ")}: ${description}`);
+  return hinted({ ...field, description: help.join(" ") }, { cases });
+}
+
+export function onlyFor<F extends Field<unknown>>(when: readonly string[], field: F, prefix = ""): F {
+  return byCase(field, [{ when, description: field.description }], prefix);
+}
+
+export function onlyWith<F extends Field<unknown>>(when: string, field: F): F {
+  return onlyFor([when], field, "With ");
+}
+
+export function onlyForType<F extends Field<unknown>>(type: string, field: F): F {
+  return onlyFor([type], field, "Type ");
 }
 
 /** For a parameter that is deprecated, has no effect, or belongs to another operation than the write. */

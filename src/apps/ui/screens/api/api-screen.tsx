@@ -58,14 +58,12 @@ export function ApiScreen({ mount, type, rest, area, children, next, title }: Ap
   );
 }
 
-const IDLE = /^(Not supported|Refused)/;
-
 /** Order: stored objects, settings, actions. */
 export function Paths({ paths, base }: { paths: readonly ApiPath[]; base: string }) {
   const lists = paths.filter(
-    ({ list, template, summary }) =>
+    ({ list, template, isUnsupported }) =>
       list !== undefined &&
-      !IDLE.test(summary) &&
+      !isUnsupported &&
       // Nested lists are shown after opening a folder.
       !paths.some((other) => other.list && template.startsWith(`${other.template}/{`)),
   );
@@ -77,8 +75,8 @@ export function Paths({ paths, base }: { paths: readonly ApiPath[]; base: string
   const isSetting = ({ template, read, write }: ApiPath): boolean =>
     read !== undefined && write !== undefined && !template.includes("{");
   /** Paths that differ only in additional names or in the format are shown once. */
-  const isVariant = ({ template, summary }: ApiPath): boolean =>
-    IDLE.test(summary) ||
+  const isVariant = ({ template, summary, isUnsupported }: ApiPath): boolean =>
+    isUnsupported ||
     /\/(pem|der|raw|json)$/.test(template) ||
     paths.some((other) => other.summary === summary && template.startsWith(`${other.template}/{`));
   const groups = [

@@ -1,11 +1,10 @@
 // Arranges the fields that apply to a form's current choices: essential ones first, then those with good
-// defaults. A description names the choice that its field belongs to: "MySQL, MongoDB: PEM of a client
-// certificate", "otp: port of sshd", "With auto_rebuild: …".
+// defaults.
 import type { Description, FormDescription } from "#sdk/logical/description.ts";
+import type { FormCase } from "#sdk/logical/fields/field.ts";
 import { textOf } from "../../api/json.ts";
 import { databaseKind } from "./database-kinds.ts";
 import type { Typed } from "./field-values.ts";
-import { IDLE } from "./guessed-forms.ts";
 import type { ApiField } from "./open-api.ts";
 
 export interface FieldGroup {
@@ -53,11 +52,7 @@ export function arrangedFields(form: FormDescription | undefined, all: readonly 
   };
 }
 
-const CONDITION = /^(?:With |Type )?([\w -]+(?:, [\w -]+)*): (.)/;
-/** Several choices may each have a sentence. */
-const SENTENCES = /(?<=\. )(?!Default: )(?=[A-Z][\w ]+: )/;
-
-/** The form's choices, keyed by the words that descriptions use, and whether each is selected. */
+/** The form's choices, keyed by the words that cases use, and whether each is selected. */
 function choicesOf(fields: readonly ApiField[], typed: Typed): ReadonlyMap<string, boolean> {
   const choices = new Map<string, boolean>();
   for (const { name, options } of fields) {
@@ -74,25 +69,31 @@ function choicesOf(fields: readonly ApiField[], typed: Typed): ReadonlyMap<strin
   return choices;
 }
 
-/** @returns what the description says about these choices; `undefined` if it is only about others */
-function descriptionFor(description: string, choices: ReadonlyMap<string, boolean>): string | undefined {
-  const sentences = description.split(SENTENCES).flatMap((sentence) => {
-    const words = CONDITION.exec(sentence)?.[1]?.split(", ") ?? [];
-    if (words.length === 0 || !words.every((word) => choices.has(word))) return [sentence];
-    const isMeant = words.some((word) => choices.get(word));
-    return isMeant ? [sentence.replace(CONDITION, (_, __, first: string) => first.toUpperCase())] : [];
-  });
-  const text = sentences.join("").trim();
-  return text === "" || IDLE.test(text) ? undefined : text;
+/** @returns the field as it appears with these choices; `undefined` if it applies only to others */
+function fieldFor(field: ApiField, choices: ReadonlyMap<string, boolean>): ApiField | undefined {
+  const isKnown = ({ when }: FormCase): boolean => when.length > 0 && when.every((word) => choices.has(word));
+  if (!field.form?.cases?.some(isKnown)) return field;
+  const cases = field.form.cases.filter((one) => !isKnown(one) || one.when.some((word) => choices.get(word)));
+  if (cases.every(({ hidden }) => hidden)) return undefined;
+  const sentences = cases.map((one) =>
+    isKnown(one) || one.when.length === 0
+      ? one.description.replace(/^./, (first) => first.toUpperCase())
+      : `${one.when.join(", ")}: ${one.description}`,
+  );
+  const multiline = cases.map((one) => one.multiline ?? field.form?.multiline).find(Boolean) ?? false;
+  return {
+    ...field,
+    description: sentences.join(" ").replaceAll("`", ""),
+    form: { ...field.form, multiline },
+  };
 }
 
 /** Fields that have a value stay, whatever is selected. */
 function fittingFields(fields: readonly ApiField[], typed: Typed): readonly ApiField[] {
   const choices = choicesOf(fields, typed);
   return fields.flatMap((field) => {
-    if (field.description === "") return [field];
-    const description = descriptionFor(field.description, choices);
-    if (description !== undefined) return [{ ...field, description }];
+    const fitting = fieldFor(field, choices);
+    if (fitting) return [fitting];
     const value = typed[field.name] ?? "";
     return value === "" || value === textOf(field.byDefault) ? [] : [field];
   });

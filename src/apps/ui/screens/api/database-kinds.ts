@@ -2,7 +2,7 @@
 
 interface DatabaseKind {
   readonly name: string;
-  /** The name that field descriptions use, if different. */
+  /** The name that the cases of fields use, if different. */
   readonly described?: string;
   /** An initial connection URL. Without one, `fields` specify the server. */
   readonly address?: string;

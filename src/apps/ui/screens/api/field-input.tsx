@@ -1,4 +1,4 @@
-// The controls for the fields of a form, depending on their descriptions, in groups with titles.
+// The controls for the fields of a form, depending on their declarations, in groups with titles.
 import { useId, useState } from "preact/hooks";
 import { Button } from "../../parts/button.tsx";
 import { Check, Choice, Field, focusOnce, Hints, Label } from "../../parts/field.tsx";
@@ -29,7 +29,6 @@ interface TextInputProps extends Omit<FieldInputProps, "mount"> {
   autoFocus?: boolean;
 }
 
-const LONG = /PEM|HCL|\btemplate\b|statement|document/i;
 /** For fields that name an item, the list in the mount that contains it. */
 const LISTS: Readonly<Record<string, string>> = {
   "database db_name": "config",
@@ -45,10 +44,10 @@ const NOT_FOR_CHOICES = / \(default\)| LIST \w+ lists them\./;
 
 const JSON_LIST = "[\n";
 
-function formOfList({ name, description }: ApiField, value: string): string {
+function formOfList({ name, form }: ApiField, value: string): string {
   if (STATEMENTS.test(name)) return /^\s*[[{]/.test(value) ? "" : t.withSemicolons;
   if (value.startsWith(JSON_LIST)) return "";
-  return description.includes("PEM") ? t.oneAfterAnother : t.onePerLine;
+  return form?.multiline === "pem" ? t.oneAfterAnother : t.onePerLine;
 }
 
 function listFor(field: string, mount: string, type: string): string | undefined {
@@ -78,7 +77,7 @@ function FieldInput({ mount, type: engine, field, value, first, error, onValue }
   if (type === "boolean") {
     return <Check {...shared} isOn={value === "true"} onChange={(isOn) => onValue(String(isOn))} />;
   }
-  if (type === "array" && !LONG.test(field.description) && !first?.startsWith(JSON_LIST)) {
+  if (type === "array" && !field.form?.multiline && !first?.startsWith(JSON_LIST)) {
     const known = names ?? (options.length > 0 ? options : undefined);
     return (
       <NamesField
@@ -147,11 +146,11 @@ function StoredSecret({ type, field, value, error, onValue }: FieldInputProps) {
 const MAX_LINES = 16;
 
 function TextInput({ type: engine, field, value, error, onValue, names, autoFocus }: TextInputProps) {
-  const { name, type, description, isSensitive, isDuration } = field;
+  const { name, type, isSensitive, isDuration } = field;
   const help = helpOf(engine, field);
   const [isPasted, setPasted] = useState(false);
   const lines = value.split("\n").length;
-  const isLong = type === "object" || type === "array" || LONG.test(description) || lines > 1;
+  const isLong = type === "object" || type === "array" || !!field.form?.multiline || lines > 1;
   const form = { array: formOfList(field, value), object: t.asObject }[type] ?? "";
   const paste = (event: ClipboardEvent): void => {
     const pasted = withPastedLines(event, value);

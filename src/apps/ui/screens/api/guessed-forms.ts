@@ -1,5 +1,5 @@
 // Guesses from names and help text what external plugins and leaders before 0.3.0 do not declare.
-import type { FormHints } from "#sdk/logical/fields/field.ts";
+import type { FormCase, FormHints } from "#sdk/logical/fields/field.ts";
 import type { WriteEffect } from "#sdk/logical/operation.ts";
 
 const VERBS =
@@ -25,6 +25,10 @@ export function guessedEffect(template: string, summary: string, isReadable: boo
   return !isReadable && WRITE_ONLY.test(template) ? "overwrites" : "ordinary";
 }
 
+export function guessedUnsupported(summary: string): boolean {
+  return /^(Not supported|Refused)/.test(summary);
+}
+
 interface Described {
   readonly type: string;
   readonly description: string;
@@ -39,10 +43,31 @@ export function guessedHints(field: Described): FormHints {
   return {
     choices: type === "string" && OPEN_ENDED.test(description) ? [] : optionsOf(description),
     hidden: IDLE.test(description),
+    multiline: multilineOf(description),
+    cases: description.split(SENTENCES).map(caseOf),
     ...(description.includes("Cannot be disabled again") && { irreversible: true }),
     ...(number && { default: number }),
     ...(defaultFrom && { defaultFrom }),
     ...(aliasOf && { aliasOf }),
+  };
+}
+
+function multilineOf(description: string): boolean | "pem" {
+  return description.includes("PEM") ? "pem" : /PEM|HCL|\btemplate\b|statement|document/i.test(description);
+}
+
+/** Matches "MySQL, MongoDB: …" and "With auto_rebuild: …". */
+const CONDITION = /^(?:With |Type )?([\w -]+(?:, [\w -]+)*): /;
+/** Several choices may each have a sentence. */
+const SENTENCES = /(?<=\.) (?!Default: )(?=[A-Z][\w ]+: )/;
+
+function caseOf(sentence: string): FormCase {
+  const description = sentence.replace(CONDITION, "");
+  return {
+    when: CONDITION.exec(sentence)?.[1]?.split(", ") ?? [],
+    description,
+    hidden: IDLE.test(description.replace(/^./, (first) => first.toUpperCase())),
+    multiline: multilineOf(description),
   };
 }
 
@@ -68,5 +93,5 @@ const DEFAULT = " (default)";
 const LIST = /(?:[\w-]+(?: \(default\))?, )*[\w-]+(?: \(default\))?,? or [\w-]{2,}(?![\w'-])/g;
 
 /** Parameters that exist only for other operations than writes, or for compatibility with clients. */
-export const IDLE =
+const IDLE =
   /^((LIST|SCAN|GET|DELETE):|Old (name|form)|Deprecated|Accepted|Not (used|supported|in Coffer)|Stored, but not used|Refused|Kept|Only (empty|false))|has no effect/;

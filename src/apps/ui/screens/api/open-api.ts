@@ -3,7 +3,7 @@
 import type { FormHints } from "#sdk/logical/fields/field.ts";
 import type { WriteEffect } from "#sdk/logical/operation.ts";
 import { isObject, type JsonObject, listOf, objectOf, textOf } from "../../api/json.ts";
-import { guessedEffect, guessedHints } from "./guessed-forms.ts";
+import { guessedEffect, guessedHints, guessedUnsupported } from "./guessed-forms.ts";
 
 /** Every write that declares its form has it. */
 const EFFECT = "x-coffer-writeEffect";
@@ -18,6 +18,7 @@ export interface ApiPath {
   readonly write: string | undefined;
   readonly delete: string | undefined;
   readonly effect?: WriteEffect;
+  readonly isUnsupported?: boolean;
   readonly fields: readonly ApiField[];
   /** Descriptions of the path parameters. */
   readonly parameters: Readonly<Record<string, string>>;
@@ -59,6 +60,7 @@ function pathOf(template: string, item: JsonObject, schemas: JsonObject): ApiPat
     effect:
       (write?.[EFFECT] as WriteEffect | undefined) ??
       guessedEffect(template, textOf(write?.summary), read !== undefined),
+    isUnsupported: (item["x-coffer-unsupported"] ?? guessedUnsupported(textOf(item.description))) === true,
     fields: fieldsOf(write ?? {}, schemas),
     parameters: Object.fromEntries(parameters),
   };

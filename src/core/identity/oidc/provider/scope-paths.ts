@@ -1,5 +1,6 @@
 // identity/oidc/scope: user claims that an application may request.
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { longText } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../model/system-path.ts";
@@ -13,7 +14,7 @@ export const OPENID = "openid";
 const FIELDS = {
   name: text("Name."),
   description: text("Description of the scope."),
-  template: text("The claims: a JSON template, plain or base64-encoded."),
+  template: longText("The claims: a JSON template, plain or base64-encoded."),
 };
 type WriteScope = SystemWriteCall<typeof FIELDS>;
 
