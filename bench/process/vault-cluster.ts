@@ -56,7 +56,8 @@ export class VaultCluster implements AsyncDisposable {
       if (options.isDeployed) cluster.#ca = await writeCertificate(options.folder);
       const ports: number[] = [];
       while (ports.length < (options.nodes ?? 1)) ports.push(await freePort());
-      for (const [at, port] of ports.entries()) await cluster.#add(join(options.folder, `node${at}`), port, ports[at === 0 ? 1 : 0]);
+      for (const [at, port] of ports.entries())
+        await cluster.#add(join(options.folder, `node${at}`), port, ports[at === 0 ? 1 : 0]);
       await cluster.#unseal();
       return cluster;
     } catch (error) {

@@ -100,12 +100,11 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   const { kubernetes, consul } = beginRegistrations(server, config, logger.named("registration"));
   const systemd = new ServiceManager({ environment: process.env, logger: logger.named("systemd") });
   const departure = podDeparture(server, { config, dataDirectory: directory.path, logger });
-  const stopServer = (whileMember?: () => Promise<void>) => server.stop(DRAIN_MS, whileMember);
   const stopping = new AbortController();
   const stop = async (): Promise<void> => {
     stopping.abort();
     await kubernetes?.handOver(() => server.cluster.membership.transferLeadership());
-    const stopped = departure ? departure.around(stopServer) : stopServer();
+    const stopped = departure?.around((leave) => server.stop(DRAIN_MS, leave)) ?? server.stop(DRAIN_MS);
     await Promise.all([systemd.stopping(), stopped, kubernetes?.close(), consul?.close()]);
   };
   const abandon = (reason: string): void => endFailed(directory, reason, async () => removePidFile());

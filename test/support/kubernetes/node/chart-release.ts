@@ -55,7 +55,9 @@ export class ChartRelease {
 
   /** Changes when one of the pods restarts or is deleted. */
   containers(pods: string): Promise<string> {
-    return this.kubectl(`get pods ${pods} -o jsonpath='{..containerStatuses[*].containerID}{..deletionTimestamp}'`);
+    return this.kubectl(
+      `get pods ${pods} -o jsonpath='{..containerStatuses[*].containerID}{..deletionTimestamp}'`,
+    );
   }
 
   tlsFile(name: "ca" | "tls"): Promise<string> {
