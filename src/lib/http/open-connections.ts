@@ -1,6 +1,6 @@
 // Tracks a listener's connections and closes them at shutdown. A client that sent nothing or half a request
 // must not delay it, but Node counts it as busy and does not track connections in their TLS handshake.
-import { Server as HttpServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { ServerHttp2Session } from "node:http2";
 import { Server as NetServer, type Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
@@ -23,15 +23,24 @@ export class OpenConnections {
    * has just received a response may be sending its next request.
    */
   endSilent(): void {
-    const secured = new Set([...this.#secured].map(nameOf));
-    const plain = [...this.#accepted].filter((socket) => !secured.has(nameOf(socket)));
-    // HTTP/2 sessions are closed by their own message (GOAWAY).
-    const candidates = [...plain, ...[...this.#secured].filter(({ alpnProtocol }) => alpnProtocol !== "h2")];
+    const candidates = this.#withoutHttp2();
     const before = this.#traffic;
     this.#traffic = new Map(candidates.map((socket) => [socket, socket.bytesRead + socket.bytesWritten]));
     for (const socket of candidates) {
       if (!isBusy(socket) && before.get(socket) === this.#traffic.get(socket)) socket.destroy();
     }
+  }
+
+  /** Unlike Node's `closeAllConnections`, this includes WebSockets. */
+  endAll(): void {
+    for (const socket of this.#withoutHttp2()) socket.destroy();
+  }
+
+  #withoutHttp2(): Socket[] {
+    const secured = new Set([...this.#secured].map(nameOf));
+    const plain = [...this.#accepted].filter((socket) => !secured.has(nameOf(socket)));
+    // HTTP/2 sessions are closed by their own message (GOAWAY).
+    return [...plain, ...[...this.#secured].filter(({ alpnProtocol }) => alpnProtocol !== "h2")];
   }
 }
 
@@ -82,7 +91,7 @@ export async function drain(
     setImmediate(() => connections.endSilent());
     closeSessions();
   }, SWEEP_MS);
-  const deadline = setTimeout(() => closeAll(server, sessions), deadlineMs);
+  const deadline = setTimeout(() => closeAll({ connections, sessions }), deadlineMs);
   closeSessions();
   try {
     await closed;
@@ -96,9 +105,8 @@ function closeAfterwards(_request: IncomingMessage, response: ServerResponse): v
   response.shouldKeepAlive = false;
 }
 
-function closeAll(server: Server, sessions: ReadonlySet<ServerHttp2Session>): void {
-  // A server of node:http2 lacks the method, but has the same list of connections.
-  HttpServer.prototype.closeAllConnections.call(server);
+function closeAll({ connections, sessions }: OpenOnListener): void {
+  connections.endAll();
   for (const session of sessions) session.destroy();
 }
 

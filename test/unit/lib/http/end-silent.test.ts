@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { test } from "node:test";
-import { OpenConnections } from "#lib/http/open-connections.ts";
+import { drain, OpenConnections } from "#lib/http/open-connections.ts";
 
 test("a shutdown leaves a client time for its next request after a slow response", async (t) => {
   const server = createServer().listen(0, "127.0.0.1");
@@ -21,4 +21,22 @@ test("a shutdown leaves a client time for its next request after a slow response
     return socket.destroyed;
   };
   assert.deepEqual([isClosedBySweep(), isClosedBySweep()], [false, true]);
+});
+
+test("the shutdown deadline closes a WebSocket that keeps receiving events", {
+  timeout: 10_000,
+}, async (t) => {
+  const server = createServer().listen(0, "127.0.0.1");
+  const connections = new OpenConnections(server);
+  await once(server, "listening");
+  const client = connect((server.address() as AddressInfo).port, "127.0.0.1").resume();
+  client.write("GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
+  const [, channel] = await once(server, "upgrade");
+  const events = setInterval(() => channel.write("event"), 5);
+  t.after(() => {
+    clearInterval(events);
+    channel.destroy();
+  });
+  await drain(server, { connections, sessions: new Set() }, 20);
+  assert.ok(channel.destroyed);
 });
