@@ -64,8 +64,12 @@ export class FileRotation {
     // Without the lock, a second thread could rename the new file. No thread waits for it.
     if (clock.monotonicMs() >= this.#retryAtMs && Atomics.compareExchange(this.#lock, 0, 0, 1) === 0) {
       try {
-        if (isFull && this.#isAt(path, open)) this.#archive(path);
-        this.#prune(path);
+        try {
+          if (isFull && this.#isAt(path, open)) this.#archive(path);
+        } finally {
+          // A full volume can fail the rename too.
+          this.#prune(path);
+        }
       } catch (error) {
         // A file that grows is better than failed requests.
         this.#retryAtMs = clock.monotonicMs() + RETRY_MS;

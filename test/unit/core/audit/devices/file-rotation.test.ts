@@ -66,6 +66,16 @@ test("a new limit frees space before the next rotation", () => {
   assert.deepEqual(contents(scratch), ["gh", "ef"]);
 });
 
+test("a new limit frees space even if the full volume fails the rename", () => {
+  using scratch = new ScratchDirectory();
+  using unlimited = writer(scratch);
+  unlimited.write("abcdef");
+  const files = { ...fs, renameSync: () => assert.fail(errno("ENOSPC")) };
+  using limited = writer(scratch, { maxFiles: 1, files, logger: { warn: () => {} } });
+  limited.write("g");
+  assert.deepEqual(contents(scratch), ["efg", "cd"]);
+});
+
 test("a thread that writes and reopens during a rotation loses nothing, and does not rotate again", () => {
   using scratch = new ScratchDirectory();
   const lock = FileRotation.makeLock();
