@@ -7,7 +7,6 @@ import {
   LEASED_LEADER_WAIT_MS,
   ServeOrForward,
 } from "#cluster/forwarding/serve-or-forward.ts";
-import { TrackedForwarding } from "#cluster/forwarding/tracked-forwarding.ts";
 import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-failover.ts";
 import { archiveResponse, SNAPSHOT, type SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import { isEventSubscription } from "#core/events/subscribe-path.ts";
@@ -44,6 +43,7 @@ import type { ConfirmedState } from "./forwarding/confirmed-state.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import { StandbyReads } from "./forwarding/standby-reads.ts";
 import { StandbyWarmUp } from "./forwarding/standby-warm-up.ts";
+import { TrackedForwarding } from "./forwarding/tracked-forwarding.ts";
 import type { ListenerAccess } from "./listener-access.ts";
 import type { LoginQueue } from "./login-queue.ts";
 import type { ServerServices } from "./server-services.ts";

@@ -1,5 +1,8 @@
 // Forwards a request with a ticket. If no result comes, this node's log tells what became of the request
 // (docs/decisions/receipts.md).
+
+import { ForwardError, type RelayedResponse } from "#cluster/forwarding/outcome.ts";
+import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import type { CoreResponse } from "#core/model/core-response.ts";
 import { responseIn } from "#core/pipeline/receipt.ts";
 import type { Clock } from "#lib/base/clock.ts";
@@ -9,8 +12,6 @@ import { isAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 import type { IssuedTicket, Receipts, Verdict } from "#storage/shared/receipts.ts";
-import { ForwardError, type RelayedResponse } from "./outcome.ts";
-import type { Leader } from "./serve-or-forward.ts";
 
 export interface TrackedForwardingOptions {
   readonly receipts: Pick<Receipts, "issue" | "inquire">;

@@ -1,9 +1,9 @@
 // A real pipeline executes each forwarded request, and its response is lost.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { TrackedForwarding } from "#apps/server/request/forwarding/tracked-forwarding.ts";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { ForwardError, RelayedResponse } from "#cluster/forwarding/outcome.ts";
-import { TrackedForwarding } from "#cluster/forwarding/tracked-forwarding.ts";
 import type { CoreResponse } from "#core/model/core-response.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
