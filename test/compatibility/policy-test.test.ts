@@ -253,7 +253,7 @@ test("Vault's log shows the documented differences and an unsupported engine", {
   const wrong = examples.filter((example, at) => {
     const kind = lists.find(([, { groups }]) => groups.some(({ client }) => client === `token-e${at}`))?.[0];
     if (kind === "undecidable") return !/_parameters|\{\{identity|pki\/roles/.test(example.policy);
-    // These clients also have the default policy, which allows this path on both servers.
+    // Vault's default policy, which these clients have, allows this path too.
     if (example.request.path === "sys/control-group/request") return kind !== undefined;
     const change = example.isAllowed ? "now_allowed" : "now_denied";
     return kind !== (SHARED_VERDICTS.includes(example) ? undefined : change);
