@@ -184,7 +184,7 @@ export class VaultCluster implements AsyncDisposable {
     const isEnabled = async (): Promise<boolean> =>
       Object.keys((await root.get("/v1/sys/audit")).expect(200).json.data ?? {}).length > 0;
     if (await isEnabled()) return;
-    const options = { file_path: join(this.#options.folder, "node0", "audit.log") };
+    const options = { file_path: join(this.#options.folder, "audit.log") };
     (await root.put("/v1/sys/audit/file", { type: "file", options })).expect(200, 204);
   }
 }
@@ -238,7 +238,8 @@ function configText({ folder, port, leaderPort, tlsFolder, domain }: NodeSetting
   const join =
     leaderPort && `retry_join {\n leader_api_addr = "${addressOf(leaderPort, hasTls)}"\n ${trust}\n }`;
   const tls = `tls_cert_file = "${tlsFolder}/tls.crt"\n  tls_key_file = "${tlsFolder}/tls.key"`;
-  const audit = `audit "file" "file" {\n  options { file_path = "${folder}/audit.log" }\n}`;
+  // An OpenBao node whose device differs from the leader's neither serves reads nor leads.
+  const audit = `audit "file" "file" {\n  options { file_path = "${tlsFolder}/audit.log" }\n}`;
   return `api_addr = "${addressOf(port, hasTls)}"
 cluster_addr = "https://${domain ? `node${port}.${domain}` : "127.0.0.1"}:${port + 1}"
 disable_mlock = true

@@ -39,7 +39,9 @@ export class StandbyClients implements Disposable {
     const signal = AbortSignal.timeout(LIMIT_MS);
     const goals = this.#clients.map((client) => ({ client, goal: client.acknowledged + count }));
     while (goals.some(({ client, goal }) => client.acknowledged < goal))
-      await once(this.#progress, "write", { signal });
+      await once(this.#progress, "write", { signal }).catch(() => {
+        throw new Error(`a client cannot write: ${this.#result.failures.at(-1)}`);
+      });
   }
 
   async stop(): Promise<ClientsResult> {
