@@ -14,7 +14,7 @@ server:
     publishNotReadyAddresses: false
   # The charts' preStop hook takes 5 s. With their default of 10 s, a server on a busy node is killed before it
   # transfers leadership.
-  terminationGracePeriodSeconds: 30
+  terminationGracePeriodSeconds: 60
   # For networkPolicy.enabled: servers forward requests and snapshots on port 8202, which the charts leave closed.
   networkPolicy:
     ingress:

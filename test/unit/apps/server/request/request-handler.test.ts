@@ -9,6 +9,8 @@ import type { VaultError } from "#lib/base/vault-error.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
+const data = { memory: { receipts: new SharedArrayBuffer(1024) } };
+
 test("a request that finds the node sealed reports that, even during an unseal", async () => {
   let looks = 0;
   // Another thread unseals it after the first look.
@@ -21,7 +23,7 @@ test("a request that finds the node sealed reports that, even during an unseal",
   const life = new RequestHandler({
     thread: { barrier, status: {}, consensus: {} },
     parts: { pipeline, paths: { ofSystem: () => undefined } },
-    data: {},
+    data,
     forwarding: {},
   } as unknown as RequestHandlerOptions);
   assert.equal(await life.serve({} as never, { respond: () => undefined } as never), "sealed");
@@ -46,7 +48,7 @@ test("a login counts once toward its quota, and takes no place in the queue if i
     parts: { pipeline: core.thread.pipeline, paths: { isLogin: () => true } },
     logins: { run, requireRoom() {} },
     forwarding: {},
-    data: {},
+    data,
   } as unknown as RequestHandlerOptions);
   const login = async () =>
     handler.serveAsLeader(aRequest({ path: "auth/approle/login", operation: "update" }));
@@ -69,7 +71,7 @@ test("a standby rejects a login beyond 3,072 forwarded ones, and still forwards 
     forwarding: { leader: { id: 2 }, forward },
     logins: new LoginQueue({ onRejected: () => void seen.rejected++ } as LoginQueueOptions),
     confirmed: {},
-    data: {},
+    data,
   } as unknown as RequestHandlerOptions);
   const logins = Array.from({ length: 3073 }, () => handler.serveOwn(login));
   assert.equal(await handler.serveOwn(aRequest({ path: "kv/a", operation: "update" })), "written");
@@ -89,7 +91,7 @@ test("a login that has waited in the queue is not executed in a later term", asy
     parts: { pipeline, paths: { isLogin: () => true } },
     logins: { run, requireRoom() {} },
     forwarding: {},
-    data: {},
+    data,
   } as unknown as RequestHandlerOptions);
   const login = aRequest({ path: "auth/approle/login", operation: "update" });
   await assert.rejects(async () => handler.serveAsLeader(login), { code: "no_leader" });
