@@ -54,7 +54,8 @@ export async function loginStorm(
       cluster.targetOf(0).port
     ].last_term;
 
-  const logins = await open(LOGIN, { connections: Math.min(connections, 256) });
+  // The queue shrinks to this size on a slow machine, and would reject more.
+  const logins = await open(LOGIN, { connections: Math.min(connections, 128) });
   await logins.responses(warmupResponses);
   const capacity = await logins.slice(calmMs);
   const storm = await open(LOGIN, { connections, perSecond: factor * capacity.perSecond });
