@@ -68,6 +68,13 @@ export function evaluate(verification: Verification, facts: ClusterFacts): reado
   ];
 }
 
+/** Warnings that affect neither the status nor the metrics, so that an upgrade fails no script or alert. */
+export function recommendations({ lacksRecoveryKeys }: ClusterFacts): readonly Check[] {
+  if (!lacksRecoveryKeys) return [];
+  const message = "there are no recovery keys, so losing the administrator login would be permanent";
+  return [found("warn", "seal", message, "Create them: coffer operator rekey -target=recovery -init")];
+}
+
 /** Version 0.1.0 tries to decrypt the site keys with the keyring, which does not encrypt them. */
 function withoutFalseDamage(report: NodeReport): NodeReport {
   if (report.version !== "0.1.0" || !report.isWhole) return report;
@@ -207,17 +214,8 @@ function ofSettings(reports: Reports, members: ClusterFacts["members"]): readonl
   });
 }
 
-function ofCluster({
-  irrevocableLeases,
-  holdReason,
-  lacksRecoveryKeys,
-  snapshots,
-}: ClusterFacts): readonly Check[] {
+function ofCluster({ irrevocableLeases, holdReason, snapshots }: ClusterFacts): readonly Check[] {
   const checks = snapshots ? [...ofSnapshots(snapshots), ...snapshots.flatMap(ofEarlierSeries)] : [];
-  if (lacksRecoveryKeys) {
-    const message = "there are no recovery keys, so losing the administrator login would be permanent";
-    checks.push(found("warn", "seal", message, "Create them: coffer operator rekey -target=recovery -init"));
-  }
   if (irrevocableLeases > 0) {
     const message = `${irrevocableLeases} leases could not be revoked: their accounts may still exist`;
     const advice =

@@ -10,7 +10,7 @@ import { systemPath, systemReads, systemWrites } from "../model/system-path.ts";
 import type { ComparedAccounts } from "../state/compared-accounts.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { type ClusterFacts, evaluate } from "./evaluate.ts";
+import { type ClusterFacts, evaluate, recommendations } from "./evaluate.ts";
 import { awaitedMembers, silentMembers } from "./missing-reports.ts";
 import {
   type NodeReport,
@@ -125,7 +125,7 @@ function describe(last: Verification, facts: ClusterFacts): JsonObject {
       ...(last.accounts === null ? ["accounts in external systems"] : []),
     ],
     status,
-    findings: children.map(({ name, message = "", advice = "", ...one }) => ({
+    findings: [...children, ...recommendations(facts)].map(({ name, message = "", advice = "", ...one }) => ({
       status: one.status,
       concerns: name,
       message,
