@@ -1,7 +1,7 @@
 // What 32 clients of the standbys notice when three nodes with TLS and audit lose their leader.
 // `npm run bench -- lost-leader [PROGRAM...] [--only kill,freeze,stop,step-down] [--rounds 20]
-// [--their-rounds 3] [--json FILE]`. PROGRAM, such as the path of vault, gets the same faults. Exits 1 if a
-// request to this checkout fails or runs twice.
+// [--their-rounds 3] [--quick] [--json FILE]`. PROGRAM, such as the path of vault, gets the same faults.
+// Exits 1 if a request to this checkout fails or runs twice. --quick runs one round.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -28,7 +28,8 @@ type Fault = keyof typeof FAULTS;
 const FAULT_MS = 700;
 
 const others: string[] = [];
-const options = readOptions({ only: "", rounds: 20, "their-rounds": 3, json: "" }, others);
+const given = readOptions({ only: "", rounds: 20, "their-rounds": 3, quick: false, json: "" }, others);
+const options = given.quick ? { ...given, rounds: 1, "their-rounds": 1 } : given;
 const faults = choose(Object.keys(FAULTS) as Fault[], options.only);
 const report = newReport("lost-leader", { rounds: options.rounds, theirRounds: options["their-rounds"] });
 

@@ -8,6 +8,7 @@ import { withoutOwnNetworks } from "#test/sites/own-network.ts";
 const SHORTEST: Readonly<Record<string, readonly string[]>> = {
   transit: ["--only=encrypt", "--connections=32"],
   cluster: ["--connections=32"],
+  "lost-leader": ["--only=kill"],
   idle: [],
   "kv-handlers": [],
   "http-front": ["--only=http1,GET"],
