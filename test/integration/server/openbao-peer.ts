@@ -109,7 +109,7 @@ test("an OpenBao token is renewed up to its maximum TTL, and its expiry is logge
   await new Promise((resolve) => setTimeout(resolve, 20_000));
   const self = await root.put("/v1/auth/token/lookup", { token: made });
   assert.equal(self.status, 200, "it lives beyond its first fifteen seconds");
-  await cluster.node(0).printed(/could not be renewed|is not renewable/);
+  await cluster.node(0).printed(/denied the token: replace it.*ttl_seconds=[01]\b/);
 });
 
 test("a peer that is gone permanently and comes back empty is named as holding another key", async () => {
