@@ -5,12 +5,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
+import { UnknownFormatError } from "#storage/entry-payload.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { explainFailure, openChecked, StateMark } from "#storage/level/open-level.ts";
 import { TableCheck } from "#storage/level/table-damage.ts";
 import { APPLIED_STATE_KEY } from "#storage/state/applied-state.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
-import { StateDamageError } from "#storage/storage-errors.ts";
+import { LogBehindStateError, StateDamageError } from "#storage/storage-errors.ts";
 
 const disk = new NodeDisk();
 
@@ -159,4 +160,16 @@ test("the advice never is to remove what may be the only copy", () => {
 test("an error that is none of damage stays as it is", () => {
   const error = new Error("something else");
   assert.equal(explainFailure(disk, "/nowhere", error), error);
+});
+
+test("an explained error keeps its class, which decides whether the node may repair itself", async (t) => {
+  const directory = folder(t);
+  await (await open(directory)).close();
+  for (const Damage of [StateDamageError, LogBehindStateError]) {
+    const explained = explainFailure(disk, directory, new Damage("reason"));
+    assert.deepEqual(explained, new Damage(`${directory}: reason`));
+    assert.equal(explainFailure(disk, directory, explained), explained);
+  }
+  const newer = new UnknownFormatError("a record", 9);
+  assert.equal(explainFailure(disk, directory, newer), newer);
 });

@@ -2,9 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
+import { UnknownFormatError } from "#storage/entry-payload.ts";
 import {
   decodeNodeMark,
+  decodeStateMark,
   encodeNodeMark,
+  stateMarkWrite,
   withoutAcknowledgements,
 } from "#storage/raft/recovery/recovery-marks.ts";
 
@@ -26,4 +29,17 @@ test("in another lineage nobody is held to what was acknowledged in this one", (
     isClean: true,
     acknowledged: [],
   });
+});
+
+test("a mark with an unknown layout or a missing end is rejected", () => {
+  const mark = { index: 9, term: 7, data };
+  const stored = stateMarkWrite(mark).value ?? assert.fail("the mark has no value");
+  assert.deepEqual(decodeStateMark(stored), mark);
+  for (const [decode, bytes] of [
+    [decodeNodeMark, data],
+    [decodeStateMark, stored],
+  ] as const) {
+    for (const layout of [0, 2]) assert.throws(() => decode(bytes.with(0, layout)), UnknownFormatError);
+    assert.throws(() => decode(bytes.subarray(0, -1)), RangeError);
+  }
 });

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import { NO_NEEDS } from "#raft/node/leading/log-needs.ts";
+import type { LogCheckpoints } from "#storage/ordered-log.ts";
 import { LogCompaction } from "#storage/raft/log-compaction.ts";
 import { Checkpoints, DEFAULT_CHECKPOINT_LIMITS } from "#storage/replicated/state/checkpoints.ts";
 import { SlowLog } from "#test/raft-node/slow-log.ts";
@@ -56,3 +57,52 @@ test("all who wait come to their turn, also behind one that finds nothing to not
   log.settle();
   assert.deepEqual(done, ["first", "behind a snapshot", "the stop"]);
 });
+
+test("a checkpoint is due after a time or a size of log, and once when the disk runs short", () => {
+  for (const [nowMs, bytes, applied, isShortOfSpace, expected] of [
+    [109, 49, 2, false, 0],
+    [110, 0, 2, false, 1],
+    [10, 50, 2, false, 1],
+    [110, 50, 1, false, 0],
+    [10, 0, 1, true, 1],
+  ] as const) {
+    const { checkpoints, recorded } = overLog({ bytesAfter: () => bytes, isShortOfSpace }, applied);
+    for (let tick = 0; tick < 2; tick++) checkpoints.tick(nowMs);
+    assert.deepEqual(recorded, Array(expected).fill({ index: applied, isClean: false }));
+  }
+});
+
+test("a checkpoint from before the state was replaced is not recorded", () => {
+  for (const [replacedAt, expected] of [
+    [5, 1],
+    [6, 0],
+  ] as const) {
+    const { checkpoints, recorded } = overLog({}, 5);
+    checkpoints.replaced(replacedAt);
+    checkpoints.begin(20);
+    assert.equal(recorded.length, expected);
+  }
+});
+
+/** The last checkpoint was of entry 1, at 10 ms. */
+function overLog(changes: Partial<LogCheckpoints>, applied: number) {
+  const recorded: { index: number; isClean: boolean }[] = [];
+  const log: LogCheckpoints = {
+    last: 1,
+    isShortOfSpace: false,
+    position: () => ({ index: applied, term: 1, membership: EMPTY_MEMBERSHIP }),
+    bytesAfter: () => 0,
+    record: ({ index }, isClean, done) => {
+      recorded.push({ index, isClean });
+      done();
+    },
+    settle: (done) => done(),
+    ...changes,
+  };
+  const limits = { checkpointMs: 100, checkpointBytes: 50 };
+  const checkpoints = new Checkpoints(
+    { log, port: { flush: (done) => done() }, limits, applied: () => applied },
+    10,
+  );
+  return { checkpoints, recorded };
+}

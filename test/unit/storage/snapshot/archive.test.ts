@@ -209,3 +209,8 @@ test("the state of an archive of the first format is read", () => {
     records.map(({ key, value }) => [key, encodeHex(value)]),
   );
 });
+
+test("an archive inside more than three layers of gzip is rejected", async () => {
+  const packed = gzipSync(gzipSync(gzipSync(archiveOf(FILES))));
+  await assert.rejects(readArchive(inChunks(packed)), ArchiveError);
+});

@@ -226,3 +226,17 @@ test("when leadership is lost all who wait are named and nothing is left", () =>
   assert.deepEqual([checks.parked, checks.pendingKeys], [0, 0]);
   assert.deepEqual(checks.offer(candidate("later", 5), 1), { kind: "accept" });
 });
+
+test("writers of a contended key wait for a reader that they have overtaken twice", () => {
+  for (const [conflicts, kind] of [
+    [1, "accept"],
+    [2, "parked"],
+  ] as const) {
+    const checks = new LeaderChecks(() => 5);
+    for (const name of ["first", "second"]) checks.offer(candidate(name, 5), 0);
+    checks.settle(["a"], 1);
+    for (let count = 0; count < conflicts; count++)
+      checks.offer({ ...candidate("reader", 4), keys: ["b"] }, 2);
+    assert.equal(checks.offer(candidate("second", 5), 3).kind, kind);
+  }
+});

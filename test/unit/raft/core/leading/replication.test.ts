@@ -141,6 +141,19 @@ describe("a leader that saves messages", () => {
     assert.deepEqual(cluster.node(3).raft.status().membership.voters, [1, 2], "it knows that it was removed");
   });
 
+  test("sends entries with the first probe of a member that responds again", () => {
+    const leader = anEstablishedLeader({ options: SPARING });
+    leader.propose("a", "b");
+    leader.tick(1);
+    leader.settle();
+    leader.raft.reportUnreachable(2);
+    leader.raft.step({ kind: "heartbeat-response", from: 2, to: 1, term: 1, round: 1 });
+    assert.deepEqual(
+      appendsTo(leader, 2).map(({ entries }) => entries.length),
+      [2],
+    );
+  });
+
   test("asks what has come of a probe instead of sending its entries again, until it knows that they were lost", () => {
     const leader = anEstablishedLeader({ options: SPARING });
     leader.raft.reportUnreachable(2);

@@ -183,3 +183,22 @@ test("a node that came over from another lineage follows until it knows the vote
   node.tick(3 * ELECTION_TICKS);
   assert.equal(node.raft.status().role, "candidate");
 });
+
+test("a demoted or removed member never campaigns, whatever prompts it", () => {
+  for (const action of ["add-learner", "remove"] as const) {
+    const cluster = new RaftCluster({ voters: [1, 2, 3] });
+    const steps = [{ action, nodeId: 3 }];
+    cluster.elect(1).raft.proposeConfChange({ transition: "auto", steps, context: new Uint8Array(0) });
+    cluster.settle();
+    const node = cluster.node(3);
+    const { term } = node.raft.status();
+    for (const prompt of [
+      () => node.raft.step({ kind: "timeout-now", from: 1, to: 3, term }),
+      () => node.raft.campaign(),
+      () => node.tick(1000),
+    ]) {
+      prompt();
+      assert.deepEqual([node.raft.status().role, node.settle()], ["follower", []], action);
+    }
+  }
+});

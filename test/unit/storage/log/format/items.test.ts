@@ -100,3 +100,9 @@ test("an item that does not fit its record is an assertion", () => {
   assert.equal(draft.hasRoomFor(1), false);
   assert.throws(() => draft.checkpoint(2), /does not fit/);
 });
+
+test("a record that ends anywhere inside an item is damaged", () => {
+  const record = draft((draft) => draft.checkpoint(1));
+  for (let length = RECORD_HEADER_BYTES; length < record.length; length++)
+    assert.throws(() => visited(record.subarray(0, length)), LogDamageError, `${length} bytes`);
+});

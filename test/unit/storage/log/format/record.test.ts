@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8 } from "#lib/base/bytes.ts";
+import { crc32c } from "#lib/base/crc32c.ts";
 import {
   checkRecord,
   misplacement,
@@ -68,4 +69,14 @@ test("zeros are blank; a length that lies is refused before anything is read", (
   assert.equal(checkRecord(new Uint8Array(200), 0).kind, "blank");
   assert.equal(checkRecord(new Uint8Array(200), 200).kind, "blank");
   assert.equal(checkRecord(new Uint8Array(RECORD_HEADER_BYTES).fill(1), 0).kind, "invalid");
+});
+
+test("a changed header is rejected even if its checksum matches", () => {
+  const record = sealed();
+  for (let at = 0; at < RECORD_HEADER_BYTES; at++) {
+    const isChecksum = at >= 4 && at < 8;
+    const changed = record.with(at, (record[at] ?? 0) ^ 1);
+    new DataView(changed.buffer).setUint32(4, crc32c(changed, 8, RECORD_HEADER_BYTES));
+    assert.equal(checkRecord(changed, 0).kind, isChecksum ? "record" : "invalid", `byte ${at}`);
+  }
 });

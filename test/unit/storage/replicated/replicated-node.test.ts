@@ -12,6 +12,8 @@ import { DEFAULT_NODE_LIMITS } from "#storage/replicated/replicated-node-options
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
+import type { StateWrite } from "#storage/state/applied-state.ts";
+import { restoredWrite } from "#storage/state/restored-mark.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
 import { SharedList, SharedLog } from "#test/shared-log.ts";
@@ -23,10 +25,10 @@ const KEY = "logical/greeting";
 const MEMBERSHIP = { ...EMPTY_MEMBERSHIP, voters: [1, 2] };
 let nowMs = 0;
 
-async function aNode(id: number, list: SharedList) {
+async function aNode(id: number, list: SharedList, records: readonly StateWrite[] = []) {
   const store = new SimulatedStateStore();
   const opened = await StateMachine.open(storeOf(store));
-  store.write(opened.begin(1, 1));
+  store.write([...opened.begin(1, 1), ...records]);
   const machine = await StateMachine.open(storeOf(store));
   const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
   status.set("unsealed", 1);
@@ -142,4 +144,53 @@ test("a leader that stops serving is closed to request threads before its state 
   node.stopServing();
   await pass(both);
   assert.equal(status.isOpenLeader, false);
+});
+
+test("request threads see whether the state was restored from an archive", async () => {
+  for (const [records, restoredAt] of [
+    [[], 0],
+    [[restoredWrite(1)], 1],
+  ] as const) {
+    const { status } = await aNode(1, new SharedList(2), records);
+    assert.equal(status.get("restoredAt"), restoredAt);
+  }
+});
+
+test("request threads see the node's term, leader and progress", async () => {
+  const list = new SharedList(2);
+  const running = await aNode(1, list);
+  const cells = [
+    "term",
+    "leader",
+    "hasKnownLeader",
+    "openTerm",
+    "commitIndex",
+    "appliedIndex",
+    "votersBeside",
+  ] as const;
+  const published = (): number[] => cells.map((cell) => running.status.get(cell));
+  assert.deepEqual(published(), [1, 0, 0, 0, 0, 1, 1]);
+  list.lead(1);
+  await pass([running]);
+  assert.deepEqual(published(), [2, 1, 1, 2, 2, 2, 1]);
+  list.lead(2);
+  await pass([running]);
+  assert.deepEqual(published(), [3, 2, 1, 0, 3, 3, 1]);
+});
+
+test("a draining node serves no reads but follows the log, and one with a damaged state does neither", async () => {
+  for (const [stop, index] of [
+    ["stopServing", 3],
+    ["abandon", 2],
+  ] as const) {
+    const list = new SharedList(2);
+    const running = await aNode(1, list);
+    const { node } = running;
+    list.lead(1);
+    await pass([running]);
+    node[stop]();
+    list.lead(1);
+    assert.equal(await mayRead(running, [running]), false);
+    assert.deepEqual([node.log.committed, node.machine.position], [index, index], stop);
+  }
 });

@@ -66,3 +66,24 @@ test("where the checksums cannot vouch for it, it is served once it has its hash
   calls.page?.([]);
   assert.deepEqual([applier.isWhole, applier.isVerified, told], [true, true, ["verified"]]);
 });
+
+test("the state is scanned once, and never before its checksums were checked", async () => {
+  const { applier, calls } = await killed();
+  applier.apply([], () => {});
+  assert.equal("page" in calls, false);
+  calls.check?.(true);
+  const { page } = calls;
+  applier.apply([], () => {});
+  page?.([]);
+  applier.apply([], () => {});
+  assert.deepEqual([applier.isVerified, calls.page], [true, page]);
+});
+
+test("a scan that ends after a stop does not mark the state as verified", async () => {
+  const { applier, calls, told } = await killed();
+  calls.check?.(false);
+  applier.stop(() => told.push("stopped"));
+  calls.page?.([]);
+  applier.apply([], () => told.push("applied"));
+  assert.deepEqual([applier.isVerified, told], [false, ["stopped"]]);
+});

@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { LogClock } from "#storage/replicated/log-clock.ts";
+
+/** Its state has log time 1000, and its wall clock shows 5000. */
+function aClock() {
+  const time = { monotonicMs: 70, publishedMs: 0 };
+  const clock = new LogClock({ wallMs: () => 5000, monotonicMs: () => time.monotonicMs }, 1000, (ms) => {
+    time.publishedMs = ms;
+  });
+  return { clock, time };
+}
+
+test("after a full stop, log time resumes at the voters' median wall clock, and never earlier than it was", () => {
+  for (const [walls, isLogTimeWarm, expected] of [
+    [[], false, 5000],
+    [[9000], false, 5000],
+    [[90_000, 7000], false, 7000],
+    [[2000, 3000, 10], false, 3000],
+    [[10, 20], false, 1000],
+    [[9000, 9000], true, 1000],
+  ] as const) {
+    const { clock, time } = aClock();
+    for (const [at, wallMs] of walls.entries())
+      clock.heard(at + 2, { logTimeMs: 0, isLogTimeWarm, wallMs }, false);
+    clock.lead([1, 2, 3]);
+    assert.deepEqual([clock.nowMs(), time.publishedMs, clock.isWarm], [expected, expected, true], `${walls}`);
+  }
+});
+
+test("any node advances a follower's log time, and only news from the leader slows it", () => {
+  for (const [logTimeMs, isFromLeader, expected] of [
+    [1200, false, 1200],
+    [1050, false, 1100],
+    [1050, true, 1050],
+    [1000, true, 1100],
+  ] as const) {
+    const { clock, time } = aClock();
+    time.monotonicMs += 100;
+    clock.heard(2, { logTimeMs, isLogTimeWarm: true, wallMs: 0 }, isFromLeader);
+    assert.deepEqual([clock.nowMs(), clock.note().logTimeMs], [expected, logTimeMs]);
+  }
+});
+
+test("an applied entry never sets log time back", () => {
+  const { clock } = aClock();
+  for (const logTimeMs of [2000, 1500]) clock.applied(logTimeMs);
+  assert.deepEqual([clock.nowMs(), clock.note().logTimeMs], [2000, 2000]);
+});
+
+test("a former leader reports the time at which it stopped leading", () => {
+  const { clock, time } = aClock();
+  clock.lead([1]);
+  for (let step = 0; step < 3; step++) {
+    time.monotonicMs += 100;
+    assert.equal(clock.note().logTimeMs, 5100);
+    clock.follow();
+  }
+});
