@@ -72,15 +72,16 @@ test("a checkpoint is due after a time or a size of log, and once when the disk 
   }
 });
 
-test("a checkpoint from before the state was replaced is not recorded", () => {
+test("a checkpoint from before the state was replaced completes without being recorded", (t) => {
   for (const [replacedAt, expected] of [
     [5, 1],
     [6, 0],
   ] as const) {
     const { checkpoints, recorded } = overLog({}, 5);
     checkpoints.replaced(replacedAt);
-    checkpoints.begin(20);
-    assert.equal(recorded.length, expected);
+    const done = t.mock.fn();
+    checkpoints.begin(20, done);
+    assert.deepEqual([recorded.length, done.mock.callCount()], [expected, 1]);
   }
 });
 

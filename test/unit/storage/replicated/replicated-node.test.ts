@@ -194,3 +194,31 @@ test("a draining node serves no reads but follows the log, and one with a damage
     assert.deepEqual([node.log.committed, node.machine.position], [index, index], stop);
   }
 });
+
+test("a slow network extends the wait for the outcome of a membership change", async (t) => {
+  const list = new SharedList(2);
+  const running = await aNode(1, list);
+  const { node, status } = running;
+  status.set("slackMs", 500);
+  list.lead(1);
+  await pass([running]);
+  t.mock.method(node.log, "proposeMembership", () => ({
+    kind: "appended",
+    term: 2,
+    firstIndex: 9,
+    lastIndex: 9,
+  }));
+  const outcomes: string[] = [];
+  const request = { transition: "auto", steps: [], payload: utf8(""), checks: [], epoch: 0 } as const;
+  node.membershipChanges.propose(request, ({ kind }) => outcomes.push(kind));
+  list.lead(2);
+  node.work();
+  for (const [ms, expected] of [
+    [DEFAULT_NODE_LIMITS.doubtMs + 499, []],
+    [1, ["unknown"]],
+  ] as const) {
+    nowMs += ms;
+    node.tick();
+    assert.deepEqual(outcomes, expected);
+  }
+});
