@@ -4,6 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import type { Message } from "#raft/core/message.ts";
+import type { PeerBatch } from "#raft/node/ports.ts";
 import type { LogUser } from "#storage/ordered-log.ts";
 import { CommittedEntries } from "#storage/shared-log/committed-entries.ts";
 import { LeaseHolder } from "#storage/shared-log/lease-holder.ts";
@@ -41,6 +42,13 @@ export function aLease(changes: Partial<LeaseRecord> = {}): Uint8Array {
 
 export function heartbeat(from: number, term: number, commit: number, round = 1): Message {
   return { kind: "heartbeat", from, to: 1, term, commit, round };
+}
+
+export function batchOf(message: Message, isEligible = true): PeerBatch {
+  return {
+    messages: [message],
+    note: { ...TIME, isEligible, electionWishMs: 0, electionMs: 0, diskRoom: 0 },
+  };
 }
 
 /** Node 1 of three, whose last entry is number 10 of term 5. */
@@ -103,7 +111,6 @@ export class LogParts {
   }
 
   hear(message: Message, isEligible = true): void {
-    const note = { ...TIME, isEligible, electionWishMs: 0, electionMs: 0, diskRoom: 0 };
-    this.notes.receive(message.from, { messages: [message], note }, this.nowMs);
+    this.notes.receive(message.from, batchOf(message, isEligible), this.nowMs);
   }
 }

@@ -65,3 +65,14 @@ test("a proposal may depend on more records than it may write", () => {
     [[1, checks.length]],
   );
 });
+
+test("a proposal of exactly the size limit is sent, with or without a receipt", () => {
+  const bytes = new ProposalBatch().add(1, proposal(1, "a"), LIMIT_BYTES);
+  for (const receipt of [undefined, new Uint8Array(20)]) {
+    for (const limit of [bytes - 1, bytes]) {
+      const batch = new ProposalBatch();
+      assert.equal(batch.add(1, { ...proposal(1, "a"), receipt }, limit), bytes);
+      assert.equal(batch.isEmpty, limit < bytes);
+    }
+  }
+});

@@ -19,6 +19,7 @@ describe("varints", () => {
     for (const value of [2 ** 53, -1, 0.5, Number.NaN]) assert.throws(() => pushVarint([], value), /safe/);
     const beyond = Uint8Array.from([0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x1f]);
     assert.equal(readVarint(beyond, 0), undefined);
+    assert.equal(readVarint(new Uint8Array(9).fill(0x80, 0, 8), 0), undefined, "padded to nine bytes");
     assert.equal(readVarint(new Uint8Array(20).fill(0xff), 0), undefined);
   });
 });

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { globSync, mkdtempSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { Level } from "level";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { openChecked } from "#storage/level/open-level.ts";
-import { hasNewSplitKey, mayHaveSplitKeys } from "#storage/level/split-keys.ts";
+import { findSplitKeys, hasNewSplitKey, mayHaveSplitKeys } from "#storage/level/split-keys.ts";
 
 const disk = new NodeDisk();
 const KEY = "kü";
@@ -77,4 +77,13 @@ test("a split key is reported until it is repaired", async (t) => {
   assert.equal(hasNewSplitKey(disk, directory), true);
   await using _store = await open(directory);
   assert.equal(hasNewSplitKey(disk, directory), false);
+});
+
+test("the search skips corrupt and missing tables, so that the node can report and repair them", async (t) => {
+  const directory = aDirectory(t);
+  await (await split(directory, undefined)).close();
+  for (const damage of [(path: string) => truncateSync(path, 60), rmSync]) {
+    for (const path of globSync(join(directory, "*.ldb"))) damage(path);
+    assert.deepEqual(findSplitKeys(disk, directory), []);
+  }
 });

@@ -99,3 +99,17 @@ test("without a leader nothing is confirmed", () => {
   waiting.ask(1);
   assert.deepEqual(waiting.told, [[1, false]]);
 });
+
+test("a change of role rejects queued, started and confirmed reads, each exactly once", () => {
+  const { reads, told, ask } = waitingReads();
+  ask(1, 2, 3, 4, 5);
+  reads.confirmed(1, 9, 5);
+  reads.rejectAll();
+  assert.equal(reads.size, 0);
+  reads.confirmed(2, 9, 9);
+  reads.applied(9);
+  assert.deepEqual(
+    told.toSorted(),
+    [1, 2, 3, 4, 5].map((gate) => [gate, false]),
+  );
+});

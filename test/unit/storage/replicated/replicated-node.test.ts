@@ -9,7 +9,7 @@ import type { Check, Outcome } from "#storage/consensus.ts";
 import { ProposalBatch } from "#storage/proposal-codec.ts";
 import { ReplicatedNode } from "#storage/replicated/replicated-node.ts";
 import { DEFAULT_NODE_LIMITS } from "#storage/replicated/replicated-node-options.ts";
-import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
+import { ChangeRingReader, ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 import type { StateWrite } from "#storage/state/applied-state.ts";
@@ -21,7 +21,7 @@ import { SimulatedStatePort, storeOf } from "#test/simulation/node/simulated-sta
 import { SimulatedStateStore } from "#test/simulation/node/simulated-state-store.ts";
 
 const RING_BYTES = 64 * 1024 + 8;
-const KEY = "logical/greeting";
+const KEY = "settings/greeting";
 const MEMBERSHIP = { ...EMPTY_MEMBERSHIP, voters: [1, 2] };
 let nowMs = 0;
 
@@ -33,6 +33,7 @@ async function aNode(id: number, list: SharedList, records: readonly StateWrite[
   const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
   status.set("unsealed", 1);
   const due: (() => void | Promise<void>)[] = [];
+  const changeRing = new SharedArrayBuffer(RING_BYTES);
   const node = new ReplicatedNode({
     id,
     clock: { wallMs: () => 1e12 + nowMs, monotonicMs: () => nowMs },
@@ -47,7 +48,7 @@ async function aNode(id: number, list: SharedList, records: readonly StateWrite[
       recentIds: 64,
     }),
     status,
-    changes: new ChangeRingWriter(new SharedArrayBuffer(RING_BYTES)),
+    changes: new ChangeRingWriter(changeRing),
     events: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
     receipts: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
     limits: DEFAULT_NODE_LIMITS,
@@ -60,7 +61,7 @@ async function aNode(id: number, list: SharedList, records: readonly StateWrite[
     const bytes = store.getRaw(KEY);
     return bytes && utf8Text(decodeStored(bytes).value);
   };
-  return { node, status, due, valueNow };
+  return { node, status, due, valueNow, changes: new ChangeRingReader(changeRing) };
 }
 
 type Running = Awaited<ReturnType<typeof aNode>>;
@@ -220,5 +221,18 @@ test("a slow network extends the wait for the outcome of a membership change", a
     nowMs += ms;
     node.tick();
     assert.deepEqual(outcomes, expected);
+  }
+});
+
+test("every node announces a changed key to its request threads' caches", async () => {
+  const list = new SharedList(2);
+  const both = [await aNode(1, list), await aNode(2, list)] as const;
+  list.lead(1);
+  await pass(both);
+  await write(both[0], both, "hello");
+  for (const { changes, status } of both) {
+    const keys: string[] = [];
+    changes.drain((key) => keys.push(key));
+    assert.deepEqual([keys, status.get("applying"), status.get("appliedTerm")], [[KEY], 0, 2]);
   }
 });

@@ -88,3 +88,18 @@ test("a place is found without a look at all records before it, also after the r
   assert.equal(reader.positionOf(10_001), reader.end.position);
   assert.equal(reader.positionOf(1), undefined);
 });
+
+test("only a single zero byte marks an entry as unannounced", () => {
+  for (const [content, isKept] of [
+    [[0], false],
+    [[0, 0], true],
+    [[1], true],
+    [[], true],
+  ] as const) {
+    const { writer, reader } = ring();
+    const { position } = reader.end;
+    const entries = [{ index: 6, logTimeMs: 1, bytes: Uint8Array.from(content) }];
+    writer.publish(entries, 6);
+    assert.deepEqual(reader.read(position, 1000)?.entries, isKept ? entries : undefined);
+  }
+});

@@ -29,6 +29,17 @@ describe("flow control of appends", () => {
     assert.equal(memberOf(leader, 2).inflightMessages, 3);
   });
 
+  test("one acknowledgement refills the whole window", () => {
+    const leader = anEstablishedLeader({ options: { maxInflightMessages: 4, maxMessageBytes: 1024 } });
+    for (let i = 0; i < 10; i++) leader.raft.propose([new Uint8Array(900)]);
+    leader.settle();
+    leader.raft.step(accepted(2, 1, 1, 5));
+    assert.deepEqual(
+      appendsTo(leader, 2).map(({ previousIndex }) => previousIndex),
+      [5, 6, 7, 8],
+    );
+  });
+
   test("a full window (in bytes) stops the stream", () => {
     const leader = anEstablishedLeader({ options: { maxInflightBytes: 2048, maxMessageBytes: 1024 } });
     for (let i = 0; i < 10; i++) leader.raft.propose([new Uint8Array(900)]);
