@@ -1,11 +1,14 @@
-// The policies on their own: a store in memory, and requests that go to its declared paths as the pipeline would
-// send them, decision about the path itself left out.
+// The policies on their own: a store in memory, and requests that go to its declared paths as the pipeline
+// would send them, decision about the path itself left out.
 
 import type { Acl } from "#core/model/acl.ts";
 import type { Target } from "#core/model/dispatcher.ts";
+import type { PolicySubject } from "#core/model/policy-subject.ts";
 import { readFields } from "#core/model/read-fields.ts";
+import type { Route } from "#core/model/route.ts";
 import type { SystemWriteCall } from "#core/model/system-path.ts";
 import type { TokenLookup } from "#core/policies/paths/capability-paths.ts";
+import { holderPaths, type KnownSubject, type SubjectSource } from "#core/policies/paths/holder-paths.ts";
 import { policyPaths } from "#core/policies/paths/policy-paths.ts";
 import { Policies } from "#core/policies/policies.ts";
 import { writeDefaultPolicy, writePolicy } from "#core/policies/policy-store.ts";
@@ -40,13 +43,20 @@ export interface Asked {
   query?: Record<string, string>;
 }
 
+interface PutOptions {
+  namespace?: string;
+  expiresAtMs?: number;
+}
+
 export class PolicyHarness {
   readonly store: PlainStore;
   readonly cache: StateCache;
   readonly policies: Policies;
   readonly logged: string[] = [];
   /** Tokens by id, and by accessor. */
-  readonly tokens = new Map<string, readonly string[]>();
+  readonly tokens = new Map<string, readonly string[] | PolicySubject>();
+  /** What the access reports search. An entity's ID is its name. */
+  readonly subjects: KnownSubject[] = [];
   nowMs = START_MS;
   isSealed = false;
   readonly #barrier = plainBarrier(() => this.isSealed);
@@ -61,7 +71,10 @@ export class PolicyHarness {
     this.cache = new StateCache({ store, barrier, ring: new ChangeRingReader(ring), status });
     const logTimeMs = (): number => this.nowMs;
     this.policies = new Policies({ cache: this.cache, store, barrier, logger: this.#logger(), logTimeMs });
-    this.#matcher = new PathMatcher(policyPaths(this.policies, { tokens: this.#lookup() }));
+    this.#matcher = new PathMatcher([
+      ...policyPaths(this.policies, { tokens: this.#lookup(), routeOf }),
+      ...holderPaths(this.policies, sourceOf(this.subjects), routeOf),
+    ]);
     const transaction = this.transaction();
     writeDefaultPolicy(transaction, ROOT_NAMESPACE);
     this.commit(transaction);
@@ -77,10 +90,10 @@ export class PolicyHarness {
   }
 
   /** Stores a policy without asking anybody. */
-  put(name: string, text: string): void {
+  put(name: string, text: string, { namespace = ROOT_NAMESPACE, ...more }: PutOptions = {}): void {
     const transaction = this.transaction();
     const rest = { version: 1, casRequired: false, modifiedAtMs: this.nowMs };
-    writePolicy(transaction, ROOT_NAMESPACE, { name, text, ...rest });
+    writePolicy(transaction, namespace, { name, text, ...rest, ...more });
     this.commit(transaction);
   }
 
@@ -115,7 +128,10 @@ export class PolicyHarness {
       fields: values,
       transaction,
       acl,
-      requests: { check: (target: Target) => may(acl, target.operation, target.path) },
+      requests: {
+        check: (target: Target) =>
+          may(acl, target.operation, (target.namespace?.namespacePath ?? "") + target.path),
+      },
       nowMs: this.nowMs,
       emitEvent: () => {},
     } as unknown as SystemWriteCall;
@@ -131,7 +147,7 @@ export class PolicyHarness {
       byAccessor: async (_namespace, accessor) => holder(this.tokens.get(accessor)),
       // Named like the token whose policies it has.
       ofEntity: (_place, entityId, own) => {
-        const found = holder([...own, ...(this.tokens.get(entityId) ?? [])]);
+        const found = holder([...own, ...(holder(this.tokens.get(entityId))?.policies ?? [])]);
         return found && { ...found, entityId };
       },
     };
@@ -153,8 +169,24 @@ export class PolicyHarness {
   }
 }
 
-function holder(policies: readonly string[] | undefined) {
-  return policies && { namespace: ROOT_NAMESPACE, policies };
+function holder(token: readonly string[] | PolicySubject | undefined): PolicySubject | undefined {
+  return !token || "policies" in token ? token : { namespace: ROOT_NAMESPACE, policies: token };
+}
+
+function sourceOf(subjects: readonly KnownSubject[]): SubjectSource {
+  return {
+    async *all({ namespace }) {
+      yield* subjects.filter((one) => one.holder.namespace === namespace);
+    },
+    entity: async (_scope, id) => subjects.find(({ name }) => name === id),
+  };
+}
+
+/** The only mount is `users/`, which stores names in lowercase. */
+function routeOf(_request: Request, path: string): Route | undefined {
+  const relative = /^users\/(.*[A-Z].*)/.exec(path)?.[1];
+  if (relative === undefined) return undefined;
+  return { relative, match: { path: {}, normalizedPath: relative.toLowerCase() } } as Route;
 }
 
 function parametersOf({ body = {}, query = {} }: Asked): Map<string, Parameter> {

@@ -52,6 +52,7 @@ test("an entry comes out of its id as it went in", () => {
   const entries: TokenEntry[] = [
     ENTRY,
     { ...ENTRY, metadata: null, role: "ci", entityId: "", boundCidrs: [] },
+    ...[0, 1, 127, 2 ** 42].map((revocationStamp) => ({ ...ENTRY, revocationStamp })),
     {
       ...ENTRY,
       metadata: {},

@@ -60,3 +60,22 @@ test("a standby's earlier use changes nothing, and expired tokens are omitted", 
   assert.equal((await post({ [name]: "now" })).status, 400);
   uses.close();
 });
+
+test("each interval writes only its own service tokens, in pages, even after a failed write", async () => {
+  const { core, uses } = await noted();
+  const pages: number[] = [];
+  uses.begin(async (some) => {
+    if (pages.push(Object.keys(some).length) === 1) throw new Error("no leader");
+  });
+  for (const [count, expected] of [
+    [201, [200, 1]],
+    [2, [200, 1, 2]],
+  ] as const) {
+    for (let at = 0; at < count; at++) uses.note({ name: `t${at}`, type: "service" });
+    uses.note({ name: "", type: "batch" });
+    core.clock.advanceSeconds(5 * MINUTE_SECONDS);
+    await core.until(() => pages.length >= expected.length, "the uses are written");
+    assert.deepEqual(pages, expected);
+  }
+  uses.close();
+});

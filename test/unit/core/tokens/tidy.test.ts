@@ -56,6 +56,10 @@ test("indexes that point nowhere go, missing ones come back", async () => {
   await tidied(core);
   assert.deepEqual(core.store.allKeys(), keys);
   assert.equal(await isGood(core, token), true);
+  assert.equal(
+    core.logger.lines.find(({ message }) => message === "token tidy finished")?.fields.repaired,
+    5,
+  );
 });
 
 test("children that outlived their parent are revoked with all they begot", async () => {

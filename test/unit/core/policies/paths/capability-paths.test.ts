@@ -162,3 +162,62 @@ test("the total length of the paths is limited", async () => {
     invalid("paths: list and map parameters exceed the limit of 4 MiB per request"),
   );
 });
+
+test("a caller without the token must be able to read what the response reveals", async () => {
+  const harness = auditedHarness();
+  harness.tokens.set("of-team", { namespace: "team", namespacePath: "team/", policies: ["p"] });
+  const policy = "sys/policies/acl/p";
+  for (const [path, body, hidden, isAllowed] of [
+    ["capabilities", { token: "token-1", explain: true }, policy, true],
+    ["capabilities", { policies: ["other", "P"] }, policy, false],
+    ["capabilities", { policies: ["other"] }, policy, true],
+    ["capabilities", { entity_id: "token-1" }, policy, false],
+    ["capabilities", { entity_id: "token-1" }, "identity/entity/id/token-1", false],
+    ["capabilities", { entity_id: "token-1" }, "identity/entity/id/other", true],
+    ["capabilities-accessor", { accessor: "accessor-1" }, policy, true],
+    ["capabilities-accessor", { accessor: "accessor-1", explain: true }, policy, false],
+    ["capabilities-accessor", { accessor: "of-team", explain: true }, `team/${policy}`, false],
+    ["capabilities-accessor", { accessor: "of-team", explain: true }, policy, true],
+  ] as const) {
+    harness.put("auditor", policyText({ "*": "read", [hidden]: "deny" }));
+    const asked = harness.ask("update", path, { body: { ...body, path: "x" }, as: ["auditor"] });
+    if (isAllowed) await assert.doesNotReject(asked);
+    else await assert.rejects(asked, { code: "permission_denied" }, `${JSON.stringify(body)} ${hidden}`);
+  }
+});
+
+test("explain shows the stored spelling only of allowed paths that differ from it", async () => {
+  const harness = new PolicyHarness();
+  harness.put("p", policyText({ "users/*": "read", "users/Bob": "deny" }));
+  for (const [path, explain, expected] of [
+    ["users/Ann", true, { "users/Ann": "users/ann" }],
+    ["users/Ann", false, undefined],
+    ["users/ann", true, undefined],
+    ["users/Bob", true, undefined],
+  ] as const) {
+    const { response } = await harness.ask("update", "capabilities", {
+      body: { policies: "p", path, explain },
+    });
+    assert.deepEqual(response?.data?.stored_paths, expected, path);
+  }
+});
+
+test("explain names no rule if an invalid policy denies everything", async () => {
+  const harness = auditedHarness();
+  harness.put("broken", "path {{");
+  const body = { policies: "broken,p", path: "exact", explain: true };
+  const { data } = (await harness.ask("update", "capabilities", { body })).response ?? {};
+  assert.deepEqual(structuredClone(data), { exact: ["deny"], capabilities: ["deny"], rules: { exact: [] } });
+});
+
+test("the policies that a limited token omits restrict it and grant nothing", async () => {
+  const harness = auditedHarness();
+  harness.put("q", policyText({ "secret/a": "deny", other: "read" }));
+  harness.tokens.set("limited", { namespace: "root", policies: ["p"], restrictingPolicies: ["p", "q"] });
+  const body = { token: "limited", paths: ["exact", "secret/a", "other"] };
+  const { response } = await harness.ask("update", "capabilities", { body });
+  assert.deepEqual(
+    { ...response?.data },
+    { exact: ["read", "update"], "secret/a": ["deny"], other: ["deny"] },
+  );
+});

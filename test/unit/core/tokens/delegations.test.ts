@@ -1,0 +1,25 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { revokePath } from "#core/state/revoked-paths.ts";
+import { aCompany, type Company, commit, done } from "../identity/stage/delegating-company.ts";
+
+const POLICIES = ["gives", "finance"];
+const ENDS: Readonly<Record<string, (company: Company, parent: string) => unknown>> = {
+  "it expires": ({ core }) => core.clock.advanceSeconds(120),
+  "its path is revoked": ({ core }) =>
+    commit(core, (transaction) => revokePath(transaction, "root", "auth/token/create/")),
+  "its parent is revoked": ({ core }, token) => done(core.post("auth/token/revoke", { token })),
+};
+
+for (const type of ["service", "batch"])
+  for (const [what, end] of Object.entries(ENDS))
+    test(`a ${type} token without a login delegates only until ${what}`, async () => {
+      const company = await aCompany();
+      // An orphan has another path, so the parent stays valid when that of its child is revoked.
+      const parent = await company.orphan({ policies: POLICIES }, company.core.rootToken);
+      const works = await company.service(await company.child({ type, ttl: "2m" }, parent));
+      company.core.clock.advanceSeconds(60);
+      assert.equal(await works(), true);
+      await end(company, parent);
+      assert.equal(await works(), false);
+    });

@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Secret } from "#lib/base/secret.ts";
+import { aCompany, done } from "../identity/stage/delegating-company.ts";
+
+test("a token's reported permissions follow its entity and its limit", async () => {
+  const { core, user, child, entityOf, ask, decide } = await aCompany();
+  const { tokens, transactor } = core.thread;
+  const report = async (token: string) => {
+    core.thread.cache.refresh();
+    const { result } = await core.node.turns.during(
+      transactor.run((transaction) => tokens.rightsById(Secret.ofText(token), transaction)),
+    );
+    return (
+      result && [
+        result.policies.toSorted().join(),
+        result.restrictingPolicies?.toSorted().join(),
+        result.grants?.length,
+      ]
+    );
+  };
+  const login = await user("mona", "gives");
+  const entity = `identity/entity/id/${await entityOf(login)}`;
+  await done(core.post(entity, { policies: "uses,writer" }));
+  await done(decide(core.rootToken, await ask({}, login)));
+  const limited = await child({ policies: ["uses"], limit_identity_policies: true }, login);
+
+  assert.deepEqual(await report(core.rootToken), ["root", undefined, undefined]);
+  assert.deepEqual(await report(login), ["default,gives,uses,writer", undefined, 1]);
+  assert.deepEqual(await report(limited), ["default,uses", "default,uses,writer", 0]);
+  await done(core.post(entity, { disabled: true }));
+  for (const token of [login, limited, "unknown"]) assert.equal(await report(token), undefined);
+});
