@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { revokePath } from "#core/state/revoked-paths.ts";
+import type { TokenEntry } from "#core/state/token-entry.ts";
+import { Delegations } from "#core/tokens/delegations.ts";
 import { aCompany, type Company, commit, done } from "../identity/stage/delegating-company.ts";
 
 const POLICIES = ["gives", "finance"];
@@ -23,3 +25,19 @@ for (const type of ["service", "batch"])
       await end(company, parent);
       assert.equal(await works(), false);
     });
+
+test("a delegator inherits a login and a token role only from ancestors in its own namespace", () => {
+  const token = { namespace: "team", parent: "p", entityId: "", type: "service" } as TokenEntry;
+  const ancestor = { entityId: "", role: "ci", login: {} };
+  for (const [parent, inherits] of [
+    [{ ...ancestor, namespace: "team" }, true],
+    [{ ...ancestor, namespace: "root" }, false],
+    [undefined, false],
+  ] as const) {
+    const logins = { loginOf: (_transaction: unknown, origin: TokenEntry) => origin.login };
+    const delegator = new Delegations({ logins, read: () => ({ peek: () => parent }) } as never).describe(
+      token,
+    );
+    assert.deepEqual(["login" in delegator, "tokenRole" in delegator], [inherits, inherits]);
+  }
+});

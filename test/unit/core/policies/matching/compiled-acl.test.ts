@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { Operation } from "#sdk/logical/operation.ts";
-import { aclOf, may, policyText } from "#test/policies/acl-of.ts";
+import { aclOf, CONTROL_GROUP, may, policyText, questionOf, ruleText } from "#test/policies/acl-of.ts";
 
 /** Tells which rule decides about each path, by rules that grant one capability each. */
 function deciding(rules: Readonly<Record<string, string>>, paths: Readonly<Record<string, string>>): void {
@@ -220,4 +220,42 @@ describe("a deny rule for another spelling of an allowed path", () => {
   test("counts if it matches only the other spelling", () => {
     for (const denied of ["headers/x-team", "headers/x-*"]) assert.equal(deniesWith(denied), true, denied);
   });
+});
+
+const UNRESOLVED_DENY = policyText({ "kv/{{identity.entity.id}}": "deny" });
+
+test("a subscription needs its capability, the event type, and unrestricted access to the name", () => {
+  const events = (words: string, more = "") =>
+    ruleText("kv/*", words, `subscribe_event_types = ["kv*"]\n${more}`);
+  const filter = 'list_scan_response_keys_filter_path = "{{ .key }}"';
+  for (const [text, expected] of [
+    [events("subscribe read"), true],
+    [events("subscribe list"), true],
+    [events("read list"), undefined],
+    [events("subscribe"), false],
+    [events("subscribe list", filter), false],
+    [events("subscribe list read", filter), true],
+    [events("subscribe read", CONTROL_GROUP), false],
+    [events("subscribe read") + UNRESOLVED_DENY, false],
+  ] as const)
+    assert.equal(aclOf(text).maySubscribe("kv/a", "kv/write"), expected, text);
+  assert.equal(aclOf(events("subscribe read")).maySubscribe("kv/a", "db/write"), false);
+});
+
+test("a control group on a + rule holds a list of that folder, unless an exact rule overrides it", () => {
+  const acl = aclOf(
+    ruleText("kv/+", "list", CONTROL_GROUP),
+    policyText({ "kv/*": "list read", "kv/bare": "list", "kv/slash/": "list" }),
+  );
+  const held = ["kv/a/", "kv/a/b/", "kv/bare/", "kv/slash/"].filter((path) => !may(acl, "list", path));
+  assert.deepEqual(held, ["kv/a/"]);
+  assert.equal(acl.allows({ ...questionOf("list", "kv/a/"), isApproved: () => true }), true);
+});
+
+test("the rule for a request is named unless a deny rule without a template value covers it", () => {
+  const acl = aclOf(policyText({ "kv/*": "read", exact: "read" }), UNRESOLVED_DENY);
+  assert.deepEqual(
+    ["kv/a/b", "exact", "kv/a", "other"].map((path) => acl.ruleFor(questionOf("read", path))),
+    [{ text: "kv/", isPrefix: true }, { text: "exact", isPrefix: false }, undefined, undefined],
+  );
 });

@@ -1,9 +1,10 @@
 // Constraints of a rule on parameters and the wrapping TTL.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { comparedParameters } from "#core/policies/matching/meets-constraints.ts";
 import { oldNameOf } from "#sdk/logical/fields/field.ts";
 import { seconds } from "#sdk/logical/fields/scalars.ts";
-import { aclOf, may, type QuestionDetails } from "#test/policies/acl-of.ts";
+import { aclOf, may, type QuestionDetails, questionOf } from "#test/policies/acl-of.ts";
 
 const ALL = 'capabilities = ["create", "read", "update", "delete", "list", "patch"]';
 const rule = (constraints: string): string => `path "k" { ${ALL}\n${constraints} }`;
@@ -304,4 +305,19 @@ test("a denied list or object is also denied as an element of a list", () => {
       [{ x: [[["a"]]] }, true],
     ],
   );
+});
+
+test("a parameter's value matters only if the rule lists values for it, or it is a limited page size", () => {
+  const lists = "allowed_parameters = { a = [1], b = [] }\ndenied_parameters = { c = [1], d = [] }";
+  const body = { A: 1, b: 1, c: 1, d: 1, limit: 1 };
+  for (const [operation, limit, expected] of [
+    ["update", 5, "A,c"],
+    ["delete", 5, ""],
+    ["list", 5, "limit"],
+    ["list", 0, ""],
+  ] as const) {
+    const { exact } = aclOf(rule(`${lists}\npagination_limit = ${limit}`)).rules;
+    const constraints = exact.get("k")?.constraints ?? assert.fail();
+    assert.equal(comparedParameters(constraints, questionOf(operation, "k", { body })).join(), expected);
+  }
 });
