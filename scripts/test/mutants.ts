@@ -14,12 +14,22 @@ import { SourceCopy } from "#test/mutants/source-copy.ts";
 import { REPORTER, readResults } from "./results.ts";
 import { shareProcesses } from "./shared-processes.ts";
 
+const SIMULATIONS = ["three-nodes", "lost-appends", "removed-leader", "operator"].map(
+  (name) => `simulation/${name}`,
+);
+const AUTHORIZATION = ["pipeline", "identity", "control-groups"].map((name) => `unit/core/${name}`);
 /** The test files for each mutated folder, as filters of `npm test`. */
 const TESTS: Readonly<Record<string, readonly string[]>> = {
-  "src/raft/core/": ["unit/raft/core", "unit/raft/node", "simulation/three-nodes"],
-  "src/storage/": ["unit/storage/", "unit/apps/server/consensus", "simulation/three-nodes"],
-  "src/core/policies/": ["unit/core/policies", "unit/core/pipeline", "unit/core/model"],
-  "src/core/tokens/": ["unit/core/tokens", "unit/core/identity", "unit/core/leases", "unit/core/wrapping"],
+  "src/raft/core/": ["unit/raft/core", "unit/raft/node", ...SIMULATIONS],
+  "src/storage/": [
+    "unit/storage/",
+    "unit/apps/server/",
+    "unit/cluster/state-transfer",
+    "unit/cluster/membership/lineage",
+    ...SIMULATIONS,
+  ],
+  "src/core/policies/": ["unit/core/policies", "unit/core/model", "unit/core/events", ...AUTHORIZATION],
+  "src/core/tokens/": ["unit/core/tokens", "unit/core/leases", "unit/core/wrapping", ...AUTHORIZATION],
 };
 
 interface Baseline {
