@@ -14,6 +14,9 @@ export function revokeBatchTokens(transaction: Transaction): void {
   transaction.write(cutoffRecord, CUTOFF_KEY, { atMs: Math.floor(transaction.nowMs / 1000) * 1000 });
 }
 
-export function isBeforeCutoff(reader: RecordReader, { createdAtMs }: TokenEntry): boolean {
+export function isBeforeCutoff(
+  reader: RecordReader,
+  { createdAtMs }: Pick<TokenEntry, "createdAtMs">,
+): boolean {
   return createdAtMs < (reader.read(cutoffRecord, CUTOFF_KEY)?.atMs ?? 0);
 }

@@ -29,6 +29,7 @@ import type { PolicySubject } from "../model/policy-subject.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
+import { isBeforeCutoff } from "./batch-cutoff.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import type { PolicyService } from "./services.ts";
 import type { TokenLineage } from "./token-lineage.ts";
@@ -255,6 +256,8 @@ export class Delegations {
       return tokenProblem(entry, nowMs) === undefined && nowMs < lineage.validUntilMs(entry);
     };
     if ("name" in token) return isStored(token.name, token.accessor);
+    // An imported server's tokens predate the cutoff, but stay valid. They have no stamp.
+    if (token.revocationStamp !== undefined && isBeforeCutoff(transaction, token)) return false;
     if (isExpired(token, nowMs) || nowMs >= lineage.validUntilMs({ ...token, namespace })) return false;
     return token.parent === undefined || isStored(token.parent, token.parentAccessor);
   }
