@@ -321,3 +321,24 @@ test("a wrapping token's policy opens its cubbyhole and nothing else", () => {
   assert.equal(may(acl, "update", "sys/wrapping/unwrap"), true);
   assert.equal(may(acl, "read", "cubbyhole/other"), false);
 });
+
+test("root may subscribe to every event, and a caller with an unreadable policy to none", () => {
+  const harness = new PolicyHarness();
+  harness.put("unreadable", "broken {");
+  assert.deepEqual(
+    ["root", "unreadable"].map((name) => harness.aclFor(name).maySubscribe("kv/a", "kv-v1/write")),
+    [true, false],
+  );
+});
+
+test("a policy can deny access if it has a deny rule or is unreadable", async () => {
+  const harness = new PolicyHarness();
+  harness.put("reads", policyText({ a: "read" }));
+  harness.put("denies", policyText({ a: "read", b: "deny" }));
+  harness.put("expired", policyText({ b: "deny" }), { expiresAtMs: harness.nowMs });
+  harness.put("unreadable", "broken {");
+  harness.cache.refresh();
+  const expected = { reads: false, denies: true, expired: false, unreadable: true, missing: false };
+  for (const [name, denies] of Object.entries(expected))
+    assert.equal(await harness.policies.hasDenyRule(ROOT_NAMESPACE, name), denies, name);
+});

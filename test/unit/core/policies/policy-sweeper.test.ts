@@ -46,3 +46,11 @@ test("a policy that is written after a sweep is deleted when it has expired", as
   await write("late", -1);
   assert.equal(await sweep(), 1);
 });
+
+test("one sweep deletes more than a batch of expired policies, and keeps the others", async () => {
+  const { core, write, sweep } = await aSweeper();
+  await Promise.all(Array.from({ length: 101 }, (_, at) => write(`old-${at}`, -1)));
+  await write("current", 60_000);
+  assert.equal(await sweep(), 101);
+  assert.deepEqual(core.store.allKeys(policyKey("n2", "")), [policyKey("n2", "current")]);
+});

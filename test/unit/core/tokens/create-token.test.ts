@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { aCore } from "#test/core-harness/a-core.ts";
 import { CONTROL_GROUP, ruleText } from "#test/policies/acl-of.ts";
 import { aCompany, done } from "../identity/stage/delegating-company.ts";
 
@@ -24,4 +25,47 @@ test("a new token must keep a control group, through its policies, its entity or
     const { status, errors } = await core.post(`auth/token/${path}`, { policies: "gives", ...body }, parent);
     assert.match(`${status} ${errors}`, expected);
   }
+});
+
+test("invalid policies, IDs and aliases are rejected by name", async () => {
+  const core = await aCore({ namespaces: ["team/"] });
+  const names = (length: number) => Array.from({ length }, (_, at) => `p${at}`);
+  for (const [path, body, expected] of [
+    ["team/auth/token/create", { policies: "root" }, /^400 root tokens may not be created from a parent/],
+    ["auth/token/create", { policies: ["a", {}] }, /^400 .*policies/],
+    ["auth/token/create", { policies: names(1024), no_default_policy: true }, /^200/],
+    ["auth/token/create", { policies: names(1025) }, /^400 .*policies.*1024/],
+    ["auth/token/create", { id: "a b" }, /^400 custom token ID must be/],
+    ["auth/token/create", { id: "a".repeat(257) }, /^400 custom token ID must be/],
+    ["auth/token/roles/r", { allowed_entity_aliases: names(1024) }, /^204/],
+    ["auth/token/roles/r", { allowed_entity_aliases: names(1025) }, /^400 .*allowed_entity_aliases.*1024/],
+  ] as const) {
+    const { status, errors } = await core.post(path, body);
+    assert.match(`${status} ${errors}`, expected);
+  }
+});
+
+test("a child has its parent's policies if the request names none", async () => {
+  const { core, user } = await aCompany();
+  const parent = await user("ann", "gives");
+  await done(core.post("auth/token/roles/plain"));
+  for (const [path, body] of [
+    ["create", { policies: null }],
+    ["create", { policies: "" }],
+    ["create", { limit_identity_policies: true }],
+    // As in Vault, only the role decides whether the token is an orphan.
+    ["create/plain", { no_parent: true }],
+  ] as const) {
+    const { auth } = await done(core.post(`auth/token/${path}`, body, parent));
+    assert.deepEqual([auth.policies, auth.orphan], [["default", "gives"], false]);
+  }
+});
+
+test("a token for another entity can keep a control group without templates", async () => {
+  const { core, user, setPolicy } = await aCompany();
+  await setPolicy("control", ruleText("secret/a", "read", CONTROL_GROUP));
+  await done(core.post("auth/token/roles/any", { allowed_entity_aliases: "*" }));
+  const parent = await user("ann", "gives,control");
+  const { auth } = await done(core.post("auth/token/create/any", { entity_alias: "other" }, parent));
+  assert.deepEqual(auth.policies, ["control", "default", "gives"]);
 });

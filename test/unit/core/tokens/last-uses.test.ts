@@ -79,3 +79,14 @@ test("each interval writes only its own service tokens, in pages, even after a f
   }
   uses.close();
 });
+
+test("a standby's report must be an object of at most 200 times", async () => {
+  const { core, uses } = await noted();
+  const times = (length: number) => Object.fromEntries(Array.from({ length }, (_, at) => [`t${at}`, 1000]));
+  const request = { method: "POST", path: `sys/${LAST_USES}`, token: null, isFromNode: true } as const;
+  const statuses: number[] = [];
+  for (const sent of [times(200), times(201), [1000], 1000, null])
+    statuses.push((await core.request({ ...request, body: { uses: sent } })).status);
+  assert.deepEqual(statuses, [200, 400, 400, 400, 400]);
+  uses.close();
+});

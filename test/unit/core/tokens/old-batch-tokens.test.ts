@@ -11,11 +11,21 @@ const IMPORTED_AT = 1_800_000_000;
 const keys = oldBatchKeysOf(new Map([[1, KEY]]), { nowMs: IMPORTED_AT * 1000, longestSeconds: 3600 });
 
 /** Vault's TokenEntry message, encrypted by its barrier with key term 1 and format 2. */
-function oldToken({ policy = "app", createdAt = IMPORTED_AT, key = KEY } = {}): string {
+function oldToken({
+  policy = "app",
+  createdAt = IMPORTED_AT,
+  key = KEY,
+  ttl = 600e9,
+  texts = {},
+  noIdentityPolicies = false,
+} = {}): string {
   const message = new BinaryWriter();
   message.tag(4, WireType.LengthDelimited).string(policy);
   message.tag(9, WireType.Varint).int64(createdAt);
-  message.tag(10, WireType.Varint).int64(600e9);
+  message.tag(10, WireType.Varint).int64(ttl);
+  for (const [field, text] of Object.entries(texts))
+    message.tag(Number(field), WireType.LengthDelimited).string(String(text));
+  if (noIdentityPolicies) message.tag(21, WireType.Varint).bool(true);
   const sealed = sealAead({ cipher: "aes-256-gcm", bytes: key }, message.finish(), EMPTY_BYTES);
   return `b.${encodeBase64Url(concatBytes(Uint8Array.of(0, 0, 0, 1, 2), sealed))}`;
 }
@@ -49,5 +59,24 @@ for (const [fault, id] of Object.entries({
   "another key": oldToken({ key: new Uint8Array(32) }),
   "another namespace's suffix": `${oldToken()}.team`,
   "invalid base64": "b.A",
+  "no content": "b.",
+  "no TTL": oldToken({ ttl: 0 }),
+  "an inline policy": oldToken({ texts: { 20: "# Allows nothing." } }),
+  no_identity_policies: oldToken({ noIdentityPolicies: true }),
 }))
   test(`an old batch token with ${fault} is rejected`, () => assert.equal(policiesOf(id), undefined));
+
+test("an old token keeps its parent, metadata, role, entity, CIDRs and namespace", () => {
+  const texts = { 3: "parent", 6: "\n\x01k\x12\x01v", 12: "ci", 14: "ann", 15: "10.0.0.0/8", 16: "team" };
+  const context = { nowMs: IMPORTED_AT * 1000, nameOf: (id: Uint8Array) => `name of ${Buffer.from(id)}` };
+  assert.partialDeepStrictEqual(decodeOldBatchToken(keys, `${oldToken({ texts })}.team`, context), {
+    parent: "name of parent",
+    metadata: { k: "v" },
+    role: "ci",
+    entityId: "ann",
+    boundCidrs: ["10.0.0.0/8"],
+    namespace: "team",
+    expiresAtMs: (IMPORTED_AT + 600) * 1000,
+    renewable: false,
+  });
+});

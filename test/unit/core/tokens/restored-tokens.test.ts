@@ -75,3 +75,9 @@ test("a token past its token role's lowered maximum stays expired", async () => 
   const lower = (core: TestCore) => core.post("auth/token/roles/ci", { token_explicit_max_ttl: "20m" });
   assert.equal(await survives(ofTokenRole(lower)), false);
 });
+
+test("a token that is not renewable stays expired", async () => {
+  const issue = async (core: TestCore) =>
+    (await core.post("auth/token/create", { ttl: "10m", renewable: false })).auth.client_token;
+  assert.equal(await survives(issue), false);
+});

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { comparedParameters } from "#core/policies/matching/meets-constraints.ts";
+import type { Fields } from "#sdk/logical/fields/field.ts";
 import { oldNameOf } from "#sdk/logical/fields/field.ts";
-import { seconds } from "#sdk/logical/fields/scalars.ts";
+import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { aclOf, may, type QuestionDetails, questionOf } from "#test/policies/acl-of.ts";
 
 const ALL = 'capabilities = ["create", "read", "update", "delete", "list", "patch"]';
@@ -320,4 +321,38 @@ test("a parameter's value matters only if the rule lists values for it, or it is
     const constraints = exact.get("k")?.constraints ?? assert.fail();
     assert.equal(comparedParameters(constraints, questionOf(operation, "k", { body })).join(), expected);
   }
+});
+
+test("a list from a snapshot is subject to parameter constraints", () => {
+  const acl = aclOf(rule("denied_parameters = { read_snapshot_id = [] }"));
+  assert.equal(may(acl, "list", "k", { query: { read_snapshot_id: "1" } }), false);
+});
+
+describe("a field that another system interprets", () => {
+  const fields: Fields = {
+    base: text("Prefix of the path."),
+    path: {
+      ...text("Path."),
+      interpretations: {
+        areAllAllowed: (_patterns, path) => !path.includes(".."),
+        isAnyDenied: (patterns, path, textOf) => patterns.includes((textOf("base") ?? "") + path),
+      },
+    },
+  };
+  const acl = aclOf(
+    rule('allowed_parameters = { path = ["/*"], base = [] } denied_parameters = { path = ["/a/b"] }'),
+  );
+  test("must be allowed in every interpretation, and denied in none", () => {
+    const bodies = [{ path: "/b" }, { base: "/c", path: "/b" }, { base: "/a", path: "/b" }, { path: "/.." }];
+    assert.deepEqual(
+      bodies.map((body) => may(acl, "update", "k", { body, fields })),
+      [true, true, false, false],
+    );
+  });
+  test("makes the result depend on every parameter", () => {
+    const constraints = acl.rules.exact.get("k")?.constraints;
+    assert.ok(constraints);
+    const question = questionOf("update", "k", { body: { base: "/a", path: "/b" }, fields });
+    assert.deepEqual(comparedParameters(constraints, question), ["base", "path"]);
+  });
 });

@@ -109,3 +109,14 @@ test("where values may hold slashes, it denies what any number of segments could
   for (const path of ["x/a/b/private", "x/a/b/c/private"]) assert.equal(may(acl, "read", path), false, path);
   for (const path of ["x/a/b/public", "y/a/b/private"]) assert.equal(may(acl, "read", path), true, path);
 });
+
+test("with slashes allowed, a prefix rule without a value denies everything below it", () => {
+  const { rules } = parsePolicy(policyText({ [`x/${MISSING}/private/*`]: "deny", "*": "read" }), {
+    allowsSlashes: true,
+  });
+  const acl = compileAcl(rules, unknown);
+  assert.deepEqual(
+    ["x/a/b/private/c", "x/a/b/public/c"].map((path) => may(acl, "read", path)),
+    [false, true],
+  );
+});

@@ -101,3 +101,7 @@ test("a text that is neither HCL nor JSON is refused with its line", async () =>
   assert.equal(status, 400);
   assert.match(errors[0] ?? "", /^invalid password policy: unable to decode: .*2/);
 });
+
+test("an empty list of policies is not found", async () => {
+  assert.equal((await (await aServer()).list("sys/policies/password")).status, 404);
+});

@@ -3,7 +3,11 @@ import { test } from "node:test";
 import { rightsPatterns } from "#core/activity/permission-paths.ts";
 import type { TokenLookup } from "#core/policies/paths/capability-paths.ts";
 import { policyPaths } from "#core/policies/paths/policy-paths.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { CONTROL_GROUP, policyText, ruleText } from "#test/policies/acl-of.ts";
 import { PolicyHarness } from "#test/policies/policy-harness.ts";
+import { invalid, POLICY_TEXT, read, write } from "#test/policies/policy-requests.ts";
 
 test("the activity search counts policy writes at both paths as permission changes", () => {
   const paths = policyPaths(new PolicyHarness().policies, { tokens: {} as TokenLookup });
@@ -11,4 +15,74 @@ test("the activity search counts policy writes at both paths as permission chang
     rightsPatterns(paths).filter((pattern) => pattern.startsWith("polic")),
     ["policies/acl/:name*", "policy/:name*"],
   );
+});
+
+async function aServer(outdated: readonly string[] = []) {
+  const paths: AnyPath<unknown>[] = [];
+  const core = await aCore({
+    engines: [{ type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined }],
+    mounts: [{ path: "sys/", type: "system" }],
+    namespaces: ["team/"],
+    policyTexts: { app: POLICY_TEXT },
+  });
+  const needs = { tokens: {} as TokenLookup, outdatedMembers: () => outdated };
+  paths.push(
+    ...policyPaths(core.thread.storedPolicies(), needs).map((path) => ({
+      ...path,
+      inNamespaces: true as const,
+    })),
+  );
+  return core;
+}
+
+test("a policy is rejected while a member could not enforce it", async () => {
+  const core = await aServer(["node-2"]);
+  const newKeys = [400, "control groups and list restrictions: upgrade node-2 first"];
+  for (const [body, expected] of [
+    [{}, [204]],
+    [{ exact_allowed_parameters: true }, [400, "exact_allowed_parameters: upgrade node-2 first"]],
+    [{ policy: ruleText("a", "read", CONTROL_GROUP) }, newKeys],
+    [{ policy: ruleText("a", "list", "pagination_limit = 1") }, newKeys],
+  ] as const) {
+    const { status, errors } = await core.post("sys/policies/acl/p", { policy: POLICY_TEXT, ...body });
+    assert.deepEqual([status, ...errors], expected);
+  }
+});
+
+test("only the root namespace lists the root policy", async () => {
+  const core = await aServer();
+  assert.deepEqual((await core.list("sys/policies/acl")).data.keys, ["app", "root"]);
+  assert.deepEqual((await core.list("team/sys/policies/acl")).data.keys, ["app"]);
+  assert.equal((await core.list("sys/policy/empty")).status, 404);
+});
+
+test("the detailed list omits the text of a policy that the caller is denied", async () => {
+  const harness = new PolicyHarness();
+  harness.put("t/hidden", POLICY_TEXT);
+  harness.put("t/lister", policyText({ "sys/*": "list", "sys/policies/acl/t/hidden": "deny" }));
+  const { response } = await harness.ask("list", "policies/detailed/acl/t", { as: ["t/lister"] });
+  assert.deepEqual(Object.keys(response?.data?.key_info ?? {}), ["t/lister"]);
+});
+
+test("exact_allowed_parameters is kept until a write disables it", async () => {
+  const harness = new PolicyHarness();
+  for (const [body, expected] of [
+    [{ exact_allowed_parameters: true }, true],
+    [{}, true],
+    [{ exact_allowed_parameters: false }, false],
+  ] as const) {
+    await write(harness, "p", body);
+    assert.equal((await read(harness, "policies/acl/p"))?.exact_allowed_parameters, expected);
+  }
+});
+
+test("a blank name is rejected, and a name with a comma gets a warning", async () => {
+  const harness = new PolicyHarness();
+  await assert.rejects(write(harness, " "), invalid("missing policy name"));
+  assert.match((await write(harness, "a,b")).warnings.join(), /^no token can have this policy/);
+});
+
+test("allowing slashes gives no warning for a policy without templates", async () => {
+  const { warnings } = await write(new PolicyHarness(), "p", { allow_slashes_in_identity_templates: true });
+  assert.deepEqual(warnings, []);
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { policyText } from "#test/policies/acl-of.ts";
+import { CONTROL_GROUP, policyText, ruleText } from "#test/policies/acl-of.ts";
 import { PolicyHarness } from "#test/policies/policy-harness.ts";
 
 async function describe(as: readonly string[], ...texts: string[]) {
@@ -55,4 +55,22 @@ test("constraints are told as they hold after merging", async () => {
 
 test("policies that cannot be read are told as no rules at all", async () => {
   assert.deepEqual(await describe(["p0"], "broken {"), { root: false, exact_paths: {}, glob_paths: {} });
+});
+
+test("a rule shows only the constraints that it has", async () => {
+  const texts = [ruleText("a", "list", "pagination_limit = 5"), ruleText("b", "read", CONTROL_GROUP)];
+  assert.deepEqual((await describe(["p0", "p1"], ...texts)).exact_paths, {
+    a: { capabilities: ["list"], pagination_limit: 5 },
+    b: { capabilities: ["read"], control_group: { factors: [{ name: "f" }] } },
+  });
+});
+
+test("rules with + are listed on request", async () => {
+  const harness = new PolicyHarness();
+  harness.put("p", policyText({ "c/+": "read" }));
+  const { response } = await harness.ask("read", "internal/ui/resultant-acl", {
+    as: ["p"],
+    query: { wildcards: "true" },
+  });
+  assert.deepEqual(Object.entries(response?.data?.glob_paths ?? {}), [["c/+", { capabilities: ["read"] }]]);
 });

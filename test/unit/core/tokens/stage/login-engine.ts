@@ -13,6 +13,7 @@ export type Users = Record<string, Partial<TokenSettings> & Reported>;
 /** Further facts that the login tells of the user. */
 interface Reported {
   groups?: readonly string[];
+  unknownGroupsError?: string;
   about?: Readonly<Record<string, string>>;
 }
 
@@ -28,6 +29,7 @@ export function loginEngine(users: Users) {
         metadata: { username: name },
         alias: { name, metadata: settings.about ?? {} },
         groupAliases: settings.groups ?? [],
+        ...(settings.unknownGroupsError && { unknownGroupsError: settings.unknownGroupsError }),
         renewable: true,
         internal: { name },
       }
