@@ -36,7 +36,7 @@ export interface Walk {
   readonly from: string;
   /** The first key after the range; `undefined`: there is none. */
   readonly before?: string | undefined;
-  /** The caller needs no more records. The binding reports a corrupt block only here, or at the end. */
+  /** The caller needs no more records. The binding reports a corrupt block only at the end of the range. */
   readonly limit?: number;
   /** The values of the records are then meaningless. */
   readonly isKeysOnly?: boolean;

@@ -113,7 +113,7 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
   }
 
   async snapshot(): Promise<KvSnapshot> {
-    return new LevelView(this.#database, this.#undos, await this.#undos.open());
+    return new LevelView(this.#database, this.#undos, await this.#undos.open(), this.#failed);
   }
 
   async write(batch: readonly StateWrite[]): Promise<void> {

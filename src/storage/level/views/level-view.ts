@@ -21,20 +21,31 @@ export class LevelView implements KvSnapshot, IteratorSource {
   readonly #database: LevelDatabase;
   readonly #index: UndoIndex;
   readonly #moment: Moment;
+  readonly #failed: (error: unknown) => never;
   #isClosed = false;
 
-  constructor(database: LevelDatabase, index: UndoIndex, moment: Moment) {
+  /** @param failed reports the damage that an error shows, and throws the error */
+  constructor(database: LevelDatabase, index: UndoIndex, moment: Moment, failed: (error: unknown) => never) {
     this.#database = database;
     this.#index = index;
     this.#moment = moment;
+    this.#failed = failed;
   }
 
   get(key: string): StoredValue | undefined {
-    const live = this.#database.get(key);
+    const live = this.#getLive(key);
     this.#index.catchUp(this.#moment);
     const undo = this.#index.undoOf(key.toWellFormed(), this.#moment);
     const bytes = undo ? this.#index.previousValue(undo) : live;
     return bytes && decodeStored(bytes);
+  }
+
+  #getLive(key: string): Uint8Array | undefined {
+    try {
+      return this.#database.get(key);
+    } catch (error) {
+      return this.#failed(error);
+    }
   }
 
   keys(range: KeyRange): Promise<string[]> {
@@ -60,7 +71,7 @@ export class LevelView implements KvSnapshot, IteratorSource {
     };
     const nextv = async (most: number): Promise<RawRecord[]> => {
       for (let count = Math.min(most, limit); ; count = most) {
-        const rows = await live.nextv(count);
+        const rows = await live.nextv(count).catch(this.#failed);
         const last = rows.at(-1);
         const before = last ? keyAfter(last[0]) : walk.before;
         const { page, cutAt } = this.#undone(rows, { ...walk, from, before }, count);

@@ -139,3 +139,23 @@ test("salvaging a corrupt table returns the records before and after the damage"
       KEYS.filter(isIntact),
     );
 });
+
+test("salvaging returns all records of an intact database, and fails on errors other than corruption", async (t) => {
+  const view = (await aDatabase(t)).database.freeze();
+  assert.deepEqual(keysOf(await Array.fromAsync(view.salvagedPages())), KEYS);
+  await view.close();
+  await assert.rejects(Array.fromAsync(view.salvagedPages()), { code: "LEVEL_ITERATOR_NOT_OPEN" });
+});
+
+for (const source of ["the store", "a view"])
+  test(`reads of ${source} that fail on a corrupt table report the damage`, async (t) => {
+    const database = await (await aDatabase(t)).corrupt();
+    const onDamage = t.mock.fn();
+    database.onDamage = onDamage;
+    await using view = await database.snapshot();
+    const reader = source === "a view" ? view : database;
+    assert.throws(() => reader.get("b/20"), { code: "LEVEL_CORRUPTION" });
+    for (const list of ["keys", "entries", "children"] as const)
+      await assert.rejects(reader[list]({ prefix: "b/", limit: 100 }), { code: "LEVEL_CORRUPTION" }, list);
+    assert.equal(onDamage.mock.callCount(), 4);
+  });
