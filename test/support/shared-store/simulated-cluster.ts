@@ -46,6 +46,8 @@ export class SimulatedCluster {
   readonly nodes: SimulatedNode[] = [];
   readonly records = new Map<string, Uint8Array>();
   nowMs = 0;
+  /** Nodes reach only the store. Set it before adding any. */
+  hasNoClusterPort = false;
   /** Gets what the nodes log. */
   say: (line: string) => void = () => {};
   /** The newest whole state in the store. */
@@ -209,6 +211,7 @@ export class SimulatedNode {
             clock,
             start,
             store: this.store,
+            hasNoClusterPort: cluster.hasNoClusterPort,
             transport: { send: (to, batch) => this.#send(id, to, batch) },
             pull: async () => cluster.state && { ...cluster.state, discard: () => {} },
             saveState: () => this.#saveState(),
@@ -338,6 +341,7 @@ export class SimulatedNode {
   }
 
   #send(from: number, to: number, batch: PeerBatch): void {
+    if (this.#cluster.hasNoClusterPort) return;
     this.#cluster.later(1, () => {
       const receiver = this.#cluster.nodes[to - 1];
       if (receiver && !receiver.isPaused) receiver.node.log.receive(from, batch);

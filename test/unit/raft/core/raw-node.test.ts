@@ -156,3 +156,18 @@ describe("options", () => {
     });
   }
 });
+
+test("a snapshot's content is needed only if its last entry is neither committed nor in the log", () => {
+  const leader = anEstablishedLeader();
+  leader.propose("a", "b");
+  leader.settle();
+  leader.raft.step(accepted(2, 1, 1, 2));
+  leader.settle();
+  leader.log.compact(2);
+  const lacks = (index: number, term: number) =>
+    leader.raft.lacks({ index, term, membership: leader.membership });
+  assert.deepEqual(
+    [lacks(1, 1), lacks(2, 1), lacks(3, 1), lacks(3, 2), lacks(4, 1)],
+    [false, false, false, true, true],
+  );
+});

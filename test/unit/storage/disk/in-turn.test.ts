@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { locks, Worker } from "node:worker_threads";
-import { inTurn } from "#storage/disk/in-turn.ts";
+import { holdLock, inTurn, isLockHeld } from "#storage/disk/in-turn.ts";
 
 const WAITING = `
 const { parentPort, workerData } = require("node:worker_threads");
@@ -39,4 +39,13 @@ test("turns do not overlap, even if Node grants their lock twice", async (t) => 
   };
   await Promise.all([inTurn("twice", work), inTurn("twice", work)]);
   assert.deepEqual(steps, ["begin", "end", "begin", "end"]);
+});
+
+test("a lock is held until it is disposed", async () => {
+  {
+    using _lock = await holdLock("held");
+    assert.equal(await isLockHeld("held"), true);
+  }
+  await setImmediate();
+  assert.equal(await isLockHeld("held"), false);
 });

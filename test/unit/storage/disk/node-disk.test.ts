@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, statSync } from "node:fs";
+import fs, { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -29,4 +29,19 @@ test("a full device is reported by name, not retried", { skip: process.platform 
     (error) => error instanceof DiskError && error.message === "write of /dev/full failed: ENOSPC",
   );
   file.close();
+});
+
+test("a short write continues where it stopped, and one without progress fails", (t) => {
+  let most = 3;
+  t.mock.method(fs, "writevSync", (descriptor: number, parts: Uint8Array[], at: number) => {
+    const bytes = Buffer.concat(parts).subarray(0, most);
+    return fs.writeSync(descriptor, bytes, 0, bytes.length, at);
+  });
+  const file = new NodeDisk().open(`${scratch}/short`, "create");
+  t.after(() => file.close());
+  const parts = ["ab", "cdefg", "", "hi", "j"].map((text) => Buffer.from(text));
+  file.write(parts, 1);
+  assert.equal(fs.readFileSync(file.path, "utf8"), "\0abcdefghij");
+  most = 0;
+  assert.throws(() => file.write(parts, 0), /EIO/);
 });

@@ -1,10 +1,19 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { test } from "node:test";
 import {
   adoptStateDirectory,
+  keepDamagedState,
   newStateDirectory,
   removeOtherStates,
   requireNamedState,
@@ -60,5 +69,28 @@ test("cleanup deletes only leftovers, and other states only if the one in use ha
     writeFileSync(join(data.path, "state", file), "");
     removeOtherStates(data.path);
     assert.deepEqual(readdirSync(data.path).sort(), [...kept, ...others].sort());
+  }
+});
+
+test("an interrupted switch of states leaves the old one in use, and can be repeated", () => {
+  using data = aDirectory();
+  for (const name of ["state", "state-1"]) mkdirSync(join(data.path, name));
+  for (const name of ["state/CURRENT", "state.json.new"]) writeFileSync(join(data.path, name), "{");
+  requireNamedState(data.path);
+  assert.equal(stateDirectory(data.path), join(data.path, "state"));
+  adoptStateDirectory(data.path, join(data.path, "state-1"));
+  assert.equal(stateDirectory(data.path), join(data.path, "state-1"));
+});
+
+test("only the last damaged state is kept, with the time of its repair, even if it was missing", async () => {
+  using data = aDirectory();
+  const [state, copy] = [join(data.path, "state"), join(data.path, "state.damaged")];
+  mkdirSync(state);
+  writeFileSync(join(state, "CURRENT"), "");
+  utimesSync(state, 0, 0);
+  for (const files of [["CURRENT"], []]) {
+    await keepDamagedState(data.path, state);
+    assert.deepEqual([readdirSync(data.path), readdirSync(copy)], [["state.damaged"], files]);
+    assert.ok(statSync(copy).mtimeMs > 0);
   }
 });

@@ -79,3 +79,9 @@ test("the end of a prefix lies behind all that begin with it, and before the nex
   ];
   for (const [prefix, end] of cases) assert.equal(endOfPrefix(prefix), end, JSON.stringify(prefix));
 });
+
+test("paging through children one by one returns each key and folder once", async () => {
+  const all = await store.children({ prefix: "p/", limit: 1000 });
+  for (const [at, after] of all.entries())
+    assert.deepEqual(await store.children({ prefix: "p/", after, limit: 1 }), all.slice(at + 1, at + 2));
+});

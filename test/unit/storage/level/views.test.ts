@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { Level } from "level";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { UndoJournal } from "#storage/level/views/undo-journal.ts";
@@ -101,4 +102,22 @@ test("a binding whose iterators open their own snapshots is rejected", async (t)
     return iterator.call(this, {});
   });
   await assert.rejects(aStore(t), /does not release snapshots as expected/);
+});
+
+test("a view waits for a batch whose previous values were not recorded", async () => {
+  const journal = new UndoJournal(UndoJournal.memory({ keyBytes: 100, valueBytes: 100 }));
+  const steps: string[] = [];
+  const write = async (): Promise<void> => void steps.push(await setImmediate("written"));
+  await Promise.all([journal.write(() => [], write), journal.subscribe().then(() => steps.push("opened"))]);
+  assert.deepEqual(steps, ["written", "opened"]);
+});
+
+test("a view sees nothing of earlier views after writes that no view observed", async (t) => {
+  const { store, put } = await aStore(t);
+  for (const version of [10, 20, 30]) {
+    await put("a", version);
+    await using view = await store.snapshot();
+    await put("a", version + 1);
+    assert.equal(view.get("a")?.version, version);
+  }
 });

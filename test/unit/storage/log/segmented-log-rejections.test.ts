@@ -104,3 +104,17 @@ test("a log that cannot be read because of the disk says so", () => {
   disk.hooks.before = ({ kind }) => (kind === "read" ? { errno: "EIO" } : undefined);
   assert.throws(() => openLog(disk), /the Raft log stops: read of \/log\/0000000000000001.log failed: EIO/);
 });
+
+test("a full disk postpones the next segment's preparation until another write, and the log continues", () => {
+  const { disk, log } = aLog();
+  log.write([{ entries: bulk(1, 1, 12, 1500) }]);
+  assert.equal(log.needsSpare, true);
+  disk.hooks.before = ({ kind }) => (kind === "write" ? { errno: "ENOSPC" } : undefined);
+  log.prepareSpare();
+  assert.equal(log.needsSpare, false);
+  disk.hooks = {};
+  log.write([{ entries: bulk(13, 1, 5, 100) }]);
+  assert.equal(log.needsSpare, true);
+  log.write([{ entries: bulk(18, 1, 20, 1500) }]);
+  assert.deepEqual(openLog(disk.crash(loseAll)).reader.entries(18, 38, 1 << 20), bulk(18, 1, 20, 1500));
+});

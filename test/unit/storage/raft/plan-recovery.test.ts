@@ -103,3 +103,17 @@ test("a repair keeps the term and the vote if the peer's state replaces the log"
 test("a log that is behind its state is told apart from a damaged state", () => {
   assert.throws(() => planRecovery(found({ applied: { index: 21, term: 2 } })), LogBehindStateError);
 });
+
+test("a clean mark does not vouch for a state that has changed since", () => {
+  assert.deepEqual(planRecovery(found({ isClean: true })), {
+    kind: "go-on",
+    replayFrom: 10,
+    membership,
+    isVerified: false,
+  });
+});
+
+test("a lost log is not mistaken for an interrupted snapshot installation", () => {
+  const log = { ...found().log, lastIndex: 0, mark: undefined };
+  assert.throws(() => planRecovery({ ...found(), log, stateMark: markAt(10) }), LogBehindStateError);
+});

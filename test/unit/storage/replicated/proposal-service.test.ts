@@ -144,3 +144,36 @@ test("a former leader learns the outcome from the entry at the same index, or fr
     }
   }
 });
+
+test("a decoded payload is reused only for the entry with the proposal's index and term", async () => {
+  const { service, log, send } = await aLeader();
+  for (const sequence of [7, 8]) {
+    send(sequence);
+    service.submit();
+    log.push(...entriesFrom(log.length + 2, 2, [EMPTY_BYTES]));
+  }
+  const sequencesIn = (term: number) =>
+    [1, 2, 3, 4, 5].map((index) => service.payloadOf(index, term)?.id.sequence ?? 0);
+  assert.deepEqual(sequencesIn(2), [0, 7, 0, 8, 0]);
+  assert.deepEqual(sequencesIn(3), [0, 0, 0, 0, 0]);
+});
+
+test("one of several racing creations commits, and all others get a conflict even if none retries", async () => {
+  let nowMs = 0;
+  const { service, send, commit } = await aLeader({ nowMs: () => nowMs });
+  const outcomes = [1, 2, 3].map((sequence) => send(sequence, IF_ABSENT));
+  commit();
+  nowMs = 1000;
+  service.tick();
+  commit();
+  assert.deepEqual(outcomes, [[2], ["conflict"], ["conflict"]]);
+});
+
+test("a leader is steady, and counts its time in office, only while it is open", async () => {
+  let nowMs = 50;
+  const { service } = await aLeader({ nowMs: () => nowMs });
+  nowMs = 80;
+  assert.deepEqual([service.isSteady, service.openForMs], [true, 30]);
+  service.close();
+  assert.deepEqual([service.isSteady, service.openForMs], [false, 0]);
+});

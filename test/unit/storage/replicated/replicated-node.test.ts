@@ -6,6 +6,7 @@ import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import type { Check, Outcome } from "#storage/consensus.ts";
+import { diskSpaceNumber } from "#storage/disk/disk-space.ts";
 import { ProposalBatch } from "#storage/proposal-codec.ts";
 import { ReplicatedNode } from "#storage/replicated/replicated-node.ts";
 import { DEFAULT_NODE_LIMITS } from "#storage/replicated/replicated-node-options.ts";
@@ -25,7 +26,7 @@ const KEY = "settings/greeting";
 const MEMBERSHIP = { ...EMPTY_MEMBERSHIP, voters: [1, 2] };
 let nowMs = 0;
 
-async function aNode(id: number, list: SharedList, records: readonly StateWrite[] = []) {
+async function aNode(id: number, list: SharedList, records: readonly StateWrite[] = [], isVerified = true) {
   const store = new SimulatedStateStore();
   const opened = await StateMachine.open(storeOf(store));
   store.write([...opened.begin(1, 1), ...records]);
@@ -33,6 +34,7 @@ async function aNode(id: number, list: SharedList, records: readonly StateWrite[
   const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
   status.set("unsealed", 1);
   const due: (() => void | Promise<void>)[] = [];
+  const reports: string[] = [];
   const changeRing = new SharedArrayBuffer(RING_BYTES);
   const node = new ReplicatedNode({
     id,
@@ -52,16 +54,17 @@ async function aNode(id: number, list: SharedList, records: readonly StateWrite[
     events: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
     receipts: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
     limits: DEFAULT_NODE_LIMITS,
-    start: { machine, membership: MEMBERSHIP, isVerified: true },
+    start: { machine, membership: MEMBERSHIP, isVerified },
     onRole: () => {},
-    onVerified: () => {},
+    onSound: () => reports.push("sound"),
+    onVerified: () => reports.push("verified"),
   });
   node.start();
   const valueNow = () => {
     const bytes = store.getRaw(KEY);
     return bytes && utf8Text(decodeStored(bytes).value);
   };
-  return { node, status, due, valueNow, changes: new ChangeRingReader(changeRing) };
+  return { node, status, due, reports, valueNow, changes: new ChangeRingReader(changeRing) };
 }
 
 type Running = Awaited<ReturnType<typeof aNode>>;
@@ -234,5 +237,123 @@ test("every node announces a changed key to its request threads' caches", async 
     const keys: string[] = [];
     changes.drain((key) => keys.push(key));
     assert.deepEqual([keys, status.get("applying"), status.get("appliedTerm")], [[KEY], 0, 2]);
+  }
+});
+
+test("after a crash, a leader opens only when its checksums or its hash are verified", async (t) => {
+  const check = t.mock.method(SimulatedStatePort.prototype, "check", () => {});
+  for (const isSound of [true, false]) {
+    const list = new SharedList(2);
+    const running = await aNode(1, list, [], false);
+    list.lead(1);
+    await pass([running]);
+    assert.deepEqual(await write(running, [running], "early"), { kind: "not-leader" });
+    check.mock.calls.at(-1)?.arguments[0]?.(isSound);
+    assert.equal(running.status.get("openTerm"), isSound ? 2 : 0);
+    await pass([running]);
+    assert.deepEqual(await write(running, [running], "late"), { kind: "committed", version: 3 });
+    assert.deepEqual(running.reports, isSound ? ["sound", "verified"] : ["verified"]);
+  }
+});
+
+test("a new leader stays closed until it has applied all entries of earlier terms", async () => {
+  const list = new SharedList(2);
+  const { node, due, status } = await aNode(1, list);
+  for (const leader of [2, 1]) {
+    list.lead(leader);
+    node.applyCommitted();
+  }
+  await due.shift()?.();
+  assert.deepEqual([status.get("appliedIndex"), status.get("openTerm")], [2, 0]);
+  await due.shift()?.();
+  assert.deepEqual([status.get("appliedIndex"), status.get("openTerm")], [3, 3]);
+});
+
+test("a sealed, unchecked or draining standby avoids leading, and the last two confirm no reads", async (t) => {
+  t.mock.method(SimulatedStatePort.prototype, "check", () => {});
+  for (const [condition, isReluctant, isConfirmed] of [
+    ["healthy", false, true],
+    ["sealed", true, true],
+    ["unchecked", true, false],
+    ["draining", true, false],
+  ] as const) {
+    const list = new SharedList(2);
+    const running = await aNode(1, list, [], condition !== "unchecked");
+    const { node, status } = running;
+    const { mock } = t.mock.method(node.log, "setReluctant");
+    if (condition === "sealed") status.set("unsealed", 0);
+    if (condition === "draining") node.stopServing();
+    list.lead(2);
+    node.work();
+    const gates: boolean[] = [];
+    node.requestFollowerRead({ committed() {}, other() {}, gate: (_gate, isOpen) => gates.push(isOpen) }, 1);
+    await pass([running]);
+    assert.deepEqual([mock.calls.at(-1)?.arguments, gates], [[isReluctant], [isConfirmed]], condition);
+  }
+});
+
+test("a stop is recorded as clean only for a verified state, and not at all for an unchecked one", async (t) => {
+  const check = t.mock.method(SimulatedStatePort.prototype, "check", () => {});
+  for (const [state, cleanFlags] of [
+    ["verified", [true]],
+    ["being scanned", [false]],
+    ["unchecked", []],
+  ] as const) {
+    const list = new SharedList(2);
+    const running = await aNode(1, list, [], state === "verified");
+    const { node, status } = running;
+    t.mock.method(node.log.checkpoints, "position", () => ({ index: 2, term: 2, membership: MEMBERSHIP }));
+    const record = t.mock.method(node.log.checkpoints, "record");
+    list.lead(1);
+    await pass([running]);
+    if (state === "being scanned") check.mock.calls.at(-1)?.arguments[0]?.(true);
+    const closed = t.mock.fn();
+    node.close(closed);
+    await pass([running]);
+    const recorded = record.mock.calls.map((call) => call.arguments[1]);
+    assert.deepEqual([recorded, closed.mock.callCount(), status.get("openTerm")], [cleanFlags, 1, 0], state);
+  }
+});
+
+test("a checkpoint follows a crash immediately, so that repeated crashes do not lengthen the replay", async (t) => {
+  const list = new SharedList(2);
+  const running = await aNode(1, list, [], false);
+  const begin = t.mock.method(running.node.checkpoints, "begin");
+  await pass([running]);
+  assert.notEqual(begin.mock.callCount(), 0);
+});
+
+test("draining ends when all committed entries are applied, or when the node has stopped", async () => {
+  for (const stop of ["stopServing", "close", "abandon"] as const) {
+    const list = new SharedList(2);
+    const { node, due } = await aNode(1, list);
+    list.lead(2);
+    if (stop !== "stopServing") node.work();
+    node[stop](() => {});
+    node.stopServing();
+    assert.equal(node.applyCommitted(), stop === "stopServing", stop);
+    await due.shift()?.();
+    assert.deepEqual([node.applyCommitted(), node.machine.position], [false, stop === "stopServing" ? 2 : 1]);
+  }
+});
+
+test("a leader rejects writes while its disk is full or a backlog exceeds its limit", async () => {
+  const { maxUnapplied, maxUnwrittenBytes } = DEFAULT_NODE_LIMITS;
+  for (const [space, unapplied, pendingBytes, reason] of [
+    ["ample", maxUnapplied, maxUnwrittenBytes, undefined],
+    ["none", 0, 0, "the disk is full"],
+    ["ample", maxUnapplied + 1, 0, "too many writes are waiting to be applied"],
+    ["ample", 0, maxUnwrittenBytes + 1, "too many writes are waiting for the disk"],
+  ] as const) {
+    const list = new SharedList(2);
+    const running = await aNode(1, list);
+    list.lead(1);
+    await pass([running]);
+    running.status.set("writeRoom", diskSpaceNumber(space));
+    Object.assign(running.node.log, { applied: list.lastIndex - unapplied, pendingBytes });
+    const expected = reason
+      ? [{ kind: "busy", reason }, undefined]
+      : [{ kind: "committed", version: 3 }, "a"];
+    assert.deepEqual([await write(running, [running], "a"), running.valueNow()], expected);
   }
 });

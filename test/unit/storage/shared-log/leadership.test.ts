@@ -82,3 +82,69 @@ test("a leader steps down only for an election in a later term", async () => {
     assert.equal(log.isLeading, ahead < 1);
   }
 });
+
+test("a leader whose lease expires between two ticks appends nothing and confirms no read", async () => {
+  const { cluster, leader } = await twoNodes();
+  const { log } = leader.node;
+  cluster.nowMs += 20_000;
+  const change = {
+    transition: "auto",
+    steps: [{ action: "add-voter", nodeId: 3 }],
+    context: new Uint8Array(0),
+  } as const;
+  assert.deepEqual(
+    [log.propose([new Uint8Array(0)]).kind, log.proposeMembership(change).kind],
+    ["dropped", "dropped"],
+  );
+  leader.read(() => assert.fail("the read may be stale"));
+  leader.node.work();
+  assert.deepEqual([log.isLeading, log.readIndex()], [false, { kind: "dropped" }]);
+});
+
+test("a standby does not accept the confirmation of a read from a former leader", async (t) => {
+  const { standby } = await twoNodes();
+  const { log } = standby.node;
+  const served = t.mock.fn();
+  standby.readAsStandby(served);
+  standby.node.work();
+  const response = { kind: "read-index-response", to: 2, context: 1, index: log.applied } as const;
+  log.receive(3, batchOf({ ...response, from: 3, term: log.role.term - 1 }));
+  assert.equal(served.mock.callCount(), 0);
+  log.receive(1, batchOf({ ...response, from: 1, term: log.role.term }));
+  assert.equal(served.mock.callCount(), 1);
+});
+
+test("without a cluster port, a leader yields to any other member, and leads again if none takes over", async () => {
+  const cluster = new SimulatedCluster(1);
+  cluster.hasNoClusterPort = true;
+  const [first, second] = [await cluster.add(), await cluster.add()];
+  await cluster.begin();
+  assert.equal(first.node.log.transferLeadership(), false, "it is the only member");
+  await cluster.join();
+  assert.equal(first.node.log.transferLeadership(), true);
+  await cluster.until("the other node leads", () => second.servesAtOnce, 1400);
+  first.end();
+  second.node.log.transferLeadership();
+  await cluster.pass(1000);
+  const { isReleased, successor } = decodeLease(cluster.records.get(LEASE_KEY) ?? assert.fail("no lease"));
+  assert.deepEqual([isReleased, successor], [true, 0]);
+  await cluster.until("it leads again", () => second.servesAtOnce, 2000);
+});
+
+test("a standby fails if another cluster has replaced its own in the store", async () => {
+  const { cluster, leader, standby } = await twoNodes();
+  leader.end();
+  cluster.records.set(LEASE_KEY, aLease({ clusterId: "another" }));
+  await cluster.until("it fails", () => standby.failures.length > 0, 2000);
+  assert.match(String(standby.failures[0]), /the shared store was emptied/);
+});
+
+test("a stored state that is not newer than the node's own is discarded", async (t) => {
+  const { entries } = (await twoNodes()).standby.node.log;
+  const { committed, term, membership } = entries;
+  for (const index of [committed - 1, committed]) {
+    const discard = t.mock.fn();
+    const isInstalled = entries.install({ snapshot: { index, term, membership }, discard });
+    assert.deepEqual([isInstalled, discard.mock.callCount(), entries.committed], [false, 1, committed]);
+  }
+});

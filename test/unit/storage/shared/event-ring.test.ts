@@ -103,3 +103,13 @@ test("only a single zero byte marks an entry as unannounced", () => {
     assert.deepEqual(reader.read(position, 1000)?.entries, isKept ? entries : undefined);
   }
 });
+
+test("a subscriber resumes at exactly its entry, whatever the reader has searched for before", () => {
+  const { writer, reader } = ring();
+  for (const first of [6, 40]) {
+    const entries = Array.from({ length: 10 }, (_, at) => entry(first + at));
+    writer.publish(entries, first + 9);
+    for (const one of entries.toReversed())
+      assert.deepEqual(reader.read(reader.positionOf(one.index) ?? -1, 1)?.entries, [one]);
+  }
+});

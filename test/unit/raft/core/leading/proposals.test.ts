@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { EMPTY_BYTES, utf8 } from "#lib/base/bytes.ts";
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
+import { encodeConfChange } from "#raft/core/confchange/conf-change-codec.ts";
 import {
   aCandidate,
   accepted,
@@ -203,4 +204,19 @@ describe("proposed configuration changes", () => {
     follower.settle();
     assert.equal(follower.raft.campaign(), undefined);
   });
+});
+
+test("of the changes in a forwarded batch, only the first valid one enters the log", () => {
+  const leader = anEstablishedLeader({ options: { proposalForwarding: true } });
+  const adding = (nodeId: number) =>
+    encodeConfChange({ transition: "auto", steps: [{ action: "add-voter", nodeId }], context: EMPTY_BYTES });
+  const entries = [Uint8Array.of(0xff), adding(4), adding(5)].map(
+    (data) => ({ kind: "conf-change", data }) as const,
+  );
+  leader.raft.step({ kind: "propose", from: 2, to: 1, entries });
+  leader.settle();
+  assert.deepEqual(
+    leader.log.entries(2, 5, 1024)?.map(({ data }) => data),
+    [EMPTY_BYTES, adding(4), EMPTY_BYTES],
+  );
 });

@@ -292,3 +292,19 @@ describe("snapshots", () => {
     assert.equal(laggard.raft.campaign(), undefined);
   });
 });
+
+test("a member whose unanswered probe is compacted meanwhile catches up from a snapshot", () => {
+  const cluster = new RaftCluster({ voters: [1, 2, 3] });
+  cluster.isolate(3);
+  const leader = cluster.elect(1);
+  leader.propose("a", "b");
+  cluster.settle();
+  leader.log.compact(3);
+  cluster.heal();
+  cluster.tick(100);
+  assert.deepEqual(
+    ofKind(cluster.delivered, "snapshot").map(({ to }) => to),
+    [3],
+  );
+  assert.equal(cluster.node(3).raft.status().committed, 3);
+});
