@@ -34,3 +34,8 @@ test("a mutant is hit only if it would change a value", () => {
   );
   assert.deepEqual(hits, [0]);
 });
+
+test("an object literal is not treated as a condition", () => {
+  const ids = mutantsOf("f.ts", "let f = (a) => ({ ...(a && { a }) })").map(({ id }) => id);
+  assert.deepEqual(ids, ["f.ts:1:23: a → true"]);
+});

@@ -39,6 +39,8 @@ function changesOf(node: ts.Expression): Mutant["change"][] {
   if (ts.isExpressionStatement(parent)) return node.getText().startsWith("super(") ? [] : ["remove"];
   if (kind === ts.SyntaxKind.TrueKeyword) return [false];
   if (kind === ts.SyntaxKind.FalseKeyword) return [true];
+  // Always truthy, as in `...(isSet && { field })`.
+  if (ts.isObjectLiteralExpression(node) || ts.isArrayLiteralExpression(node)) return [];
   const operator = operatorOf(node);
   const swaps = operator in SWAPPED ? [operator as Operator] : [];
   if (operatorOf(parent) === "&&") return [true, ...swaps];
