@@ -136,6 +136,7 @@ export class ReplicatedNode<L extends OrderedLog> {
     // Sealed, or its state is not checked yet: others should lead.
     this.log.setReluctant(status.get("unsealed") === 0 || !this.isWhole || this.#isClosing);
     this.log.tick();
+    status.set("logTimeWarm", Number(this.clock.isWarm));
     this.#applier.tick();
     this.proposals.tick();
     this.membershipChanges.tick();
@@ -155,7 +156,9 @@ export class ReplicatedNode<L extends OrderedLog> {
   /** Any node's read: the gate opens once its state is as new as the leader's. `work` follows, as above. */
   requestFollowerRead(listener: OutcomeListener, gate: number): void {
     const { role, leader } = this.log.role;
-    const follows = role === "follower" && leader !== 0 && this.isWhole && !this.#isClosing;
+    // After a full restart, the leader confirms reads before it has set the time by which tokens expire.
+    const isReady = this.isWhole && this.clock.isWarm && !this.#isClosing;
+    const follows = role === "follower" && leader !== 0 && isReady;
     if (follows || this.proposals.isOpen) this.pendingReads.add(listener, gate);
     else listener.gate(gate, false);
   }

@@ -263,6 +263,8 @@ export class SharedLog implements OrderedLog {
     this.#notes.receive(from, batch, this.#access.nowMs());
     this.#noticeLeader();
     if (this.#isClosed) return;
+    // After a full restart, the lease has the time before the outage until it is renewed and polled.
+    if (from === this.role.leader) this.#user.timeNoteReceived(from, batch.note);
     for (const message of batch.messages) {
       if (message.kind === "read-index" && this.#isServing) {
         const response = { kind: "read-index-response", from: this.#options.id, to: from } as const;

@@ -21,12 +21,12 @@ export function setLogTime(status: NodeStatus, clock: Clock, logTimeMs: number):
 const LEADER_SILENCE_MS = 3000;
 
 /**
- * The time against which a request's token expires. Without a leader, log time may be far behind, since it
- * resumes from the last entry after a restart. The later of both clocks counts then.
+ * The time against which a request's token expires. Until a leader sets it, log time may be far behind, since
+ * it resumes from the last entry after a restart. The later of both clocks counts then.
  */
 export function timeForExpiry(logTimeMs: number, status: NodeStatus, clock: Clock): number {
   if (status.isOpenLeader) return logTimeMs;
   const heardAtMs = status.get("leaderHeardAtMs");
   const isLed = heardAtMs > 0 && clock.monotonicMs() - heardAtMs < LEADER_SILENCE_MS;
-  return isLed ? logTimeMs : Math.max(logTimeMs, clock.wallMs());
+  return isLed && status.get("logTimeWarm") === 1 ? logTimeMs : Math.max(logTimeMs, clock.wallMs());
 }

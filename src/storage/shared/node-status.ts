@@ -40,6 +40,8 @@ const CELLS = [
   /** Log time at the last update, and the monotonic time (µs) of that update. */
   "logTimeMs",
   "logTimeSetAtUs",
+  /** 1: log time comes from a running cluster, so it includes the time that this node was down. */
+  "logTimeWarm",
   "versionOffset",
   /** Index of the entry by which a snapshot was restored last, or an import was committed; 0: none. */
   "restoredAt",

@@ -285,10 +285,26 @@ test("a sealed, unchecked or draining standby avoids leading, and the last two c
     if (condition === "draining") node.stopServing();
     list.lead(2);
     node.work();
+    node.clock.heard(2, { logTimeMs: 1e12, isLogTimeWarm: true, wallMs: 1e12 }, true);
     const gates: boolean[] = [];
     node.requestFollowerRead({ committed() {}, other() {}, gate: (_gate, isOpen) => gates.push(isOpen) }, 1);
     await pass([running]);
     assert.deepEqual([mock.calls.at(-1)?.arguments, gates], [[isReluctant], [isConfirmed]], condition);
+  }
+});
+
+test("after a full restart, a standby confirms no read until the leader has set the log time", async () => {
+  const list = new SharedList(2);
+  const running = await aNode(1, list);
+  const { node, status } = running;
+  list.lead(2);
+  node.work();
+  for (const isLogTimeWarm of [false, true]) {
+    node.clock.heard(2, { logTimeMs: 5000, isLogTimeWarm, wallMs: 1e12 }, true);
+    const gates: boolean[] = [];
+    node.requestFollowerRead({ committed() {}, other() {}, gate: (_gate, isOpen) => gates.push(isOpen) }, 1);
+    await pass([running]);
+    assert.deepEqual([gates, status.get("logTimeWarm")], [[isLogTimeWarm], Number(isLogTimeWarm)]);
   }
 });
 

@@ -114,6 +114,24 @@ test("a standby does not accept the confirmation of a read from a former leader"
   assert.equal(served.mock.callCount(), 1);
 });
 
+test("a standby reads at its leader's log time, even if the stored lease is far behind", async () => {
+  const { standby } = await twoNodes();
+  const { log, clock } = standby.node;
+  const logTimeMs = clock.nowMs() + 3_600_000;
+  const readAtMs: number[] = [];
+  standby.readAsStandby(() => readAtMs.push(clock.nowMs()));
+  standby.node.work();
+  const envelope = { from: 1, to: 2, term: log.role.term };
+  const { messages, note } = batchOf({
+    kind: "read-index-response",
+    ...envelope,
+    context: 1,
+    index: log.applied,
+  });
+  log.receive(1, { messages, note: { ...note, logTimeMs } });
+  assert.deepEqual(readAtMs, [logTimeMs]);
+});
+
 test("without a cluster port, a leader yields to any other member, and leads again if none takes over", async () => {
   const cluster = new SimulatedCluster(1);
   cluster.hasNoClusterPort = true;
