@@ -105,7 +105,7 @@ export const processFaults = {
   "step-down": { run: stepDown },
   "kill-all": { run: killAll, isAlone: true },
   "restart-without-quorum": { run: restartWithoutQuorum, isAlone: true },
-  "replace-node": { run: replace, isAlone: true },
+  "replace-node": { run: replace, isAlone: true, needs: "raft storage" },
   "rolling-restart": { run: restartInTurn, isAlone: true },
   "previous-release": { run: failOverAcrossReleases, isAlone: true, needs: "previous release" },
 } satisfies Faults;
