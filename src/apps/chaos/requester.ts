@@ -54,8 +54,8 @@ interface Attempt {
 }
 
 export const DISK_FULL = 423;
-/** Longer than any election, shorter than the longest pause of a local node. */
-export const TIMEOUT_MS = 10_000;
+/** Longer than a standby waits for the outcome of a write, shorter than the longest pause of a local node. */
+export const TIMEOUT_MS = 15_000;
 /** How long the cluster may be unavailable during setup, verification and cleanup. */
 export const RECOVERY_MS = 60_000;
 const RETRY_MS = 250;
