@@ -16,6 +16,8 @@ export class CommittedEntries {
   readonly #onApplied: (index: number) => void;
   /** Last indexes of the newest groups. */
   #ends: number[];
+  /** The state that this node loaded last, and `bytes` at that time. */
+  #loaded: { readonly index: number; readonly bytes: number };
   committed: number;
   term: number;
   /** Index of the first entry of that term, as far as this node has seen it. */
@@ -35,6 +37,7 @@ export class CommittedEntries {
     this.#user = user;
     this.#onApplied = onApplied;
     this.#ends = [index];
+    this.#loaded = { index, bytes: 0 };
     this.committed = index;
     this.term = term;
     this.termBegan = index;
@@ -50,6 +53,11 @@ export class CommittedEntries {
   /** Whether a group of entries ends at `index`, so that the log can be read from there. */
   isGroupEnd(index: number): boolean {
     return this.#ends.includes(index);
+  }
+
+  /** An upper bound for `bytes` up to entry `index`. It is exact for the state that this node loaded. */
+  bytesThrough(index: number): number {
+    return index <= this.#loaded.index ? this.#loaded.bytes : this.bytes;
   }
 
   /** Whether entries are missing before these. */
@@ -85,6 +93,7 @@ export class CommittedEntries {
     this.last = undefined;
     this.members = membership;
     this.#ends = [index];
+    this.#loaded = { index, bytes: this.bytes };
     this.#user.install(staged, () => this.#applied(index, membership));
     return true;
   }

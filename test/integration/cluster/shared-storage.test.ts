@@ -69,4 +69,23 @@ async function tests(): Promise<void> {
     // A node that has just become a member redirects until it has a connection to its leader.
     assert.equal(await until("a value", () => valueAt(cluster.node(2))), 13);
   });
+
+  test("entries from before a restart count toward the next removal of the log", async () => {
+    const text = "x".repeat(2 ** 19);
+    const append = async (mebibytes: number) => {
+      const client = cluster.root(await cluster.leader());
+      for (let half = 0; half < 2 * mebibytes; half++) await writeUntilTaken(client, "/v1/kv/b", { text });
+    };
+    await append(17);
+    await until("a stored state", () => cluster.output.includes("wrote the state to the shared store"));
+    await append(9);
+    await Promise.all(cluster.nodes.map((node) => node.end("SIGTERM")));
+    await Promise.all(cluster.nodes.map((node) => node.start()));
+    await cluster.whole();
+    await append(9);
+    await until("the first 16 of 35 MiB are removed", async () => {
+      const [row] = await database.query("SELECT sum(length(value)) AS bytes FROM vault_kv_store");
+      return Number(row?.bytes) < 25 * 2 ** 20;
+    });
+  });
 }

@@ -37,7 +37,7 @@ export class StoredStates {
   /** Index of the newest stored state that this node knows about. */
   #index = 0;
   #sizeBytes = 0;
-  /** Earlier entries are covered by that state, or were read at the start. */
+  /** Earlier entries are covered by that state. */
   #sinceBytes = 0;
 
   constructor(options: StoredStatesOptions) {
@@ -93,8 +93,8 @@ export class StoredStates {
     const { store, log } = this.#options;
     const before = await findState(store);
     if (before !== undefined && before.state.index !== this.#index) {
-      // A former leader has stored a state that this node did not know about.
-      this.#known(before.state, log.entries.bytes);
+      // A former leader stored it. Replayed entries must count, or regular restarts let the log grow forever.
+      this.#known(before.state, log.entries.bytesThrough(before.state.index));
       return;
     }
     const index = await this.#store(before);
