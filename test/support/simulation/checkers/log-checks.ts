@@ -12,6 +12,8 @@ interface FollowedLog {
   readonly durable: LogShadow;
   /** Asked for and not known to be durable. */
   underWay: LogWork[];
+  /** Writes go to an older copy, and do not undo what the node had acknowledged. */
+  isOutdated?: true;
 }
 
 /** Logs of machines that lost their disk stay known: what they had acknowledged they did have, and no id comes back. */
@@ -61,7 +63,7 @@ export class LogChecks {
   written(id: number, work: LogWork): void {
     const log = this.#of(id);
     if (log.underWay.shift() !== work) throw new Violation("the log keeps its order", `not on node ${id}`);
-    log.durable.apply(work);
+    if (!log.isOutdated) log.durable.apply(work);
   }
 
   /** A node opens its log again: all that was durable is there, or what was being written in its place. */
@@ -88,10 +90,12 @@ export class LogChecks {
     log.underWay = [];
   }
 
-  /** The node opens an older copy of its log. What it had acknowledged it did have. */
-  openedOutdated(id: number): void {
+  /** The node opens an older copy of its log, and may finish a snapshot installation in that copy's term. */
+  openedOutdated(id: number, { hardState }: LogState): void {
     const log = this.#of(id);
+    log.isOutdated = true;
     log.issued.copyFrom(log.durable);
+    log.issued.hardState = hardState;
     log.underWay = [];
   }
 

@@ -173,7 +173,7 @@ export class SimulatedProcess {
     });
     this.#logThread = thread;
     machine.hasLog = true;
-    if (machine.isOutdated) logChecks.openedOutdated(machine.id);
+    if (machine.isOutdated) logChecks.openedOutdated(machine.id, thread.log.state);
     else logChecks.opened(machine.id, thread.log.state);
     const link = await thread.open();
     const port = new ReaderLogPort({
