@@ -54,8 +54,13 @@ interface Attempt {
 }
 
 export const DISK_FULL = 423;
-/** Longer than a standby waits for the outcome of a write, shorter than the longest pause of a local node. */
+/** Longer than any election. */
 export const TIMEOUT_MS = 15_000;
+/**
+ * A standby waits up to 3 s for a leader, 5 s on a silent link, and 13 s for the outcome in its log. Still
+ * shorter than the longest pause of a local node.
+ */
+const WRITE_TIMEOUT_MS = 25_000;
 /** How long the cluster may be unavailable during setup, verification and cleanup. */
 export const RECOVERY_MS = 60_000;
 const RETRY_MS = 250;
@@ -113,7 +118,8 @@ export class Requester {
 
   /** Sends the request exactly once. The caller is responsible for the rate limit. */
   async sendNow(index: number, request: Request): Promise<Result> {
-    const { token, namespace = this.namespace, timeoutMs = TIMEOUT_MS, ...call } = request;
+    const defaultMs = request.method === "GET" ? TIMEOUT_MS : WRITE_TIMEOUT_MS;
+    const { token, namespace = this.namespace, timeoutMs = defaultMs, ...call } = request;
     const client = this.endpoint(index).client.with({
       ...(token !== undefined && { token: Secret.ofText(token) }),
       // A Vault standby also redirects a request that it forwarded without getting a response.
