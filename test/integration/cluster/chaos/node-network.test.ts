@@ -68,6 +68,12 @@ test("where nothing gets through, no connection comes about until it heals", asy
   await until("an echo", () => heard() === "c" || undefined);
 });
 
+test("a connection that ends before its link is known ends at the node too", async () => {
+  const { socket } = await dial();
+  socket.end();
+  await until("the node closes its side", () => socket.closed);
+});
+
 test("a slow link delays each byte, in order", async () => {
   const { socket, heard } = await dial();
   network.link("dialer", "echo").delayMs = 40;

@@ -1,23 +1,23 @@
 // Finds the process at the other end of a loopback connection. All nodes dial from one address, so only the
 // kernel (/proc on Linux) can tell a proxy which link a connection belongs to.
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { readdirSync, readlinkSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import type { Socket } from "node:net";
 
 /** @returns `undefined` if it is none of them, or has exited */
-export function dialerOf(socket: Socket, pids: readonly number[]): number | undefined {
-  const inode = inodeOf(socket.remotePort ?? 0, socket.localPort ?? 0);
+export async function dialerOf(socket: Socket, pids: readonly number[]): Promise<number | undefined> {
+  const inode = await inodeOf(socket.remotePort ?? 0, socket.localPort ?? 0);
   if (inode === undefined) return undefined;
   return pids.find((pid) => holds(pid, `socket:[${inode}]`));
 }
 
-/** Columns of /proc/net/tcp: 1 local, 2 remote address, 9 inode. */
-function inodeOf(localPort: number, remotePort: number): string | undefined {
-  const [local, remote] = [portText(localPort), portText(remotePort)];
-  for (const line of readFileSync("/proc/net/tcp", "latin1").split("\n")) {
-    const columns = line.trim().split(/\s+/);
-    if (columns[1]?.endsWith(local) && columns[2]?.endsWith(remote)) return columns[9];
-  }
-  return undefined;
+/**
+ * The inode is the seventh column after the two addresses. The table has thousands of rows while nodes
+ * reconnect, so a synchronous read would stall all proxies and clients, and lengthen the measured outage.
+ */
+async function inodeOf(localPort: number, remotePort: number): Promise<string | undefined> {
+  const row = new RegExp(`${portText(localPort)} \\w+${portText(remotePort)}(?: +\\S+){6} +(\\d+)`);
+  return row.exec(await readFile("/proc/net/tcp", "latin1"))?.[1];
 }
 
 function portText(port: number): string {

@@ -1,6 +1,7 @@
 // A proxy for one port of a node. Other nodes know only its address. It rejects connections while the node is
 // down, as the node's own port would.
 import { connect, createServer, type Server, type Socket } from "node:net";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Link } from "./link.ts";
 import { Pipe } from "./pipe.ts";
 
@@ -8,7 +9,7 @@ export interface GateOptions {
   readonly port: number;
   readonly targetPort: number;
   /** From the node that opened the connection to the node behind this gate, and back. */
-  readonly linksOf: (dialer: Socket) => readonly [Link, Link];
+  readonly linksOf: (dialer: Socket) => MaybePromise<readonly [Link, Link]>;
 }
 
 export class Gate {
@@ -24,7 +25,8 @@ export class Gate {
   open(): void {
     if (this.#server) return;
     // Each direction closes separately, so a half-closed connection stays half-closed.
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket));
+    const server = createServer({ allowHalfOpen: true, noDelay: true });
+    server.on("connection", (socket) => void this.#accept(socket));
     // If the previous listener still holds the port, the next call retries.
     server.on("error", () => {
       this.#server = undefined;
@@ -45,9 +47,9 @@ export class Gate {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #accept(dialer: Socket): void {
+  async #accept(dialer: Socket): Promise<void> {
     this.#keep(dialer);
-    const [there, back] = this.#options.linksOf(dialer);
+    const [there, back] = await this.#options.linksOf(dialer);
     const join = (): void => {
       if (dialer.destroyed) return;
       const node = connect({ port: this.#options.targetPort, host: "127.0.0.1", allowHalfOpen: true });

@@ -33,7 +33,7 @@ export class NodeNetwork implements Disposable {
         return new Gate({
           port: reachedAt + up,
           targetPort: port + up,
-          linksOf: (socket) => links(this.#nameOf(dialerOf(socket, this.#pids))),
+          linksOf: async (socket) => links(this.#nameOf(await dialerOf(socket, this.#pids))),
         });
       }),
     );

@@ -23,7 +23,10 @@ export class Pipe {
     this.#source = source;
     this.#link = link;
     source.on("data", (bytes: Buffer) => this.#take(bytes.length, () => this.#write(sink, bytes)));
-    source.on("end", () => this.#take(0, () => sink.end()));
+    const end = (): void => this.#take(0, () => sink.end());
+    // A dialer can hang up before its link is known.
+    if (source.readableEnded) end();
+    else source.on("end", end);
     source.on("close", (hadError) => this.#take(0, () => (hadError ? reset(sink) : sink.end())));
   }
 
