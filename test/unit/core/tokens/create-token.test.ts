@@ -69,3 +69,12 @@ test("a token for another entity can keep a control group without templates", as
   const { auth } = await done(core.post("auth/token/create/any", { entity_alias: "other" }, parent));
   assert.deepEqual(auth.policies, ["control", "default", "gives"]);
 });
+
+test("a token in a child namespace does not inherit its parent's policies", async () => {
+  const { core, user, setPolicy } = await aCompany();
+  await setPolicy("admin", 'path "team/auth/token/create" { capabilities = ["update", "sudo"] }');
+  for (const parent of [core.rootToken, await user("ann", "admin")]) {
+    const { auth } = await done(core.post("team/auth/token/create", {}, parent));
+    assert.deepEqual(auth.policies, ["default"]);
+  }
+});

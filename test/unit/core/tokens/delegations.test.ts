@@ -116,3 +116,10 @@ test("a token in a child namespace delegates only while its ancestor's user exis
   await rewrite(core, login, { revoking: "orphans" });
   assert.equal(reach(), "all");
 });
+
+test("a delegator in a child namespace without a token or entity delegates nothing", async () => {
+  const company = await aCompany();
+  // Version 0.1.0 stored no token.
+  const by = { name: "token", policies: POLICIES, entityId: "", namespace: "team", namespacePath: "team/" };
+  assert.equal(delegate(company, company.core.rootToken, ["team/secret/finance/a"], { by })(), "none");
+});

@@ -144,3 +144,10 @@ test("a token of a mount that is gone is not renewed", async () => {
   );
   assert.equal((await core.post("auth/token/renew-self", {}, token)).status, 204);
 });
+
+test("a token cannot be renewed if its auth method does not allow it", async () => {
+  const core = await withUsers({ ada: { policies: ["tok"], renewable: false } });
+  const { auth } = await login(core, "ada");
+  const { status, errors } = await core.post("auth/token/renew-self", {}, auth.client_token);
+  assert.match(`${status} ${errors}`, /^400 .*not renewable/);
+});

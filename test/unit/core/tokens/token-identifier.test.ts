@@ -86,3 +86,12 @@ test("a batch token authorizes its held request until its parent is revoked", as
   await rewrite(core, parent, { revoking: "tree" });
   assert.throws(identify, DENIED);
 });
+
+test("engines are told whether the caller's token has a use limit", async () => {
+  const core = await aCore();
+  const tokens = [await childOf(core, { num_uses: 2 }), await childOf(core)];
+  assert.deepEqual(
+    tokens.map((token) => principalOf(core, token).caller.hasCountedUses),
+    [true, false],
+  );
+});

@@ -34,3 +34,8 @@ test("a replacement that exceeds the path limit yields no path, not a partial on
   assert.equal(pathOf(template, "k".repeat(16_384)), `a/${"K".repeat(32_768)}`);
   assert.equal(pathOf(template, "k".repeat(16_385)), undefined);
 });
+
+test("only a function accepts arguments or piped input", () => {
+  for (const template of ['{{ .key "a" }}', "{{ .path | .key }}", '{{ .path | .key "a" }}'])
+    assert.throws(() => pathOf(template), /cannot call ".key"/, template);
+});

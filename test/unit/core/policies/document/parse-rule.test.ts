@@ -10,3 +10,7 @@ for (const [parameters, error] of [
   test(`the ambiguous constraint ${parameters} is rejected`, () => {
     assert.throws(() => aclOf(ruleText("k", "update", `denied_parameters = { ${parameters} }`)), error);
   });
+
+test("a rule without subscribe_event_types leaves events to the read capability", () => {
+  assert.equal(aclOf(ruleText("k", "read subscribe", "")).maySubscribe("k", "kv/write"), undefined);
+});

@@ -1,7 +1,7 @@
 // Rules for the same path in several policies.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { aclOf, may } from "#test/policies/acl-of.ts";
+import { aclOf, CONTROL_GROUP, may, policyText, questionOf } from "#test/policies/acl-of.ts";
 
 const ALL = 'capabilities = ["create", "read", "update", "delete", "list", "patch"]';
 const rule = (constraints: string): string => `path "k" { ${ALL}\n${constraints} }`;
@@ -87,4 +87,10 @@ test("the smaller of each wins in a merge", () => {
 test("a merge that crosses them denies everything", () => {
   const acl = aclOf(rule("min_wrapping_ttl = 10"), rule("max_wrapping_ttl = 7"));
   for (const ttl of [undefined, 4, 7, 8, 10, 11]) assert.equal(readsAt(acl, ttl), false);
+});
+
+test("a denied path does not ask for the approval that another policy requires", () => {
+  const asks = (other: string) =>
+    aclOf(rule(CONTROL_GROUP), policyText({ k: other })).lacksApproval(questionOf("read", "k"));
+  assert.deepEqual(["read", "deny"].map(asks), [true, false]);
 });

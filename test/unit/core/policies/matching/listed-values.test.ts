@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import { compileAcl } from "#core/policies/matching/compile-acl.ts";
+import { isSame } from "#core/policies/matching/listed-values.ts";
 import { CREATE_FIELDS } from "#core/tokens/create-fields.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
 import { may, ruleText } from "#test/policies/acl-of.ts";
 
 const rulesOf = (values: string, matchesExactly: boolean) =>
@@ -27,3 +29,8 @@ for (const [what, rules, expected] of [
       may(acl, "update", "k", { body: { policies }, fields: CREATE_FIELDS });
     assert.deepEqual([...ALL, "admin"].filter(isAllowed), expected);
   });
+
+test("comparing empty objects counts toward the step limit", () => {
+  const objects = new Array(500_000).fill({});
+  assert.throws(() => isSame(objects, objects, new MatchBudget("the policy")), /exceeds the limit/);
+});

@@ -221,3 +221,9 @@ test("the policies that a limited token omits restrict it and grant nothing", as
     { exact: ["read", "update"], "secret/a": ["deny"], other: ["deny"] },
   );
 });
+
+test("a path has at most 32,768 characters", async () => {
+  const askFor = (length: number) => ask("capabilities-self", { path: "a".repeat(length) });
+  assert.deepEqual((await askFor(32_768)).capabilities, ["deny"]);
+  await assert.rejects(askFor(32_769), invalid("paths: a path exceeds the limit of 32768 characters"));
+});

@@ -13,6 +13,7 @@ export type Users = Record<string, Partial<TokenSettings> & Reported>;
 /** Further facts that the login tells of the user. */
 interface Reported {
   groups?: readonly string[];
+  renewable?: boolean;
   unknownGroupsError?: string;
   about?: Readonly<Record<string, string>>;
 }
@@ -30,7 +31,7 @@ export function loginEngine(users: Users) {
         alias: { name, metadata: settings.about ?? {} },
         groupAliases: settings.groups ?? [],
         ...(settings.unknownGroupsError && { unknownGroupsError: settings.unknownGroupsError }),
-        renewable: true,
+        renewable: settings.renewable ?? true,
         internal: { name },
       }
     );
