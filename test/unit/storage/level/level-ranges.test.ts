@@ -85,3 +85,9 @@ test("paging through children one by one returns each key and folder once", asyn
   for (const [at, after] of all.entries())
     assert.deepEqual(await store.children({ prefix: "p/", after, limit: 1 }), all.slice(at + 1, at + 2));
 });
+
+test("children after a folder with an empty name do not repeat that folder", async () => {
+  const value = encodeStored(1, new Uint8Array(ELEMENT_BYTES), new Uint8Array(1));
+  await store.write(["r//a", "r/b"].map((key) => ({ key, value })));
+  assert.deepEqual(await store.children({ prefix: "r/", after: "/", limit: 1 }), ["b"]);
+});

@@ -87,3 +87,24 @@ test("the search skips corrupt and missing tables, so that the node can report a
     assert.deepEqual(findSplitKeys(disk, directory), []);
   }
 });
+
+test("a repair survives a power failure that loses LevelDB's unsynced log", async (t) => {
+  const directory = aDirectory(t);
+  const old = await split(directory, "new");
+  await old.compactRange("a", "a");
+  await old.close();
+  await (await open(directory)).close();
+  for (const path of globSync(join(directory, "*.log"))) truncateSync(path);
+  assert.deepEqual(await valueAfterCompaction(directory), [3, 3]);
+});
+
+test("a key in two tables of level 0 is not split", async (t) => {
+  const directory = aDirectory(t);
+  await using store = await open(directory);
+  // The first two tables sink to levels 2 and 1.
+  for (let version = 0; version < 4; version++) {
+    await store.write([{ key: KEY, value: Uint8Array.of(version) }]);
+    await store.flush();
+  }
+  assert.equal(hasNewSplitKey(disk, directory), false);
+});

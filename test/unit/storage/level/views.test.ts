@@ -121,3 +121,11 @@ test("a view sees nothing of earlier views after writes that no view observed", 
     assert.equal(view.get("a")?.version, version);
   }
 });
+
+test("a view lists a key that only an older view must undo", async (t) => {
+  const { store, put } = await aStore(t);
+  await using older = await store.snapshot();
+  await put("a", 1);
+  await using newer = await store.snapshot();
+  assert.deepEqual([await older.keys(ALL), await newer.keys(ALL)], [[], ["a"]]);
+});

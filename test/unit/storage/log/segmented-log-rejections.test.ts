@@ -118,3 +118,9 @@ test("a full disk postpones the next segment's preparation until another write, 
   log.write([{ entries: bulk(18, 1, 20, 1500) }]);
   assert.deepEqual(openLog(disk.crash(loseAll)).reader.entries(18, 38, 1 << 20), bulk(18, 1, 20, 1500));
 });
+
+test("an I/O error while preparing the next segment stops the log", () => {
+  const { disk, log } = aLog();
+  disk.hooks.before = ({ kind }) => (kind === "sync" ? { errno: "EIO" } : undefined);
+  assert.throws(() => log.prepareSpare(), LogFailure);
+});

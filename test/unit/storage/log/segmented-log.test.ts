@@ -273,3 +273,12 @@ test("the next segment's file is prepared in steps, so that changing to it write
   }
   assert.equal(whileWriting, 2); // one for each of the two segments
 });
+
+test("a log that has filled several segments leaves no file open", (t) => {
+  const { disk, log } = aLog();
+  const { mock } = t.mock.method(disk, "open");
+  log.write([{ entries: bulk(1, 1, 60, 1500) }]);
+  log.close();
+  assert.notEqual(mock.callCount(), 0);
+  for (const { result: file } of mock.calls) assert.throws(() => file?.size(), /EBADF/, file?.path);
+});

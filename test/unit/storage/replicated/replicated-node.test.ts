@@ -373,3 +373,21 @@ test("a leader rejects writes while its disk is full or a backlog exceeds its li
     assert.deepEqual([await write(running, [running], "a"), running.valueNow()], expected);
   }
 });
+
+test("a standby gives up a read that the leader does not confirm within 500 ms plus the slack", async () => {
+  const list = new SharedList(2);
+  list.lead(2);
+  const { node, status } = await aNode(1, list);
+  status.set("slackMs", 100);
+  node.clock.heard(2, { logTimeMs: 1e12, isLogTimeWarm: true, wallMs: 1e12 }, true);
+  node.log.isCutOff = true;
+  const gates: boolean[] = [];
+  node.requestFollowerRead({ committed() {}, other() {}, gate: (_gate, isOpen) => gates.push(isOpen) }, 1);
+  node.work();
+  const gatesAfter = (ms: number): boolean[] => {
+    nowMs += ms;
+    node.tick();
+    return [...gates];
+  };
+  assert.deepEqual([gatesAfter(599), gatesAfter(1)], [[], [false]]);
+});

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8 } from "#lib/base/bytes.ts";
-import { publishToRings } from "#storage/replicated/state/ring-publisher.ts";
+import { publishToRings, resetRings } from "#storage/replicated/state/ring-publisher.ts";
 import { EventRingReader, EventRingWriter } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 import { restoredWrite } from "#storage/state/restored-mark.ts";
@@ -43,4 +43,12 @@ test("a node publishes all events, and only its own receipts", async () => {
 
 test("a replayed restore invalidates the event cursors from before it", async () => {
   assert.equal((await published(2)).events, undefined);
+});
+
+test("a replaced state clears the applied term, which declares forwarded writes not committed", () => {
+  const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
+  const aRing = () => new EventRingWriter(new SharedArrayBuffer(1024));
+  status.set("appliedTerm", 9);
+  resetRings({ id: 7, status, events: aRing(), receipts: aRing() }, 1);
+  assert.equal(status.get("appliedTerm"), 0);
 });

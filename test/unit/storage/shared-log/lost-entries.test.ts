@@ -156,3 +156,16 @@ test("an emptied store ends the nodes, and what they wrote to it is not in the n
     await requireStored(cluster, await written(cluster, "next", 30));
   }
 });
+
+test("a restarted node leads when more than a page of entries follows a lost one", async () => {
+  const cluster = await SimulatedCluster.of(2, 11);
+  await cluster.join();
+  await written(cluster, "lost", 1);
+  const groups = [...cluster.records.keys()].filter((key) => key.startsWith("log/")).sort();
+  const after = await written(cluster, "after", 70);
+  cluster.nodes.length = 0;
+  cluster.records.delete(groups.at(-1) ?? "");
+  const restarted = await cluster.add();
+  await cluster.until("it leads", leads(cluster), 60_000);
+  assert.deepEqual(keysOf(restarted), after.sort());
+});

@@ -30,3 +30,8 @@ test("up to 1 MiB of zeros may follow the end marker", async () => {
   await readAll(new Uint8Array(512 + 2 ** 20));
   await assert.rejects(readAll(new Uint8Array(513 + 2 ** 20)), /data after its end marker/);
 });
+
+test("a header has user and group 0 in octal, as ustar requires", () => {
+  const header = encodeTarHeader({ name: "a", size: 0 }, 0);
+  assert.equal(new TextDecoder().decode(header.subarray(108, 124)), "0000000\0".repeat(2));
+});
