@@ -7,7 +7,7 @@ import type { StagedState } from "../ordered-log.ts";
 import type { Election } from "./election.ts";
 import type { StoredCluster } from "./lease-record.ts";
 import type { LogAppenderOptions } from "./log-appender.ts";
-import { describeLost, divergedError, placeholders } from "./lost-entries.ts";
+import { describeLost, divergedError, LOST_TERM, placeholders } from "./lost-entries.ts";
 import { groupsAfter } from "./shared-store.ts";
 
 export interface LogRepairOptions extends Omit<LogAppenderOptions, "lost"> {
@@ -37,6 +37,12 @@ export class LogRepair {
     return this.#options.log.isIncomplete;
   }
 
+  /** A term may have started among the lost entries, so its absence does not show a diverged log. */
+  get isPassingOver(): boolean {
+    const { holder, entries } = this.#options;
+    return holder.term !== undefined && entries.last?.at(-1)?.term === LOST_TERM;
+  }
+
   /**
    * Adds a group of entries. @param begun the cluster that this node creates, if any @returns false if
    * entries are missing before these, and this node does not lead. @throws Error if they follow others than
@@ -53,7 +59,7 @@ export class LogRepair {
       }
       if (!election.isWon(holder.term)) return false;
       this.#passOver((group[0]?.index ?? 0) - 1);
-    } else if (beginsLate(group, entries.term)) throw divergedError();
+    } else if (!this.isPassingOver && beginsLate(group, entries.term)) throw divergedError();
     entries.add(group);
     return true;
   }

@@ -365,7 +365,7 @@ export class SharedLog implements OrderedLog {
 
   #noticeLeader(): void {
     const { committed: index, term } = this.entries;
-    if (this.#leader.lacks({ index, term })) {
+    if (!this.#start.repair.isPassingOver && this.#leader.lacks({ index, term })) {
       this.#isClosed = true;
       this.#options.fail(divergedError());
     }

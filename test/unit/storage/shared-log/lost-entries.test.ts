@@ -169,3 +169,17 @@ test("a restarted node leads when more than a page of entries follows a lost one
   await cluster.until("it leads", leads(cluster), 60_000);
   assert.deepEqual(keysOf(restarted), after.sort());
 });
+
+test("a restarted node keeps the later entries when the start of their term was in a lost state", async () => {
+  const cluster = await SimulatedCluster.of(2, 11);
+  await cluster.join();
+  await written(cluster, "lost", 1);
+  const leader = cluster.leaders[0] as SimulatedNode;
+  void leader.node.log.announceRemoval(cluster.save(leader));
+  await written(cluster, "after", 2);
+  cluster.nodes.length = 0;
+  cluster.state = undefined;
+  const restarted = await cluster.add();
+  await cluster.until("it leads or exits", () => cluster.leaders.length + restarted.failures.length > 0);
+  assert.deepEqual([restarted.failures, keysOf(restarted)], [[], ["after-0", "after-1"]]);
+});
