@@ -107,7 +107,10 @@ export class LogChecks {
       case "append-response":
         if (message.rejected || message.index === 0) return;
         this.#demand(
-          Math.max(durable.lastIndex, durable.longestIn(message.term)) >= message.index,
+          // A later leader can replace accepted entries before they are written. Once its entry is durable, that
+          // equals writing them first.
+          durable.lastTerm > message.term ||
+            Math.max(durable.lastIndex, durable.longestIn(message.term)) >= message.index,
           "no acknowledgement before it is durable",
           id,
           message,
