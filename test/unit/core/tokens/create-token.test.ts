@@ -78,3 +78,11 @@ test("a token in a child namespace does not inherit its parent's policies", asyn
     assert.deepEqual(auth.policies, ["default"]);
   }
 });
+
+test("creating a root token warns if the role's CIDRs will not restrict it", async () => {
+  const core = await aCore();
+  await done(core.post("auth/token/roles/bound", { token_bound_cidrs: "10.0.0.0/8" }));
+  const warns = async (body: Record<string, string>) =>
+    /token_bound_cidrs/.test(`${(await done(core.post("auth/token/create/bound", body))).warnings}`);
+  assert.deepEqual([await warns({}), await warns({ ttl: "1h" })], [true, false]);
+});
