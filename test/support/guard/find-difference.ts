@@ -49,14 +49,18 @@ export async function playWorlds(server: PlayedServer, round: Round): Promise<nu
 
 async function differenceIn(
   server: PlayedServer,
-  world: readonly Question[],
+  drawn: readonly Question[],
 ): Promise<Difference | undefined> {
   const model = new Model();
+  const predictions = new Map<Question, Response>();
+  for (const question of drawn)
+    if (model.canPredict(question)) predictions.set(question, model.ask(question));
+  const world = [...predictions.keys()];
   let asked = 0;
   let found: Difference | undefined;
   await playWorld(server, world, (question, got, { text }) => {
     asked++;
-    const expected = model.ask(question);
+    const expected = predictions.get(question) as Response;
     if (sameResponse(expected, got)) return true;
     found = { world: world.slice(0, asked), expected, got, text };
     return false;

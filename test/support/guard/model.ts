@@ -77,18 +77,20 @@ export class Model {
       ({ pattern, methods }) => methods.includes(method) && nameIn(pattern, path) !== undefined,
     );
     if (!route) throw new Error(`the model has no ${method} ${path}`);
-    if (!this.#namespaces.has(namespace)) {
-      // The token ended with its namespace, and the request counts where it was made.
-      const isThere = this.#namespaces.has(asked.namespace) && !this.#isLocked(asked.namespace);
-      const isOver = isThere && this.#limits.isOver(asked.namespace, path, from);
-      return isOver ? { outcome: "limited" } : REJECTED;
-    }
+    if (!this.#namespaces.has(namespace)) return REJECTED;
     if (this.#isLocked(asked.namespace) || this.#isLocked(namespace)) return REJECTED;
     if (this.#limits.isOver(namespace, path, from)) return { outcome: "limited" };
     const caller = route.isOpen ? undefined : this.#tokens.get(as);
     if (!route.isOpen && !this.#isAllowed(caller, route, question)) return REJECTED;
     const name = nameIn(route.pattern, path) ?? "";
     return this.#wrap(question, route.serve({ question, caller, name, body: question.body ?? {} }));
+  }
+
+  /** Which rate limit counts a revoked token's lookup depends on when its record is deleted. */
+  canPredict(asked: Question): boolean {
+    const token = this.#tokens.get(asked.as ?? "root");
+    const isMoved = this.#ofOwnToken(asked).namespace !== asked.namespace;
+    return !token || !isMoved || this.#limits.isEmpty || this.#isAliveAsParent(token);
   }
 
   #isLocked(namespace: string): boolean {
@@ -334,8 +336,8 @@ export class Model {
     return this.#give(question, {
       namespace,
       policies: [...new Set(policies)],
-      // Only a role's own addresses lift those of the caller.
-      addresses: role?.addresses.length ? role.addresses : caller.addresses,
+      // Only a role's own addresses lift those of the caller. Root tokens never expire here, so they have none.
+      addresses: asked.includes("root") ? [] : role?.addresses.length ? role.addresses : caller.addresses,
       isBatch,
       isRevoked: false,
       ...(entity && { entity }),

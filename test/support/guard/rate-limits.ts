@@ -11,6 +11,10 @@ interface Limit {
 export class RateLimits {
   readonly #limits = new Map<string, Limit>();
 
+  get isEmpty(): boolean {
+    return this.#limits.size === 0;
+  }
+
   /** One that is written as it was goes on counting. */
   set(name: string, given: Readonly<Record<string, unknown>>): void {
     const [path, isInheritable, rate] = [
