@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { transformSync } from "esbuild";
 import { EFFECT_BUGS } from "#test/effects/simulation/planted-bugs.ts";
 import { PLANTED_BUGS } from "#test/mutants/planted-bugs.ts";
 
@@ -13,6 +14,16 @@ test("every planted bug fits exactly one place of the sources", () => {
     for (const { file, find } of patches) {
       const places = readFileSync(join(ROOT, file), "utf8").split(find).length - 1;
       assert.equal(places, 1, `${name}: ${file}`);
+    }
+  }
+});
+
+test("every planted bug compiles", () => {
+  for (const { name, patches } of [...PLANTED_BUGS, ...EFFECT_BUGS]) {
+    for (const [file, own] of Map.groupBy(patches, (patch) => patch.file)) {
+      const source = readFileSync(join(ROOT, file), "utf8");
+      const patched = own.reduce((text, { find, replace }) => text.replace(find, () => replace), source);
+      assert.doesNotThrow(() => transformSync(patched, { loader: "ts" }), `${name}: ${file}`);
     }
   }
 });

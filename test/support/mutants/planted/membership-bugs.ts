@@ -49,7 +49,7 @@ export const MEMBERSHIP_BUGS: readonly PlantedBug[] = [
           "    this.hasLog = false;\n" +
           "    this.isLogDamaged = false;\n" +
           "    this.isStateDamaged = false;\n" +
-          "    this.#world.time.after(300, () => this.start());\n",
+          "    this.world.time.after(300, () => this.start());\n",
       },
     ],
   },
