@@ -89,6 +89,8 @@ const SELF_SERVICE = /^\w+ (sys\/internal\/ui\/(bookmarks|namespaces|secrets)|id
 
 /** A rule on `sys/site/take-over` permits it too. */
 const PROMOTE = "POST sys/replication/dr/secondary/promote";
+/** `update` permits it too, because nobody can add `delete` to a policy while there is no leader. */
+const CANCEL_FAILOVER = "DELETE sys/site/take-over";
 
 /** Here `a/` is another name than `a`. */
 const FREE_NAMES = /^(kv2?|cubbyhole)\/$/;
@@ -107,6 +109,7 @@ export async function checkDeniedWrites(run: Run, caller: Caller): Promise<void>
     if (SELF_SERVICE.test(title) || title === PROMOTE) return hasDenyRule(caller, probe);
     const held = capabilities(probe);
     const lacksSudo = probe.route.needsSudo && !held.includes("sudo");
+    if (title === CANCEL_FAILOVER && held.includes("update")) return lacksSudo;
     return lacksSudo || !CAPABILITIES[probe.method]?.some((capability) => held.includes(capability));
   });
   const planned = denied.map((probe) => {
