@@ -93,14 +93,17 @@ async function runPart(part: Part, folder: string, env: NodeJS.ProcessEnv): Prom
     // Some nightly files run for longer than the deadline.
     ...(some.every((file) => suiteOf(file) !== "nightly") && { "./scripts/test/file-deadline.ts": "stderr" }),
   }).flatMap(([reporter, to]) => [`--test-reporter=${reporter}`, `--test-reporter-destination=${to}`]);
+  const isEveryday = some.every((file) => suiteOf(file) === "everyday");
   // Slow files gain little from sharing a process, and must spread over the cores.
-  const filesPerProcess = some.every((file) => suiteOf(file) === "everyday") ? 50 : 6;
+  const filesPerProcess = isEveryday ? 50 : 6;
+  // Everyday processes wait on timers for over half of their time.
+  const concurrency = CONCURRENCY[part] + (isEveryday && part === "units" ? 3 : 0);
   const runner = spawn(
     process.execPath,
     [
       ...["--import=./test/support/resolve-modules.ts", "--import=./scripts/test/cpu-time.ts"],
       ...["--disable-proto=delete", "--no-warnings"],
-      ...["--test", "--test-timeout=300000", `--test-concurrency=${CONCURRENCY[part]}`],
+      ...["--test", "--test-timeout=300000", `--test-concurrency=${concurrency}`],
       ...[...reporters, ...flags],
       ...(part === "alone" ? some : shareProcesses(some, folder, filesPerProcess)),
     ],
