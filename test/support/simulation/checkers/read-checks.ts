@@ -58,6 +58,6 @@ export class ReadChecks {
       const membership = this.#history.reference.membershipAt(before);
       if (membership !== undefined && isQuorum(membership, hasAnswered)) return;
     }
-    throw new Violation("a quorum confirms each read anew", `not those of node ${id} in term ${term}`);
+    throw new Violation("a quorum confirms each read again", `not those of node ${id} in term ${term}`);
   }
 }
