@@ -17,6 +17,7 @@ import {
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { getRequestListener } from "@hono/node-server";
+import { canSharePorts } from "#lib/process/platform.ts";
 import type { App } from "./app.ts";
 import type { Exchange } from "./exchange.ts";
 import { shortenHostAddress } from "./framing.ts";
@@ -116,7 +117,10 @@ export class Listener {
   async listen(): Promise<number> {
     await proveListMethod();
     const { host, port, socketPath, isAlone = false } = this.#options;
-    const place = socketPath === undefined ? { host, port, reusePort: !isAlone } : { path: socketPath };
+    const place =
+      socketPath === undefined
+        ? { host, port, reusePort: !isAlone && (await canSharePorts()) }
+        : { path: socketPath };
     return listen(this.#server, { ...place, backlog: BACKLOG });
   }
 
