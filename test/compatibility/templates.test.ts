@@ -1,11 +1,12 @@
 // Templates with what consul-template made of them, replayed against our own server. The recordings lie beside the
 // checkout; without them these tests say so and end.
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { TemplateError } from "#lib/templates/language/template-error.ts";
+import { externalData } from "#test/external-data.ts";
 import { startServer } from "#test/server-for-tests.ts";
 import { fillVault, type Vault } from "#test/templates/fill-vault.ts";
 import { renderWithVault } from "#test/templates/render.ts";
@@ -23,9 +24,8 @@ interface Case {
   error?: { line?: number; column?: number; contains: string };
 }
 
-const FOLDER = join(import.meta.dirname, "../../../shared/vectors/templates");
+const { folder: FOLDER, skip } = externalData("vectors/templates");
 const read = <T>(name: string): T => JSON.parse(readFileSync(join(FOLDER, name), "utf8")) as T;
-const skip = existsSync(FOLDER) ? false : `there are no recordings in ${FOLDER}`;
 
 test("templates give what consul-template gives", { skip }, async (t) => {
   await using server = await startServer();

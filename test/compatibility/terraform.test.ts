@@ -1,14 +1,13 @@
 // Repeats the requests of Terraform's provider in real runs: apply, plan, change, plan, destroy. The provider logs in
 // as the account of an operator, and makes a child token for each run.
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { externalData } from "#test/external-data.ts";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { runTool } from "./foreign-tool.ts";
 
-const RECORDINGS = join(import.meta.dirname, "../../../shared/vectors/terraform");
-const skip = existsSync(RECORDINGS) ? false : `${RECORDINGS} is not there`;
+const { folder: RECORDINGS, skip } = externalData("vectors/terraform");
 
 /** The runs were recorded with OpenBao. Here Coffer answers as Vault does, with the TTLs in force, or adds a warning. */
 const KNOWN = [

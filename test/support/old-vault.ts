@@ -1,6 +1,6 @@
 // Real data of a Vault for tests of imports, and more of them as the Vault itself would have written them.
 import assert from "node:assert/strict";
-import { createReadStream, existsSync, readFileSync } from "node:fs";
+import { createReadStream, readFileSync } from "node:fs";
 import { concatBytes, decodeBase64, EMPTY_BYTES, encodeBase64, setUint32At, utf8 } from "#lib/base/bytes.ts";
 import { seal } from "#lib/crypto/aes-gcm.ts";
 import { KEYRING, VaultBarrier, type VaultRotation } from "#sdk/vault-format/vault-barrier.ts";
@@ -11,9 +11,7 @@ import { EntryReader, type VaultEntry } from "#vault-import/reader/snapshot-entr
 import { jsonOf, type StoredJson } from "#vault-import/reader/stored-vault.ts";
 import { encodeEntry } from "#vault-import/reader/write-entry.ts";
 
-export const ARCHIVES = "../shared/vault-import/fixtures";
-/** For node:test. */
-export const archivesMissing = existsSync(ARCHIVES) ? false : "the archives are not here";
+export const ARCHIVES = "test/integration/server/testdata";
 
 export function withLength(keys: object): Uint8Array {
   const text = utf8(JSON.stringify(keys));

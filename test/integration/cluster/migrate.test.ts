@@ -7,7 +7,7 @@ import { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { startCluster } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
-import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
+import { bringEntries, OldVault } from "#test/old-vault.ts";
 import { runCommand } from "#test/run-command.ts";
 import { freePort } from "#test/server/free-port.ts";
 import type { UnsealedServer } from "#test/server/unsealed-server.ts";
@@ -125,21 +125,17 @@ for (const type of ["database", "transit"])
     await writeUntilTaken(node.as(rootToken), "/v1/sys/leases/release", {});
     assert.deepEqual(await isHeld(), { held: false });
 
-    await t.test(
-      "a later import is not on hold, which would skip connections",
-      { skip: archivesMissing },
-      async () => {
-        const vault = await OldVault.open();
-        const connection_details = {
-          connection_url: "postgresql://127.0.0.1:1/app",
-          username: "u",
-          password: "p",
-        };
-        const connection = { plugin_name: "postgresql-database-plugin", connection_details };
-        vault.mount("core/mounts", "database", { "config/app": connection }, "sql");
-        const root = node.as(rootToken);
-        await bringEntries({ root } as UnsealedServer, vault.entries, { only: ["sql/"] });
-        assert.equal((await root.get("/v1/sql/config/app")).status, 200);
-      },
-    );
+    await t.test("a later import is not on hold, which would skip connections", async () => {
+      const vault = await OldVault.open();
+      const connection_details = {
+        connection_url: "postgresql://127.0.0.1:1/app",
+        username: "u",
+        password: "p",
+      };
+      const connection = { plugin_name: "postgresql-database-plugin", connection_details };
+      vault.mount("core/mounts", "database", { "config/app": connection }, "sql");
+      const root = node.as(rootToken);
+      await bringEntries({ root } as UnsealedServer, vault.entries, { only: ["sql/"] });
+      assert.equal((await root.get("/v1/sql/config/app")).status, 200);
+    });
   });

@@ -1,7 +1,7 @@
 // Incremental imports after this cluster has revoked a token or disabled a mount that has leases.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
+import { bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { until } from "#test/until.ts";
 
@@ -25,7 +25,7 @@ function addLease(vault: OldVault, name: string, token: string, namespaceFolder 
   });
 }
 
-test("-since respects what this cluster has revoked", { skip: archivesMissing }, async (t) => {
+test("-since respects what this cluster has revoked", async (t) => {
   const vault = await OldVault.open();
   const directory = { url: "ldap://127.0.0.1:1", binddn: "cn=admin", bindpass: "first" };
   vault.mount("core/mounts", "openldap", { config: { LDAP: directory } }, "directory");
@@ -71,7 +71,7 @@ test("-since respects what this cluster has revoked", { skip: archivesMissing },
   });
 });
 
-test("-since does not restore a revoked LDAP check-out", { skip: archivesMissing }, async () => {
+test("-since does not restore a revoked LDAP check-out", async () => {
   const vault = await OldVault.open();
   const folder = "logical/made-logical-openldap/";
   const accounts = ["kept", "reborrowed", "revoked"];

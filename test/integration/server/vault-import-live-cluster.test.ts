@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { anExternalGroup } from "#test/in-process-import.ts";
-import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
+import { bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { until } from "#test/until.ts";
 
 const MERGE = { allow_merge: true };
 const rule = (path: string, more = "") => `path "${path}" { capabilities = ["update"]\n${more} }`;
 
-test("an import into a cluster that is in use", { skip: archivesMissing }, async (t) => {
+test("an import into a cluster that is in use", async (t) => {
   await using server = await UnsealedServer.start({ tls: false });
   const create = async (path: string, body = {}) => {
     const response = await server.root.put(`/v1/${path}`, body);
@@ -110,9 +110,7 @@ test("an import into a cluster that is in use", { skip: archivesMissing }, async
   });
 });
 
-test("a first full import needs allow_merge only for access rules and clients", {
-  skip: archivesMissing,
-}, async (t) => {
+test("a first full import needs allow_merge only for access rules and clients", async (t) => {
   await using server = await UnsealedServer.start({ tls: false });
   const { entries } = await OldVault.open();
   const listedAfter = async (path: string, body: object) => {
@@ -151,9 +149,7 @@ test("a first full import needs allow_merge only for access rules and clients", 
   });
 });
 
-test("a full import revokes only the earlier batch tokens of a new cluster", {
-  skip: archivesMissing,
-}, async () => {
+test("a full import revokes only the earlier batch tokens of a new cluster", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   const create = async () => {
     const response = await server.root.put("/v1/auth/token/create", { type: "batch", policies: ["ci"] });

@@ -5,22 +5,13 @@ import { request } from "node:http";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { concatBytes } from "#lib/base/bytes.ts";
-import {
-  archivesMissing,
-  bringEntries,
-  entriesOf,
-  NEWEST,
-  planEntries,
-  withLength,
-  writtenTo,
-} from "#test/old-vault.ts";
+import { bringEntries, entriesOf, NEWEST, planEntries, withLength, writtenTo } from "#test/old-vault.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { until } from "#test/until.ts";
 import { encodeEntry } from "#vault-import/reader/write-entry.ts";
 
 const ID = "0123456789abcdef";
 const PLAN = `/v1/sys/import/${ID}`;
-const options = { skip: archivesMissing };
 
 /** Begins an upload. @returns a function that completes it, and returns the response's body */
 async function pausedUpload(server: UnsealedServer, keys = {}): Promise<() => Promise<string>> {
@@ -41,7 +32,7 @@ async function pausedUpload(server: UnsealedServer, keys = {}): Promise<() => Pr
   };
 }
 
-test("a plan cannot be deleted during its conversion", options, async () => {
+test("a plan cannot be deleted during its conversion", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   const finish = await pausedUpload(server);
   assert.match((await server.root.delete(PLAN)).expect(400).text, /the plan is not complete/);
@@ -49,20 +40,20 @@ test("a plan cannot be deleted during its conversion", options, async () => {
   (await server.root.put(PLAN, {})).expect(204);
 });
 
-test("deleting an applied plan fails", options, async () => {
+test("deleting an applied plan fails", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   await bringEntries(server, await entriesOf(NEWEST), { id: ID });
   assert.match((await server.root.delete(PLAN)).expect(400).text, /already applied/);
 });
 
-test("deleting a plan is idempotent", options, async () => {
+test("deleting a plan is idempotent", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   await planEntries(server, await entriesOf(NEWEST), { id: ID });
   (await server.root.delete(PLAN)).expect(204);
   (await server.root.delete(PLAN)).expect(204);
 });
 
-test("reading the changes of a deleted plan leaves no files", options, async () => {
+test("reading the changes of a deleted plan leaves no files", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   await planEntries(server, await entriesOf(NEWEST), { id: ID });
   (await server.root.delete(PLAN)).expect(204);
@@ -73,20 +64,16 @@ test("reading the changes of a deleted plan leaves no files", options, async () 
   );
 });
 
-test(
-  "an import during the upload of -since leaves no plan that compares with older data",
-  options,
-  async () => {
-    await using server = await UnsealedServer.start({ tls: false });
-    const entries = await entriesOf(NEWEST);
-    await bringEntries(server, entries);
-    const finish = await pausedUpload(server, { since: true });
-    await bringEntries(server, entries, { since: true });
-    assert.match(await finish(), /another import has replaced this cluster's data/);
-  },
-);
+test("an import during the upload of -since leaves no plan that compares with older data", async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const entries = await entriesOf(NEWEST);
+  await bringEntries(server, entries);
+  const finish = await pausedUpload(server, { since: true });
+  await bringEntries(server, entries, { since: true });
+  assert.match(await finish(), /another import has replaced this cluster's data/);
+});
 
-test("a release during the upload of -since leaves no plan", options, async () => {
+test("a release during the upload of -since leaves no plan", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   await bringEntries(server, await entriesOf(NEWEST));
   const finish = await pausedUpload(server, { since: true });

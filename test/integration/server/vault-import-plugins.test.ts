@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
+import { bringEntries, OldVault } from "#test/old-vault.ts";
 import { PluginDirectory } from "#test/plugins/plugin-directory.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
@@ -31,7 +31,7 @@ function fillTeam(vault: OldVault, running_sha256: string): void {
   vault.put(`namespaces/${TEAM}/logical/${MOUNT}/notes/a`, { text: "from before" });
 }
 
-test("an engine in a namespace of an OpenBao has its data", { skip: archivesMissing }, async () => {
+test("an engine in a namespace of an OpenBao has its data", async () => {
   using directory = new PluginDirectory();
   const vault = await OldVault.open();
   fillTeam(vault, register(vault, "secret", directory));
@@ -44,7 +44,7 @@ test("an engine in a namespace of an OpenBao has its data", { skip: archivesMiss
   });
 });
 
-test("a database makes accounts by its registered plugin", { skip: archivesMissing }, async () => {
+test("a database makes accounts by its registered plugin", async () => {
   using directory = new PluginDirectory("ledger-database-plugin.ts");
   writeFileSync(join(directory.ledger, "root"), "root-pw");
   const vault = await OldVault.open();

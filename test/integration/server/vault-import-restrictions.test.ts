@@ -3,15 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, type TestContext, test } from "node:test";
 import { concatBytes } from "#lib/base/bytes.ts";
-import {
-  ARCHIVES,
-  archivesMissing,
-  bringEntries,
-  NEWEST,
-  OldVault,
-  withLength,
-  writtenTo,
-} from "#test/old-vault.ts";
+import { ARCHIVES, bringEntries, NEWEST, OldVault, withLength, writtenTo } from "#test/old-vault.ts";
 import { runCommand } from "#test/run-command.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { encodeEntry } from "#vault-import/reader/write-entry.ts";
@@ -25,7 +17,7 @@ function addToken(vault: OldVault, id: string, more: object): void {
   vault.put(`sys/expire/id/auth/token/create/h-${id}`, { expire_time: IN_AN_HOUR, auth: {} });
 }
 
-describe("restrictions of the old server", { skip: archivesMissing }, () => {
+describe("restrictions of the old server", () => {
   let server: UnsealedServer;
   before(async () => {
     server = await UnsealedServer.start({ tls: false });

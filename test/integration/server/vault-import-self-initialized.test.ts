@@ -1,7 +1,7 @@
 // An import into a cluster like the Helm chart's, by an administrator without a root token.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
+import { bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
 const MERGE = { allow_merge: true };
@@ -20,7 +20,7 @@ async function anAdministrator(name: string): Promise<Pick<UnsealedServer, "root
   return { root: root.with({ token: auth.client_token }) };
 }
 
-test("an import into a self-initialized cluster", { skip: archivesMissing }, async (t) => {
+test("an import into a self-initialized cluster", async (t) => {
   const vault = await OldVault.open();
   vault.mount("core/mounts", "kv", { db: { value: "old" } }, "initial");
   vault.mount("core/auth", "kubernetes", {}, "both");

@@ -5,11 +5,11 @@ import { encodeHex, utf8 } from "#lib/base/bytes.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
 import { ChangingVault } from "#test/changing-vault.ts";
 import { anEntity } from "#test/in-process-import.ts";
-import { archivesMissing, bringEntries, NEWEST, OldVault, planEntries, writtenTo } from "#test/old-vault.ts";
+import { bringEntries, NEWEST, OldVault, planEntries, writtenTo } from "#test/old-vault.ts";
 import { seededRandom } from "#test/seeded-random.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
-describe("import -since", { skip: archivesMissing }, () => {
+describe("import -since", () => {
   let server: UnsealedServer;
   let vault: OldVault;
   let round = 0;
@@ -278,9 +278,7 @@ describe("import -since", { skip: archivesMissing }, () => {
   });
 });
 
-test("after logins here and changes there, a repeated import equals a fresh one", {
-  skip: archivesMissing,
-}, async () => {
+test("after logins here and changes there, a repeated import equals a fresh one", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   await using fresh = await UnsealedServer.start({ tls: false });
   const random = seededRandom(62);
@@ -304,7 +302,7 @@ function hash(text: string): string {
   return encodeHex(hmacSha256(utf8("k"), utf8(text)));
 }
 
-test("of imports that are confirmed at the same time, one succeeds", { skip: archivesMissing }, async () => {
+test("of imports that are confirmed at the same time, one succeeds", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   const { entries } = await OldVault.open();
   const plans = [await planEntries(server, entries), await planEntries(server, entries)];
@@ -315,7 +313,7 @@ test("of imports that are confirmed at the same time, one succeeds", { skip: arc
   await bringEntries(server, entries, { since: true });
 });
 
-test("a plan that is confirmed twice is imported once", { skip: archivesMissing }, async () => {
+test("a plan that is confirmed twice is imported once", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   const { entries } = await OldVault.open();
   const { id } = await planEntries(server, entries);

@@ -7,7 +7,6 @@ import { test } from "node:test";
 import { concatBytes, decodeBase64, EMPTY_BYTES, utf8Text } from "#lib/base/bytes.ts";
 import {
   ARCHIVES,
-  archivesMissing,
   bringEntries,
   entriesOf,
   NEWEST,
@@ -33,7 +32,7 @@ interface Encrypted {
 }
 
 for (const name of ["vault-1.1.3", "vault-2.0.1", "openbao-2.6.2"]) {
-  test(`clients of ${name} go on`, { skip: archivesMissing }, async (t) => {
+  test(`clients of ${name} go on`, async (t) => {
     await using server = await UnsealedServer.start({ tls: false });
     const { root } = server;
     // Its archive has no keys of what the server itself had signed.
@@ -116,9 +115,7 @@ for (const name of ["vault-1.1.3", "vault-2.0.1", "openbao-2.6.2"]) {
   });
 }
 
-test("the command shows what comes, and brings it once that is confirmed", {
-  skip: archivesMissing,
-}, async () => {
+test("the command shows what comes, and brings it once that is confirmed", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   const environment = { VAULT_ADDR: server.process.address, VAULT_TOKEN: server.rootToken };
   const name = "vault-1.1.3";
@@ -144,9 +141,7 @@ test("the command shows what comes, and brings it once that is confirmed", {
   );
 });
 
-test("the seal block opens what a server that unsealed itself has left", {
-  skip: archivesMissing,
-}, async () => {
+test("the seal block opens what a server that unsealed itself has left", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   const name = "openbao-2.6.2-static";
   const key = writtenTo(name)["static-key-hex"];
@@ -175,7 +170,7 @@ test("the seal block opens what a server that unsealed itself has left", {
   assert.match(plan.stdout, /^secrets /m, plan.stderr);
 });
 
-test("a later import takes the place of an earlier one", { skip: archivesMissing }, async () => {
+test("a later import takes the place of an earlier one", async () => {
   await using server = await InProcessServer.start();
   const { root } = server;
   const written = writtenTo(NEWEST);
@@ -212,7 +207,7 @@ test("a later import takes the place of an earlier one", { skip: archivesMissing
   assert.deepEqual(await changes(), [`kv1/${others[0]}`]);
 });
 
-test("with -since only what has changed comes", { skip: archivesMissing }, async () => {
+test("with -since only what has changed comes", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   const { root } = server;
   const { kv1, kv2, mounts, tokens } = writtenTo(NEWEST);
@@ -261,7 +256,7 @@ function isKeptSource(name: string | Buffer): boolean {
   return /imported-[0-9a-f]{16}$/.test(String(name));
 }
 
-test("a plan writes nothing to the audit devices of the old server", { skip: archivesMissing }, async () => {
+test("a plan writes nothing to the audit devices of the old server", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   const log = `${server.process.folder}/audit.log`;
   const vault = await OldVault.open();
@@ -284,9 +279,7 @@ test("a plan writes nothing to the audit devices of the old server", { skip: arc
   assert.match(readFileSync(log, "utf8"), /"path":"sys\/mounts"/);
 });
 
-test("keys that do not belong to the data are refused, and nothing changes", {
-  skip: archivesMissing,
-}, async () => {
+test("keys that do not belong to the data are refused, and nothing changes", async () => {
   await using server = await InProcessServer.start();
   const ask = async (keys: object) => {
     const body = bodyOf("vault-2.0.1", keys);
@@ -305,7 +298,7 @@ test("keys that do not belong to the data are refused, and nothing changes", {
   );
 });
 
-test("a client that leaves in the middle leaves nothing behind", { skip: archivesMissing }, async () => {
+test("a client that leaves in the middle leaves nothing behind", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   const folders = () =>
     readdirSync(server.process.folder, { recursive: true }).filter((name) =>
@@ -329,9 +322,7 @@ test("a client that leaves in the middle leaves nothing behind", { skip: archive
   (await server.root.put(`/v1/sys/import/${id}`, {})).expect(400);
 });
 
-test("an incomplete plan cannot be applied, and its ID cannot be reused", {
-  skip: archivesMissing,
-}, async () => {
+test("an incomplete plan cannot be applied, and its ID cannot be reused", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   const { root } = server;
   const id = "0123456789abcdef";

@@ -1,7 +1,7 @@
 // The pods that Vault's chart makes of an operator's values with TLS and Raft: initialized, unsealed and restarted manually,
 // then with a seal that needs no hands. The rendered manifests lie beside the checkout; without them this says so and ends.
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -10,9 +10,11 @@ import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.t
 import { endOf, engineClient, execIn, IMAGE } from "#test/containers/coffer-container.ts";
 import { Compose, composeIsMissing } from "#test/containers/compose.ts";
 import { RenderedPods } from "#test/containers/rendered-pods.ts";
+import { externalData } from "#test/external-data.ts";
 import { until } from "#test/until.ts";
 
-const CHART = join(import.meta.dirname, "../../../../shared/vectors/charts/vault-b.yaml");
+const charts = externalData("vectors/charts");
+const CHART = join(charts.folder, "vault-b.yaml");
 const WAIT_MS = 90_000;
 /** The chart names no authority for commands in the pod; the readiness probe needs none. */
 const ENVIRONMENT = { VAULT_CACERT: "/etc/certs/ca.crt" };
@@ -21,7 +23,7 @@ const JOIN = ["vault", "operator", "raft", "join", "-leader-ca-cert=@/etc/certs/
 const READY = 0;
 const SEALED = 2;
 
-const skip = existsSync(CHART) ? composeIsMissing() : `there are no rendered charts in ${CHART}`;
+const skip = charts.skip || composeIsMissing();
 const folder = mkdtempSync(join(tmpdir(), "coffer-chart-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 

@@ -1,8 +1,12 @@
-// `npm run test:traces`: plays the traces of RAFT_TRACES, or those beside the repository, and says how many hold.
-import { describeSuite, runSuite } from "./run-suite.ts";
-import { tracesFolder } from "./traces-folder.ts";
+// `npm run test:traces`: replays etcd's traces from COFFER_TEST_DATA, and prints how many match.
 
-const result = runSuite(tracesFolder());
+import { leave } from "#test/command/leave.ts";
+import { externalData } from "#test/external-data.ts";
+import { describeSuite, runSuite } from "./run-suite.ts";
+
+const { folder, skip } = externalData("raft-traces");
+if (skip) leave(2, skip);
+const result = runSuite(folder);
 for (const failure of result.failures) console.error(`✗ ${failure}\n`);
 console.log(describeSuite(result));
 process.exitCode = result.failures.length === 0 && result.traces.total > 0 ? 0 : 1;

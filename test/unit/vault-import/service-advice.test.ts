@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
+import { bringEntries, OldVault } from "#test/old-vault.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
-test("the suggested -replace flag quotes the mount's path", { skip: archivesMissing }, async () => {
+test("the suggested -replace flag quotes the mount's path", async () => {
   await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   vault.mount("core/mounts", "kv", { kept: { a: "1" } }, "r&d");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
+import { bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
 const PATH = "/v1/sys/policies/acl/limited";
@@ -22,7 +22,7 @@ async function vault119(): Promise<OldVault> {
   return vault;
 }
 
-test("allowed_parameters from Vault before 1.21", { skip: archivesMissing }, async (t) => {
+test("allowed_parameters from Vault before 1.21", async (t) => {
   await using server = await InProcessServer.start();
   const { root } = server;
   const vault = await vault119();
@@ -66,9 +66,7 @@ test("allowed_parameters from Vault before 1.21", { skip: archivesMissing }, asy
   });
 });
 
-test("an import stops if it would change how a policy matches values", {
-  skip: archivesMissing,
-}, async () => {
+test("an import stops if it would change how a policy matches values", async () => {
   await using server = await InProcessServer.start();
   (await server.root.put(PATH, { policy })).expect(204);
   const { obstacles } = await planEntries(server, (await vault119()).entries);

@@ -1,10 +1,10 @@
 // An import keeps what restricts logins on the old server.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
+import { bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
-describe("logins after an import", { skip: archivesMissing }, () => {
+describe("logins after an import", () => {
   test("an LDAP auth method without login_compatibility is converted again, or cannot be kept", async () => {
     await using server = await InProcessServer.start();
     const vault = await OldVault.open();

@@ -2,7 +2,7 @@
 // the plugins' sources, since a Vault would ask the real clouds before it writes them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
+import { bringEntries, OldVault } from "#test/old-vault.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
 const HOUR = 3_600_000_000_000;
@@ -104,9 +104,7 @@ function lease(vault: OldVault, id: string, internal: { readonly secret_type: st
   vault.put(`sys/expire/id/${id}`, { lease_id: id, path, data: {}, secret, ...times });
 }
 
-test("mounts for directories and clouds come with all that they hold", {
-  skip: archivesMissing,
-}, async () => {
+test("mounts for directories and clouds come with all that they hold", async () => {
   const vault = await OldVault.open();
   fill(vault);
   lease(vault, "openldap/library/pool/check-out/1", {

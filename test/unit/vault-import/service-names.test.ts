@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { aGroup, anEnforcement } from "#test/in-process-import.ts";
-import { archivesMissing, OldVault, planEntries } from "#test/old-vault.ts";
+import { OldVault, planEntries } from "#test/old-vault.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
-test("objects of the same name", { skip: archivesMissing }, async (t) => {
+test("objects of the same name", async (t) => {
   await using server = await InProcessServer.start();
   const create = async (path: string, body = {}) => {
     const response = await server.root.put(`/v1/${path}`, body);

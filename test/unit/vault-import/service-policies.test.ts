@@ -1,10 +1,10 @@
 // The import stops at a policy that would grant in Coffer what it does not grant on the old server.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
+import { bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
-describe("policies that would grant more", { skip: archivesMissing }, () => {
+describe("policies that would grant more", () => {
   let server: InProcessServer;
   before(async () => {
     server = await InProcessServer.start();
@@ -132,9 +132,7 @@ describe("policies that would grant more", { skip: archivesMissing }, () => {
   });
 });
 
-test("-since stops if the old server reuses the path of a kept mount", {
-  skip: archivesMissing,
-}, async () => {
+test("-since stops if the old server reuses the path of a kept mount", async () => {
   await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   vault.mount("core/mounts", "kv", {}, "hr");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
 import { test } from "node:test";
-import { archivesMissing, bringEntries, NEWEST, OldVault, planEntries, writtenTo } from "#test/old-vault.ts";
+import { bringEntries, NEWEST, OldVault, planEntries, writtenTo } from "#test/old-vault.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
 const folderOf = (path: string): string => `logical/${writtenTo(NEWEST).mounts[path].uuid}/`;
@@ -29,7 +29,7 @@ function putClient(vault: OldVault, ttl: number): void {
   });
 }
 
-test("repeated imports", { skip: archivesMissing }, async (t) => {
+test("repeated imports", async (t) => {
   const vault = await OldVault.open();
   putKey(vault, {});
   putClient(vault, 24 * HOUR_NS);
@@ -96,7 +96,7 @@ test("repeated imports", { skip: archivesMissing }, async (t) => {
   });
 });
 
-test("-since after an upgrade of the old server", { skip: archivesMissing }, async (t) => {
+test("-since after an upgrade of the old server", async (t) => {
   const vault = await OldVault.open();
   let year = 2100;
   const upgradeTo = (Version: string): void => {
@@ -128,9 +128,7 @@ test("-since after an upgrade of the old server", { skip: archivesMissing }, asy
 });
 
 for (const format of ["issuer", "legacy bundle"])
-  test(`-since keeps this cluster's CAs next to an imported ${format}`, {
-    skip: archivesMissing,
-  }, async () => {
+  test(`-since keeps this cluster's CAs next to an imported ${format}`, async () => {
     const vault = await OldVault.open();
     const folder = folderOf("pki/");
     if (format === "legacy bundle") {
@@ -161,7 +159,7 @@ for (const format of ["issuer", "legacy bundle"])
     }
   });
 
-test("-since and issuers that depend on the old server's", { skip: archivesMissing }, async (t) => {
+test("-since and issuers that depend on the old server's", async (t) => {
   const vault = await OldVault.open();
   const folder = folderOf("pki/");
   const first = vault.json(`${folder}config/issuer/${vault.json(`${folder}config/issuers`).default}`);
@@ -207,7 +205,7 @@ test("-since and issuers that depend on the old server's", { skip: archivesMissi
   });
 });
 
-test("-since lists only the headers that this cluster has changed", { skip: archivesMissing }, async () => {
+test("-since lists only the headers that this cluster has changed", async () => {
   const vault = await OldVault.open();
   const key = "sys/audited-headers-config/audited-headers";
   const headers = { "x-same": { hmac: false }, "x-edited": { hmac: false } };

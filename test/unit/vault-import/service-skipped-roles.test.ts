@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
+import { bringEntries, OldVault } from "#test/old-vault.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
-test("skipped roles", { skip: archivesMissing }, async (t) => {
+test("skipped roles", async (t) => {
   await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   const role = { role_type: "jwt", user_claim: "sub", bound_subject: "job" };

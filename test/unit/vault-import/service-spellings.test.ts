@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
+import { bringEntries, OldVault } from "#test/old-vault.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
-test("the plan warns about names that need their lowercase spelling", { skip: archivesMissing }, async () => {
+test("the plan warns about names that need their lowercase spelling", async () => {
   await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   const role = { allowed_kubernetes_namespaces: ["shop"], service_account_name: "deployer" };

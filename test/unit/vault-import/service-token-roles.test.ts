@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { anEntity } from "#test/in-process-import.ts";
-import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
+import { bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
-test("an import keeps entity aliases on the token auth method", { skip: archivesMissing }, async () => {
+test("an import keeps entity aliases on the token auth method", async () => {
   await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   vault.changeMount("core/auth", "token/", { accessor: "auth_token_old" });
@@ -18,7 +18,7 @@ test("an import keeps entity aliases on the token auth method", { skip: archives
   assert.equal(data.aliases[0]?.mount_accessor, "auth_token_old");
 });
 
-test("an import stops if it would change a policy's expiration", { skip: archivesMissing }, async () => {
+test("an import stops if it would change a policy's expiration", async () => {
   await using server = await InProcessServer.start();
   const policy = 'path "kv/*" { capabilities = ["read"] }';
   (await server.root.put("/v1/sys/policies/acl/temporary", { policy, ttl: "1h" })).expect(204);
@@ -28,7 +28,7 @@ test("an import stops if it would change a policy's expiration", { skip: archive
   assert.match(String(obstacles), /policy temporary has a different expiration/);
 });
 
-test("a token role that -since changes keeps no earlier setting", { skip: archivesMissing }, async () => {
+test("a token role that -since changes keeps no earlier setting", async () => {
   await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   vault.put("sys/token/roles/ci", { token_period: 60e9 });
@@ -38,9 +38,7 @@ test("a token role that -since changes keeps no earlier setting", { skip: archiv
   assert.equal((await server.root.get("/v1/auth/token/roles/ci")).expect(200).data.token_period, 0);
 });
 
-test("an import stops if it would allow slashes in a policy's templates", {
-  skip: archivesMissing,
-}, async () => {
+test("an import stops if it would allow slashes in a policy's templates", async () => {
   await using server = await InProcessServer.start();
   const policy = 'path "kv/{{identity.entity.name}}" { capabilities = ["read"] }';
   (await server.root.put("/v1/sys/policies/acl/own", { policy })).expect(204);
@@ -50,9 +48,7 @@ test("an import stops if it would allow slashes in a policy's templates", {
   assert.match(String(obstacles), /policy own .* allow_slashes_in_identity_templates=true/);
 });
 
-test("an import does not split a list item that Vault reads as one name", {
-  skip: archivesMissing,
-}, async () => {
+test("an import does not split a list item that Vault reads as one name", async () => {
   await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   vault.put("sys/token/roles/joined", { allowed_policies: ["admin,web"] });
@@ -68,9 +64,7 @@ test("an import does not split a list item that Vault reads as one name", {
   (await server.root.get("/v1/auth/pods/role/plain")).expect(200);
 });
 
-test("-since lists the tuning of auth/token/ only if this cluster changed it", {
-  skip: archivesMissing,
-}, async () => {
+test("-since lists the tuning of auth/token/ only if this cluster changed it", async () => {
   await using server = await InProcessServer.start();
   const vault = await OldVault.open();
   await bringEntries(server, vault.entries);

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test } from "node:test";
+import { externalData } from "#test/external-data.ts";
 import { ChaosCluster } from "#test/raft-core/chaos-cluster.ts";
 import { runTrace } from "#test/raft-traces/run-trace.ts";
-import { tracesFolder } from "#test/raft-traces/traces-folder.ts";
 
 const FORBIDDEN = [
   ["Date", "now"],
@@ -77,9 +77,9 @@ describe("the core touches nothing outside its arguments", () => {
     });
   });
 
-  const folder = join(tracesFolder(), "testdata");
-  const skip = existsSync(folder) ? false : `no traces in ${folder}`;
-  test("while it replays the traces", { skip }, () => {
+  const traces = externalData("raft-traces");
+  const folder = join(traces.folder, "testdata");
+  test("while it replays the traces", { skip: traces.skip }, () => {
     const texts = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));
     const failures = withoutTheWorld(() => texts.map(runTrace));
     assert.deepEqual(

@@ -1,17 +1,17 @@
 // The injector's settings as the Helm charts of Vault and OpenBao give them. The rendered manifests lie beside the checkout;
 // without them this test says so and ends.
 import assert from "node:assert/strict";
-import { existsSync, globSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parse, parseAllDocuments } from "yaml";
 import { readFlags } from "#apps/kubernetes/injector/settings/injector-flags.ts";
 import { injectorSettings } from "#apps/kubernetes/injector/settings/injector-settings.ts";
 import { COFFER_VERSION } from "#lib/base/version.ts";
+import { externalData } from "#test/external-data.ts";
 
 const ROOT = join(import.meta.dirname, "../../../../..");
-const FOLDER = join(ROOT, "../shared/vectors/charts");
-const skip = existsSync(FOLDER) ? false : `there are no rendered charts in ${FOLDER}`;
+const { folder: FOLDER, skip } = externalData("vectors/charts");
 
 test("arguments and variables of every rendered injector are taken as they are", { skip }, () => {
   let injectors = 0;

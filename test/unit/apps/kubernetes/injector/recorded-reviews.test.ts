@@ -1,10 +1,11 @@
 // Reviews with what vault-k8s answered, replayed against our injector. Pods are compared after the patch. The recordings
 // lie beside the checkout; without them this test says so and ends.
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { applyPatch, type Operation } from "rfc6902";
+import { externalData } from "#test/external-data.ts";
 import { RunningInjector } from "#test/injector/running-injector.ts";
 
 interface Review {
@@ -43,8 +44,8 @@ interface Pod {
   spec: { volumes?: Named[] | undefined; containers: Container[]; initContainers?: Container[] };
 }
 
-const FILE = join(import.meta.dirname, "../../../../../../shared/vectors/injector/cases.json");
-const skip = existsSync(FILE) ? false : `there are no recordings in ${FILE}`;
+const { folder, skip } = externalData("vectors/injector");
+const FILE = join(folder, "cases.json");
 /**
  * Faults of the original: it loses volumes of a pod that has none, and fields of init containers that it does not know.
  * Here they are what they were.
