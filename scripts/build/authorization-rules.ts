@@ -59,6 +59,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       "core/policies/": "compiles policies, and serves sys/capabilities",
       "core/model/principal.ts": "holds it",
       "apps/policy-test/evaluator.ts": "passes local policy files to authorize.ts; serves no request",
+      "apps/policy-test/handler-checks.ts": "repeats the checks of handlers offline; serves no request",
       "core/pipeline/handler-call.ts": "passes it to the handlers on this list",
       "core/model/system-path.ts": "passes it to the handlers on this list",
       "core/pipeline/sub-requests.ts": "whether the caller may know of a mount",

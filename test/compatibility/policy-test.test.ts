@@ -149,9 +149,14 @@ test("verdicts match a running Coffer's on random policies and requests", async 
     ...server.policies,
     "all.test.hcl": JSON.stringify({ mount, test: tests }),
   });
-  const wrong = report.tests.filter(
-    ({ expected, actual }) => expected !== actual.replace("unsupported", "allow"),
-  );
+  const wrong = report.tests.filter(({ expected, actual, reason }) => {
+    // A path that the server does not serve fails its test, and the verdict shows only in the kind of failure.
+    const isUnserved = /KV v2 mount|lacks this/.test(reason);
+    return (
+      expected !==
+      (isUnserved ? actual.replace("unsupported", "allow").replace("undecidable", "deny") : actual)
+    );
+  });
   assert.deepEqual([report.errors, wrong.map((one) => ({ ...one, ...tests[one.name] }))], [[], []]);
   for (const verdict of ["allow", "deny"])
     assert.ok(report.tests.filter(({ actual }) => actual === verdict).length > 300, verdict);

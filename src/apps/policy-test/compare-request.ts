@@ -3,23 +3,70 @@ import type { Route } from "#core/model/route.ts";
 import { acceptsNodes } from "#core/model/tokenless-access.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import { type Decision, type Evaluator, withoutRules } from "./evaluator.ts";
+import { handlerCheckOf } from "./handler-checks.ts";
 import type { LogEntry, LoggedRequest } from "./logged-request.ts";
 import type { FindingKind } from "./report.ts";
 import { missingRoute, PLUGIN, type Routes } from "./routes.ts";
 
 export interface Comparison extends Omit<Decision, "verdict"> {
   readonly kind: FindingKind | "unchanged";
-  /** Nothing has changed if the response entry shows this. */
-  readonly unless?: LogEntry["unserved"];
+  /** Nothing has changed if the response entry shows this. "response": that entry is compared instead. */
+  readonly unless?: LogEntry["unserved"] | "response";
 }
+
+const UNKNOWN_NAMESPACE = "the log lacks the token's namespace";
 
 export function compareRequest(logged: LoggedRequest, evaluator: Evaluator, routes: Routes): Comparison {
   const { question, wasAllowed } = logged;
   const mount = routes.mountOf(question) ?? (logged.mount && routes.completed(logged.mount, question));
   const route = mount && routes.find(mount, question.path);
+  if (logged.isHead && route && !route.match?.path.supportsHead) {
+    const reason = "Coffer does not serve HEAD on this route";
+    return { kind: wasAllowed ? "unsupported" : "unchanged", reason, rules: [], unless: "unsupported" };
+  }
   const decision = decide(logged, evaluator, route);
   const gap = wasAllowed && !logged.doubt ? gapOf(logged, mount?.type, route) : undefined;
-  return gap ? { ...gap, rules: decision.rules, unless: "unsupported" } : changeOf(logged, decision);
+  if (gap) return { ...gap, rules: decision.rules, unless: "unsupported" };
+  const change = changeOf(logged, decision);
+  const reachesHandler =
+    change.kind === "unchanged" && decision.verdict === "allow" && question.policies.length > 0;
+  return (reachesHandler && compareHandler(logged, evaluator, routes, route)) || change;
+}
+
+/** `undefined`: the handler does not consult the policies. */
+function compareHandler(
+  logged: LoggedRequest,
+  evaluator: Evaluator,
+  routes: Routes,
+  route: Route | undefined,
+): Comparison | undefined {
+  const { result } = logged;
+  const questions = homesOf(logged, evaluator).map((home) => ({ ...logged.question, home }));
+  const checks = questions.map((question) => handlerCheckOf(question, route, routes));
+  const check = checks.find(Boolean);
+  if (!check) return undefined;
+  const decisions = questions.map((question, at) => evaluator.decide(question, route, checks[at]));
+  const { verdict, ...why } = agreed(decisions, UNKNOWN_NAMESPACE);
+  if (result === "succeeded") return changeOf(logged, { verdict, ...why });
+  if (result === "unknown")
+    return { ...why, kind: verdict === "allow" ? "unchanged" : "undecidable", unless: "response" };
+  // A request that failed can only succeed now if the policies pass the check.
+  const mayPass = check.needsSudo ? decisions.some((one) => one.verdict === "allow") : verdict !== "deny";
+  if (result !== check.rejection || !mayPass) return { ...why, kind: "unchanged" };
+  if (verdict !== "allow") return { ...why, kind: "undecidable" };
+  return check.isOnlyCause
+    ? { ...why, kind: "now_allowed", reason: "granted" }
+    : {
+        ...why,
+        kind: "undecidable",
+        reason: "the policies allow it, and the log does not show why it failed",
+      };
+}
+
+/** Prefers the namespaces that have all of the token's policies. */
+function homesOf({ homes, question }: LoggedRequest, evaluator: Evaluator): readonly string[] {
+  const complete = homes.filter((home) => evaluator.missingPolicy(home, question.policies) === undefined);
+  return complete.length > 0 ? complete : homes.slice(-1);
 }
 
 function gapOf(
@@ -51,20 +98,19 @@ function changeOf(
 }
 
 function decide(logged: LoggedRequest, evaluator: Evaluator, route: Route | undefined): Decision {
-  const { question, homes, doubt } = logged;
+  const { question, doubt } = logged;
   if (question.policies.length === 0) return decideWithoutCaller(logged, evaluator, route);
   // Vault has no existence check on these routes, so it logs a first write as an update.
   const mayCreate =
     question.operation === "update" && !logged.isOperationExact && route?.match?.path.createsWithUpdate;
   const operations: Operation[] = mayCreate ? ["update", "create"] : [question.operation];
-  const complete = homes.filter((home) => evaluator.missingPolicy(home, question.policies) === undefined);
-  const decisions = (complete.length > 0 ? complete : homes.slice(-1)).map((home) =>
+  const decisions = homesOf(logged, evaluator).map((home) =>
     agreed(
       operations.map((operation) => evaluator.decide({ ...question, home, operation }, route)),
       "the log does not show whether the object existed",
     ),
   );
-  const decision = agreed(decisions, "the log lacks the token's namespace");
+  const decision = agreed(decisions, UNKNOWN_NAMESPACE);
   return doubt ? { ...decision, verdict: "undecidable", reason: doubt } : decision;
 }
 

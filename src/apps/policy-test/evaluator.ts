@@ -24,6 +24,10 @@ import { type Identity, TracedAcl } from "./traced-acl.ts";
 export interface Question extends Target {
   /** Normalized and sorted. */
   readonly policies: readonly string[];
+  /** Without those of the entity. Default: `policies`. */
+  readonly tokenPolicies?: readonly string[] | undefined;
+  /** Those of the token in a logged response, which are not hashed. */
+  readonly issuedPolicies?: readonly string[] | undefined;
   /** The path of the policies' namespace. */
   readonly home: string;
   readonly identity: Identity;
@@ -40,6 +44,19 @@ export interface Decision {
   readonly rules: readonly RuleSource[];
 }
 
+export type Objection = Omit<Decision, "rules">;
+
+/** What a handler requires of the caller's policies, once the request is authorized. */
+export interface HandlerCheck {
+  /** How a log shows that the check rejected a request. */
+  readonly rejection: "denied" | "failed";
+  /** Whether nothing else in the handler causes such a rejection. */
+  readonly isOnlyCause?: boolean;
+  /** Only `sudo` changes its result, so a request that failed still fails without that. */
+  readonly needsSudo?: true;
+  run(acl: Acl, check: AccessCheck): Objection | undefined;
+}
+
 interface Compiled {
   readonly set: PolicySet;
   readonly shared: CompiledAcl;
@@ -54,6 +71,10 @@ export function withoutRules(verdict: Decision["verdict"], reason: string): Deci
   return { verdict, reason, rules: [] };
 }
 
+export function isHashed(value: unknown): boolean {
+  return JSON.stringify(value ?? null).includes('"hmac-sha256:');
+}
+
 export class Evaluator {
   readonly #files: PolicyFiles;
   readonly #cache = new Map<string, Compiled>();
@@ -64,9 +85,9 @@ export class Evaluator {
   }
 
   /** @param route undefined: only the rules apply */
-  decide(question: Question, route: Route | undefined): Decision {
+  decide(question: Question, route: Route | undefined, handler?: HandlerCheck): Decision {
     try {
-      return this.#decide(question, checkOf(question, route));
+      return this.#decide(question, checkOf(question, route), handler);
     } catch (error) {
       // A limit of the evaluator, or the stack overflow of deeply nested parameters.
       if (!(error instanceof VaultError || error instanceof RangeError)) throw error;
@@ -78,9 +99,9 @@ export class Evaluator {
     return policies.find((name) => !this.#files.find(home, name));
   }
 
-  #decide(question: Question, check: AccessCheck): Decision {
+  #decide(question: Question, check: AccessCheck, handler: HandlerCheck | undefined): Decision {
     const { policies, home, identity, parameters } = question;
-    if (isAuthorized(check)) return withoutRules("allow", "needs no token");
+    if (!handler && isAuthorized(check)) return withoutRules("allow", "needs no token");
     const asRoot = withAcl(check, ROOT_ACL, home);
     if (!isAuthorized(asRoot)) {
       const { cause, message } = rejectionOf(asRoot);
@@ -93,7 +114,9 @@ export class Evaluator {
     }
     if (policies.includes(ROOT_POLICY)) return withoutRules("allow", "has the root policy");
     const lacksDefault =
-      question.needsDefaultFile && policies.includes(DEFAULT_POLICY) && !this.#files.hasDefault(home);
+      question.needsDefaultFile &&
+      policies.includes(DEFAULT_POLICY) &&
+      !this.#files.has(home, DEFAULT_POLICY);
     const missing = this.missingPolicy(home, policies) ?? (lacksDefault ? DEFAULT_POLICY : undefined);
     if (missing !== undefined) return withoutRules("undecidable", `${home}${missing}.hcl is missing`);
     const { set, shared } = this.#compiled(home, policies);
@@ -108,11 +131,17 @@ export class Evaluator {
         own
           .policiesWith(deciding)
           .flatMap((name) => decidingIn(rulesOf(name), { deciding, templates: identity })),
-      isHashed: (name) => JSON.stringify(parameters[name]).includes('"hmac-sha256:'),
+      isHashed: (name) => isHashed(parameters[name]),
     });
-    const factors = requiredFactors(withAcl(check, acl, home));
+    return this.#verdictOf(acl, withAcl(check, acl, home), handler);
+  }
+
+  #verdictOf(acl: TracedAcl, check: AccessCheck, handler: HandlerCheck | undefined): Decision {
+    const factors = requiredFactors(check);
+    const objection = factors?.length === 0 && check.principal && handler?.run(check.principal.acl, check);
     const rules = this.#files.sourcesOf(acl.deciding);
     if (acl.doubt) return { verdict: "undecidable", reason: acl.doubt, rules };
+    if (objection) return { ...objection, rules };
     if (factors?.length) return { verdict: "approval", reason: "needs a control group's approval", rules };
     if (factors) return { verdict: "allow", reason: rules.length > 0 ? "granted" : "needs no policy", rules };
     const reason = rules.length > 0 ? (acl.denial ?? `${check.operation} is not granted`) : "no rule matches";

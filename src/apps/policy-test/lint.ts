@@ -34,9 +34,12 @@ export function lint(written: readonly RuleSource[], routes: Routes): Message[] 
 
 /** The declared ones. Without a declaration, also `secret/` and those that another rule treats as KV v2. */
 function kvV2Mounts(rules: readonly RuleSource[], { declared }: Routes): string[] {
-  const implied = rules.flatMap(({ path }) => /^([^/+]+\/)(?:meta)?data\//.exec(path)?.[1] ?? []);
-  const paths = new Set([...declared.keys(), "secret/", ...implied]);
+  const paths = new Set([...declared.keys(), "secret/", ...impliedKvV2Mounts(rules)]);
   return [...paths].filter((path) => (declared.get(path) ?? "kv-v2") === "kv-v2");
+}
+
+export function impliedKvV2Mounts(rules: readonly RuleSource[]): string[] {
+  return rules.flatMap(({ path }) => /^\/?([^/+]+\/)(?:meta)?data\//.exec(path)?.[1] ?? []);
 }
 
 function needsSudo(routes: Routes, pattern: string, operation: Operation): boolean {

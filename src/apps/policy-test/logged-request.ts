@@ -1,11 +1,11 @@
 // Reads what authorization needs from an audit entry of Vault, OpenBao or Coffer.
 import { type Members, membersOf, parseEntry, textOf } from "#core/activity/activity-event.ts";
-import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
-import { prefixesOf } from "#lib/base/slashes.ts";
 import { resolvePolicyName } from "#sdk/logical/policy-names.ts";
 import { type Question, requestPath } from "./evaluator.ts";
+import { MOUNT_LOOKUP } from "./handler-checks.ts";
 import { type Mount, OPERATIONS } from "./routes.ts";
+import type { TokenNamespaces } from "./token-namespaces.ts";
 
 export interface LogEntry {
   readonly isResponse: boolean;
@@ -22,6 +22,9 @@ export interface LoggedRequest {
   /** The namespaces that the token may belong to. */
   readonly homes: readonly string[];
   readonly wasAllowed: boolean;
+  /** "unknown" in a request entry. */
+  readonly result: "succeeded" | "denied" | "failed" | "unknown";
+  readonly isHead: boolean;
   /** Whether it was allowed only with a control group's approval. */
   readonly wasHeld: boolean;
   /** Whether an update is known not to be a create in Coffer. */
@@ -37,7 +40,6 @@ export interface LoggedRequest {
 }
 
 const MAX_ID_LENGTH = 128;
-const MAX_NAMESPACE_DEPTH = 64;
 /** Coffer logs every denied write as an update, and names the checked operation in the reason. */
 const POLICY_DENIAL = /^no (\w+) on /;
 
@@ -48,7 +50,9 @@ export function readEntry(line: string): LogEntry | undefined {
   const isResponse = members.type === "response";
   if (typeof path !== "string" || (!isResponse && members.type !== "request")) return undefined;
   const isHeld = membersOf(members.response).awaits_approval === true;
-  const isUnsupported = /unsupported (path|operation)/.test(textOf(members.error));
+  // Coffer rejects some unsupported paths as invalid requests.
+  const isUnsupported =
+    members.error_code === "invalid_request" || /unsupported (path|operation)/.test(textOf(members.error));
   return {
     isResponse,
     id: textOf(id).length > MAX_ID_LENGTH ? "" : textOf(id),
@@ -58,12 +62,20 @@ export function readEntry(line: string): LogEntry | undefined {
   };
 }
 
-/** `undefined`: no policy decided the request. */
-export function readRequest(entry: LogEntry): LoggedRequest | undefined {
+/**
+ * @param wasAuthorized its request entry showed this, so a denial is the handler's
+ * @returns undefined if no policy decided the request
+ */
+export function readRequest(
+  entry: LogEntry,
+  namespaces: TokenNamespaces,
+  wasAuthorized = false,
+): LoggedRequest | undefined {
   const [auth, request] = [membersOf(entry.members.auth), membersOf(entry.members.request)];
   const names = [auth.policies, auth.token_policies, auth.identity_policies].flatMap(listOf);
   const policies = [...new Set(names.map((name) => resolvePolicyName(textOf(name))))].sort();
-  const wasAllowed = oldVerdict(entry);
+  const wasAllowed = wasAuthorized || oldVerdict(entry);
+  const result = resultOf(entry);
   const isDeviceTest = request.path === "sys/audit/test";
   if (wasAllowed === undefined || (policies.length === 0 && (!wasAllowed || isDeviceTest))) return undefined;
   const checked = POLICY_DENIAL.exec(textOf(entry.members.error_reason))?.[1];
@@ -77,6 +89,8 @@ export function readRequest(entry: LogEntry): LoggedRequest | undefined {
   return {
     question: {
       policies,
+      tokenPolicies: tokenPoliciesOf(auth),
+      issuedPolicies: tokenPoliciesOf(membersOf(membersOf(entry.members.response).auth)),
       namespacePath,
       operation: operation ?? "read",
       path: requestPath(textOf(request.path), logged),
@@ -89,7 +103,9 @@ export function readRequest(entry: LogEntry): LoggedRequest | undefined {
       isRecovery: request.recovery === true,
       needsDefaultFile: true,
     },
-    homes: homesOf(granting[0] ?? {}, membersOf(request.namespace)),
+    homes: namespaces.candidates(entry.members, granting[0] ?? {}, !wasAllowed || result === "denied"),
+    result,
+    isHead: request.operation === "header",
     wasAllowed,
     wasHeld: entry.unserved === "approval",
     isOperationExact: checked !== undefined,
@@ -104,7 +120,13 @@ export function readRequest(entry: LogEntry): LoggedRequest | undefined {
 }
 
 /** `undefined`: the request was rejected for another reason, such as a quota. */
-function oldVerdict({ isResponse, members: { auth, error, error_reason } }: LogEntry): boolean | undefined {
+function oldVerdict({
+  isResponse,
+  members: { auth, request, error, error_reason },
+}: LogEntry): boolean | undefined {
+  // A mount lookup needs no policy, so only its handler denies a valid token.
+  if (isResponse && membersOf(auth).policies && textOf(membersOf(request).path).startsWith(MOUNT_LOOKUP))
+    return true;
   const { allowed } = membersOf(membersOf(auth).policy_results);
   // Older versions of Vault do not log `policy_results`.
   const isDenied = typeof allowed === "boolean" ? !allowed : textOf(error).includes(PERMISSION_DENIED);
@@ -113,11 +135,15 @@ function oldVerdict({ isResponse, members: { auth, error, error_reason } }: LogE
   return isResponse || textOf(error) === "" ? true : undefined;
 }
 
-/** Only an allowed request names the namespace of its policies. */
-function homesOf({ namespace_id: id, namespace_path: path }: Members, namespace: Members): string[] {
-  if (id === ROOT_NAMESPACE || textOf(path) !== "") return [textOf(path)];
-  if (id !== undefined && id === namespace.id) return [textOf(namespace.path)];
-  return ["", ...prefixesOf(textOf(namespace.path), MAX_NAMESPACE_DEPTH)];
+function resultOf({ isResponse, members: { error, response } }: LogEntry): LoggedRequest["result"] {
+  if (!isResponse) return "unknown";
+  if (textOf(error).includes(PERMISSION_DENIED)) return "denied";
+  return error || membersOf(membersOf(response).data).error ? "failed" : "succeeded";
+}
+
+function tokenPoliciesOf({ token_policies, policies }: Members): string[] | undefined {
+  const names = token_policies ?? policies;
+  return Array.isArray(names) ? names.map(textOf) : undefined;
 }
 
 function mountOf({ mount_type, mount_point, path }: Members, namespacePath: string): Mount | undefined {

@@ -1,26 +1,42 @@
 // The policies of a directory, and the source of each rule.
+import { isDeepStrictEqual } from "node:util";
 import { DEFAULT_POLICY_TEXT, fixedPolicy } from "#core/policies/built-in-policies.ts";
 import { wordsOf } from "#core/policies/capability-set.ts";
 import { type PolicyOptions, parsePolicy, pathBlocks } from "#core/policies/document/parse-policy.ts";
 import { parseRule } from "#core/policies/document/parse-rule.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { type LibraryEntry, segmentsIn } from "#core/policies/policy-library.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
 import { DEFAULT_POLICY, normalizePolicyName } from "#sdk/logical/policy-names.ts";
+import type { Omission } from "./acceptances.ts";
 import type { Message, RuleSource } from "./report.ts";
 
 export interface SourceFile {
   /** As shown to the user. */
   readonly file: string;
-  /** Relative to the directory, without `.hcl`. */
+  /** Relative to the directory, without the extension. */
   readonly name: string;
   readonly text: string;
 }
 
+export interface PolicyDirectory {
+  readonly files: SourceFile[];
+  readonly omissions: Omission[];
+}
+
 const BUILT_IN = "(built-in policy)";
+
+/** A JSON policy may be generated from the HCL file beside it. */
+function haveSameRules(first: readonly Rule[], second: readonly Rule[]): boolean {
+  const withoutLines = (rules: readonly Rule[]): Set<Rule> =>
+    new Set(rules.map((rule) => ({ ...rule, line: 0 })));
+  return isDeepStrictEqual(withoutLines(first), withoutLines(second));
+}
 
 export class PolicyFiles {
   readonly warnings: Message[] = [];
+  readonly omissions: Omission[] = [];
+  /** The paths of the namespaces that have a policy file. */
+  readonly namespaces = new Set<string>();
   readonly #files = new Map<string, LibraryEntry>();
   readonly #builtIn = new Map<string, LibraryEntry>();
   readonly #sources = new Map<Rule, RuleSource>();
@@ -34,14 +50,21 @@ export class PolicyFiles {
     return [...this.#sources.values()].filter(({ file }) => file !== BUILT_IN);
   }
 
-  hasDefault(namespacePath: string): boolean {
-    return this.#files.has(namespacePath.toLowerCase() + DEFAULT_POLICY);
+  has(namespacePath: string, name: string): boolean {
+    return this.#files.has(namespacePath.toLowerCase() + name);
   }
 
   /** @throws VaultError */
   add({ file, name: given, text }: SourceFile, options: ReadonlyMap<string, PolicyOptions>): void {
     const name = normalizePolicyName(given);
-    if (this.#files.has(name)) throwInvalid(`another file also defines the policy ${name}`);
+    const other = this.#files.get(name);
+    if (other) {
+      const message = `another file also defines the policy ${name}`;
+      if (!haveSameRules(other.parsed?.rules ?? [], parsePolicy(text, options.get(name)).rules))
+        this.omissions.push({ file, line: 0, message });
+      return;
+    }
+    this.namespaces.add(given.slice(0, given.lastIndexOf("/") + 1));
     if (fixedPolicy(name))
       this.warnings.push({ file, line: 0, message: `ignored, because the ${name} policy cannot be changed` });
     else this.#files.set(name, this.#parse(file, text, options.get(name)));

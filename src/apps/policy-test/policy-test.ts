@@ -2,29 +2,37 @@
 // so it returns errors as data.
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { agreed, compareRequest } from "./compare-request.ts";
-import { type Decision, Evaluator, type Question, withoutRules } from "./evaluator.ts";
+import type { Omission } from "./acceptances.ts";
+import { compareRequest } from "./compare-request.ts";
+import { Evaluator } from "./evaluator.ts";
 import { lint } from "./lint.ts";
-import { PolicyFiles, type SourceFile } from "./policy-files.ts";
+import { type PolicyDirectory, PolicyFiles, type SourceFile } from "./policy-files.ts";
 import { type AuditLog, Replay } from "./replay.ts";
-import type { Message, ReplayReport, Report, TestResult } from "./report.ts";
-import { missingRoute, Routes } from "./routes.ts";
-import { type TestCase, TestFiles } from "./test-files.ts";
+import type { Message, ReplayReport, Report } from "./report.ts";
+import { Routes } from "./routes.ts";
+import { TestFiles } from "./test-files.ts";
+import { TestRunner } from "./test-runner.ts";
 
-export async function testPolicies(files: readonly SourceFile[], logs: readonly AuditLog[]): Promise<Report> {
+/** Passes only if every file, log entry and test was evaluated, or a reviewer accepted that it was not. */
+export async function testPolicies(directory: PolicyDirectory, logs: readonly AuditLog[]): Promise<Report> {
   const routes = new Routes();
-  const { policies, cases, errors } = parseFiles(files, routes);
-  const warnings = [...policies.warnings, ...lint(policies.rules, routes)];
-  const checked = { policies: policies.count, errors, warnings };
-  if (errors.length > 0) return { passed: false, ...checked, tests: [], replay: null };
+  const { policies, testFiles, errors } = parseFiles(directory.files, routes);
+  const { cases, acceptances } = testFiles;
+  const isValid = errors.length === 0;
+  const reportOmissions = ({ omissions }: { readonly omissions: readonly Omission[] }): void => {
+    for (const { file, line, message } of omissions.filter((one) => !acceptances.acceptOmission(one)))
+      errors.push({ file, line, message: `${message} (not evaluated)` });
+  };
+  for (const source of [directory, testFiles, policies]) reportOmissions(source);
   const evaluator = new Evaluator(policies);
-  const tests = cases.map((one) => runTest(one, evaluator, routes));
+  const runner = new TestRunner(policies, evaluator, routes);
+  const tests = isValid ? cases.map((one) => runner.run(one)) : [];
   let replay: ReplayReport | null = null;
-  if (logs.length > 0) {
-    const run = new Replay(policies.rules, (logged) => compareRequest(logged, evaluator, routes));
+  if (isValid && logs.length > 0) {
+    const run = new Replay(policies, acceptances, (logged) => compareRequest(logged, evaluator, routes));
     for (const log of logs) await run.read(log);
     replay = run.finish();
-    errors.push(...run.errors);
+    reportOmissions(run);
     if (replay.requests === replay.ignored_requests)
       errors.push({ file: "-audit-log", line: 0, message: "found no request to replay" });
   }
@@ -32,13 +40,14 @@ export async function testPolicies(files: readonly SourceFile[], logs: readonly 
     errors.length === 0 &&
     tests.every(({ expected, actual }) => expected === actual) &&
     Object.values(replay?.findings ?? {}).every(({ requests }) => requests === 0);
-  return { passed, ...checked, tests, replay };
+  const warnings = [...policies.warnings, ...lint(policies.rules, routes), ...runner.warnings];
+  return { passed, policies: policies.count, errors, warnings, tests, replay, accepted: acceptances.report };
 }
 
 function parseFiles(
   files: readonly SourceFile[],
   routes: Routes,
-): { policies: PolicyFiles; cases: TestCase[]; errors: Message[] } {
+): { policies: PolicyFiles; testFiles: TestFiles; errors: Message[] } {
   const errors: Message[] = [];
   const reporting = <T>({ file }: SourceFile, parse: () => T): T | undefined => {
     try {
@@ -56,27 +65,5 @@ function parseFiles(
   for (const file of others) reporting(file, () => policies.add(file, tests.options));
   for (const [name, { file, line }] of tests.options)
     if (!policies.find("", name)) errors.push({ file, line, message: `${name}.hcl is missing or invalid` });
-  return { policies, cases: tests.cases, errors };
-}
-
-function runTest({ question, ...test }: TestCase, evaluator: Evaluator, routes: Routes): TestResult {
-  const mount = routes.mountOf(question);
-  const route = mount && routes.find(mount, question.path);
-  const { verdict, reason, rules } = mount
-    ? evaluator.decide(question, route)
-    : decideWithoutMount(question, evaluator);
-  // Like the server, reports a denial before a missing route.
-  const missing = route && verdict !== "deny" ? missingRoute(route, question.operation) : undefined;
-  return { ...test, actual: missing ? "unsupported" : verdict, reason: missing ?? reason, rules };
-}
-
-function decideWithoutMount(question: Question, evaluator: Evaluator): Decision {
-  // No rule would match, so an expected denial would always pass.
-  if (question.path.startsWith("v1/")) return withoutRules("undecidable", "omit the API's v1/ prefix");
-  const decision = evaluator.decide(question, undefined);
-  if (question.operation !== "create") return decision;
-  return agreed(
-    [decision, evaluator.decide({ ...question, operation: "update" }, undefined)],
-    "declare the mount, because some routes treat every write as an update",
-  );
+  return { policies, testFiles: tests, errors };
 }

@@ -1,10 +1,14 @@
 // Replays audit logs. The request entry has the policies' verdict; a response entry replaces a missing one.
 import { piecesOf } from "#core/activity/read-lines.ts";
+import type { Acceptances, Omission } from "./acceptances.ts";
 import type { Comparison } from "./compare-request.ts";
 import { FindingGroups, findingOf } from "./finding-groups.ts";
 import { type LogEntry, type LoggedRequest, readEntry, readRequest } from "./logged-request.ts";
-import type { Finding, FindingKind, Message, ReplayReport, RuleSource } from "./report.ts";
+import type { PolicyFiles } from "./policy-files.ts";
+import type { Finding, FindingKind, ReplayReport, RuleSource } from "./report.ts";
 import { SeenKeys } from "./seen-keys.ts";
+import { TokenNamespaces } from "./token-namespaces.ts";
+import { UnreadLines } from "./unread-lines.ts";
 
 export interface AuditLog {
   readonly file: string;
@@ -19,12 +23,13 @@ interface Pending extends Pick<Comparison, "unless"> {
 }
 
 const MAX_PENDING = 2000;
-/** Binary data, or part of an entry that is indented or wrapped in other JSON. */
-const OTHER_FORMAT = /\0|\ufffd.?\ufffd|"request\\?"\s*:/;
 
 export class Replay {
   /** The logs whose requests are not all in the report. */
-  readonly errors: Message[] = [];
+  readonly omissions: Omission[] = [];
+  readonly #unread: UnreadLines[] = [];
+  readonly #acceptances: Acceptances;
+  readonly #namespaces: TokenNamespaces;
   readonly #compare: (logged: LoggedRequest) => Comparison;
   readonly #unused: Set<RuleSource>;
   readonly #seen = new SeenKeys();
@@ -39,31 +44,34 @@ export class Replay {
   #firstMs = Number.POSITIVE_INFINITY;
   #lastMs = Number.NEGATIVE_INFINITY;
 
-  constructor(rules: readonly RuleSource[], compare: (logged: LoggedRequest) => Comparison) {
+  constructor(
+    { rules, namespaces }: PolicyFiles,
+    acceptances: Acceptances,
+    compare: (logged: LoggedRequest) => Comparison,
+  ) {
     this.#unused = new Set(rules);
+    this.#namespaces = new TokenNamespaces(namespaces);
+    this.#acceptances = acceptances;
     this.#compare = compare;
   }
 
   async read(log: AuditLog): Promise<void> {
-    // A log with only server lines is valid, because a standby may have served no request.
-    let format: "text" | "other" | "audit" = "text";
+    const unread = new UnreadLines(log.file, (id) => this.#seen.has(id));
+    this.#unread.push(unread);
+    let line = 0;
     for await (const piece of piecesOf(this.#readablePart(log))) {
-      if (!Buffer.isBuffer(piece)) {
+      if (Buffer.isBuffer(piece)) {
+        for (const text of piece.toString().split("\n").slice(0, -1)) this.#readLine(text, ++line, unread);
+      } else {
         this.#counts.skipped_lines++;
-        if (format === "text") format = "other";
-        continue;
-      }
-      for (const line of piece.toString().split("\n")) {
-        if (this.#readLine(line)) format = "audit";
-        else if (format === "text" && OTHER_FORMAT.test(line)) format = "other";
+        unread.addOversized(piece.head, ++line);
       }
     }
-    if (format === "other")
-      this.#fail(log, "no readable entry: expected one JSON entry per line, plain or gzip");
   }
 
   finish(): ReplayReport {
     for (const id of this.#pending.keys()) this.#settle(id, undefined);
+    this.omissions.push(...this.#unread.flatMap((unread) => unread.finish() ?? []));
     const time = (ms: number): string | null => (Number.isFinite(ms) ? new Date(ms).toISOString() : null);
     const lists = Object.entries(this.#found).map(([kind, { list }]) => [kind, list]);
     return {
@@ -80,37 +88,40 @@ export class Replay {
     try {
       yield* log.content;
     } catch (error) {
-      this.#fail(log, `${(error as Error).message}, so the report is incomplete`);
+      const message = `${(error as Error).message}, so the report is incomplete`;
+      this.omissions.push({ file: log.file, line: 0, message, entries: Number.POSITIVE_INFINITY });
     }
     yield Buffer.from("\n");
   }
 
-  #fail({ file }: AuditLog, message: string): void {
-    this.errors.push({ file, line: 0, message });
+  #readLine(text: string, line: number, unread: UnreadLines): void {
+    if (text.trim() === "") return;
+    const entry = readEntry(text);
+    if (entry) {
+      unread.addRead(text, line);
+      this.#readEntry(entry);
+    } else {
+      unread.addSkipped(text, line);
+      this.#counts.skipped_lines++;
+    }
   }
 
-  /** @returns whether the line is an audit entry */
-  #readLine(line: string): boolean {
-    if (line.trim() === "") return false;
-    const entry = readEntry(line);
-    if (!entry) {
-      this.#counts.skipped_lines++;
-      return false;
-    }
+  #readEntry(entry: LogEntry): void {
     const { id, timeMs, isResponse, unserved } = entry;
     if (timeMs < this.#firstMs) this.#firstMs = timeMs;
     if (timeMs > this.#lastMs) this.#lastMs = timeMs;
     const isNew = id === "" || this.#seen.add(id);
     if (isNew) this.#counts.requests++;
+    const isAwaited = isResponse && this.#seen.has(`awaited ${id}`);
     // A repeated request is evaluated again, since its first attempt may have failed before authorization.
     // Only the response shows that a control group held the request.
-    if (isNew || !isResponse || unserved === "approval") this.#replay(entry, isNew);
+    if (isAwaited) this.#settle(id, "response");
+    if (isNew || !isResponse || isAwaited || unserved === "approval")
+      this.#replay(entry, readRequest(entry, this.#namespaces, isAwaited && id !== ""), isNew);
     if (isResponse) this.#settle(id, unserved);
-    return true;
   }
 
-  #replay(entry: LogEntry, isNew: boolean): void {
-    const logged = readRequest(entry);
+  #replay(entry: LogEntry, logged: LoggedRequest | undefined, isNew: boolean): void {
     const { id } = entry;
     if (!logged && isNew) {
       this.#counts.ignored_requests++;
@@ -122,10 +133,17 @@ export class Replay {
     const comparison = this.#compare(logged);
     const { kind, unless, rules } = comparison;
     for (const rule of rules) this.#unused.delete(rule);
-    if (kind === "unchanged" || (id !== "" && !this.#seen.add(`${kind} ${id}`))) return;
+    if (unless === "response") this.#seen.add(`awaited ${id}`);
+    if (kind === "unchanged") return;
+    const isRepeated = unless === "response" ? !isNew : id !== "" && !this.#seen.add(`${kind} ${id}`);
+    if (isRepeated) return;
     const finding = findingOf(logged, comparison);
     if (unless) this.#defer(id, { kind, unless, finding });
-    else this.#found[kind].add(finding);
+    else this.#report({ kind, finding });
+  }
+
+  #report({ kind, finding }: Pending): void {
+    if (!this.#acceptances.acceptFinding(kind, finding)) this.#found[kind].add(finding);
   }
 
   #defer(id: string, pending: Pending): void {
@@ -134,9 +152,9 @@ export class Replay {
     if (this.#pending.size > MAX_PENDING) this.#settle(this.#pending.keys().next().value ?? id, undefined);
   }
 
-  #settle(id: string, unserved: LogEntry["unserved"]): void {
+  #settle(id: string, shown: Comparison["unless"]): void {
     const pending = this.#pending.get(id);
     this.#pending.delete(id);
-    if (pending && pending.unless !== unserved) this.#found[pending.kind].add(pending.finding);
+    if (pending && pending.unless !== shown) this.#report(pending);
   }
 }

@@ -52,6 +52,14 @@ export type ReplayReport = {
   readonly unused_rules: readonly RuleSource[];
 };
 
+/** An `accept` block, and the number of requests or files that it matched. */
+export type Accepted = {
+  readonly name: string;
+  readonly file: string;
+  readonly line: number;
+  readonly count: number;
+};
+
 export type Report = {
   readonly passed: boolean;
   readonly policies: number;
@@ -59,4 +67,5 @@ export type Report = {
   readonly warnings: readonly Message[];
   readonly tests: readonly TestResult[];
   readonly replay: ReplayReport | null;
+  readonly accepted: readonly Accepted[];
 };

@@ -90,7 +90,8 @@ export class Routes {
 
 /** Why Coffer cannot serve the operation, whatever the policies allow. */
 export function missingRoute(route: Route, operation: Operation): string | undefined {
-  if (operation === "help" || findDeclared(route, { operation })) return undefined;
+  const isServed = findDeclared(route, { operation }) && !route.match?.path.isUnsupported;
+  if (operation === "help" || isServed) return undefined;
   return `Coffer's ${route.mount.entry.type} mount lacks this ${route.match ? "operation" : "route"}`;
 }
 

@@ -10,20 +10,26 @@ import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { DEFAULT_POLICY, normalizePolicyName, normalizePolicyNames } from "#sdk/logical/policy-names.ts";
+import { Acceptances, type AcceptedScope, FINDING_FILTERS, type Omission } from "./acceptances.ts";
 import { type Question, requestPath } from "./evaluator.ts";
 import type { SourceFile } from "./policy-files.ts";
-import type { Message, TestResult, Verdict } from "./report.ts";
+import type { FindingKind, Message, TestResult, Verdict } from "./report.ts";
 import { OPERATIONS, PLUGIN, type Routes } from "./routes.ts";
 import type { Identity } from "./traced-acl.ts";
 
 export interface TestCase extends Pick<TestResult, "name" | "file" | "line" | "expected"> {
   readonly question: Question;
+  /** The directory of its file, with a trailing slash; "" if the test names its namespace. */
+  readonly directory: string;
 }
 
 const VERDICTS: readonly Verdict[] = ["allow", "deny", "approval"];
+const FINDINGS: readonly FindingKind[] = ["now_denied", "now_allowed", "unsupported", "undecidable"];
 
 export class TestFiles {
   readonly cases: TestCase[] = [];
+  readonly acceptances = new Acceptances();
+  readonly omissions: Omission[] = [];
   readonly options = new Map<string, PolicyOptions & Omit<Message, "message">>();
   readonly #routes: Routes;
 
@@ -36,10 +42,18 @@ export class TestFiles {
   add({ file, name, text }: SourceFile): boolean {
     if (!name.endsWith(".test")) return false;
     const reader = new HclReader(parseHcl(text));
+    if (reader.object.items.length === 0)
+      this.omissions.push({ file, line: 0, message: "contains no tests" });
     if (reader.object.items.every(({ keys }) => ["path", "name"].includes(keys[0].name))) return false;
     for (const block of reader.blocks("mount", 1)) this.#addMount(block);
     for (const block of reader.blocks("policy", 1)) this.#addOptions(file, block);
-    for (const block of reader.blocks("test", 1)) this.cases.push(readTest(file, block));
+    const directory = name.slice(0, name.lastIndexOf("/") + 1);
+    for (const block of reader.blocks("test", 1)) this.cases.push(readTest(file, directory, block));
+    for (const { labels, object, position } of reader.blocks("accept", 1))
+      this.acceptances.add(
+        { name: labels[0] ?? "", file, line: position.line },
+        readScope(new HclReader(object)),
+      );
     rejectUnknownKeys(reader);
     return true;
   }
@@ -72,7 +86,31 @@ export class TestFiles {
   }
 }
 
-function readTest(file: string, { labels: [name = ""], object, position }: HclBlock): TestCase {
+function readScope(reader: HclReader): AcceptedScope {
+  const glob = reader.text("file");
+  const scope = glob === undefined ? findingScope(reader) : fileScope(reader, glob);
+  rejectUnknownKeys(reader);
+  return scope;
+}
+
+function findingScope(reader: HclReader): AcceptedScope {
+  const kind = oneOf(reader, "finding", FINDINGS);
+  if (!reader.text("path")) reject(reader, "path", "is required");
+  return { kind, globs: new Map(FINDING_FILTERS.map((key) => [key, reader.text(key) ?? "*"])) };
+}
+
+function fileScope(reader: HclReader, glob: string): AcceptedScope {
+  const maxEntries = Number(reader.text("max_entries") ?? 0);
+  if (!Number.isSafeInteger(maxEntries) || maxEntries < 0)
+    reject(reader, "max_entries", "must be an integer of at least 0");
+  return { kind: "file", glob, maxEntries };
+}
+
+function readTest(
+  file: string,
+  directory: string,
+  { labels: [name = ""], object, position }: HclBlock,
+): TestCase {
   const reader = new HclReader(object);
   const named = reader.texts("policies") ?? reject(reader, "policies", "is required");
   const operation = oneOf(reader, "operation", OPERATIONS);
@@ -94,7 +132,8 @@ function readTest(file: string, { labels: [name = ""], object, position }: HclBl
   };
   const expected = oneOf(reader, "expect", VERDICTS);
   rejectUnknownKeys(reader);
-  return { name, file, line: position.line, expected, question };
+  const hasNamespace = reader.text("namespace") !== undefined;
+  return { name, file, line: position.line, expected, question, directory: hasNamespace ? "" : directory };
 }
 
 function identityIn(reader: HclReader): Identity {

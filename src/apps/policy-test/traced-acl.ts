@@ -24,6 +24,7 @@ interface Parts {
   isHashed(parameter: string): boolean;
 }
 
+const UNKNOWN_IDENTITY = "the log lacks the identity data for a template";
 const EVERY_PATH = { parts: [""], isPrefix: true, isTemplate: false };
 
 export class TracedAcl extends CompiledAcl {
@@ -69,6 +70,17 @@ export class TracedAcl extends CompiledAcl {
     return super.breaksConstraint(question);
   }
 
+  override mayReachBelow(prefix: string): boolean {
+    if (super.mayReachBelow(prefix)) return true;
+    const { own, identity } = this.#parts;
+    const starts = own
+      .filter((rule) => rule.capabilities !== DENY && isUncertain(rule, identity))
+      .map(({ pattern: { parts } }) => (typeof parts[0] === "string" ? parts[0].replace(/\+.*/, "") : ""));
+    if (starts.some((start) => start.startsWith(prefix))) return true;
+    if (starts.some((start) => prefix.startsWith(start))) this.doubt = UNKNOWN_IDENTITY;
+    return false;
+  }
+
   #record(path: RulePath | undefined): Rule[] {
     const rules = path ? this.#parts.rulesAt(path) : [];
     for (const rule of rules) this.deciding.add(rule);
@@ -92,7 +104,7 @@ export class TracedAcl extends CompiledAcl {
       if (!isCoveredByAny([new UnresolvedDeny(pattern)], path)) continue;
       const mayApply = isUncertain(rule, identity);
       if (mayApply || capabilities === DENY || constraints?.factors) this.deciding.add(rule);
-      if (mayApply && changesVerdict(rule)) this.doubt = "the log lacks the identity data for a template";
+      if (mayApply && changesVerdict(rule)) this.doubt = UNKNOWN_IDENTITY;
     }
   }
 }

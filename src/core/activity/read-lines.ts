@@ -14,10 +14,13 @@ const EMPTY = Buffer.alloc(0);
 export interface LongLine {
   /** Undefined: the line does not start with its time. */
   readonly timeMs: number | undefined;
+  /** The start of the line. */
+  readonly head: string;
 }
 
 function longLine(start: Buffer): LongLine {
-  return { timeMs: timeOfFirst(start.subarray(0, HEAD_BYTES)) };
+  const head = start.subarray(0, HEAD_BYTES);
+  return { timeMs: timeOfFirst(head), head: head.toString() };
 }
 
 /** @param end where a line ends @returns pieces that are valid until the next one is read */

@@ -1,5 +1,5 @@
 // The server's real core and import service on an in-memory node, for tests that only inspect an import's
-// plan or result. It has no listeners, audit log, plugins or expiry.
+// plan or result. It has no listeners, plugins or expiry.
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,6 +11,7 @@ import { systemClock } from "#apps/server/system-clock.ts";
 import { createSharedMemory } from "#apps/server/threads/shared-memory.ts";
 import { JobRunner } from "#core/jobs/job-runner.ts";
 import { DEFAULT_LOCKOUT } from "#core/lockout/lockout-rule.ts";
+import type { AuditLog } from "#core/model/audit-log.ts";
 import { writeFirstMounts } from "#core/mounts/namespaces/first-mounts.ts";
 import { type CoreResources, createCoreResources } from "#core/pipeline/core-resources.ts";
 import { writeDefaultPolicy } from "#core/policies/policy-store.ts";
@@ -37,8 +38,8 @@ export class InProcessServer implements AsyncDisposable {
   readonly #jobs: JobRunner;
   readonly #directory = mkdtempDisposableSync(join(tmpdir(), "coffer-import-"));
 
-  private constructor(node: TestNode, thread: CoreResources) {
-    const parts = assembled(node, thread, this.#directory.path);
+  private constructor(node: TestNode, thread: CoreResources, audit?: AuditLog) {
+    const parts = assembled(node, thread, this.#directory.path, audit);
     const kinds = [
       ...parts.tokens.jobKinds,
       ...parts.effectServices.leases.jobKinds,
@@ -49,7 +50,7 @@ export class InProcessServer implements AsyncDisposable {
     this.root = new PipelineClient(parts, ROOT_TOKEN);
   }
 
-  static async start(): Promise<InProcessServer> {
+  static async start(audit?: AuditLog): Promise<InProcessServer> {
     const node = await TestNode.initialised();
     const thread = resourcesOf(node);
     await thread.transactor.run((transaction) => {
@@ -57,7 +58,7 @@ export class InProcessServer implements AsyncDisposable {
       writeDefaultPolicy(transaction, ROOT_NAMESPACE);
       seedTokens(transaction, ROOT_TOKEN);
     });
-    return new InProcessServer(node, thread);
+    return new InProcessServer(node, thread, audit);
   }
 
   as(token: string): HttpClient {
@@ -93,12 +94,18 @@ function resourcesOf(node: TestNode): CoreResources {
   });
 }
 
-function assembled(node: TestNode, thread: CoreResources, dataDirectory: string): ServerServices {
+function assembled(
+  node: TestNode,
+  thread: CoreResources,
+  dataDirectory: string,
+  audit?: AuditLog,
+): ServerServices {
   const data = { dataDirectory, maxEntryBytes: 1024 * 1024, record: { nodeId: "n1" } };
   const unmeasured = (part: unknown) => part;
   const options = {
     data,
-    isAudited: false,
+    audit,
+    isAudited: audit !== undefined,
     auditRules: {},
     members: { ids: { clusterId: node.clusterId } },
     membership: { below: () => [], withoutLeases: () => [], withoutNamespaces: () => [] },

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { gzipSync, zstdCompressSync } from "node:zlib";
+import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
 import { policyText } from "#test/policies/acl-of.ts";
 import { findingsOf, policyReport, runPolicyTest } from "#test/policies/policy-directory.ts";
 
@@ -29,6 +30,7 @@ function entry(id: string, { auth, request, ...others }: Details = {}): string {
 }
 
 const DENIED = { error: "permission denied" };
+const CLIENT = { request: { client_id: "e1" } };
 const ENTITY = { auth: { entity_id: "e1" } };
 const TOKENLESS = { auth: { policies: undefined } };
 const WITH_DEFAULT = { auth: { policies: ["app", "default"] } };
@@ -51,6 +53,7 @@ const CASES: Readonly<Record<string, readonly [string, string | Record<string, s
   unchanged: [
     ["an allowed request", READ, entry("read kv/a")],
     ["a denied request", {}, entry("read kv/a", DENIED)],
+    ["a denied HEAD", READ, entry("header kv/a", DENIED)],
     ["a root token", {}, entry("read kv/a", { auth: { policies: ["root"] } })],
     ["a login", {}, entry("update auth/approle/login", TOKENLESS)],
     ["a handler's denial", READ, withResponse("read kv/a", DENIED)],
@@ -107,7 +110,12 @@ const CASES: Readonly<Record<string, readonly [string, string | Record<string, s
     ],
   ],
   now_allowed: [
-    ["an added rule", READ, entry("read kv/a", DENIED)],
+    [
+      "an added rule",
+      READ,
+      entry("read kv/b", { auth: grantedBy({ namespace_id: "root" }), ...CLIENT }) +
+        entry("read kv/a", { ...DENIED, ...CLIENT }),
+    ],
     ["a removed control group", READ, withResponse("read kv/a", { response: { awaits_approval: true } })],
   ],
   unsupported: [
@@ -131,6 +139,7 @@ const CASES: Readonly<Record<string, readonly [string, string | Record<string, s
     ["a possible first write", { "pki/*": "create" }, entry("update pki/roles/a", DENIED)],
     ["a grant", READ, entry("read kv/a", { auth: grantedBy({ name: "grant" }) })],
     ["a token of either namespace", {}, entry("read kv/team", { ...DENIED, request: TEAM })],
+    ["a token that may have omitted its namespace", READ, entry("read kv/a", DENIED)],
     ["a plugin", { "*": "read" }, entry("read custom/a", { request: { mount_is_external_plugin: true } })],
   ],
 };
@@ -233,4 +242,60 @@ test("requests beyond the limit of groups are counted", async () => {
   const log = Array.from({ length: 2003 }, (_, at) => entry(`read transform/${at}`)).join("");
   const { stdout } = await runPolicyTest({ "app.hcl": "", "audit.log": log });
   assert.match(stdout.slice(-300), /Not listed: 3 requests.*Unsupported: 2003\./s);
+});
+
+const [FIRST, OTHER] = [entry("read kv/a"), entry("read kv/b")];
+const RESPONSE = entry("read kv/a", { type: "response" });
+const truncated = (text: string): string => `${text.slice(0, -20)}\n`;
+const joined = (...parts: (string | Buffer)[]): Buffer => Buffer.concat(parts.map((one) => Buffer.from(one)));
+const oversized = (id: string): string => entry(id, { padding: "x".repeat(17 * 1024 * 1024) });
+
+for (const [name, log, message] of [
+  ["gzip after text", () => joined(FIRST, gzipSync(OTHER)), /:2: error: binary data/],
+  ["gzip before an entry on its line", () => joined(FIRST, gzipSync(""), FIRST), /binary data/],
+  ["text after gzip", () => joined(gzipSync(FIRST), OTHER), /incomplete/],
+  ["UTF-16 after text", () => joined(FIRST, Buffer.from(OTHER, "utf16le")), /1 unreadable entry/],
+  ["a truncated entry", () => truncated(OTHER) + FIRST, /:1: error: 1 unreadable entry/],
+  ["a short fragment", () => `${OTHER.slice(0, 15)}\n${FIRST}`, /1 unreadable entry/],
+  ["an entry joined to a fragment", () => FIRST + truncated(RESPONSE).trim() + OTHER, /1 unreadable entry/],
+  ["an oversized entry", () => FIRST + oversized("read kv/b"), /at most 16 MiB/],
+  ["Docker's format", () => FIRST + JSON.stringify({ log: OTHER }), /jq -j \.log/],
+  ["the journal's format", () => JSON.stringify({ MESSAGE: OTHER }), /journalctl -o cat/],
+  ["an unknown format", () => btoa(OTHER), /no readable entry/],
+  ["a truncated request with its response", () => truncated(FIRST) + RESPONSE, /Success!/],
+  ["an oversized entry with its counterpart", () => FIRST + oversized("read kv/a"), /Success!/],
+  ["null bytes", () => `\0\0${FIRST}\0\0`, /Success!/],
+] as const)
+  test(`a replay passes only if no request is unread: ${name}`, async () => {
+    const { stdout } = await runPolicyTest({ "app.hcl": policyText(READ), "audit.log": log() });
+    assert.match(stdout, message);
+  });
+
+for (const [attributes, code] of [
+  [{}, 0],
+  [{ operation: "update", client: "w*", entity_id: "e1", reason: "*template" }, 0],
+  [{ finding: "now_denied" }, 2],
+  [{ path: "identity/group/*" }, 2],
+  [{ client: "other" }, 2],
+  [{ clients: "other" }, 1],
+] as const)
+  test(`an acceptance covers only what it names: ${JSON.stringify(attributes)}`, async () => {
+    const reviewed = { finding: "undecidable", path: "identity/entity/name/*", ...attributes };
+    const run = await runPolicyTest({
+      "app.hcl": policyText({ "*": "update" }),
+      "default.hcl": DEFAULT_POLICY_TEXT,
+      "a.test.json": JSON.stringify({ accept: { reviewed } }),
+      "audit.log": entry("update identity/entity/name/a", { auth: { ...ENTITY.auth, ...WITH_DEFAULT.auth } }),
+    });
+    assert.deepEqual([run.code, run.stdout.endsWith("Accepted: 1.\n")], [code, code === 0]);
+  });
+
+test("an acceptance of unreadable entries has a maximum", async () => {
+  const files = {
+    "app.hcl": policyText(READ),
+    "a.test.hcl": 'accept "crash" {\nfile = "audit.*"\nmax_entries = 1\n}',
+  };
+  const passes = async (count: number) =>
+    (await policyReport({ ...files, "audit.log": truncated(OTHER).repeat(count) + FIRST })).passed;
+  assert.deepEqual([await passes(1), await passes(2)], [true, false]);
 });

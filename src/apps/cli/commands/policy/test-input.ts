@@ -1,47 +1,23 @@
-// Reads the policy directory and streams the audit logs of `policy test`.
+// Streams the audit logs of `policy test`.
 import { createReadStream, existsSync, globSync } from "node:fs";
-import { readdir, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { stat } from "node:fs/promises";
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
-import type { SourceFile } from "#apps/policy-test/policy-files.ts";
 import type { AuditLog } from "#apps/policy-test/replay.ts";
-import { encodingOf, withLineFeeds } from "#lib/base/text-file.ts";
+import { encodingOf } from "#lib/base/text-file.ts";
 import { CliError } from "../../cli-error.ts";
-import { fileFault, readTextFile } from "../../input/text.ts";
+import { fileFault } from "../../input/text.ts";
 import { megabytes } from "../../output/progress.ts";
-import type { Terminal } from "../../terminal.ts";
 
-const EXTENSION = /\.hcl$/i;
 /** No text starts with this control character, and a pipe may deliver the second magic byte later. */
 const GZIP_FIRST_BYTE = 0x1f;
 const ENCODING_SAMPLE_BYTES = 16;
 const BAR_WIDTH = 20;
 
-function failToRead(path: string): (error: Error) => never {
+export function failToRead(path: string): (error: Error) => never {
   return (error) => {
     throw new CliError(`Error reading ${path}: ${fileFault(error)}`, 1, error);
   };
-}
-
-/** Includes subdirectories, and skips hidden files such as `.terraform.lock.hcl`. @throws CliError */
-export async function readPolicyDirectory(terminal: Terminal, directory: string): Promise<SourceFile[]> {
-  const files: SourceFile[] = [];
-  const prefixes = [""];
-  for (const prefix of prefixes) {
-    const path = join(directory, prefix);
-    for (const entry of await readdir(path, { withFileTypes: true }).catch(failToRead(path))) {
-      if (entry.name.startsWith(".")) continue;
-      const file = join(path, entry.name);
-      if (entry.isDirectory()) prefixes.push(`${prefix}${entry.name}/`);
-      else if (EXTENSION.test(entry.name)) {
-        const text = withLineFeeds(await readTextFile(terminal, file, "policy file"));
-        files.push({ file, name: prefix + entry.name.replace(EXTENSION, ""), text });
-      }
-    }
-  }
-  if (files.length === 0) throw new CliError(`${directory} contains no policy files (NAME.hcl)`);
-  return files;
 }
 
 export class AuditLogs {

@@ -23,7 +23,15 @@ export function printReport(call: Call<FlagSet>, report: Report): void {
   for (const line of reportLines(report)) call.say(escapeControls(line).replaceAll("\n", "\\n"));
 }
 
-function* reportLines({ passed, policies, errors, warnings, tests, replay }: Report): Generator<string> {
+function* reportLines({
+  passed,
+  policies,
+  errors,
+  warnings,
+  tests,
+  replay,
+  accepted,
+}: Report): Generator<string> {
   for (const one of errors) yield `${placeOf(one)}: error: ${one.message}`;
   for (const one of warnings) yield `${placeOf(one)}: warning: ${one.message}`;
   const failed = tests.filter(({ expected, actual }) => expected !== actual);
@@ -32,11 +40,18 @@ function* reportLines({ passed, policies, errors, warnings, tests, replay }: Rep
     yield* one.rules.map(ruleLine);
   }
   if (replay) yield* replayLines(replay);
+  for (const one of accepted) yield `${placeOf(one)}: accepted ${one.count || "nothing"}: ${one.name}`;
+  const total = accepted.reduce((sum, { count }) => sum + count, 0);
   const summary = `Valid policies: ${policies}. Tests passed: ${tests.length - failed.length} of ${tests.length}.`;
   const findings = replay
     ? TITLES.map(([kind, title]) => `${title}: ${replay.findings[kind].requests}.`)
     : [];
-  yield [passed ? "Success!" : "Failed.", summary, ...findings].join(" ");
+  yield [
+    passed ? "Success!" : "Failed.",
+    summary,
+    ...findings,
+    ...(total > 0 ? [`Accepted: ${total}.`] : []),
+  ].join(" ");
 }
 
 function* replayLines(replay: ReplayReport): Generator<string> {
