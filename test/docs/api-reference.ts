@@ -1,11 +1,13 @@
-// Renders the tables of docs/reference/http-api.md from the path declarations.
+// Renders docs/reference/http-api.md, and a page of parameters for each mount, from the path declarations.
 
-import { declaredMounts, type Paths } from "#test/declared-paths.ts";
+import type { Field, Fields } from "#sdk/logical/fields/field.ts";
+import { type DeclaredMount, declaredMounts, type Paths } from "#test/declared-paths.ts";
 import { madeTable } from "#test/security/made-tables.ts";
 
 const METHODS = [
   ["read", "GET"],
   ["list", "LIST"],
+  ["scan", "SCAN"],
   ["update", "POST"],
   ["patch", "PATCH"],
   ["delete", "DELETE"],
@@ -20,17 +22,77 @@ const ACCESS_NOTES = {
 
 export function apiReference(): string {
   return declaredMounts()
-    .map(({ path, version, paths }) => [`\`${path}\`${version ? ` version ${version}` : ""}`, paths] as const)
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([heading, paths]) => `## ${heading}\n\n${tableOf(paths)}`)
+    .toSorted((a, b) => (titleOf(a) < titleOf(b) ? -1 : 1))
+    .map(
+      (mount) =>
+        `## ${titleOf(mount)}\n\nSee the [parameters](api/${fileOf(mount)}).\n\n${tableOf(mount.paths)}`,
+    )
     .join("\n\n");
 }
 
+/** By file name. */
+export function parameterPages(): Map<string, string> {
+  return new Map(declaredMounts().map((mount) => [fileOf(mount), pageOf(mount)]));
+}
+
+function titleOf({ path, version }: DeclaredMount): string {
+  return `\`${path}\`${version ? ` version ${version}` : ""}`;
+}
+
+function fileOf({ path, version }: DeclaredMount): string {
+  return `${path.slice(0, -1).replace("/", "-")}${version ? `-v${version}` : ""}.md`;
+}
+
+function sorted(paths: Paths): Paths {
+  return paths.toSorted((a, b) => (a.pattern < b.pattern ? -1 : 1));
+}
+
 function tableOf(paths: Paths): string {
-  const rows = paths
-    .toSorted((a, b) => (a.pattern < b.pattern ? -1 : 1))
-    .map((path) => [`\`${path.pattern || "/"}\``, methodsOf(path), path.summary]);
+  const rows = sorted(paths).map((path) => [`\`${path.pattern || "/"}\``, methodsOf(path), path.summary]);
   return madeTable(["Path", "Methods", "Description"], rows);
+}
+
+function pageOf(mount: DeclaredMount): string {
+  const sections = sorted(mount.paths).flatMap((path) => [
+    `## \`${mount.path}${path.pattern}\``,
+    escaped([...new Set([path.summary, path.description ?? path.summary])].join(" ")),
+    `Methods: ${methodsOf(path)}`,
+    ...parametersOf(path),
+  ]);
+  return `${[
+    `# API parameters: ${titleOf(mount)}`,
+    "<!-- Generated from the path declarations; `npm run generate` updates it. -->",
+    "The [HTTP API reference](../http-api.md) explains the notation and how to send parameters.",
+    ...sections,
+  ].join("\n\n")}\n`;
+}
+
+function parametersOf({ fields, pattern, defaults = {} }: Paths[number]): string[] {
+  const captured = Array.from(pattern.matchAll(/:(\w+)/g), ([, name]) => name);
+  const rows = Object.entries(fields as Fields).map(([name, field]) => [
+    `\`${name}\``,
+    captured.includes(name) ? "in the path" : field.type,
+    descriptionOf(field, defaults[name] ?? field.byDefault),
+  ]);
+  return rows.length > 0 ? [madeTable(["Parameter", "Type", "Description"], rows)] : [];
+}
+
+function descriptionOf({ description, form }: Field<unknown>, byDefault: unknown): string {
+  const choices = form?.choices?.filter(Boolean) ?? [];
+  const sentences = [escaped(description)];
+  if (choices.some((one) => !description.includes(one)))
+    sentences.push(`Values: \`${choices.join("`, `")}\`.`);
+  const value = JSON.stringify(byDefault ?? "");
+  if (!['""', "[]", "{}"].includes(value) && !description.includes("Default:"))
+    sentences.push(`Default: \`${value}\`.`);
+  return sentences.join(" ");
+}
+
+/** Descriptions are plain text, apart from their code spans. */
+function escaped(text: string): string {
+  return text
+    .replaceAll(/\s+/g, " ")
+    .replaceAll(/`[^`]*`|[<*\\]/g, (found) => (found.length > 1 ? found : `\\${found}`));
 }
 
 function methodsOf({ operations, access = "token" }: Paths[number]): string {

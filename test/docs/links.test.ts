@@ -126,7 +126,9 @@ test("the manual's table has every page", () => {
   const table = textOf("docs/README.md");
   assert.deepEqual(
     pages.filter(
-      (page) => /^docs\/(?!README|decisions\/)/.test(page) && !table.includes(`](${relative("docs", page)})`),
+      (page) =>
+        /^docs\/(?!README|decisions\/|reference\/api\/)/.test(page) &&
+        !table.includes(`](${relative("docs", page)})`),
     ),
     [],
   );

@@ -1,7 +1,10 @@
 // The CLI and HTTP API references are generated from the declarations. `npm run generate` updates them.
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
-import { checkPage } from "#test/security/made-tables.ts";
-import { apiReference } from "./api-reference.ts";
+import { checkPage, DOCS } from "#test/security/made-tables.ts";
+import { apiReference, parameterPages } from "./api-reference.ts";
 import { cliReference } from "./cli-reference.ts";
 
 test("the CLI reference is current", async () => {
@@ -11,4 +14,13 @@ test("the CLI reference is current", async () => {
 
 test("the HTTP API reference is current", () => {
   checkPage("reference/http-api.md", apiReference);
+});
+
+test("each mount's page of parameters is current", () => {
+  const [directory, pages] = [join(DOCS, "reference/api"), parameterPages()];
+  for (const [name, text] of pages) {
+    if (process.env.UPDATE_DOCS === "1") writeFileSync(join(directory, name), text);
+    else assert.equal(readFileSync(join(directory, name), "utf8"), text, `${name}: run npm run generate`);
+  }
+  assert.deepEqual(readdirSync(directory).sort(), [...pages.keys()].sort());
 });

@@ -16,7 +16,11 @@ test("the policy has sudo for every route that requires it", () => {
     for (const [, route = "", methods = ""] of section.matchAll(/^\| `(.*?)` \| (.*?) \|/gm)) {
       const target = `/v1/${mount}${route.replace(/:\w+\*?/g, "x")}`;
       for (const [, method = ""] of methods.matchAll(/(\w+) \(sudo\)/g))
-        policies.push(method === "LIST" ? policyOf("GET", `${target}?list=true`) : policyOf(method, target));
+        policies.push(
+          /LIST|SCAN/.test(method)
+            ? policyOf("GET", `${target}?${method.toLowerCase()}=true`)
+            : policyOf(method, target),
+        );
     }
   }
   assert.ok(policies.length > 50, "the reference was not parsed");
