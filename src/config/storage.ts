@@ -177,7 +177,8 @@ export const FILE_STORAGE = {
 
 export const INMEM_STORAGE = {
   title: 'storage "inmem"',
-  description: "Single node, data in memory only.",
+  description:
+    "Single node, whose data is deleted when it stops. Its encrypted files are in memory (`/dev/shm`) if 512 MiB are free there, and otherwise in the temporary directory.",
   keys: SINGLE_KEYS,
 } satisfies StanzaShape;
 
