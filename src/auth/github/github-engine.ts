@@ -93,7 +93,6 @@ const policyMapPaths: readonly AnyPath<Github>[] = MAPS.flatMap((map) => [
     printable: ["key"],
     summary: "Policies of a team or user.",
     exists: (_github, { storage, fields: { key = "" } }) => storage.has(`${map}/${key}`),
-    createsWithUpdate: true,
     operations: {
       read: reads((_github, { storage, fields: { key = "" } }) => {
         const found = storage.read(mappingRecord, `${map}/${key}`);

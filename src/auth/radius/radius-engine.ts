@@ -93,7 +93,6 @@ const userPaths: readonly AnyPath<Radius>[] = [
     printable: ["name"],
     summary: "Policies of a user.",
     exists: (_radius, { storage, fields: { name = "" } }) => storage.has(FOLDER + name),
-    createsWithUpdate: true,
     operations: {
       read: reads((_radius, { storage, fields: { name = "" } }) => {
         const policies = ownPoliciesOf(storage, name);

@@ -125,13 +125,6 @@ export const POLICY_DIFFERENCES: readonly PolicyDifference[] = [
       /^POST ((pki|ssh|aws|consul|rabbitmq)\/(static-)?roles\/\S+|totp\/keys\/\S+|(aws|nomad|rabbitmq)\/config\/lease|consul\/config\/access|(kubernetes|alicloud)\/config|auth\/aws\/config\/identity): only Coffer (allows a new object with create|declares createSupported)/,
   },
   {
-    row: ["A new GitHub mapping or RADIUS user", "Needs `create`", "Needs `create` or `update`"],
-    examples: [
-      allows({ "auth/github/map/*": "update" }, post("auth/github/map/teams/example", { value: "app" })),
-      allows({ "auth/radius/users/*": "update" }, post("auth/radius/users/example", {})),
-    ],
-  },
-  {
     row: [
       "`sys/plugins/pins`, `sys/plugins/runtimes/catalog`, `sys/storage/raft/snapshot-force`",
       "Does not always need `sudo`",

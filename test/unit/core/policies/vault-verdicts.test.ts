@@ -79,17 +79,22 @@ test("a rule with capitals suffices for a policy's name", async () => {
 });
 
 for (const capability of ["create", "update"])
-  test(`${capability} allows the first write of a PKI role, GitHub mapping or RADIUS user`, async () => {
+  test(`${capability} allows the first write of a PKI role`, async () => {
     const { writes } = await callerWith(policyText({ "*": capability }));
-    for (const path of ["pki/roles/a", "auth/github/map/teams/a", "auth/radius/users/a"]) {
-      assert.equal(await writes(path), true, path);
-      assert.equal(await writes(path), capability === "update", path);
-    }
-    assert.equal(await writes(`${ROLE}a`), capability === "create");
+    assert.equal(await writes("pki/roles/a"), true);
+    assert.equal(await writes("pki/roles/a"), capability === "update");
   });
 
+test("only create allows a new AppRole, GitHub mapping or RADIUS user", async () => {
+  for (const capability of ["create", "update"]) {
+    const { writes } = await callerWith(policyText({ "*": capability }));
+    for (const path of ["approle/role", "github/map/teams", "github/map/users", "radius/users"])
+      assert.equal(await writes(`auth/${path}/a`), capability === "create", path);
+  }
+});
+
 test("update allows the first write on every path where Vault needs it", () => {
-  for (const engine of ENGINES.filter(({ type }) => type !== "github" && type !== "radius")) {
+  for (const engine of ENGINES) {
     const declared = engine.paths.filter((path) => path.createsWithUpdate);
     assert.deepEqual(
       declared.map(({ pattern }) => pattern.replace(/:.*/, "")).sort(),

@@ -11,11 +11,6 @@ import { escapeControls } from "../../output/text.ts";
 type Fetch = (how: "read" | "list", path: string) => Promise<JsonObject>;
 
 const SCHEDULES = "sys/storage/raft/snapshot-auto/config";
-/** Only version 0.2.0 required `create` for these. */
-const MAPPINGS = new Map([
-  ["github", ["map/teams/", "map/users/"]],
-  ["radius", ["users/"]],
-]);
 
 /** @param versions of the members */
 export async function settingChecks(
@@ -130,8 +125,7 @@ async function createdPaths(fetch: Fetch, namespace: string): Promise<string[]> 
   ] as const)
     for (const [mount, entry] of Object.entries(await fetch("read", `${namespace}sys/${table}`))) {
       const type = String(objectOf(entry).type);
-      for (const path of MAPPINGS.get(type) ?? createdByUpdate({ kind, type }))
-        paths.push(namespace + prefix + mount + path);
+      for (const path of createdByUpdate({ kind, type })) paths.push(namespace + prefix + mount + path);
     }
   return paths;
 }
