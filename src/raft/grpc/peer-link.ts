@@ -94,6 +94,8 @@ export interface PeerLinkOptions {
   /** The greeting for this peer; `undefined` while the node belongs to no cluster. */
   readonly hello: () => Greeting | undefined;
   readonly facts: () => PeerDescription;
+  /** How often the peer has sent its facts on its own streams. */
+  readonly announcements: () => number;
   readonly events: LinkEvents;
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly random: (bound: number) => number;
@@ -110,6 +112,8 @@ interface Connection {
   heardAtMs: number;
   /** From the peer's greeting, once it has accepted the stream. */
   process: number;
+  /** The peer's announcements before this connection's greeting. */
+  readonly announcements: number;
 }
 
 /** The process at the other end. */
@@ -223,6 +227,7 @@ export class PeerLink {
       distance: new Distance(),
       heardAtMs: clock.monotonicMs(),
       process: 0,
+      announcements: this.#options.announcements(),
     };
     if (this.#connection === undefined) this.#connection = connection;
     else {
@@ -272,7 +277,10 @@ export class PeerLink {
       events.replaced();
     }
     this.#isSaidToBeUp = true;
-    events.up(lane, facts);
+    // This node's facts may have changed since the greeting.
+    this.announce();
+    // An announcement can overtake the response, and nothing would correct the response's older facts.
+    events.up(lane, connection.announcements === this.#options.announcements() ? facts : undefined);
   }
 
   /** @returns whether to redial: false if another connection replaces this one */

@@ -7,7 +7,7 @@ import { type LinkEvents, PeerLink, type PeerLinkOptions } from "./peer-link.ts"
 import type { PeerDescription, PeerView } from "./peer-protocol.ts";
 import type { TransportEvents } from "./transport-events.ts";
 
-export interface PeerOptions extends Omit<PeerLinkOptions, "lane" | "events"> {
+export interface PeerOptions extends Omit<PeerLinkOptions, "lane" | "events" | "announcements"> {
   readonly events: TransportEvents;
 }
 
@@ -16,6 +16,7 @@ export class Peer {
   readonly #links: Readonly<Record<Lane, PeerLink>>;
   #facts: PeerDescription | undefined;
   #heardAtMs: number | undefined;
+  #announcements = 0;
   #pingedAtMs = 0;
   #roundTripMs: number | undefined;
   readonly #rivals: DuplicateProcesses;
@@ -23,10 +24,10 @@ export class Peer {
   constructor(options: PeerOptions) {
     this.#options = options;
     this.#rivals = new DuplicateProcesses(options.clock, options.limits.pingMs);
-    const events = this.#linkEvents();
+    const shared = { ...options, events: this.#linkEvents(), announcements: () => this.#announcements };
     this.#links = {
-      messages: new PeerLink({ ...options, lane: "messages", events }),
-      heartbeats: new PeerLink({ ...options, lane: "heartbeats", events }),
+      messages: new PeerLink({ ...shared, lane: "messages" }),
+      heartbeats: new PeerLink({ ...shared, lane: "heartbeats" }),
     };
   }
 
@@ -56,7 +57,13 @@ export class Peer {
     this.#heardAtMs = this.#options.clock.monotonicMs();
   }
 
+  /** The peer has sent its facts on one of its own streams. */
   learn(facts: PeerDescription): void {
+    this.#announcements++;
+    this.#setFacts(facts);
+  }
+
+  #setFacts(facts: PeerDescription): void {
     this.#facts = facts;
     this.#options.events.facts(this.#options.peer, facts);
   }
@@ -97,7 +104,7 @@ export class Peer {
         broken.delete(lane);
         lastFailures.delete(lane);
         this.heard();
-        if (facts !== undefined) this.learn(facts);
+        if (facts !== undefined) this.#setFacts(facts);
         events.linkChanged(peer, { lane, isUp: true, reason: "" });
       },
       replaced: () => events.unreachable(peer),
