@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { lstat, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from "node:fs/promises";
+import { lstat, mkdtemp, open, readdir, readFile, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -110,6 +110,28 @@ test("a pipe takes the archive and nothing else, and stays a pipe", async (t) =>
     assert.ok((await stat(path)).isFIFO());
   }
 });
+
+for (const name of ["descriptor", "link", "path"] as const)
+  test(`an open file that is named by its ${name} receives a whole snapshot or nothing`, async (t) => {
+    const directory = await aDirectory(t);
+    const [link, path] = [join(directory, "link"), join(directory, "open")];
+    await using writer = await open(path, "w");
+    await using reader = await open(path, "r");
+    const descriptor = `/dev/fd/${writer.fd}`;
+    await symlink(descriptor, link);
+    if (name !== "path") await writeFile(path, "older");
+    const command = `operator raft snapshot save ${{ descriptor, link, path }[name]}`;
+    const archive = Buffer.from(archiveOf(snapshotFiles()));
+    for (const [sent, code, received] of [
+      [archive.subarray(0, 200), 2, Buffer.alloc(0)],
+      [archive, 0, archive],
+    ] as const) {
+      await using vault = await serving(sent);
+      const run = await runCommand(command, { environment: { VAULT_ADDR: vault.address, VAULT_TOKEN: "t" } });
+      assert.deepEqual([run.code, await reader.readFile()], [code, received]);
+    }
+    assert.deepEqual(await readdir(directory), ["link", "open"]);
+  });
 
 test("a link to a file stays one, and what it leads to is written", async (t) => {
   const directory = await aDirectory(t);

@@ -1,8 +1,7 @@
 // `operator raft snapshot`: save and restore. Files are verified before they are used.
 
 import { createReadStream } from "node:fs";
-import { type FileHandle, open, realpath, rename, rm, stat } from "node:fs/promises";
-import { dirname } from "node:path";
+import { type FileHandle, open, realpath, rm } from "node:fs/promises";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
@@ -19,6 +18,7 @@ import { printData } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
 import { temporaryPath } from "../../temporary-path.ts";
 import { inspect } from "./inspect-snapshot.ts";
+import { destinationKind, publish } from "./snapshot-destination.ts";
 import { checkArchive } from "./snapshot-file.ts";
 import { SnapshotSource } from "./snapshot-source.ts";
 
@@ -33,14 +33,11 @@ const save = defineCommand({
   async run(call) {
     const path = call.argument(0);
     try {
-      // Replaces the target of a link, not the link.
-      const file = await realpath(path).catch(() => path);
-      const found = await stat(file).catch(() => undefined);
-      if (found && !found.isFile()) await saveToDevice(call, file);
-      else {
-        const { index, bytes } = await saveToFile(call, file);
+      const kind = await destinationKind(path);
+      const { meta, bytes } = await (kind === "file" ? saveToFile(call, path) : saveInPlace(call, path));
+      const index = meta.Index ?? meta.index ?? "?";
+      if (kind !== "stream")
         call.say(`Success! Saved the snapshot at index ${index} (${bytes} bytes) to: ${path}`);
-      }
     } catch (error) {
       if (error instanceof CliError || !(error instanceof Error) || error.name === "ShownRequest")
         throw error;
@@ -49,7 +46,14 @@ const save = defineCommand({
   },
 });
 
-async function saveToFile(call: Call<FlagSet>, path: string): Promise<{ index: string; bytes: number }> {
+interface Saved {
+  readonly meta: JsonObject;
+  readonly bytes: number;
+}
+
+async function saveToFile(call: Call<FlagSet>, given: string): Promise<Saved> {
+  // Replaces the target of a link, not the link.
+  const path = await realpath(given).catch(() => given);
   const stream = await download(call);
   // From here on, Ctrl-C must remove the file before the process exits.
   const signal = call.terminal.interrupted;
@@ -63,9 +67,8 @@ async function saveToFile(call: Call<FlagSet>, path: string): Promise<{ index: s
     );
     await pipeline(stream, (body) => untilStalled(call, body as Readable), file, { signal });
     const { meta } = await checkArchive(createReadStream(temporary, { signal }));
-    await rename(temporary, path);
-    await syncDirectory(path);
-    return { index: String(meta.Index ?? meta.index ?? "?"), bytes: file.bytesWritten };
+    await publish(temporary, path);
+    return { meta, bytes: file.bytesWritten };
   } catch (error) {
     stream.destroy();
     await rm(temporary, { force: true });
@@ -74,13 +77,16 @@ async function saveToFile(call: Call<FlagSet>, path: string): Promise<{ index: s
   }
 }
 
-/** Writes into a pipe or a device directly: renaming a temporary file would replace it. */
-async function saveToDevice(call: Call<FlagSet>, path: string): Promise<void> {
-  const file = await open(path, "w");
+async function saveInPlace(call: Call<FlagSet>, path: string): Promise<Saved> {
+  await using file = await open(path, "w");
+  const isFile = (await file.stat()).isFile();
   try {
-    await checkArchive(copied(untilStalled(call, await download(call)), file));
-  } finally {
-    await file.close();
+    const { meta } = await checkArchive(copied(untilStalled(call, await download(call)), file));
+    if (isFile) await file.sync();
+    return { meta, bytes: (await file.stat()).size };
+  } catch (error) {
+    if (isFile) await file.truncate();
+    throw error;
   }
 }
 
@@ -112,16 +118,6 @@ async function* untilStalled(call: Call<FlagSet>, body: Readable): AsyncGenerato
     }
   } finally {
     clearTimeout(timer);
-  }
-}
-
-/** Makes the new name durable. */
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(dirname(path), "r");
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
   }
 }
 
