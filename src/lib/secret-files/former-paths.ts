@@ -41,7 +41,7 @@ export function withFormerTitle(file: SecretFile, name: string, title: string): 
     ) || "env";
   const [only, other] = file.secrets;
   if (other || only?.path !== segment(title) || only.path === path || file.formerPaths.size > 0) return file;
-  return { ...file, formerPaths: new Map([[only.path, { path, isSensitive: false, isOfFile: true }]]) };
+  return { ...file, formerPaths: new Map([[only.path, { path, isSensitive: false }]]) };
 }
 
 function fieldOf({ values }: NamedItem, name: string): string {

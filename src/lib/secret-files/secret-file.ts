@@ -30,8 +30,6 @@ export interface FormerPath {
   readonly path: string;
   /** It may contain a password, so it is not displayed, and is requested only if it is known to exist. */
   readonly isSensitive: boolean;
-  /** It derives from the file's name, so other files and unrelated secrets can have it too. */
-  readonly isOfFile?: true;
 }
 
 export const WARNINGS = {

@@ -53,35 +53,37 @@ async function importAgain(
 
 const LOGIN = { "a.csv": "name,username,password\nrabbitmq-dev,guest,rabbitmq" };
 
+const FORMER = { flags: "-replace -former-paths=true" };
+
 for (const [files, existing, written, options] of [
-  [{ ".env.production": "A=new" }, ["env"], "env"],
-  [{ ".env.production": "A=new" }, [], "env.production"],
-  [{ ".env.production": "A=new" }, ["env", "env.production"], "env.production"],
-  [{ ".env.production": "A=new", ".env": "A=old" }, ["env"], "env.production"],
-  [{ ".env.production": "B=new" }, ["env"], "env", { flags: "-replace -former-paths=true" }],
-  [{ ".env.production": "A=new" }, ["env"], "env.production", { flags: "-replace -former-paths=false" }],
-  [{ ".env.production": "A=new", ".env.staging": "A=old" }, ["env"], "env.production"],
-  [{ ".env.production": "A=new", ".env.example": "A=" }, ["env"], "env"],
-  [{ ".env.production": "B=new" }, ["env"], "env.production"],
-  [{ "Payments.env": "B=new" }, ["payments"], "Payments"],
-  [{ "Payments.env": "A=new" }, ["payments"], "payments", { mayList: false }],
-  [{ "a.csv": "name,password\nhttps://example.com/a,p" }, ["https:-example.com-a"], "https:-example.com-a"],
-  [LOGIN, ["rabbitmq-dev"], "rabbitmq-dev"],
+  [{ ".env.production": "A=new" }, ["env"], "env.production"],
+  [{ ".env.production": "A=new" }, ["env"], "env.production", { version: "1" }],
+  [{ ".env.production": "A=old\nB=new" }, ["env"], "env.production"],
+  [{ ".env.production": "A=new", ".env": "A=edited" }, ["env"], "env.production"],
+  [{ "Payments.env": "A=new" }, ["payments"], "Payments", { mayList: false }],
+  [{ ".env.production": "B=new" }, ["env"], "env", FORMER],
+  [{ ".env.production": "A=new" }, [], "env.production", FORMER],
+  [{ "Payments.env": "A=new" }, ["payments"], "payments", { ...FORMER, mayList: false }],
+  [
+    { "a.csv": "name,password\nhttps://example.com/a,p" },
+    ["https:-example.com-a"],
+    "https:-example.com-a",
+    FORMER,
+  ],
+  [LOGIN, ["rabbitmq-dev"], "rabbitmq-dev", FORMER],
 ] as const)
   test(`importing ${Object.keys(files).join(" next to ")} over [${existing}] writes ${written}`, async () => {
-    assert.equal((await importAgain(files, existing, options)).urls.at(-1), `/v1/secret/data/web/${written}`);
+    const { writes, urls } = await importAgain(files, existing, options);
+    assert.deepEqual([writes, urls.at(-1)?.split("/web/")[1]], [1, written]);
   });
 
-for (const [files, version, cause] of [
-  [{ ".env.production": "A=new" }, "1", "KV version 1 would not keep its values"],
-  [{ ".env.production": "A=old\nB=new" }, "2", "it lacks some keys of the file"],
-  [{ ".env.production": "A=new", ".env": "A=edited" }, "2", ".env has its keys too"],
-] as const)
-  test(`an import over env stops if ${cause}`, async () => {
-    const { output, writes } = await importAgain(files, ["env"], { version });
-    assert.ok(output.includes(`${cause}: specify -former-paths=true`), output);
-    assert.equal(writes, 0);
-  });
+test("an import warns if the former path exists, unless the flag rules it out", async () => {
+  const output = async (keys: string[], flags: string) =>
+    (await importAgain({ ".env.production": "A=new" }, keys, { flags })).output;
+  assert.match(await output(["env"], "-replace"), /does not replace env, .*-former-paths=true/);
+  assert.doesNotMatch(await output([], "-replace"), /Warning/);
+  assert.doesNotMatch(await output(["env"], "-replace -former-paths=false"), /Warning/);
+});
 
 test("the preview shows unusual column names only if the header is declared", async () => {
   const preview = (flags: string) =>

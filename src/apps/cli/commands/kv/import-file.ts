@@ -11,7 +11,6 @@ import {
   AmbiguousFile,
   type Fault,
   FIRST_COLUMNS,
-  type FormerPath,
   type ReadOptions,
   type SecretFile,
   shownKeys,
@@ -26,7 +25,7 @@ import { defineCommand } from "../../command.ts";
 import { isConfirmed, promptPassword, requireSomebody } from "../../input/prompt.ts";
 import { readFileOr } from "../../input/text.ts";
 import { printTable } from "../../output/print.ts";
-import { EarlierImport, type EarlierState } from "./earlier-import.ts";
+import { EarlierImport } from "./earlier-import.ts";
 import { findSecret, mountFlag, type SecretPath } from "./secret-path.ts";
 
 /** Advice for faults whose message is not enough. */
@@ -48,6 +47,9 @@ const ADVICE: Partial<Record<Fault, string>> = {
 const SPLIT_WARNING =
   "Warning: Bitwarden's CSV does not mark where a custom field ends, so each line became a key. Import the " +
   "JSON export instead if a custom field has several lines in these secrets";
+
+const FORMER_PATH_ADVICE =
+  "If a secret there came from this file, update it with -replace -former-paths=true.";
 
 const OVERRIDES: Partial<Record<Warning["about"], string>> = {
   backslash: "-dotenv-escapes=true decodes them",
@@ -149,7 +151,10 @@ function printWarnings(call: Call<FlagSet>, warnings: readonly Warning[]): void 
   }
 }
 
-/** @returns the paths to replace instead of the displayed ones */
+/**
+ * Nothing records a secret's source file, so only the flag redirects a write.
+ * @returns the paths to replace instead of the displayed ones
+ */
 async function earlierPaths(
   call: Call<typeof flags>,
   target: SecretPath,
@@ -161,36 +166,25 @@ async function earlierPaths(
   // These flags print the first request, which must be the write.
   if (call.shared["output-policy"] || call.shared["output-curl-string"]) return replaced;
   let earlier: EarlierImport | undefined;
-  for (const secret of secrets) {
-    const { path } = secret;
+  const redirects = replace && usesFormer;
+  for (const { path } of secrets) {
     const former = formerPaths.get(path);
     if (!former) continue;
-    const state = await call.request("Error looking for an earlier import", (client) => {
-      earlier ??= new EarlierImport(client, target, call.argument(0));
-      return earlier.stateOf(secret, former, usesFormer);
+    const exists = await call.request("Error looking for an earlier import", (client) => {
+      earlier ??= new EarlierImport(client, target);
+      // A lookup that serves only a warning must not stop the import.
+      return redirects ? earlier.exists(former) : earlier.exists(former).catch(() => undefined);
     });
-    if (replace && typeof state === "object")
-      throw new CliError(
-        `${former.path} may be version 0.1.0's import of this file or another secret, and ${state.doubt}: ` +
-          `specify -former-paths=true to replace ${former.path}, or -former-paths=false to write ${path}`,
-      );
-    if (replace && usesFormer && state === "unknown")
+    if (redirects && exists === undefined)
       throw new CliError("-former-paths=true needs the list and read capabilities under PATH");
-    if (replace && state === "former") replaced.set(path, former.path);
-    const warning = earlierWarning(state, path, former, replace);
-    if (warning) call.warn(`Warning: ${warning}.`);
+    if (!(exists ?? replace)) continue;
+    const place = `${former.isSensitive ? "the secret with its full title" : former.path}, its path in version 0.1.0`;
+    if (redirects) {
+      replaced.set(path, former.path);
+      call.warn(`Warning: ${path} replaces ${place}.`);
+    } else call.warn(`Warning: ${path} does not replace ${place}. ${FORMER_PATH_ADVICE}`);
   }
   return replaced;
-}
-
-function earlierWarning(state: EarlierState, path: string, former: FormerPath, replace: boolean): string {
-  if (state === "none") return "";
-  const place = `${former.isSensitive ? "the secret with its full title" : former.path}, its path in version 0.1.0`;
-  if (state === "unknown")
-    return replace ? `without the list and read capabilities, ${path} cannot replace ${place}` : "";
-  return state === "former" && replace
-    ? `${path} replaces ${place}. To create ${path} instead, specify -former-paths=false`
-    : `${path} does not replace ${place}`;
 }
 
 /** Tables escape the other control characters in the same way. */
