@@ -20,14 +20,20 @@ export interface WrittenProperty extends Property {
   readonly content: string;
 }
 
-/** Yields repeated keys too. Java uses the last one. */
-export function* readProperties(text: string): Generator<WrittenProperty> {
+/**
+ * Yields repeated keys too. Java uses the last one.
+ * @param isComment selects comment lines besides Java's. It gets no continuation lines
+ */
+export function* readProperties(
+  text: string,
+  isComment?: (text: string, line: number) => boolean,
+): Generator<WrittenProperty> {
   let comments: string[] = [];
   const all = text.replace(/^\ufeff/, "").split(/\r\n|\r|\n/);
   for (let at = 0; at < all.length; at++) {
     const first = (all[at] ?? "").replace(BLANKS, "");
     if (first === "") comments = [];
-    else if (first.startsWith("#") || first.startsWith("!")) comments.push(first.slice(1).trim());
+    else if (/^[#!]/.test(first) || isComment?.(first, at + 1)) comments.push(first.slice(1).trim());
     else {
       const start = at;
       while (isContinued(all[at] ?? "")) at++;

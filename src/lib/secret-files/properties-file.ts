@@ -26,16 +26,28 @@ interface PropertiesFile {
   readonly literal: readonly number[];
   /** Lines that may be the rest of a multiline value. */
   readonly stray: readonly number[];
+  /** Comments such as `;old=1`, which Java reads as properties. */
+  readonly disabled: readonly number[];
 }
 
-/** @throws UnreadableFile */
-export function scanProperties(text: string, kind: Content = "secrets"): PropertiesFile {
+/** @param semicolon what a `;` at the start of a line begins @throws UnreadableFile */
+export function scanProperties(
+  text: string,
+  kind: Content = "secrets",
+  semicolon: "key" | "comment" = "key",
+): PropertiesFile {
   checkLines(text);
   const found = new Map<string, Pick<WrittenProperty, "value" | "comment" | "line">>();
   const [replaced, escaped, stray]: [number[], number[], number[]] = [[], [], []];
   const literal: number[] = [];
+  const disabled: number[] = [];
+  const isComment = (content: string, line: number): boolean => {
+    if (semicolon === "key" || !content.startsWith(";")) return false;
+    if (/[=:]/.test(content)) disabled.push(line);
+    return true;
+  };
   let previous = "";
-  for (const property of readProperties(text)) {
+  for (const property of readProperties(text, isComment)) {
     const { key, value, comment, line, content } = property;
     checkLimit(key.length, LIMITS.path);
     if (!KEY_AND_SEPARATOR.test(content.slice(0, MAX_KEY_TEXT)) || isBase64(previous, content.trim())) {
@@ -56,7 +68,7 @@ export function scanProperties(text: string, kind: Content = "secrets"): Propert
   const comments = Object.fromEntries(
     [...found].flatMap(([key, { comment }]) => (comment ? [[key, comment]] : [])),
   );
-  return { values, comments, replaced, escaped, literal, stray };
+  return { values, comments, replaced, escaped, literal, stray, disabled };
 }
 
 function hasDoubtfulBackslash({ lines, content }: WrittenProperty): boolean {

@@ -91,7 +91,7 @@ async function read(given: Given): Promise<SecretFile> {
       return readTable(rows, title, { ...given, delimiter });
     }
     case "properties":
-      return readPropertiesFile(text, title);
+      return readPropertiesFile(text, title, given);
     case "env":
       return readEnv(text, title, given);
   }
@@ -111,11 +111,11 @@ function titleOf(name: string): string {
 }
 
 /** Marks a file for a shell, unless it continues a value. Java would name every such key `export`. */
-const SHELL_EXPORT = /^(?<!\\\n)export[ \t]+\w+=/m;
+const SHELL_EXPORT = /^(?<!\\\n)[ \t]*export[ \t]+[\w.-]+[ \t]*=/m;
 
 /** The extension decides, unless the text is unmistakably a renamed export. */
 function formatOf(name: string, text: string): TextFormat {
-  if (/^\s*<(?:\?xml|KeePassFile)/.test(text)) return "xml";
+  if (/^\s*<(?:\?xml|!--|KeePassFile)/.test(text)) return "xml";
   if (YAML_NAME.test(name)) return isJson(text) ? "json" : "yaml";
   if (/^\s*\{\s*"/.test(text)) return "json";
   if (PROPERTIES_NAME.test(name)) return SHELL_EXPORT.test(text) ? "env" : "properties";
@@ -203,11 +203,14 @@ function mappingOf(data: unknown): Json {
   return data;
 }
 
-function readPropertiesFile(text: string, title: string): SecretFile {
-  const { values, replaced, escaped, literal, stray } = scanProperties(text);
+function readPropertiesFile(text: string, title: string, { format }: Given): SecretFile {
+  // Files with this extension often have INI comments, which Java reads as keys that nothing uses.
+  const semicolon = format ? "key" : "comment";
+  const { values, replaced, escaped, literal, stray, disabled } = scanProperties(text, "secrets", semicolon);
   const found = new FoundItems("Java properties");
   if (Object.keys(values).length > 0) found.addSecret(title, values);
   for (const line of replaced) found.leaveOut(`line ${line}`, "set again later");
+  for (const line of disabled) found.leaveOut(`line ${line}`, "not supported");
   return { ...found.file, warnings: warningsAt({ escape: escaped, literal, separator: stray }) };
 }
 

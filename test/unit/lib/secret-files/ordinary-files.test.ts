@@ -13,6 +13,8 @@ const FILES: readonly (readonly [name: string, text: string, secrets: object, wa
   ["a.properties", "u=a\\:b\nh[0]=\xfc", { a: { u: "a:b", "h[0]": "ü" } }],
   ["a.properties", 'p="x"\ndb.user app', { a: { p: '"x"', "db.user": "app" } }, "1 literal,2 separator"],
   ["a.properties", "export A=1\nexport B='x'", { a: { A: "1", B: "x" } }],
+  ["a.properties", "  export db.user = app", { a: { "db.user": "app" } }],
+  ["a.properties", "; login\\\nu=a\\\n  ;b\n  ;;", { a: { u: "a;b" } }],
   ["a.csv", "nom;identifiant;mdp\nmail;u;p", { mail: { identifiant: "u", mdp: "p" } }, "1 hidden"],
   ["a.json", '// a\n{"M": {"u": "//,}", /* " */},}', { M: { u: "//,}" } }],
   ["a.json", '{"a": "1",\n"\\u0061": "2"}', { a: { a: "2" } }, "2 repeated"],
@@ -44,3 +46,11 @@ for (const [name, text, secrets, warnings = ""] of FILES)
     assert.equal(file.warnings?.map(({ line, about }) => `${line} ${about}`).join(), warnings);
     assert.deepEqual(file.leftOut, []);
   });
+
+test("a property after a semicolon is left out by name, unless Java's rules are requested", async () => {
+  const given = { name: "a.properties", bytes: new TextEncoder().encode("new=2\n;old=1") };
+  const { secrets, leftOut } = await readSecretFile(given);
+  assert.deepEqual([secrets[0]?.data, leftOut], [{ new: "2" }, [{ name: "line 2", why: "not supported" }]]);
+  const java = await readSecretFile({ ...given, format: "properties" });
+  assert.deepEqual(java.secrets[0]?.data, { new: "2", ";old": "1" });
+});
