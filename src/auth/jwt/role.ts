@@ -125,7 +125,7 @@ const ownFields = {
     "requiresGroups",
     narrowing(
       boolean(
-        "Deny logins whose token lacks the claim that groups_claim names. Unset: if a group has a deny rule.",
+        "Deny logins whose token lacks the claim that groups_claim names. Unset: if they could gain access.",
       ),
     ),
   ),
@@ -141,7 +141,7 @@ export const roleFields = {
 
 export interface Role extends SettingsOf<typeof ownFields>, RoleTokens {
   /**
-   * `require_groups_claim` is unset, so the claim is required only if a group has a deny rule. Versions
+   * `require_groups_claim` is unset, so the claim is required only if a deny rule could apply. Versions
    * before 0.3 ignore this, and their roles lack it. A new record version would make a rollback lose roles.
    */
   protectsDenyRules?: true;

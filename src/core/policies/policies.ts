@@ -20,6 +20,7 @@ import { bytesOfRules } from "./matching/acl-size.ts";
 import { AclWithGrants } from "./matching/acl-with-grants.ts";
 import { compileAcl, compiledRules, mergeRules, rulesOfGrant } from "./matching/compile-acl.ts";
 import { type AclRules, CLOSED_ACL, CompiledAcl, ROOT_ACL } from "./matching/compiled-acl.ts";
+import { mayDeny } from "./matching/may-deny.ts";
 import { mayMatch } from "./matching/may-match.ts";
 import { type LibraryOptions, PolicyLibrary } from "./policy-library.ts";
 import { type PolicyRecord, policyKey, policyRecord } from "./policy-record.ts";
@@ -224,11 +225,27 @@ export class Policies {
 
   /** @param name normalized */
   async hasDenyRule(namespace: string, name: string): Promise<boolean> {
-    if (!this.exists(namespace, name)) return false;
-    await this.#library.load(namespace, name);
-    const rules = this.#library.find(namespace, name)?.parsed?.rules;
-    // A policy that cannot be parsed denies everything.
+    const rules = await this.#rulesNamed(namespace, [name]);
     return rules?.some(({ capabilities }) => capabilities === DENY) ?? true;
+  }
+
+  /** Whether the deny rules of `added` could take away anything that `held` grants. Names are normalized. */
+  async mayDeny(namespace: string, added: readonly string[], held: readonly string[]): Promise<boolean> {
+    const denying = await this.#rulesNamed(namespace, added);
+    const granting = await this.#rulesNamed(namespace, held);
+    return !denying || !granting || (await mayDeny(denying, granting));
+  }
+
+  /** `undefined`: a policy cannot be parsed, so it denies everything. */
+  async #rulesNamed(namespace: string, names: readonly string[]): Promise<readonly Rule[] | undefined> {
+    const found: (readonly Rule[])[] = [];
+    for (const name of names.filter((one) => this.exists(namespace, one))) {
+      await this.#library.load(namespace, name);
+      const rules = this.#library.find(namespace, name)?.parsed?.rules;
+      if (!rules) return undefined;
+      found.push(rules);
+    }
+    return found.flat();
   }
 
   /** The policy, unless it has expired. @param name normalized */

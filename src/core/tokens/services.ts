@@ -23,6 +23,8 @@ export interface PolicyService {
   /** @param name normalized */
   exists(namespace: string, name: string): boolean;
   hasDenyRule(namespace: string, name: string): Promise<boolean>;
+  /** Whether the deny rules of `added` could take away anything that `held` grants. */
+  mayDeny(namespace: string, added: readonly string[], held: readonly string[]): Promise<boolean>;
 }
 
 export interface MountService extends AuthMounts {

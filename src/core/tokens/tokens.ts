@@ -4,7 +4,6 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Engine } from "#sdk/logical/engine.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -50,6 +49,7 @@ import { TokenTidy } from "./token-tidy.ts";
 import { TokenTree } from "./token-tree.ts";
 import { TokenUses } from "./token-uses.ts";
 import { TokensForWrapping } from "./tokens-for-wrapping.ts";
+import { unknownGroupsCheck } from "./unknown-groups.ts";
 
 export interface TokensOptions
   extends Pick<CoreThread, "cache" | "store" | "barrier" | "logTimeMs" | "transactor" | "logger"> {
@@ -198,35 +198,24 @@ export class Tokens implements TokenService {
   }
 
   issueLogin(transaction: Transaction, grant: AuthGrant, origin: LoginOrigin): MaybePromise<IssuedLogin> {
-    const { unknownGroupsError } = grant;
-    if (unknownGroupsError === undefined) return this.#issueLogin(transaction, grant, origin);
-    return this.#hasDenyingGroup(transaction, origin).then((hasOne) =>
-      hasOne ? throwInvalid(unknownGroupsError) : this.#issueLogin(transaction, grant, origin),
-    );
-  }
-
-  async #hasDenyingGroup(transaction: Transaction, { namespace, mount }: LoginOrigin): Promise<boolean> {
-    const { identities, policies } = this.#options;
-    for (const name of await identities.policiesOfAllGroups(transaction, mount))
-      if (await policies.hasDenyRule(namespace, name)) return true;
-    return false;
-  }
-
-  #issueLogin(transaction: Transaction, grant: AuthGrant, origin: LoginOrigin): MaybePromise<IssuedLogin> {
     const { identities, mounts } = this.#options;
     const spec = loginToken(grant, origin, mounts.limitsOf(origin.mount), transaction.nowMs);
+    const checkGroups = unknownGroupsCheck(this.#options, transaction, grant, origin);
     const identity = identities.logIn(transaction, {
       ...origin,
       ...grant,
       customMetadata: grant.settings.aliasMetadata,
     });
     const { entityId = "", policies = [] } = identity ?? {};
-    return andThen(identities.missingMfa(transaction, { grant, origin, identity }), (lacking) => {
-      if (lacking && "rejection" in lacking) return lacking;
-      if (lacking) return { minted: noTokenYet(entityId, lacking.requirement) };
-      const token = this.#issuer.issue(transaction, { ...spec, entityId });
-      return { minted: withIdentity(token, policies) };
-    });
+    const issue = (warnings?: readonly string[]): MaybePromise<IssuedLogin> =>
+      andThen(identities.missingMfa(transaction, { grant, origin, identity }), (lacking) => {
+        if (lacking && "rejection" in lacking) return lacking;
+        if (lacking) return { minted: noTokenYet(entityId, lacking.requirement) };
+        const token = this.#issuer.issue(transaction, { ...spec, entityId });
+        if (warnings) token.warnings = [...(token.warnings ?? []), ...warnings];
+        return { minted: withIdentity(token, policies) };
+      });
+    return checkGroups ? checkGroups(spec.policies, policies).then(issue) : issue();
   }
 
   /** Issues a root token that never expires, for generate-root only. */

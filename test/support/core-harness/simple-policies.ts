@@ -38,6 +38,10 @@ export class SimplePolicies {
     return Object.values(this.#rules.get(name) ?? {}).some((capabilities) => capabilities.includes("deny"));
   }
 
+  mayDeny(): Promise<boolean> {
+    throw new Error("comparing rules needs real policies: pass policyTexts");
+  }
+
   /** None is stored. */
   authPreconditions() {
     return [];

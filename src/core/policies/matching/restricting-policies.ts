@@ -88,7 +88,7 @@ function overrides(rule: WildcardRule, wide: WildcardRule): boolean {
 }
 
 /** Whether some path matches both rules. */
-function overlap(a: WildcardRule, b: WildcardRule): boolean {
+export function overlap(a: WildcardRule, b: WildcardRule): boolean {
   const left = a.text.split("/");
   const right = b.text.split("/");
   if (left.length > right.length) return overlap(b, a);

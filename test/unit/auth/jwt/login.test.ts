@@ -82,13 +82,17 @@ test("require_groups_claim denies a token without the claim", async () => {
 for (const [rule, required, status] of [
   ['path "kv/a" { capabilities = ["deny"] }', undefined, 400],
   ['path "kv/{{identity.entity.id}}" { capabilities = ["deny"] }', undefined, 400],
+  ['path "ops/a" { capabilities = ["deny"] }', undefined, 200],
   ['path "kv/a" { capabilities = ["read"] }', undefined, 200],
   ['path "kv/a" { capabilities = ["deny"] }', false, 200],
 ] as const)
   test(`with require_groups_claim=${required} and a group's ${rule}, a missing claim gives ${status}`, async () => {
     const core = await withRole(
       { groups_claim: "groups", require_groups_claim: required },
-      { mounts: [...mounts, { path: "identity/", type: "identity" }], policyTexts: { default: "", rule } },
+      {
+        mounts: [...mounts, { path: "identity/", type: "identity" }],
+        policyTexts: { default: 'path "kv/*" { capabilities = ["read"] }', rule },
+      },
     );
     const { id } = (await core.post("identity/group", { type: "external" })).data;
     const mount_accessor = core.thread.mounts.at("root", `${MOUNT}/`)?.accessor;

@@ -342,3 +342,26 @@ test("a policy can deny access if it has a deny rule or is unreadable", async ()
   for (const [name, denies] of Object.entries(expected))
     assert.equal(await harness.policies.hasDenyRule(ROOT_NAMESPACE, name), denies, name);
 });
+
+for (const [denied, granted, expected] of [
+  ["ops/root", "app/*", false],
+  ["ops/root", "ops/*", true],
+  ["ops/*", "ops/*", true],
+  ["ops/*", "ops/public/*", false],
+  ["ops/+/key", "ops/*", true],
+  ["ops/+/key", "ops/+/name", false],
+  ["ops", "ops/*", true],
+  ["ops/*", "+", true],
+  ["users/a*", "users/Admin", true],
+  ["ops/{{identity.entity.name}}/*", "ops/ann/key", true],
+  ["ops/ann/key", "ops/{{identity.entity.name}}/*", true],
+  ["ops/root", "app/{{identity.entity.name}}/*", false],
+  ["identity/access/*", "app/*", true],
+] as const)
+  test(`denying ${denied} ${expected ? "can" : "cannot"} restrict a holder of ${granted}`, async () => {
+    const harness = new PolicyHarness();
+    harness.put("group", policyText({ [denied]: "deny" }));
+    harness.put("own", policyText({ [granted]: "list" }));
+    harness.cache.refresh();
+    assert.equal(await harness.policies.mayDeny(ROOT_NAMESPACE, ["group"], ["own"]), expected);
+  });

@@ -3,7 +3,6 @@ import { test } from "node:test";
 import { Secret } from "#lib/base/secret.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { aCompany, done } from "../identity/stage/delegating-company.ts";
-import { loginEngine } from "./stage/login-engine.ts";
 import { principalOf, transact } from "./stage/token-state.ts";
 
 test("a token's reported permissions follow its entity and its limit", async () => {
@@ -33,27 +32,6 @@ test("a token's reported permissions follow its entity and its limit", async () 
   assert.deepEqual(await report(limited), ["default,uses", "default,uses,writer", 0]);
   await done(core.post(entity, { disabled: true }));
   for (const token of [login, limited, "unknown"]) assert.equal(await report(token), undefined);
-});
-
-test("a login with unknown groups is rejected only if a group of its mount could deny access", async () => {
-  const { core, setPolicy } = await aCompany({
-    engines: [loginEngine({ ann: { unknownGroupsError: "groups are unknown" }, bob: {} })],
-    mounts: [{ path: "auth/open/", type: "open" }],
-  });
-  await setPolicy("unreadable", "broken {");
-  const group = await done(core.post("identity/group/name/g", { type: "external" }));
-  const mount_accessor = core.thread.mounts.at("root", "auth/open/")?.accessor;
-  await done(core.post("identity/group-alias", { name: "g", canonical_id: group.data.id, mount_accessor }));
-  for (const [name, policies, expected] of [
-    ["ann", "finance,missing", [200]],
-    ["ann", "finance,no-payroll", [400, "groups are unknown"]],
-    ["ann", "unreadable", [400, "groups are unknown"]],
-    ["bob", "no-payroll", [200]],
-  ] as const) {
-    await done(core.post("identity/group/name/g", { policies }));
-    const { status, errors } = await core.post(`auth/open/login/${name}`, {}, null);
-    assert.deepEqual([status, ...errors], expected);
-  }
 });
 
 test("a generated root token is as long as the one-time password, and never expires", async () => {
