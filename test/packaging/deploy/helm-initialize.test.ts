@@ -63,6 +63,47 @@ describe("the Helm chart's seals and self-initialization", { skip }, () => {
     ]);
   });
 
+  const chartPaths = (initialize: object, more = {}): string =>
+    JSON.stringify(
+      configWith({
+        ...PEER,
+        ...more,
+        initialize: { enabled: true, ...initialize },
+      }).selfInit?.requests.filter(({ name }) => name.startsWith("chart.")),
+    );
+  const NARROWED = { path: "sys/policies/acl/admin" };
+
+  test("values that may restrict the administrator get no second login", () => {
+    for (const request of [
+      NARROWED,
+      { path: "/sys/policy/Admin/" },
+      { path: "auth/kubernetes/role/admin", data: { bound_service_account_names: ["coffer-admin"] } },
+      { path: "sys/auth/kubernetes", operation: "delete" },
+      { path: "sys/mounts/auth/kubernetes/tune" },
+      { path: "auth/kubernetes/config", data: { kubernetes_host: "https://other.test" } },
+      { path: "identity/mfa/login-enforcement/a", data: { auth_method_accessors: "auth_kubernetes_1" } },
+      { path: "sys/auth/coffer-admin", data: { type: "oidc" } },
+    ])
+      assert.doesNotMatch(chartPaths({ requests: [request] }), /coffer-admin/, request.path);
+    const extraConfig = `initialize "own" {\nrequest "a" {\noperation = "delete"\npath = "${NARROWED.path}"\n}\n}`;
+    assert.doesNotMatch(chartPaths({}, { extraConfig }), /coffer-admin/);
+    assert.doesNotMatch(chartPaths({ admin: { separateLogin: false } }), /coffer-admin/);
+  });
+
+  test("values keep the second login if they leave the administrator alone, or ask for it", () => {
+    for (const initialize of [
+      { requests: [{ path: "sys/policies/acl/admins" }, { path: "auth/kubernetes/role/web" }] },
+      { requests: [NARROWED, { path: "auth/coffer-admin/role/admin" }] },
+      { requests: [NARROWED], admin: { separateLogin: true } },
+    ])
+      assert.match(chartPaths(initialize), /auth\/coffer-admin\/role/);
+  });
+
+  test("values that assign the second policy keep it without the login", () => {
+    const requests = [NARROWED, { path: "auth/oidc/role/a", data: { token_policies: ["coffer-admin"] } }];
+    assert.deepEqual(chartPaths({ requests }).match(/\w+\/coffer-admin/g), ["acl/coffer-admin"]);
+  });
+
   test("audit rotation declares the device instead of requesting it", () => {
     const config = configWith({ ...PEER, auditStorage: { enabled: true }, auditRotation: { maxFiles: 50 } });
     assert.ok(!config.selfInit?.requests.some(({ name }) => name === "chart.audit"));

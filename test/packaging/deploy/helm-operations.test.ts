@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test } from "node:test";
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { CHART, type Manifest, manifestsWith, run, skip } from "./rendered-chart.ts";
 
 const find = (manifests: Manifest[], kind: string, name = "vault"): Manifest =>
@@ -27,6 +27,32 @@ describe("the Helm chart in operation", { skip }, () => {
     assert.doesNotMatch(
       run(["template"], { server: { authDelegator: { enabled: false } } }),
       /AdmissionPolicy/,
+    );
+  });
+
+  test("an upgrade adds the policy only on request", () => {
+    const upgrade = ["template", "--is-upgrade"];
+    assert.doesNotMatch(run(upgrade, {}), /AdmissionPolicy/);
+    assert.match(run(upgrade, { server: { quorumGuard: { admissionPolicy: true } } }), /AdmissionPolicy/);
+  });
+
+  test("warns of rolling updates without the policy", () => {
+    const warns = (server: object): boolean =>
+      run(["install", "vault", "--dry-run=client"], {
+        server: { seal: { static: true }, ...server },
+      }).includes("no admission policy");
+    const authDelegator = { enabled: false };
+    const servers = [{ authDelegator }, { authDelegator, updateStrategyType: "OnDelete" }, {}];
+    assert.deepEqual(servers.map(warns), [true, false, false]);
+  });
+
+  test("the values for one namespace create no cluster-wide object", () => {
+    const values = parse(readFileSync(join(CHART, "../values-namespace.yaml"), "utf8"));
+    assert.doesNotMatch(
+      manifestsWith(values)
+        .map(({ kind }) => kind)
+        .join(),
+      /Cluster|Admission|Webhook/,
     );
   });
 

@@ -68,19 +68,21 @@ initialize {{ first . | quote }} {
     options: { file_path: stdout }
     {{- end }}
 {{- end }}
-{{- /* Administrators also get a mount and a policy of their own, which survive a mistake in those of applications. */}}
-{{- range $mount, $policy := dict "coffer-admin" "coffer-admin" "kubernetes" "admin" }}
+{{- $logins := dict "kubernetes" "admin" }}
+{{- if eq (include "coffer.adminMount" .) "coffer-admin" }}
+{{- $_ := set $logins "coffer-admin" "coffer-admin" }}
+{{- else if regexMatch `policies":[^:]*[", ]coffer-admin[",]` (toJson $initialize.requests) }}
+{{- /* The values give this policy to a login of their own. */}}
+{{ include "coffer.adminPolicyRequest" "coffer-admin" }}
+{{- end }}
+{{- range $mount, $policy := $logins }}
 - name: {{ $mount }}-auth
   path: sys/auth/{{ $mount }}
   data: { type: kubernetes }
 - name: {{ $mount }}-config
   path: auth/{{ $mount }}/config
   data: { kubernetes_host: "https://kubernetes.default.svc" }
-- name: {{ $policy }}-policy
-  path: sys/policies/acl/{{ $policy }}
-  data:
-    policy: |
-      path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "scan", "recover", "sudo"] }
+{{ include "coffer.adminPolicyRequest" $policy }}
 - name: {{ $policy }}-role
   path: auth/{{ $mount }}/role/admin
   data:

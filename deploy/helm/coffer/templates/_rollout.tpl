@@ -29,3 +29,19 @@ Kubernetes replaces pods from the highest ordinal down, and waits only for those
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{/*
+Whether the release has the admission policy. Helm cannot test a permission, and a forbidden lookup is fatal, so an
+upgrade repeats the choice that the StatefulSet records. Without a record, only 0.3.0 can have installed the policy.
+*/}}
+{{- define "coffer.hasAdmissionPolicy" -}}
+{{- $choice := toString .Values.server.quorumGuard.admissionPolicy }}
+{{- if eq $choice "-" }}
+{{- $choice = and .Values.server.authDelegator.enabled (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
+{{- if .Release.IsUpgrade }}
+{{- $present := dig "metadata" "annotations" dict (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "coffer.name" .)) }}
+{{- $choice = get $present "coffer/admission-policy" | default (and $choice (hasKey $present "coffer/pod-template")) }}
+{{- end }}
+{{- end }}
+{{- if eq (toString $choice) "true" }}true{{ end }}
+{{- end }}

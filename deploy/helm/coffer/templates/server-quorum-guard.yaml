@@ -1,7 +1,5 @@
 {{- include "coffer.addDefaults" . }}
-{{- $wanted := toString .Values.server.quorumGuard.admissionPolicy }}
-{{- $isPossible := and .Values.server.authDelegator.enabled (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
-{{- if and (include "coffer.hasServer" .) (or (eq $wanted "true") (and (eq $wanted "-") $isPossible)) }}
+{{- if and (include "coffer.hasServer" .) (include "coffer.hasAdmissionPolicy" .) }}
 {{- $name := include "coffer.name" . }}
 {{- $policy := printf "%s-%s-quorum-guard" .Release.Namespace $name }}
 {{- $kept := dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Delete=false" }}

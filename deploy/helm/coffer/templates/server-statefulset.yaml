@@ -15,6 +15,7 @@ metadata:
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
   annotations:
     coffer/pod-template: {{ $checksum | quote }}
+    coffer/admission-policy: {{ include "coffer.hasAdmissionPolicy" . | default "false" | quote }}
     {{- if not $isGuarded }}
     coffer/quorum-guard: "false"
     {{- end }}
