@@ -17,6 +17,7 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
     file: "beside.ts",
     says: "the default: three nodes with TLS and audit, beside the last release, Vault or OpenBao",
   },
+  fleet: { file: "fleet.ts", says: "thousands of pods connect, log in and read, beside Vault or OpenBao" },
   kv: { file: "kv.ts", says: "a whole node under load: kv and token lookups beside bare Hono" },
   transit: {
     file: "transit.ts",

@@ -2,14 +2,14 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { fillKv } from "../kv/fill-kv.ts";
 import { requestOf } from "../kv/kv-requests.ts";
-import { Http1Client, type Target } from "../load/http1-client.ts";
 import { Load } from "../load/load.ts";
 import type { LoadOrder, Slice } from "../load/load-process.ts";
-import { type RequestParts, requestBytes } from "../load/request-parts.ts";
+import { HEALTH, probeUntil } from "../load/probe.ts";
+import type { RequestParts } from "../load/request-parts.ts";
 import { prepareLogins, requestFor } from "../openbao/login-requests.ts";
-import { rssAnonMiB } from "../process/usage.ts";
+import { PeakMemory } from "../process/usage.ts";
 import type { VaultCluster } from "../process/vault-cluster.ts";
-import { atMost, type Report, type Row } from "../report/report.ts";
+import { atLeast, atMost, type Report, type Row } from "../report/report.ts";
 
 const KEYS = 100;
 const MAX_MEMORY_MIB = 512;
@@ -17,8 +17,8 @@ const MAX_MEMORY_MIB = 512;
 const MAX_P99_MS = 1000;
 /** Reads count as normal again within this multiple of their latency before the storm. */
 const MAX_OF_CALM = 3;
+const MIN_OF_CAPACITY = 0.7;
 const PROBE_PAUSE_MS = 500;
-const HEALTH: RequestParts = { method: "GET", path: "/v1/sys/health?standbyok=true" };
 const LOGIN = requestFor("approle login", "");
 
 export interface StormPlan {
@@ -49,12 +49,7 @@ export async function loginStorm(
   ): Promise<Load> {
     return loads.use(await Load.open({ target, request, keys: KEYS, firstRequest: HEALTH, ...pace }));
   }
-  const term = async (): Promise<number> =>
-    (await root.get("/v1/sys/storage/raft/autopilot/state")).expect(200).data.servers[
-      cluster.targetOf(0).port
-    ].last_term;
 
-  // The queue shrinks to this size on a slow machine, and would reject more.
   const logins = await open(LOGIN, { connections: Math.min(connections, 128) });
   await logins.responses(warmupResponses);
   const capacity = await logins.slice(calmMs);
@@ -69,13 +64,13 @@ export async function loginStorm(
       Object.entries(others).map(async ([name, load]) => rowOf(`${name}, ${phase}`, await load.tried(ms))),
     );
 
-  const termBefore = await term();
+  const termBefore = await cluster.term();
   const before = await observe("before", calmMs);
   using memory = new PeakMemory(cluster.pids);
-  const [stormed, during, probeMs] = await Promise.all([
+  const [stormed, during, probes] = await Promise.all([
     storm.tried(stormMs),
     observe("during", stormMs),
-    slowestProbeMs(target, stormMs),
+    probeUntil({ target, parts: HEALTH, pauseMs: PROBE_PAUSE_MS }, AbortSignal.timeout(stormMs)),
   ]);
   await delay(calmMs);
   const after = await observe("after", calmMs);
@@ -88,15 +83,20 @@ export async function loginStorm(
   return {
     rows: [rowOf("logins, before", capacity), rowOf("logins, during", stormed), ...observed],
     gates: [
-      atMost("elections", (await term()) - termBefore, 0),
+      atMost("elections", (await cluster.term()) - termBefore, 0),
       atMost(
         "failed requests of other clients",
-        observed.reduce((sum, row) => sum + (row.figures.failed ?? 0), 0),
+        observed.reduce((sum, row) => sum + (row.figures.failed ?? 0), probes.failed),
         0,
+      ),
+      atLeast(
+        "successful logins during the storm, relative to before",
+        (stormed.perSecond * served) / stormed.responses / capacity.perSecond,
+        MIN_OF_CAPACITY,
       ),
       atMost("logins without 200, 429 or 503", stormed.responses - served - limited - unavailable, 0),
       atMost("p99 of sys/health during the storm, ms", p99Of("sys/health, during"), MAX_P99_MS),
-      atMost("slowest sys/health on a new connection during the storm, ms", probeMs, MAX_P99_MS),
+      atMost("slowest sys/health on a new connection during the storm, ms", probes.slowestMs, MAX_P99_MS),
       atMost("p99 of reads during the storm, ms", p99Of("reads, during"), MAX_P99_MS),
       atMost(
         "p99 of reads after it, relative to before",
@@ -108,20 +108,6 @@ export async function loginStorm(
   };
 }
 
-/** Like a Kubernetes probe, which opens a connection each time. */
-async function slowestProbeMs(target: Target, forMs: number): Promise<number> {
-  const probe = { parts: HEALTH, bytes: requestBytes(HEALTH) };
-  let slowestMs = 0;
-  for (const endMs = performance.now() + forMs; performance.now() < endMs; await delay(PROBE_PAUSE_MS)) {
-    const startMs = performance.now();
-    const client = await Http1Client.open(target);
-    const status = await client.send(probe).finally(() => client.close());
-    if (status !== 200) throw new Error(`sys/health returned ${status}`);
-    slowestMs = Math.max(slowestMs, performance.now() - startMs);
-  }
-  return slowestMs;
-}
-
 /** Enough connections to keep the rate while responses take up to a second. */
 function paced(perSecond: number): { connections: number; perSecond: number } {
   return { connections: perSecond, perSecond };
@@ -131,19 +117,4 @@ function rowOf(name: string, { perSecond, p50Ms, p99Ms, responses, statuses }: S
   const served = statuses[200] ?? 0;
   const servedPerSecond = (perSecond * served) / responses;
   return { name, figures: { perSecond, servedPerSecond, failed: responses - served, p50Ms, p99Ms } };
-}
-
-class PeakMemory implements Disposable {
-  mib = 0;
-  readonly #timer: NodeJS.Timeout;
-
-  constructor(pids: readonly number[]) {
-    this.#timer = setInterval(() => {
-      this.mib = Math.max(this.mib, ...pids.map(rssAnonMiB));
-    }, 100);
-  }
-
-  [Symbol.dispose](): void {
-    clearInterval(this.#timer);
-  }
 }

@@ -25,3 +25,18 @@ export function rssAnonMiB(pid: number): number {
   const kib = /^RssAnon:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
   return Number(kib) / 1024;
 }
+
+export class PeakMemory implements Disposable {
+  mib = 0;
+  readonly #timer: NodeJS.Timeout;
+
+  constructor(pids: readonly number[]) {
+    this.#timer = setInterval(() => {
+      this.mib = Math.max(this.mib, ...pids.map(rssAnonMiB));
+    }, 100);
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+  }
+}

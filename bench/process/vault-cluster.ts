@@ -22,6 +22,8 @@ export interface VaultClusterOptions {
   readonly nodes?: number;
   /** With TLS and a file audit device, as in production. */
   readonly isDeployed?: boolean;
+  /** The audit device writes to a pipe, as in a container. */
+  readonly auditsToStdout?: boolean;
   /** Members address each other by names in this domain, which must resolve to 127.0.0.1. */
   readonly domain?: string;
   /** Each node logs to `server.log` beside its configuration. */
@@ -98,12 +100,25 @@ export class VaultCluster implements AsyncDisposable {
   }
 
   #spawn(config: string): ChildProcess {
-    const { program, env, keepsLogs } = this.#options;
+    const { program, env, keepsLogs, auditsToStdout } = this.#options;
     const logging = keepsLogs ? `-log-file=${join(dirname(config), "server.log")}` : "-log-level=error";
-    return spawn(program, ["server", `-config=${config}`, logging], {
-      stdio: "ignore",
+    const child = spawn(program, ["server", `-config=${config}`, logging], {
+      stdio: ["ignore", auditsToStdout ? "pipe" : "ignore", "ignore"],
       env: { ...process.env, ...env },
     });
+    child.stdout?.resume();
+    return child;
+  }
+
+  /** The Raft term, which each election increases. */
+  async term(): Promise<number> {
+    using root = this.root;
+    const { servers, leader } = (await root.get("/v1/sys/storage/raft/autopilot/state")).expect(200).data;
+    return servers[leader].last_term;
+  }
+
+  get #auditPath(): string {
+    return this.#options.auditsToStdout ? "stdout" : join(this.#options.folder, "audit.log");
   }
 
   /** The leader. */
@@ -147,7 +162,10 @@ export class VaultCluster implements AsyncDisposable {
     mkdirSync(join(folder, "data"), { recursive: true, mode: 0o700 });
     const config = join(folder, "server.hcl");
     const tlsFolder = isDeployed ? this.#options.folder : undefined;
-    writeFileSync(config, configText({ folder, port, leaderPort, tlsFolder, domain }));
+    writeFileSync(
+      config,
+      configText({ folder, port, leaderPort, tlsFolder, domain, auditPath: this.#auditPath }),
+    );
     const child = this.#spawn(config);
     const gone = new Promise<never>((_, reject) => {
       child.once("error", reject);
@@ -184,7 +202,7 @@ export class VaultCluster implements AsyncDisposable {
     const isEnabled = async (): Promise<boolean> =>
       Object.keys((await root.get("/v1/sys/audit")).expect(200).json.data ?? {}).length > 0;
     if (await isEnabled()) return;
-    const options = { file_path: join(this.#options.folder, "audit.log") };
+    const options = { file_path: this.#auditPath };
     (await root.put("/v1/sys/audit/file", { type: "file", options })).expect(200, 204);
   }
 }
@@ -230,16 +248,17 @@ interface NodeSettings {
   /** Holds the certificate. Undefined: no TLS and no audit device. */
   readonly tlsFolder: string | undefined;
   readonly domain: string | undefined;
+  readonly auditPath: string;
 }
 
-function configText({ folder, port, leaderPort, tlsFolder, domain }: NodeSettings): string {
+function configText({ folder, port, leaderPort, tlsFolder, domain, auditPath }: NodeSettings): string {
   const hasTls = tlsFolder !== undefined;
   const trust = hasTls ? `leader_ca_cert_file = "${tlsFolder}/tls.crt"` : "";
   const join =
     leaderPort && `retry_join {\n leader_api_addr = "${addressOf(leaderPort, hasTls)}"\n ${trust}\n }`;
   const tls = `tls_cert_file = "${tlsFolder}/tls.crt"\n  tls_key_file = "${tlsFolder}/tls.key"`;
   // An OpenBao node whose device differs from the leader's neither serves reads nor leads.
-  const audit = `audit "file" "file" {\n  options { file_path = "${tlsFolder}/audit.log" }\n}`;
+  const audit = `audit "file" "file" {\n  options { file_path = "${auditPath}" }\n}`;
   return `api_addr = "${addressOf(port, hasTls)}"
 cluster_addr = "https://${domain ? `node${port}.${domain}` : "127.0.0.1"}:${port + 1}"
 disable_mlock = true
