@@ -34,10 +34,10 @@ export class ActiveDevice {
   }
 
   /** @returns whether the device has all lines. Never throws: failures are counted and logged here. */
-  append(lines: Uint8Array, count: number): MaybePromise<boolean> {
+  append(lines: Uint8Array, count: number, decided: Promise<unknown>): MaybePromise<boolean> {
     const startedAtMs = this.#options.monotonicMs();
     try {
-      const taken = this.#options.device.append(lines);
+      const taken = this.#options.device.append(lines, decided);
       if (!isPromise(taken)) return this.#took(count, startedAtMs);
       return taken.then(
         () => this.#took(count, startedAtMs),

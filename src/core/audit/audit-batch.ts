@@ -52,7 +52,9 @@ export class AuditBatch {
 
   write(): void {
     const count = this.#counts.request + this.#counts.response;
-    const taken = this.devices.map((device, at) => device.append(Buffer.from(this.#lines[at] ?? ""), count));
+    const taken = this.devices.map((device, at) =>
+      device.append(Buffer.from(this.#lines[at] ?? ""), count, this.#verdict.promise),
+    );
     this.#lines.length = 0;
     void andThen(isAnyRecorded(taken), (isKept) => this.#decide(isKept));
   }

@@ -164,13 +164,20 @@ export class AuditBroker implements AuditLog {
     for (const { entry } of this.#set.devices) {
       // A failure here recurs in `#line`, which reports it.
       length += (await entry?.prepare(subject, outcome, pause).catch(() => 0)) ?? 0;
-      if (length > MAX_TURN_LENGTH) return await this.#appendSingly(kind, subject, outcome);
+      if (length <= MAX_TURN_LENGTH) continue;
+      const decided = Promise.withResolvers<void>();
+      return await this.#appendSingly(kind, subject, outcome, decided.promise).finally(decided.resolve);
     }
     await this.#append(kind, subject, outcome);
   }
 
   /** One device at a time, so that neither the stall nor the memory in use grows with their number. */
-  async #appendSingly(kind: EntryKind, subject: AuditSubject, outcome: AuditOutcome): Promise<void> {
+  async #appendSingly(
+    kind: EntryKind,
+    subject: AuditSubject,
+    outcome: AuditOutcome,
+    decided: Promise<void>,
+  ): Promise<void> {
     const { meter, clock } = this.#options;
     const [pause, startedAtMs] = [timeSlices(), clock.monotonicMs()];
     const results = new Map<ActiveDevice, MaybePromise<boolean>>();
@@ -184,7 +191,7 @@ export class AuditBroker implements AuditLog {
         this.#line(path, () => entry?.line(kind, subject, outcome, this.#now()) ?? "", kind),
       );
       await pause();
-      if (device === next()) results.set(device, device.append(bytes, 1));
+      if (device === next()) results.set(device, device.append(bytes, 1, decided));
       await pause();
     }
     const isKept = results.size === 0 || (await isAnyRecorded([...results.values()]));

@@ -8,9 +8,10 @@ export class BacklogError extends Error {}
 export interface AuditDevice {
   /**
    * Accepts whole lines, in order and without interleaving.
+   * @param decided resolves once no request waits for the lines. A device that is far behind then drops them
    * @throws (or rejects) when it cannot guarantee that all are written
    */
-  append(lines: Uint8Array): MaybePromise<void>;
+  append(lines: Uint8Array, decided?: Promise<unknown>): MaybePromise<void>;
   /** Closes the destination, which may have been renamed. The next append reopens the original path. */
   reopen(): void;
   close(): void;

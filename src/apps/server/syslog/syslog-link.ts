@@ -51,6 +51,7 @@ class SyslogLink implements AuditLink {
   #last: Promise<void> = Promise.resolve();
   #hasWarned = false;
   isOpen = true;
+  sentBytes = 0;
 
   constructor({ target, logger, library, descriptor }: SyslogLinkOptions) {
     this.#target = target;
@@ -84,7 +85,11 @@ class SyslogLink implements AuditLink {
     let rest = message;
     for (let waitedMs = 0; this.isOpen && waitedMs < TIMEOUT_MS; waitedMs += AGAIN_MS) {
       const sent = this.#library.send(this.#descriptor, rest, BigInt(rest.length), MSG_DONTWAIT);
-      rest = rest.subarray(Math.max(0, Number(sent)));
+      if (sent > 0) {
+        this.sentBytes += Number(sent);
+        rest = rest.subarray(Number(sent));
+        waitedMs = 0;
+      }
       if (rest.length === 0) return;
       await delay(AGAIN_MS);
     }

@@ -1,13 +1,15 @@
 // Writes to an open file descriptor, such as standard output, and recovers from errors. Node's streams do not
 // recover, and treat a pipe that is briefly full as failed. A full pipe may accept half a chunk, so other
 // threads wait until the rest is written. Otherwise lines would mix.
-import { write } from "node:fs";
+import { fstatSync, write } from "node:fs";
 import { SharedSlots } from "#lib/base/shared-slots.ts";
 import type { Scheduler } from "../audit-device.ts";
 import type { ByteSink } from "./stream-device.ts";
 
 /** Delay before a full pipe is retried. */
 const AGAIN_MS = 5;
+/** A blocking pipe reports progress only when a write returns. This is what a pipe holds on Linux. */
+const PIPE_SLICE_BYTES = 65_536;
 const NEWLINE = Buffer.from("\n");
 
 /** Shared by all threads that write to one descriptor. */
@@ -16,6 +18,8 @@ export interface DescriptorLock {
   slot: SharedArrayBuffer;
   /** Not 0: an error has left an incomplete line. */
   torn: SharedArrayBuffer;
+  /** Counts the bytes written, and may overflow. */
+  written: SharedArrayBuffer;
 }
 
 interface Waiting {
@@ -28,26 +32,29 @@ export class DescriptorSink implements ByteSink {
   readonly #scheduler: Scheduler;
   readonly #slot: SharedSlots;
   readonly #torn: Int32Array;
+  readonly #written: Int32Array;
+  readonly #sliceBytes: number;
   #waiting: Waiting[] = [];
-  #waitingBytes = 0;
 
-  constructor(descriptor: number, scheduler: Scheduler, { slot, torn }: DescriptorLock) {
+  constructor(descriptor: number, scheduler: Scheduler, { slot, torn, written }: DescriptorLock) {
     this.#descriptor = descriptor;
     this.#scheduler = scheduler;
     this.#slot = new SharedSlots(slot);
     this.#torn = new Int32Array(torn);
+    this.#written = new Int32Array(written);
+    this.#sliceBytes = fstatSync(descriptor).isFile() ? Number.POSITIVE_INFINITY : PIPE_SLICE_BYTES;
   }
 
   static makeTurns(): DescriptorLock {
-    return { slot: SharedSlots.forSlots(1), torn: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT) };
+    const word = (): SharedArrayBuffer => new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
+    return { slot: SharedSlots.forSlots(1), torn: word(), written: word() };
   }
 
-  get writableLength(): number {
-    return this.#waitingBytes;
+  get progress(): number {
+    return Atomics.load(this.#written, 0);
   }
 
   write(bytes: Uint8Array, done: (error?: Error | null) => void): void {
-    this.#waitingBytes += bytes.length;
     if (this.#waiting.push({ bytes, done }) === 1) void this.#begin();
   }
 
@@ -60,7 +67,11 @@ export class DescriptorSink implements ByteSink {
   }
 
   #put(bytes: Uint8Array, from: number): void {
-    write(this.#descriptor, bytes, from, bytes.length - from, null, (error, written) => {
+    const slice = bytes.subarray(from, from + this.#sliceBytes);
+    // The server's log may share the pipe, so a slice ends with a line if it can.
+    const length = slice.lastIndexOf(0x0a) + 1 || slice.length;
+    write(this.#descriptor, slice, 0, length, null, (error, written) => {
+      if (!error) Atomics.add(this.#written, 0, written);
       if (error?.code === "EAGAIN") this.#scheduler.after(AGAIN_MS, () => this.#put(bytes, from));
       else if (!error && from + written < bytes.length) this.#put(bytes, from + written);
       else this.#end(error, from > 0);
@@ -72,7 +83,6 @@ export class DescriptorSink implements ByteSink {
     else if (hasBegun) Atomics.store(this.#torn, 0, 1);
     this.#slot.give();
     const ended = this.#waiting.shift();
-    this.#waitingBytes -= ended?.bytes.length ?? 0;
     void this.#begin();
     ended?.done(error);
   }

@@ -1,43 +1,34 @@
 // An audit device behind a network connection. Time and memory for a dead or slow peer are limited, and other
 // devices are not affected: a request continues as soon as one device has its entry.
-import { type AuditDevice, BacklogError, type Scheduler } from "../audit-device.ts";
+import type { AuditDevice, Scheduler } from "../audit-device.ts";
 import type { AuditLink } from "./audit-link.ts";
+import { Backlog, unlessStalled } from "./backlog.ts";
 
 export interface LinkDeviceOptions {
-  /** Timeout of opening the connection, and of each write. */
+  /** Timeout of opening the connection, and of a write that makes no progress. */
   readonly timeoutMs: number;
   readonly scheduler: Scheduler;
   open(): Promise<AuditLink>;
   monotonicMs(): number;
 }
 
-const MAX_WAITING_BYTES = 8 * 1024 * 1024;
 /** After a failed attempt to connect, entries fail immediately for this long. */
 const PAUSE_MS = 250;
 
 export class LinkDevice implements AuditDevice {
   readonly #options: LinkDeviceOptions;
+  readonly #backlog = new Backlog((lines) => this.#send(lines));
   #link: AuditLink | undefined;
   #opening: Promise<AuditLink> | undefined;
   #rejection: { readonly error: unknown; readonly untilMs: number } | undefined;
-  #waitingBytes = 0;
   #isClosed = false;
 
   constructor(options: LinkDeviceOptions) {
     this.#options = options;
   }
 
-  async append(lines: Uint8Array): Promise<void> {
-    if (this.#isClosed) throw new Error("the device is closed");
-    if (this.#waitingBytes > 0 && this.#waitingBytes + lines.length > MAX_WAITING_BYTES) {
-      throw new BacklogError(`more than ${MAX_WAITING_BYTES} bytes are waiting for the connection`);
-    }
-    this.#waitingBytes += lines.length;
-    try {
-      await this.#send(lines);
-    } finally {
-      this.#waitingBytes -= lines.length;
-    }
+  append(lines: Uint8Array, decided?: Promise<unknown>): Promise<void> {
+    return this.#backlog.append(lines, decided);
   }
 
   reopen(): void {
@@ -53,6 +44,7 @@ export class LinkDevice implements AuditDevice {
 
   /** If an existing connection turns out to be dead, the lines are sent again on a new one. */
   async #send(lines: Uint8Array): Promise<void> {
+    if (this.#isClosed) throw new Error("the device is closed");
     const known = this.#link;
     const link = known?.isOpen ? known : await this.#connected();
     try {
@@ -66,7 +58,7 @@ export class LinkDevice implements AuditDevice {
   async #write(link: AuditLink, lines: Uint8Array): Promise<void> {
     if (lines.length === 0) return;
     try {
-      await this.#inTime(link.write(lines), "the entries were not accepted");
+      await this.#inTime(link.write(lines), "the entries were not accepted", link);
     } catch (error) {
       link.close();
       if (this.#link === link) this.#link = undefined;
@@ -108,11 +100,9 @@ export class LinkDevice implements AuditDevice {
     }
   }
 
-  #inTime<T>(work: Promise<T>, what: string): Promise<T> {
+  #inTime<T>(work: Promise<T>, what: string, link?: AuditLink): Promise<T> {
     const { scheduler, timeoutMs } = this.#options;
-    return new Promise<T>((resolve, reject) => {
-      const cancel = scheduler.after(timeoutMs, () => reject(new Error(`${what} within ${timeoutMs} ms`)));
-      work.then(resolve, reject).finally(cancel);
-    });
+    const stalled = (): Error => new Error(`${what} within ${timeoutMs} ms`);
+    return unlessStalled(work, { scheduler, timeoutMs, progress: () => link?.sentBytes ?? 0, stalled });
   }
 }

@@ -1,21 +1,24 @@
 // Standard output as an audit device. If its reader stops, requests must not hang, nor memory fill up.
 import { type AuditDevice, BacklogError, type Scheduler } from "../audit-device.ts";
+import { Backlog, unlessStalled } from "./backlog.ts";
 
 /** A stream that does not split chunks, and reports errors to `done`. See DescriptorSink. */
 export interface ByteSink {
   write(bytes: Uint8Array, done: (error?: Error | null) => void): unknown;
-  /** Bytes written and not flushed yet. */
-  readonly writableLength: number;
+  /** Changes whenever the reader takes bytes, of any thread. */
+  readonly progress: number;
 }
 
-/** One chunk may be larger, such as the entry of a very large request. It is not counted. */
-const MAX_WAITING_BYTES = 8 * 1024 * 1024;
-const MAX_WAIT_MS = 5000;
+/** A write cannot be canceled, so lines that have timed out stay queued until the reader returns. */
+const MAX_LATE_BYTES = 8 * 1024 * 1024;
+/** A container runtime on a saturated host can pause for several seconds. */
+const STALL_MS = 10_000;
 
 export class StreamDevice implements AuditDevice {
   readonly #sink: ByteSink;
   readonly #scheduler: Scheduler;
-  #largeBytes = 0;
+  readonly #backlog = new Backlog((lines) => this.#write(lines));
+  #lateBytes = 0;
   #isClosed = false;
 
   constructor(sink: ByteSink, scheduler: Scheduler) {
@@ -23,30 +26,32 @@ export class StreamDevice implements AuditDevice {
     this.#scheduler = scheduler;
   }
 
-  append(lines: Uint8Array): Promise<void> {
+  append(lines: Uint8Array, decided?: Promise<unknown>): Promise<void> {
     if (this.#isClosed) return Promise.reject(new Error("the device is closed"));
-    if (!this.#hasRoomFor(lines.length)) {
-      return Promise.reject(new BacklogError(`more than ${MAX_WAITING_BYTES} bytes are waiting to be read`));
-    }
-    const isLarge = lines.length > MAX_WAITING_BYTES;
-    if (isLarge) this.#largeBytes = lines.length;
-    return new Promise((resolve, reject) => {
-      const cancel = this.#scheduler.after(MAX_WAIT_MS, () =>
-        reject(new BacklogError(`the output was not read for ${MAX_WAIT_MS} ms`)),
-      );
+    return this.#backlog.append(lines, decided);
+  }
+
+  async #write(lines: Uint8Array): Promise<void> {
+    if (this.#lateBytes > MAX_LATE_BYTES)
+      throw new BacklogError(`more than ${MAX_LATE_BYTES} bytes are waiting to be read`);
+    let lateBytes = 0;
+    const written = new Promise<void>((resolve, reject) => {
       this.#sink.write(lines, (error) => {
-        cancel();
-        if (isLarge) this.#largeBytes = 0;
+        this.#lateBytes -= lateBytes;
         if (error) reject(error);
         else resolve();
       });
     });
-  }
-
-  #hasRoomFor(length: number): boolean {
-    if (length > MAX_WAITING_BYTES) return this.#largeBytes === 0;
-    // An empty append checks for a reader, and waits for the result.
-    return length === 0 || this.#sink.writableLength - this.#largeBytes + length <= MAX_WAITING_BYTES;
+    await unlessStalled(written, {
+      scheduler: this.#scheduler,
+      timeoutMs: STALL_MS,
+      progress: () => this.#sink.progress,
+      stalled: () => {
+        lateBytes = lines.length;
+        this.#lateBytes += lateBytes;
+        return new BacklogError(`the output was not read for ${STALL_MS} ms`);
+      },
+    });
   }
 
   /** Standard output cannot be reopened. */

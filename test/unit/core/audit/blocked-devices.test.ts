@@ -110,14 +110,14 @@ test("a node whose reader was slow is blocked no longer than that", async () => 
   scheduler.endTurn();
   const asked = audit.isBlocked();
   await setImmediate();
-  scheduler.advanceMs(5000);
+  scheduler.advanceMs(10_000);
   assert.equal(await outcomeOf(held), "failed to audit request, cannot continue");
   assert.equal(await asked, true);
   stdout.release();
   assert.equal(await audit.isBlocked(), false);
 });
 
-test("a device that hangs does not hold requests that another has; alone it holds them five seconds", async () => {
+test("a device that hangs does not hold requests that another has; alone it holds them ten seconds", async () => {
   using scratch = new ScratchDirectory();
   const both = await auditedHarness({ declared: [STDOUT, declaredFile("a/", scratch.file("a.log"))] });
   both.stdout.hold();
@@ -130,13 +130,13 @@ test("a device that hangs does not hold requests that another has; alone it hold
   const held = alone.audit.request(aSubject(), {});
   alone.scheduler.endTurn();
   assert.equal(await outcomeOf(held), "waiting");
-  alone.scheduler.advanceMs(5000);
+  alone.scheduler.advanceMs(10_000);
   assert.equal(await outcomeOf(held), "failed to audit request, cannot continue");
   alone.stdout.release();
   const later = alone.audit.request(aSubject(), {});
   alone.scheduler.endTurn();
   assert.equal(await outcomeOf(later), "kept");
-  both.scheduler.advanceMs(5000);
+  both.scheduler.advanceMs(10_000);
 });
 
 test("the first device to take an entry decides, whichever fails first", async () => {

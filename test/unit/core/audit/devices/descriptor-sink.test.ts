@@ -29,7 +29,7 @@ test("a pipe whose reader is slow gets everything in the end, and what comes aft
   );
   const taken = [put(sink, LINES), put(sink, NEXT)];
   await until("many tries at a full pipe", () => (waits > 20 ? true : undefined));
-  assert.equal(sink.writableLength, LINES.length + NEXT.length);
+  assert.ok(sink.progress > 0 && sink.progress < LINES.length);
   let read = "";
   await until("all of it", () => {
     read += pipe.read();
@@ -37,7 +37,7 @@ test("a pipe whose reader is slow gets everything in the end, and what comes aft
   });
   await Promise.all(taken);
   assert.equal(read, LINES + NEXT);
-  assert.equal(sink.writableLength, 0);
+  assert.equal(sink.progress, read.length);
 });
 
 test("after a failure it takes lines again", async () => {

@@ -103,7 +103,7 @@ test("a server that was started again gets the next lines", async () => {
   device.close();
 });
 
-test("a peer that takes nothing costs the write timeout, and what waits for it is bounded", async () => {
+test("a peer that takes nothing costs the write timeout", async () => {
   const scheduler = new ManualScheduler();
   const never = new Promise<void>(() => {});
   let links = 0;
@@ -114,13 +114,26 @@ test("a peer that takes nothing costs the write timeout, and what waits for it i
   const device = new LinkDevice({ timeoutMs: 2000, scheduler, monotonicMs: () => 0, open });
   await device.append(EMPTY_BYTES);
   const large = device.append(new Uint8Array(8 * 1024 * 1024));
-  const rejected = assert.rejects(device.append(utf8("more\n")), /more than 8388608 bytes are waiting/);
-  await rejected;
   const failed = assert.rejects(large, /the entries were not accepted within 2000 ms/);
   scheduler.advanceMs(2000);
   await until("the lines arrive", () => links === 2 || undefined);
   scheduler.advanceMs(2000);
   await failed;
   assert.equal(scheduler.timers, 0);
+  device.close();
+});
+
+test("a collector that makes progress gets a backlog of any size and age", async () => {
+  await using collector = new Collector();
+  const scheduler = new ManualScheduler();
+  const device = deviceOf({ address: await collector.listen(0) }, scheduler);
+  await device.append(EMPTY_BYTES);
+  const lines = ["a", "b", "c"].map((letter) => `${letter.repeat(9 * 1024 * 1024)}\n`);
+  const taken = Promise.all(lines.map((line) => device.append(utf8(line))));
+  await new Promise(setImmediate);
+  scheduler.advanceMs(2000);
+  await taken;
+  await until("the lines arrive", () => collector.text.length >= 3 * (9 * 1024 * 1024 + 1) || undefined);
+  assert.ok(collector.text === lines.join(""));
   device.close();
 });

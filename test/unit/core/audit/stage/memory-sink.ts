@@ -3,7 +3,7 @@ import type { ByteSink } from "#core/audit/devices/stream-device.ts";
 /** A standard output that a test reads, blocks or breaks. */
 export class MemorySink implements ByteSink {
   text = "";
-  writableLength = 0;
+  progress = 0;
   /** The error of the next writes; undefined: success. */
   failure: Error | undefined;
   #held: (() => void)[] | undefined;
@@ -13,10 +13,8 @@ export class MemorySink implements ByteSink {
       if (!this.failure) this.text += Buffer.from(bytes).toString();
       done(this.failure);
     };
-    if (this.#held) {
-      this.writableLength += bytes.length;
-      this.#held.push(finish);
-    } else finish();
+    if (this.#held) this.#held.push(finish);
+    else finish();
   }
 
   /** The reader stops reading. */
@@ -27,7 +25,6 @@ export class MemorySink implements ByteSink {
   release(): void {
     const held = this.#held ?? [];
     this.#held = undefined;
-    this.writableLength = 0;
     for (const finish of held) finish();
   }
 }
