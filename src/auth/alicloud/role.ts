@@ -15,7 +15,7 @@ import {
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Session } from "./signed-request.ts";
 
@@ -33,7 +33,7 @@ export interface Role extends SettingsOf<RoleFields>, RoleTokens {}
 
 const roleSettings = settingsOf(roleFields);
 const NEW_ROLE: Role = { ...roleSettings.first, ...NEW_ROLE_TOKENS };
-const roleRecord = jsonRecord<Role>("alicloud-login-role", 1, { defaults: NEW_ROLE });
+const roleRecord = shared(jsonRecord<Role>("alicloud-login-role", 1, { defaults: NEW_ROLE }));
 const ROLES = "role/";
 
 /** Case does not matter, as in Vault. */

@@ -16,7 +16,7 @@ import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, ignored, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AwsLogin } from "./role.ts";
@@ -71,7 +71,7 @@ export interface ClientConfig extends SettingsOf<ConfigFields> {
 
 const clientSettings = settingsOf(fields);
 const NEW: ClientConfig = { ...clientSettings.first, accessKey: "", secretKey: "" };
-const clientRecord = jsonRecord<ClientConfig>("aws-login-client", 1, { defaults: NEW });
+const clientRecord = shared(jsonRecord<ClientConfig>("aws-login-client", 1, { defaults: NEW }));
 const CLIENT = "config/client";
 
 export function readClientConfig(storage: ReadStorageView): ClientConfig {

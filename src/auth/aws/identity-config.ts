@@ -5,7 +5,7 @@ import { textList } from "#sdk/logical/fields/collections.ts";
 import { withChoices } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AwsLogin } from "./role.ts";
 
@@ -51,7 +51,9 @@ const fields = {
 type IdentityConfig = SettingsOf<typeof fields>;
 
 const identity = settingsOf(fields);
-const identityRecord = jsonRecord<IdentityConfig>("aws-login-identity", 1, { defaults: identity.first });
+const identityRecord = shared(
+  jsonRecord<IdentityConfig>("aws-login-identity", 1, { defaults: identity.first }),
+);
 const IDENTITY = "config/identity";
 
 export function readIdentityConfig(storage: ReadStorageView): IdentityConfig {

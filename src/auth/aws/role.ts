@@ -2,7 +2,7 @@
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { NEW_ROLE_TOKENS, type RoleTokens } from "#sdk/framework/token-settings.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Accounts } from "./accounts.ts";
 import type { InstanceBounds } from "./instance.ts";
@@ -34,7 +34,7 @@ export interface Ec2Rules {
 }
 
 export const NEW_ROLE: Role = { id: "", arns: [], uniqueIds: [], resolvesIds: true, ...NEW_ROLE_TOKENS };
-export const roleRecord = jsonRecord<Role>("aws-login-role", 1, { defaults: NEW_ROLE });
+export const roleRecord = shared(jsonRecord<Role>("aws-login-role", 1, { defaults: NEW_ROLE }));
 export const ROLES = "role/";
 
 /** Case does not matter, as in Vault. */

@@ -16,7 +16,7 @@ import { nameList } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AzureLogin } from "./config.ts";
 
@@ -42,7 +42,7 @@ export interface Role extends RoleTokens {
 
 const NOTHING = Object.fromEntries(BOUND_NAMES.map((name) => [name, []])) as unknown as Bounds;
 const NEW_ROLE: Role = { bounds: NOTHING, ...NEW_ROLE_TOKENS };
-const roleRecord = jsonRecord<Role>("azure-login-role", 1, { defaults: NEW_ROLE });
+const roleRecord = shared(jsonRecord<Role>("azure-login-role", 1, { defaults: NEW_ROLE }));
 const ROLES = "role/";
 
 /** Case does not matter, as in Vault. */

@@ -18,7 +18,7 @@ import { type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/fiel
 import { apiOnly, choice, onlyForType, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, defaultTrue, ignored, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { GcpLogin } from "./config.ts";
 
@@ -113,7 +113,7 @@ export interface Role extends SettingsOf<RoleFields>, RoleTokens {
 
 const roleSettings = settingsOf(roleFields);
 const NEW_ROLE: Role = { ...roleSettings.first, id: "", type: "iam", ...NEW_ROLE_TOKENS };
-export const roleRecord = jsonRecord<Role>("gcp-login-role", 1, { defaults: NEW_ROLE });
+export const roleRecord = shared(jsonRecord<Role>("gcp-login-role", 1, { defaults: NEW_ROLE }));
 export const ROLES = "role/";
 
 /** Case does not matter, as in Vault. */

@@ -1,6 +1,6 @@
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { type KeySetPlace, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface JwtConfig {
@@ -44,10 +44,12 @@ const WITHOUT_DISCOVERY = {
   stateKey: "",
 } as const;
 
-export const configRecord = jsonRecord<JwtConfig>("jwt-config", 2, {
-  oldest: 1,
-  defaults: WITHOUT_DISCOVERY,
-});
+export const configRecord = shared(
+  jsonRecord<JwtConfig>("jwt-config", 2, {
+    oldest: 1,
+    defaults: WITHOUT_DISCOVERY,
+  }),
+);
 export const CONFIG_KEY = "config";
 
 export function readConfig(storage: ReadStorageView): JwtConfig | undefined {

@@ -23,7 +23,7 @@ import { apiOnly, choice } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { scalarsOf } from "./claims.ts";
 import type { Provider } from "./provider.ts";
@@ -156,12 +156,14 @@ export const NEW_ROLE: Role = {
   ...NEW_ROLE_TOKENS,
 };
 
-export const roleRecord = jsonRecord<Role>("jwt-role", 3, {
-  oldest: 1,
-  // Roles of the first releases had no type.
-  defaults: { ...NEW_ROLE, type: "jwt" },
-  versionOf: ({ requiresGroups }) => (requiresGroups ? 3 : 2),
-});
+export const roleRecord = shared(
+  jsonRecord<Role>("jwt-role", 3, {
+    oldest: 1,
+    // Roles of the first releases had no type.
+    defaults: { ...NEW_ROLE, type: "jwt" },
+    versionOf: ({ requiresGroups }) => (requiresGroups ? 3 : 2),
+  }),
+);
 const ROLES = "role/";
 
 export function readRole(storage: ReadStorageView, name: string): Role | undefined {

@@ -13,7 +13,7 @@ import { pemBlocks } from "#sdk/logical/fields/form.ts";
 import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
 import { boolean, defaultTrue, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { RejectionLog } from "./rejection-log.ts";
@@ -61,9 +61,11 @@ const configFields = {
 export type ClusterConfig = SettingsOf<typeof configFields>;
 
 const configSettings = settingsOf(configFields);
-const configRecord = jsonRecord<ClusterConfig>("kubernetes-config", 1, {
-  defaults: configSettings.first,
-});
+const configRecord = shared(
+  jsonRecord<ClusterConfig>("kubernetes-config", 1, {
+    defaults: configSettings.first,
+  }),
+);
 const CONFIG_KEY = "config";
 
 export function readConfig(storage: ReadStorageView): ClusterConfig | undefined {

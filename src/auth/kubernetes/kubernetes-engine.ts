@@ -204,8 +204,11 @@ async function requireBound(
   });
 }
 
+const selectors = new WeakMap<Role, ReturnType<typeof parseSelector>>();
+
 async function isSelected({ role, api }: Login, namespace: string): Promise<boolean> {
-  const selects = role.namespaceSelector === "" ? undefined : await parseSelector(role.namespaceSelector);
+  if (role.namespaceSelector === "") return false;
+  const selects = await selectors.getOrInsertComputed(role, () => parseSelector(role.namespaceSelector));
   if (!selects) return false;
   const found = (await api.call("GET", `/api/v1/namespaces/${encodeURIComponent(namespace)}`)) as {
     metadata?: { labels?: Readonly<Record<string, string>> };

@@ -18,7 +18,7 @@ import { narrowing } from "#sdk/logical/fields/field.ts";
 import { choice } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Kubernetes } from "./config.ts";
@@ -55,7 +55,7 @@ export interface Role extends SettingsOf<typeof roleFields>, RoleTokens {}
 
 const roleSettings = settingsOf(roleFields);
 const NEW_ROLE: Role = { ...roleSettings.first, ...NEW_ROLE_TOKENS };
-const roleRecord = jsonRecord<Role>("kubernetes-role", 1, { defaults: NEW_ROLE });
+const roleRecord = shared(jsonRecord<Role>("kubernetes-role", 1, { defaults: NEW_ROLE }));
 const ROLES = "role/";
 const describeRole = (role: Role) => ({ ...roleSettings.describe(role), ...describeTokens(role) });
 

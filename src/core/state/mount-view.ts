@@ -9,9 +9,11 @@ import type { Transaction } from "./transaction.ts";
 export class TransactionView implements StorageView {
   protected readonly transaction: Transaction;
   protected readonly prefix: string;
+  readonly #decoder: Pick<StateCache, "decode"> | undefined;
 
-  /** @param prefix with trailing slash */
-  constructor(transaction: Transaction, prefix: string) {
+  /** @param prefix with trailing slash @param decoder for records of a `shared` kind */
+  constructor(transaction: Transaction, prefix: string, decoder?: Pick<StateCache, "decode">) {
+    this.#decoder = decoder;
     this.transaction = transaction;
     this.prefix = prefix;
   }
@@ -29,7 +31,9 @@ export class TransactionView implements StorageView {
   }
 
   read<T>(kind: RecordKind<T>, key: string): T | undefined {
-    return this.transaction.read(kind, this.prefix + key);
+    if (!kind.isShared || !this.#decoder) return this.transaction.read(kind, this.prefix + key);
+    const bytes = this.get(key);
+    return bytes && this.#decoder.decode(kind, this.prefix + key, bytes);
   }
 
   put(key: string, value: Uint8Array): void {
@@ -69,7 +73,7 @@ export class TransactionView implements StorageView {
   }
 
   below(prefix: string): StorageView {
-    return new TransactionView(this.transaction, this.prefix + prefix);
+    return new TransactionView(this.transaction, this.prefix + prefix, this.#decoder);
   }
 }
 
@@ -103,7 +107,7 @@ export function viewsOfMount(
 ): MountViews {
   const settings = storageKey("settings", namespace, `${uuid}/`);
   return {
-    storage: new TransactionView(transaction, storageKey("logical", namespace, `${uuid}/`)),
+    storage: new TransactionView(transaction, storageKey("logical", namespace, `${uuid}/`), cache),
     cachedStorage: cache
       ? new CachedView(transaction, settings, cache)
       : new TransactionView(transaction, settings),

@@ -3,6 +3,7 @@
 // that was processed.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { assert } from "#lib/base/assert.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
 import { PAUSE_ABORTED, type Pause } from "#lib/base/clock.ts";
 import type { RecordKind } from "#sdk/logical/record.ts";
 import { isAnnounced, type KeyArea } from "#storage/key-areas.ts";
@@ -25,6 +26,8 @@ const MAX_BYTES = 32 * 1024 * 1024;
 const MAX_ABSENT_KEY_LENGTH = 512;
 /** Of identities, ACLs and other data that is computed from records. */
 const MAX_DERIVED_BYTES = 96 * 1024 * 1024;
+/** The memory of a record's bytes, its value and the keys parsed from it, as a multiple of its size. */
+const DECODED_FACTOR = 8;
 
 interface Entry extends CachedRecord<unknown> {
   readonly bytes: number;
@@ -51,6 +54,7 @@ export class StateCache {
   readonly tally: CacheTally = { hits: 0, misses: 0, drops: 0, overflows: 0 };
   readonly #options: StateCacheOptions;
   readonly #records = new Map<string, Entry>();
+  readonly #decoded = new Map<string, { readonly bytes: Uint8Array; readonly value: unknown }>();
   readonly #listeners: { area: string; changed: (key: string | undefined) => void }[] = [];
   readonly #releasers: (() => void)[] = [];
   #generation: number;
@@ -146,6 +150,16 @@ export class StateCache {
     return record;
   }
 
+  /** For a key whose changes are not announced: reuses the last result while its `bytes` are the same. */
+  decode<T>(kind: RecordKind<T>, key: string, bytes: Uint8Array): T {
+    const known = this.#decoded.get(key);
+    if (known && sameBytes(known.bytes, bytes)) return known.value as T;
+    const value = kind.decode(bytes);
+    this.charge(key.length + DECODED_FACTOR * bytes.length);
+    this.#decoded.set(key, { bytes: new Uint8Array(bytes), value });
+    return value;
+  }
+
   /** Drops everything: the barrier was sealed, or changes were missed. */
   clear(): void {
     this.#release();
@@ -154,6 +168,7 @@ export class StateCache {
 
   #release(): void {
     this.#records.clear();
+    this.#decoded.clear();
     this.#bytes = 0;
     this.#derivedBytes = 0;
     for (const release of this.#releasers) release();

@@ -12,8 +12,18 @@ const scratch = new ByteWriter(4096);
 export interface RecordKind<T> {
   readonly name: string;
   readonly version: number;
+  /** See `shared`. */
+  readonly isShared?: true;
   encode(value: T): Uint8Array;
   decode(bytes: Uint8Array): T;
+}
+
+/**
+ * For settings that every login reads, but that are not in `cachedStorage`. While such a record is unchanged,
+ * requests get the same object, which they must not modify.
+ */
+export function shared<T>(kind: RecordKind<T>): RecordKind<T> {
+  return { ...kind, isShared: true };
 }
 
 /** A record in a format that this program does not know. */

@@ -9,7 +9,7 @@ import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { choice } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AwsLogin } from "../role.ts";
 
@@ -21,14 +21,16 @@ interface OwnCertificate {
   use: CertificateUse;
 }
 
-const certificateRecord = jsonRecord<OwnCertificate>("aws-login-certificate", 1);
+const parsed = new WeakMap<OwnCertificate, Certificate | undefined>();
+const certificateRecord = shared(jsonRecord<OwnCertificate>("aws-login-certificate", 1));
 const CERTIFICATES = "config/certificate/";
 
 export async function ownCertificates(storage: ReadStorageView, use: CertificateUse): Promise<Certificate[]> {
   const names = await storage.list(CERTIFICATES);
   const found = await mapInSlices(names, (name) => {
     const stored = storage.read(certificateRecord, CERTIFICATES + name);
-    return stored?.use === use ? (readCertificate(stored.pem) ?? []) : [];
+    if (stored?.use !== use) return [];
+    return parsed.getOrInsertComputed(stored, ({ pem }) => readCertificate(pem)) ?? [];
   });
   return found.flat();
 }

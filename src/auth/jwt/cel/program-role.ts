@@ -1,7 +1,7 @@
 // A role defined by a CEL program, as in OpenBao: it gets the claims, and returns the grant.
 import type { CelProgram } from "#sdk/framework/cel/cel-program.ts";
 import type { Leeways } from "#sdk/framework/jwt/token-time.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface ProgramRole {
@@ -12,7 +12,7 @@ export interface ProgramRole {
   leeways: Leeways;
 }
 
-export const programRoleRecord = jsonRecord<ProgramRole>("jwt-cel-role", 1);
+export const programRoleRecord = shared(jsonRecord<ProgramRole>("jwt-cel-role", 1));
 export const PROGRAM_ROLES = "cel/role/";
 
 export function readProgramRole(storage: ReadStorageView, name: string): ProgramRole | undefined {

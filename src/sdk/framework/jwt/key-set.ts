@@ -227,14 +227,15 @@ export function requirePublicKeys(
     warn(`${field}: an RSA key with fewer than ${MIN_RSA_BITS} bits verifies no token`);
 }
 
+/** jose and `hasUsableSize` cache their work by key object, so logins must reuse the objects. */
+const parsedKeys = new WeakMap<readonly string[], readonly PublicKey[]>();
+
 /** @throws VaultError invalid_request that names the field */
-export function parsePublicKeys(field: string, pems: readonly string[]): PublicKey[] {
-  return pems.flatMap((pem, at) => {
-    const keys = readPublicKeys(pem);
-    return (
-      keys ?? throwInvalid(`${field}: number ${at + 1} is neither a public key nor a certificate in PEM form`)
-    );
-  });
+export function parsePublicKeys(field: string, pems: readonly string[]): readonly PublicKey[] {
+  const parse = (pem: string, at: number): PublicKey[] =>
+    readPublicKeys(pem) ??
+    throwInvalid(`${field}: number ${at + 1} is neither a public key nor a certificate in PEM form`);
+  return parsedKeys.getOrInsertComputed(pems, () => pems.flatMap(parse));
 }
 
 /** The unverified claims; `undefined`: not a JWT, or a duplicate claim, on which parsers disagree. */
