@@ -32,7 +32,7 @@ export class Redirection {
  */
 export class ForwardError extends Error {
   readonly outcome: "not-executed" | "not-committed" | "unknown" | "in-log";
-  /** The leader's own 409, for the client if the log proves nothing more. */
+  /** Set if the leader responded. Its 409 goes to the client if the log proves nothing more. */
   readonly response: RelayedResponse | undefined;
 
   constructor(outcome: ForwardError["outcome"], reason: string, response?: RelayedResponse) {

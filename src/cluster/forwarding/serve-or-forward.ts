@@ -6,6 +6,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { LeaderWait, type Setback } from "./leader-wait.ts";
 import { ForwardError, Redirection, type RelayedResponse } from "./outcome.ts";
 
 export interface Leader {
@@ -45,11 +46,12 @@ export const LEADER_WAIT_MS = 2000;
 /** Longer than the lease of a leader that was killed, and the start of the next one. */
 export const LEASED_LEADER_WAIT_MS = 3000;
 const RECHECK_MS = 5;
-/** The request itself may be what stops the leaders. */
-const MAX_RESENDS = 2;
+const RECHECKS_PER_MS = 4;
+const MAX_RECHECK_MS = 250;
 
 export class ServeOrForward<Served> {
   readonly #options: ServeOrForwardOptions<Served>;
+  #pausing = 0;
 
   constructor(options: ServeOrForwardOptions<Served>) {
     this.#options = options;
@@ -73,28 +75,29 @@ export class ServeOrForward<Served> {
   }
 
   async #atLeader(request: Request): Promise<Served | RelayedResponse | Redirection> {
-    const { clock, pause, leader, isSealed } = this.#options;
+    const { clock, leader, isSealed } = this.#options;
     const waitMs = this.#options.leaderWaitMs?.() ?? LEADER_WAIT_MS;
-    let untilMs = clock.monotonicMs() + waitMs;
-    let losses = 0;
-    const first = leader()?.id;
-    let isSame = true;
-    for (let isFirst = true; ; isFirst = false) {
+    const wait = new LeaderWait(waitMs, clock.monotonicMs(), leader()?.id);
+    for (;;) {
       // A sealed node can neither serve nor prove to the leader that it is a member.
       if (isSealed()) throw new VaultError("sealed", "Vault is sealed");
       requireAwaited(request);
       const response = await this.#attempt(request);
-      if (response === "lost") {
-        if (++losses > MAX_RESENDS)
-          throw new VaultError("not_executed", "the leader was lost before it responded; try again");
-        untilMs = clock.monotonicMs() + waitMs;
-      } else if (response !== undefined) return response;
-      isSame &&= leader()?.id === first;
-      // The time in a former leader's queue does not count as waiting for the next leader.
-      if (isFirst && !isSame) untilMs = clock.monotonicMs() + waitMs;
+      if (!isSetback(response)) return response;
       // Redirect only if the leader did not change during the wait.
-      if (clock.monotonicMs() >= untilMs) return this.#giveUp(isSame ? leader() : undefined);
-      await pause(RECHECK_MS);
+      if (!wait.continuesAfter(response, clock.monotonicMs(), leader()?.id))
+        return this.#giveUp(wait.steadyLeader === undefined ? undefined : leader());
+      await this.#pause();
+    }
+  }
+
+  /** The more requests wait, the less often each tries again, so that they do not slow down the election. */
+  async #pause(): Promise<void> {
+    const pauseMs = Math.min(RECHECK_MS + Math.floor(this.#pausing++ / RECHECKS_PER_MS), MAX_RECHECK_MS);
+    try {
+      await this.#options.pause(pauseMs);
+    } finally {
+      this.#pausing--;
     }
   }
 
@@ -104,20 +107,19 @@ export class ServeOrForward<Served> {
     return redirectTo(leader);
   }
 
-  /** Try again after `undefined` (not executed) and after `lost` (no response, but safe to resend). */
-  async #attempt(request: Request): Promise<Served | RelayedResponse | Redirection | "lost" | undefined> {
+  async #attempt(request: Request): Promise<Served | RelayedResponse | Redirection | Setback> {
     const { isLeading, leader, serve, forward } = this.#options;
     const isHere = isLeading();
     const there = leader();
     try {
       if (isHere) return await serve(request);
-      if (there === undefined) return await this.#offer(request);
+      if (there === undefined) return (await this.#offer(request)) ?? "unsent";
       if (!there.isRedirectOnly && !wantsRedirect(request)) return await forward(there, request);
       const redirection = redirectTo(there);
       requireRepeatable(request, there);
       return redirection;
     } catch (error) {
-      if (isHere ? !this.#isFinal(request, error) : this.#mayGoAgain(request, error)) return undefined;
+      if (isHere ? !this.#isFinal(request, error) : this.#mayGoAgain(request, error)) return setbackOf(error);
       if (!(error instanceof ForwardError)) throw error;
       if (error.outcome === "not-committed" || !this.#hasEffects(request)) return "lost";
       throw new VaultError("outcome_unknown", `write outcome unknown: ${error.message}`);
@@ -152,6 +154,14 @@ export class ServeOrForward<Served> {
     // overloaded. An upload may have been partly read, so it cannot be served again.
     return request.rawBody !== undefined || (error instanceof VaultError && error.code !== "standby");
   }
+}
+
+function isSetback(outcome: unknown): outcome is Setback {
+  return outcome === "unsent" || outcome === "declined" || outcome === "lost";
+}
+
+function setbackOf(error: unknown): Setback {
+  return error instanceof ForwardError && error.response === undefined ? "unsent" : "declined";
 }
 
 /** Uploads are too large to be forwarded. */

@@ -251,7 +251,7 @@ export class LeaderLink {
     if (response === undefined)
       call.reject(new ForwardError("unknown", "the leader's response cannot be read"));
     else if (response.isNotExecuted)
-      call.reject(new ForwardError("not-executed", "the leader did not execute it"));
+      call.reject(new ForwardError("not-executed", "the leader did not execute it", response.response));
     else if (call.hasTicket && this.#writesReceipts && isOutcomeUnknown(response.response))
       call.reject(new ForwardError("in-log", "the leader does not know the outcome", response.response));
     else call.resolve(response.response);

@@ -307,3 +307,26 @@ test("a request that waited in the former leader's queue is still sent to the ne
   assert.equal(await world.handle(), response);
   assert.deepEqual(world.forwarded, [2, 3]);
 });
+
+test("a request that waited in the queue of a leader that steps down still waits for the election", async () => {
+  const world = new World();
+  world.leader = THERE;
+  world.changes = [[20_500, { leader: { id: 3, apiAddress: "" } }]];
+  world.forward = () => {
+    if (world.forwarded.at(-1) === 3) return response;
+    world.nowMs = Math.max(world.nowMs, 20_000);
+    throw new ForwardError("not-executed", "stepping down", response);
+  };
+  assert.equal(await world.handle(), response);
+});
+
+test("a leader that always declines slowly does not extend the wait forever", async () => {
+  const world = new World();
+  world.leader = THERE;
+  world.forward = () => {
+    world.nowMs += 3000;
+    throw new ForwardError("not-executed", "busy", response);
+  };
+  await world.handle();
+  assert.equal(world.forwarded.length, 3);
+});
