@@ -2,6 +2,8 @@
 import type { Http2ServerRequest } from "node:http2";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { overloaded } from "#lib/http/admission/memory-budget.ts";
+import { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 import { type App, type AppOptions, buildApp } from "#lib/http/app.ts";
 import { type ConnectionRules, Connections } from "#lib/http/client-connection.ts";
 import { Deadlines } from "#lib/http/deadlines.ts";
@@ -14,7 +16,6 @@ import type { RequestLimits } from "./limits.ts";
 import type { PathLookup } from "./path-lookup.ts";
 import { NonApiPathError, type ReadRequestOptions, readRequest } from "./read-request.ts";
 import type { LargeBodyRules } from "./request-body.ts";
-import { RequestsInProgress } from "./requests-in-progress.ts";
 import { type Outcome, writeError, writeOutcome } from "./write-response.ts";
 
 export interface VaultApiOptions extends ConnectionRules {
@@ -29,24 +30,30 @@ export interface VaultApiOptions extends ConnectionRules {
   /** Absent: large bodies get no special treatment. */
   largeBodies?: LargeBodyRules;
   /** Absent: the default limits. */
-  inProgress?: RequestsInProgress;
+  admission?: ThreadAdmission;
 }
 
 /**
  * A half-close counts as a disconnect, unless it comes right after the request, as with `nc -N` and socat.
  */
 const HALF_CLOSED_MS = 2000;
+/** Monitoring and operators must reach an overloaded node. */
+const PROBE_PATHS: ReadonlySet<string> = new Set(
+  ["health", "leader", "metrics", "seal", "seal-status", "step-down", "unseal"].map((name) => `sys/${name}`),
+);
+/** The objects of a request in progress, without its content. */
+const REQUEST_BYTES = 8 * 1024;
 
 export class VaultApi {
   readonly #options: VaultApiOptions;
   readonly #reading: ReadRequestOptions;
   readonly #deadlines: Deadlines;
-  readonly #inProgress: RequestsInProgress;
+  readonly #admission: ThreadAdmission;
 
   constructor(options: VaultApiOptions) {
     const { limits, bodyTimeoutMs } = options;
     this.#options = options;
-    this.#inProgress = options.inProgress ?? new RequestsInProgress();
+    this.#admission = options.admission ?? new ThreadAdmission();
     this.#reading = {
       limits,
       most: { bytes: limits.maxBodyBytes },
@@ -67,16 +74,23 @@ export class VaultApi {
     return andThen(readRequest(exchange, this.#reading, path), (request) => {
       request.remainingMs = this.#remainingTimeOf(exchange, request);
       this.#options.requestLog?.read(exchange.incoming, request);
-      this.#inProgress.requireRoom(request.path);
+      this.#requireRoom(request);
       const outcome = handle(request);
       // Most outcomes are synchronous and need no deadline. Uploads have no time limit.
       if (!isPromise(outcome)) return writeOutcome(outcome, exchange.incoming.url);
-      this.#inProgress.track(outcome, heldBytes(exchange));
+      this.#admission.budget.hold(outcome, heldBytes(exchange));
       const inTime = request.rawBody
         ? outcome
         : this.#deadlines.within(outcome, () => this.#timedOut(request));
       return inTime.then((given) => writeOutcome(given, exchange.incoming.url));
     });
+  }
+
+  #requireRoom({ path, connection }: Request): void {
+    const isProbe = PROBE_PATHS.has(path);
+    if (isProbe) this.#admission.noteMonitor(connection.remoteAddress);
+    const shortage = this.#admission.budget.shortage(isProbe ? "probe" : "request");
+    if (shortage !== undefined) throw overloaded(shortage);
   }
 
   #remainingTimeOf({ incoming }: Exchange, { rawBody }: Request): () => number {
@@ -105,7 +119,7 @@ export class VaultApi {
 /** Large bodies have their own budget. */
 function heldBytes({ incoming }: Exchange): number {
   const bodyBytes = declaredLength(incoming) ?? (hasBody(incoming) ? SMALL_BODY_BYTES : 0);
-  let bytes = (incoming.url?.length ?? 0) + Math.min(bodyBytes, SMALL_BODY_BYTES);
+  let bytes = REQUEST_BYTES + (incoming.url?.length ?? 0) + Math.min(bodyBytes, SMALL_BODY_BYTES);
   for (const text of incoming.rawHeaders) bytes += text.length;
   return bytes;
 }

@@ -53,12 +53,13 @@ export class DeclaredPaths {
     return this.of(request)?.operations.read?.writes === true;
   }
 
-  /** Whether the request is one that an auth method accepts without a token. */
-  isLogin(request: Request): boolean {
+  /** The accessor of the auth mount, if it accepts the request without a token. */
+  loginMountOf(request: Request): string | undefined {
     // Spares most requests the routing.
-    if (!request.path.includes("auth/")) return false;
+    if (!request.path.includes("auth/")) return undefined;
     const route = this.#findRoute(request);
-    return route?.mount.entry.kind === "auth" && accessOf(route, request) === "none";
+    const isLogin = route?.mount.entry.kind === "auth" && accessOf(route, request) === "none";
+    return isLogin ? route.mount.entry.accessor : undefined;
   }
 
   isTransactional(request: Request): boolean {

@@ -18,6 +18,8 @@ import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { getRequestListener } from "@hono/node-server";
 import { canSharePorts } from "#lib/process/platform.ts";
+import { queueHandshakes } from "./admission/queue-handshakes.ts";
+import { ThreadAdmission } from "./admission/thread-admission.ts";
 import type { App } from "./app.ts";
 import type { Exchange } from "./exchange.ts";
 import { shortenHostAddress } from "./framing.ts";
@@ -53,13 +55,16 @@ export interface ListenerOptions {
   proxyProtocol?: ProxyProtocolRules | undefined;
   /** Called once if a client sends a PROXY header although the protocol is off. */
   onProxyHeader?: () => void;
+  /** Absent: the listener shares nothing with others. */
+  admission?: ThreadAdmission;
   /** Instead of host and port. */
   socketPath?: string;
   /** The port is not shared with other threads or processes. */
   isAlone?: boolean;
 }
 
-const BACKLOG = 1024;
+/** The default maximum of Linux. A client that finds the backlog full tries again only after a second. */
+const BACKLOG = 4096;
 /**
  * Bytes that a client may send before they are acknowledged, per stream and per connection. With the default
  * of 64 KiB (RFC 9113 §6.9.2) a snapshot over a round trip of 60 ms would arrive at 1 MB/s.
@@ -98,17 +103,20 @@ export class Listener {
     this.#clientCa = options.tls?.clientCa;
     if (options.tls?.requireClientCertificate)
       acceptLongChains(this.#server as Http2SecureServer, () => this.#clientCa);
-    this.#attend(app);
+    const { admission = new ThreadAdmission() } = options;
+    this.#attend(app, admission);
     this.#watchSessions();
     this.#endHalfClosed();
     if (options.webSockets) handleUpgrades(this.#server as Server, options.webSockets);
     (this.#server as Server).maxConnections = MAX_CONNECTIONS;
     acceptListMethod(this.#server as Server, MAX_HEADER_BYTES);
     const { proxyProtocol, readHeaderTimeoutMs, onProxyHeader } = options;
+    if (options.tls) queueHandshakes(this.#server, admission, readHeaderTimeoutMs);
     if (proxyProtocol) readProxyHeaders(this.#server, proxyProtocol, readHeaderTimeoutMs);
     else if (onProxyHeader && options.tls)
       noticeProxyHeaderBeforeTls(this.#server, onProxyHeader, readHeaderTimeoutMs);
     else if (onProxyHeader) noticeProxyHeader(this.#server, onProxyHeader);
+    this.#server.on("connection", () => admission.noteAccepted());
     // Also tracks connections whose PROXY header has not arrived.
     this.#connections = new OpenConnections(this.#server);
   }
@@ -139,7 +147,7 @@ export class Listener {
     );
   }
 
-  #attend(app: Pick<App, "fetch">): void {
+  #attend(app: Pick<App, "fetch">, admission: ThreadAdmission): void {
     const server = this.#server as Server;
     const { writeTimeoutMs = 0 } = this.#options;
     const listener = getRequestListener(app.fetch as never, {
@@ -151,7 +159,11 @@ export class Listener {
     });
     const respond = ({ incoming, outgoing }: Exchange): void =>
       void listener(incoming as never, outgoing as never);
-    const arrived = new TurnQueue({ schedule: setImmediate, take: respond, pace: PACE });
+    const arrived = new TurnQueue({
+      schedule: (turn) => admission.nextTurn(turn),
+      take: respond,
+      pace: PACE,
+    });
     const begin = (exchange: Exchange): void => {
       // The size of the first chunk can only be read now (read-body.ts).
       if (exchange.incoming.headers["transfer-encoding"] !== undefined) respond(exchange);

@@ -37,7 +37,7 @@ export function readProxyHeaders(server: Server, rules: ProxyProtocolRules, time
 }
 
 /** Detaches the connection listeners of `server`. @returns a function that calls them */
-function takeConnections(server: Server): (socket: Socket) => void {
+export function takeConnections(server: Server): (socket: Socket) => void {
   const listeners = server.listeners("connection");
   server.removeAllListeners("connection");
   return (socket) => {

@@ -1,28 +1,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RequestsInProgress } from "#http-api/requests-in-progress.ts";
+import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
+import { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 import { aFront, echo } from "#test/http/front.ts";
 import { HttpClient } from "#test/http-client/http-client.ts";
 import { until } from "#test/until.ts";
 
-for (const [limit, inProgress] of [
-  ["2 requests", new RequestsInProgress(2)],
-  ["20000 bytes", new RequestsInProgress(100, 20_000)],
-] as const) {
-  test(`above ${limit} in progress, all but probes get 429 until work ends`, async () => {
-    const slow = Promise.withResolvers<void>();
-    await using front = await aFront({
-      app: { inProgress },
-      handle: (request) => (request.path === "slow" ? slow.promise.then(() => echo(request)) : echo(request)),
-    });
-    using client = new HttpClient({ address: `http://127.0.0.1:${front.port}` });
-    const pending = [1, 2].map(() => client.put("/v1/slow", { value: "x".repeat(10_000) }));
-    await until("both are in progress", () => front.requests[1]);
-    assert.match((await client.get("/v1/other")).expect(429).json.errors[0], new RegExp(limit));
-    assert.equal(front.requests.length, 2);
-    (await client.get("/v1/sys/health")).expect(200);
-    slow.resolve();
-    await Promise.all(pending);
-    (await client.get("/v1/other")).expect(200);
+test("once requests in progress fill the memory budget, all but probes get 429 until work ends", async () => {
+  const slow = Promise.withResolvers<void>();
+  await using front = await aFront({
+    app: { admission: new ThreadAdmission(new MemoryBudget(36 * 1024)) },
+    handle: (request) => (request.path === "slow" ? slow.promise.then(() => echo(request)) : echo(request)),
   });
-}
+  using client = new HttpClient({ address: `http://127.0.0.1:${front.port}` });
+  const pending = [1, 2].map(() => client.put("/v1/slow", { value: "x".repeat(10_000) }));
+  await until("both are in progress", () => front.requests[1]);
+  assert.match((await client.get("/v1/other")).expect(429).json.errors[0], /overloaded.*limit of 1 MiB/);
+  assert.equal(front.requests.length, 2);
+  (await client.get("/v1/sys/health")).expect(200);
+  slow.resolve();
+  await Promise.all(pending);
+  (await client.get("/v1/other")).expect(200);
+});

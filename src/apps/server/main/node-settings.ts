@@ -27,6 +27,7 @@ const DEFAULT_AUTOPILOT_MS = 2000;
 export function nodeSettings(config: ServerConfig, machine: Machine, dataDirectory: string) {
   const { cluster } = config.storage;
   const hasPeers = cluster !== undefined && cluster.retryJoin.length > 0;
+  const requestThreads = config.node.requestThreads ?? requestThreadsFor(machine, hasPeers);
   return {
     /** The configured name of this node; `undefined`: the node chooses one. */
     nodeId: nodeIdOf(config),
@@ -39,7 +40,8 @@ export function nodeSettings(config: ServerConfig, machine: Machine, dataDirecto
     /** `undefined`: the node has no certificate for other members. */
     nodeCertificateLifetimeMs: cluster?.nodeCertificateLifetimeMs,
     programDirectory: programDirectory(),
-    requestThreads: config.node.requestThreads ?? requestThreadsFor(machine, hasPeers),
+    requestThreads,
+    requestBudgetBytes: requestBudgetFor(machine, requestThreads),
     cacheBytes: cacheBytesFor(machine),
     facts: {
       vaultVersion: VAULT_VERSION,
@@ -94,6 +96,11 @@ function nodeHeaders({ node, storage }: ServerConfig): Record<string, string> {
 export function requestThreadsFor({ processors, memoryBytes }: Machine, hasPeers: boolean): number {
   const byMemory = Math.floor((memoryBytes - THREAD_BYTES) / THREAD_BYTES);
   return Math.max(1, Math.min(processors - (hasPeers ? 1 : 0), byMemory, 16));
+}
+
+/** Even with plenty of memory, a thread holds no more work than it can finish while the clients wait. */
+function requestBudgetFor({ memoryBytes }: Machine, requestThreads: number): number {
+  return Math.max(96 * MIB, Math.min((memoryBytes * 3) / 8, requestThreads * 384 * MIB));
 }
 
 function cacheBytesFor({ memoryBytes }: Machine): number {

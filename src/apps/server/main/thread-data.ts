@@ -78,6 +78,7 @@ export function requestThreadData(
     serviceRegistration: config.serviceRegistration,
     /** The log is in a store that all nodes share. */
     sharesStore: config.storage.sharedStore !== undefined,
+    requestBudgetBytes: settings.requestBudgetBytes,
     cacheBytes: settings.cacheBytes,
     listeners: servedListeners(config.listeners, settings.dataDirectory),
     startTls,

@@ -5,6 +5,7 @@ import type { LargeBodyRules } from "#http-api/request-body.ts";
 import { servesWebSocket, upgrade } from "#http-api/upgrade.ts";
 import { buildVaultApp, VaultApi } from "#http-api/vault-api.ts";
 import type { Logger, LogLevel } from "#lib/base/logger.ts";
+import type { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 import type { App, AppOptions } from "#lib/http/app.ts";
 import type { CrossOriginRules } from "#lib/http/cross-origin.ts";
 import type { ExchangeHandler } from "#lib/http/exchange.ts";
@@ -35,6 +36,7 @@ export interface ListenerSetOptions {
   requestsLevel: LogLevel | undefined;
   life: Pick<RequestHandler, "serve" | "upgrade">;
   paths: DeclaredPaths;
+  readonly admission: ThreadAdmission;
   readonly largeBodies: LargeBodyRules;
   /** `undefined`: CORS is off. */
   crossOrigin(origin: string): CrossOriginRules | undefined;
@@ -126,6 +128,7 @@ class RunningListener {
       { fetch },
       {
         ...listenerOptions(config, tls, this.#webSockets()),
+        admission: options.admission,
         onProxyHeader: () =>
           options.logger.warn(
             "rejected a connection that begins with a PROXY header: if a load balancer sends it, set " +
@@ -177,7 +180,7 @@ class RunningListener {
   }
 
   #makeApi(config: ListenerConfig): VaultApi {
-    const { life, paths, largeBodies } = this.#options;
+    const { life, paths, largeBodies, admission } = this.#options;
     const { redaction, limits } = config;
     const redacts = Object.values(redaction).includes(true);
     return new VaultApi({
@@ -196,6 +199,7 @@ class RunningListener {
         return life.serve(request, this.#access);
       },
       largeBodies,
+      admission,
     });
   }
 

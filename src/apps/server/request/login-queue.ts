@@ -1,142 +1,81 @@
-// Keeps a login storm from delaying other requests (docs/decisions/overload.md). Logins start a few at a
-// time, between other work. The rest wait in order, and those that exceed the queue are rejected before any
-// work.
+// Makes logins wait, so that clients that have a token go first (docs/decisions/overload.md).
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
+import { AdmissionQueue, type Applicant, type QueueHost } from "#lib/http/admission/admission-queue.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { MAX_FORWARDED_CALLS } from "./forwarding/request-forwarding.ts";
+import { sizeOf } from "./large-bodies.ts";
 
-/** Starts per event loop turn: a few milliseconds of work. */
-const PER_TURN = 8;
-const MAX_WAITING = 1024;
-/**
- * A queue that lasts this long is limited to the logins that started in that time, so that waits stay short.
- */
-const WINDOW_MS = 1000;
-const MAX_WAIT_MS = 3000;
-/** Enough pending writes to keep replication busy. More would only delay the writes of other clients. */
-const ENOUGH_WRITES = 128;
+/** Vault's Go client waits 60 s. */
+const MAX_WAIT_MS = 50_000;
+/** Enough to keep replication busy. More would only wait for the disk, an audit device or a provider. */
+const RUNNING_PER_MOUNT = 128;
+/** With this many uncommitted writes, as when many mounts are busy, each mount runs fewer logins. */
+const LAGGING = { writes: 512, runningPerMount: 8 };
 /** The rest of a standby's stream to the leader is reserved for other requests. */
 const MAX_FORWARDED = MAX_FORWARDED_CALLS - 1024;
 
+/** The memory of a waiting login, by its sender. A client's login usually has its own HTTP/2 connection. */
+const HELD_BYTES = { client: 80 * 1024, member: 12 * 1024 };
+export type Sender = keyof typeof HELD_BYTES;
+
 export interface LoginQueueOptions {
+  readonly host: QueueHost;
   /** The number of this thread's writes that are waiting to be committed. */
   pendingWrites(): number;
-  monotonicMs(): number;
-  /** Calls back in the next turn of the event loop. */
-  nextTurn(callback: () => void): void;
-  /** Calls back after a short time, in which the thread may sleep. */
-  shortly(callback: () => void): void;
   onRejected(): void;
 }
 
-interface Waiting {
-  readonly sinceMs: number;
-  start(): void;
-  reject(error: VaultError): void;
+export interface Login {
+  readonly request: Request;
+  /** Identifies the auth mount. */
+  readonly mount: string;
+  readonly sender: Sender;
 }
 
 export class LoginQueue {
-  readonly #options: LoginQueueOptions;
-  readonly #waiting: Waiting[] = [];
-  #startedInTurn = 0;
-  #running = 0;
-  #forwarded = 0;
-  #isTurnDue = false;
-  #maxWaiting = MAX_WAITING;
-  /** Undefined: no login is waiting. */
-  #window: { readonly sinceMs: number; started: number } | undefined;
+  readonly #toRun: AdmissionQueue;
+  readonly #toForward: AdmissionQueue;
 
-  constructor(options: LoginQueueOptions) {
-    this.#options = options;
+  constructor({ host, pendingWrites, onRejected }: LoginQueueOptions) {
+    const rules = { priority: "login", maxWaitMs: MAX_WAIT_MS, inOrderMs: MAX_WAIT_MS, onRejected } as const;
+    const maxRunning = (): number =>
+      pendingWrites() < LAGGING.writes ? RUNNING_PER_MOUNT : LAGGING.runningPerMount;
+    this.#toRun = new AdmissionQueue(host, { ...rules, perTurn: 16, maxRunning });
+    this.#toForward = new AdmissionQueue(host, { ...rules, perTurn: 64, maxRunning: () => MAX_FORWARDED });
   }
 
-  /** @throws VaultError too_many_requests if the queue is full */
-  requireRoom(): void {
-    if (this.#waiting.length >= this.#maxWaiting)
-      throw this.#rejection(`${this.#waiting.length} logins are already waiting`);
+  /** @throws VaultError too_many_requests */
+  requireRoom(mount: string): void {
+    this.#toRun.requireRoom(mount);
   }
 
-  /** @throws VaultError too_many_requests without calling `login`, and what `login` throws */
-  async run<T>(login: () => MaybePromise<T>): Promise<T> {
-    this.requireRoom();
-    this.#scheduleTurn();
-    if (this.#waiting.length === 0 && this.#mayStart) return this.#start(login);
-    return new Promise((resolve, reject) => {
-      const start = (): void => resolve(this.#start(login));
-      this.#waiting.push({ sinceMs: this.#options.monotonicMs(), start, reject });
-    });
+  /** On the leader. @throws VaultError too_many_requests without calling `work`, and what `work` throws */
+  run<T>(login: Login, work: () => MaybePromise<T>): Promise<T> {
+    return this.#toRun.run(applicantOf(login), work);
   }
 
-  /**
-   * On a standby, where logins do not wait: the leader queues them.
-   * @throws VaultError too_many_requests without calling `send`, and what `send` throws
-   */
-  async forward<T>(send: () => Promise<T>): Promise<T> {
-    if (this.#forwarded >= MAX_FORWARDED)
-      throw this.#rejection(`${MAX_FORWARDED} logins are already waiting for the leader`);
-    this.#forwarded++;
-    try {
-      return await send();
-    } finally {
-      this.#forwarded--;
-    }
+  /** On a standby. @throws VaultError too_many_requests without calling `send`, and what `send` throws */
+  forward<T>(request: Request, send: () => Promise<T>): Promise<T> {
+    return this.#toForward.run(applicantOf({ request, mount: "", sender: "client" }), send);
   }
+}
 
-  /**
-   * Both conditions are needed: logins that wait for a slow LDAP server must not block other logins, and
-   * neither must the writes of other clients.
-   */
-  get #isBacklogged(): boolean {
-    return this.#running >= ENOUGH_WRITES && this.#options.pendingWrites() >= ENOUGH_WRITES;
-  }
+function applicantOf({ request, mount, sender }: Login): Applicant {
+  const { remainingMs = () => Number.POSITIVE_INFINITY } = request;
+  // The listener has counted the content of a client's request.
+  return {
+    line: mount,
+    bytes: HELD_BYTES[sender] + (sender === "member" ? contentBytes(request) : 0),
+    remainingMs,
+  };
+}
 
-  get #mayStart(): boolean {
-    return this.#startedInTurn < PER_TURN && !this.#isBacklogged;
-  }
-
-  async #start<T>(login: () => MaybePromise<T>): Promise<T> {
-    this.#startedInTurn++;
-    if (this.#window) this.#window.started++;
-    this.#running++;
-    try {
-      return await login();
-    } finally {
-      this.#running--;
-    }
-  }
-
-  #scheduleTurn(): void {
-    if (this.#isTurnDue) return;
-    this.#isTurnDue = true;
-    this.#options[this.#isBacklogged ? "shortly" : "nextTurn"](() => this.#turn());
-  }
-
-  #turn(): void {
-    this.#isTurnDue = false;
-    this.#startedInTurn = 0;
-    const oldestMs = this.#options.monotonicMs() - MAX_WAIT_MS;
-    while ((this.#waiting[0]?.sinceMs ?? oldestMs) < oldestMs)
-      this.#waiting.shift()?.reject(this.#rejection(`the login has waited for ${MAX_WAIT_MS / 1000} s`));
-    while (this.#waiting.length > 0 && this.#mayStart) this.#waiting.shift()?.start();
-    this.#adaptLimit();
-    if (this.#waiting.length > 0 || this.#startedInTurn > 0) this.#scheduleTurn();
-  }
-
-  #adaptLimit(): void {
-    if (this.#waiting.length === 0) {
-      this.#window = undefined;
-      this.#maxWaiting = MAX_WAITING;
-      return;
-    }
-    const nowMs = this.#options.monotonicMs();
-    this.#window ??= { sinceMs: nowMs, started: 0 };
-    if (nowMs - this.#window.sinceMs < WINDOW_MS) return;
-    this.#maxWaiting = Math.min(MAX_WAITING, Math.max(ENOUGH_WRITES, this.#window.started));
-    this.#window = { sinceMs: nowMs, started: 0 };
-  }
-
-  #rejection(reason: string): VaultError {
-    this.#options.onRejected();
-    return new VaultError("too_many_requests", `the node is overloaded: ${reason}, try again later`);
-  }
+function contentBytes(request: Request): number {
+  const { path, headers } = request;
+  return headers
+    .names()
+    .reduce(
+      (sum, name) => sum + name.length + (headers.get(name)?.length ?? 0),
+      path.length + sizeOf(request),
+    );
 }

@@ -45,7 +45,7 @@ import { StandbyReads } from "./forwarding/standby-reads.ts";
 import { StandbyWarmUp } from "./forwarding/standby-warm-up.ts";
 import { TrackedForwarding } from "./forwarding/tracked-forwarding.ts";
 import type { ListenerAccess } from "./listener-access.ts";
-import type { LoginQueue } from "./login-queue.ts";
+import type { Login, LoginQueue, Sender } from "./login-queue.ts";
 import type { ServerServices } from "./server-services.ts";
 
 export interface RequestHandlerOptions {
@@ -87,7 +87,7 @@ export class RequestHandler {
       isSealed: () => barrier.isSealed,
       leader: () => forwarding.leader,
       guess: forwarding.guess,
-      serve: (request) => this.serveAsLeader(request),
+      serve: (request) => this.serveAsLeader(request, "client"),
       forward: (leader, request) => this.#forward(leader, request),
       readHere: (request) => standbyReads.respond(request),
       hasEffects: (request) => this.#hasEffects(request),
@@ -175,9 +175,10 @@ export class RequestHandler {
    * 4. On the leader, also for forwarded requests: the node confirms its leadership, and
    * core/pipeline/pipeline.ts routes, authenticates, authorizes, audits, runs the handler and commits.
    */
-  serveAsLeader(request: Request): MaybePromise<CoreResponse> {
-    return this.#options.parts.paths.isLogin(request)
-      ? this.#serveLogin(request)
+  serveAsLeader(request: Request, sender: Sender): MaybePromise<CoreResponse> {
+    const mount = this.#options.parts.paths.loginMountOf(request);
+    return mount !== undefined
+      ? this.#serveLogin({ request, mount, sender })
       : serveWithProofOfLeadership(this.#leadership, request, this.#handle);
   }
 
@@ -185,13 +186,14 @@ export class RequestHandler {
    * A login that exceeds its rate limit quota must not take a place in the shared queue. Leadership is proved
    * first: otherwise all logins that wait for one proof would run in the same turn.
    */
-  #serveLogin(request: Request): MaybePromise<CoreResponse> {
+  #serveLogin(login: Login): MaybePromise<CoreResponse> {
+    const { request, mount } = login;
     const { parts, logins } = this.#options;
     const admission = parts.pipeline.admit(request);
-    if (!admission?.rejection) logins.requireRoom();
+    if (!admission?.rejection) logins.requireRoom(mount);
     const handle = (): MaybePromise<CoreResponse> => parts.pipeline.handle(request, admission);
     return serveWithProofOfLeadership(this.#leadership, request, () =>
-      admission?.rejection ? handle() : logins.run(inSameTerm(this.#leadership, handle)),
+      admission?.rejection ? handle() : logins.run(login, inSameTerm(this.#leadership, handle)),
     );
   }
 
@@ -247,8 +249,8 @@ export class RequestHandler {
       });
     }
     this.#warmUp.consider(request);
-    return parts.paths.isLogin(request)
-      ? logins.forward(() => this.#tracked.forward(leader, request))
+    return parts.paths.loginMountOf(request) !== undefined
+      ? logins.forward(request, () => this.#tracked.forward(leader, request))
       : this.#tracked.forward(leader, request);
   }
 }

@@ -13,6 +13,8 @@ import { LAST_USES, type NotedUses, writeLastUses } from "#core/tokens/last-uses
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
+import { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
@@ -49,19 +51,18 @@ export function loadMountedEngines(
   return end;
 }
 
-function loginQueueOf({ thread, telemetry }: ThreadCore): LoginQueue {
+function loginQueueOf({ thread, telemetry }: ThreadCore, host: ThreadAdmission): LoginQueue {
   const rejected = telemetry.instruments.meter.counter("coffer.logins_rejected");
   return new LoginQueue({
     pendingWrites: () => thread.proposer.pending,
-    monotonicMs: thread.monotonicMs,
-    nextTurn: setImmediate,
-    shortly: (callback) => setTimeout(callback, 1).unref(),
+    host,
     onRejected: () => rejected.add(),
   });
 }
 
 export class RequestServer {
   readonly life: RequestHandler;
+  readonly admission: ThreadAdmission;
   readonly largeBodies: LargeBodies;
   /** Serves the requests that other members forward. */
   readonly ofMembers: ForwardingService;
@@ -80,7 +81,8 @@ export class RequestServer {
     const events = new EventDelivery({ thread, tokens: parts.tokens, members, verifier });
     const configClients = new ConfigClients(thread, () => verifier.addresses ?? [], data.facts);
     const serving = { data, thread, parts, forwarding, confirmed, snapshots, events, configClients };
-    const life = new RequestHandler({ ...serving, logins: loginQueueOf(core) });
+    this.admission = new ThreadAdmission(new MemoryBudget(data.requestBudgetBytes, data.memory.requests));
+    const life = new RequestHandler({ ...serving, logins: loginQueueOf(core, this.admission) });
     const largeBodies = largeBodiesOf({ data, thread, parts, forwarding });
     this.ofMembers = serveMembers({ ...core, largeBodies, life });
     const askAsNode = requestsOfNode(life, thread, data.addresses);

@@ -100,6 +100,7 @@ const listeners = new ListenerSet({
   telemetry: core.telemetry,
   life: server.life,
   paths: core.parts.paths,
+  admission: server.admission,
   largeBodies: server.largeBodies,
   crossOrigin: (origin) => webPage?.crossOriginFor(origin) ?? (cors.value && corsRulesOf(cors.value)),
   refreshCrossOrigin: () => catchUpWithLeader(core.thread),

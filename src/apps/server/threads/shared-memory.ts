@@ -8,6 +8,7 @@ import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
 import { ENCRYPTION_COUNTER_BYTES } from "#core/sealing/encryption-counter.ts";
 import { SharedSlots } from "#lib/base/shared-slots.ts";
+import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
 import { BodyBudget } from "#lib/http/body-budget.ts";
 import { LOG_FILE_BYTES } from "#lib/logging/log-file.ts";
 import { KeyWorkQueue } from "#sdk/framework/key-work-queue.ts";
@@ -50,6 +51,8 @@ export function createSharedMemory() {
     keyWorkSlots: KeyWorkQueue.slotsFor(cores),
     /** Limits concurrent external calls to each external system. */
     connectionSlots: ConnectionSlots.memory(),
+    /** The memory of waiting and running requests. */
+    requests: MemoryBudget.memory(),
     /** The memory budget of large bodies: a BodyBudget. */
     bodies: BodyBudget.memory(),
     /** The budget for clients without a token. */

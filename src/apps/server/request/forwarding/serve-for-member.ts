@@ -67,7 +67,7 @@ function serveForMember(
   }
   if (!forwarding.isLeading) throw new VaultError("standby", "this node is not the leader");
   if (request.admits) return andThen(largeBodies.admit(request), () => written(ADMITTED));
-  const response = largeBodies.serveForwarded(request, (whole) => life.serveAsLeader(whole));
+  const response = largeBodies.serveForwarded(request, (whole) => life.serveAsLeader(whole, "member"));
   return andThen(response, (made) => written(writeResponse(made)));
 }
 

@@ -1,121 +1,143 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { LoginQueue } from "#apps/server/request/login-queue.ts";
+import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
+import { aRequest } from "#test/forwarding/a-request.ts";
+import { ManualAdmission } from "#test/http/manual-admission.ts";
 
-function aQueue() {
-  const state = { nowMs: 0, pendingWrites: 0, rejected: 0, started: [] as number[] };
-  let due: (() => void)[] = [];
-  const later = (callback: () => void) => due.push(callback);
+/** By default, with the budget of a node of 1 GiB. */
+function aQueue(budgetMib = 384) {
+  const host = new ManualAdmission(new MemoryBudget(budgetMib * 1024 * 1024));
+  const state = { pendingWrites: 0, rejected: 0, started: [] as number[], errors: [] as string[] };
   const queue = new LoginQueue({
+    host,
     pendingWrites: () => state.pendingWrites,
-    monotonicMs: () => state.nowMs,
-    nextTurn: later,
-    shortly: later,
     onRejected: () => state.rejected++,
   });
+  const running: (() => void)[] = [];
   let sent = 0;
-  /** Logins that never finish. */
-  const send = (count: number) =>
-    Array.from({ length: count }, () => {
-      const number = sent++;
-      return queue.run(() => new Promise(() => state.started.push(number)));
-    });
-  function turns(count: number) {
-    for (let turn = 0; turn < count; turn++) {
-      const callbacks = due;
-      due = [];
-      for (const callback of callbacks) callback();
+  function send(count: number, { mount = "jwt", timeoutMs = 90_000 } = {}) {
+    const untilMs = host.monotonicMs() + timeoutMs;
+    const request = aRequest({ remainingMs: () => Math.max(0, untilMs - host.monotonicMs()) });
+    for (const end = sent + count; sent < end; sent++) {
+      const number = sent;
+      const login = () => {
+        state.started.push(number);
+        return new Promise((_, reject) => running.push(() => reject({ code: "permission_denied" })));
+      };
+      queue.run({ request, mount, sender: "client" }, login).catch(({ code, message }) => {
+        if (code === "too_many_requests") state.errors.push(message);
+      });
     }
   }
-  return { queue, state, send, turns, isIdle: () => due.length === 0 };
+  /** The running logins fail, which must free their places too. */
+  async function finish() {
+    for (const end of running.splice(0)) end();
+    await setImmediate();
+  }
+  return { host, state, send, finish };
 }
 
-const OVERLOADED = { code: "too_many_requests" };
-
-test("a login on a quiet node starts at once and returns its result", async () => {
-  const { queue } = aQueue();
-  assert.equal(await queue.run(() => "token"), "token");
-});
-
-test("a burst starts in order, 8 logins per turn", () => {
-  const { state, send, turns } = aQueue();
-  send(20);
-  assert.equal(state.started.length, 8);
-  turns(1);
-  assert.equal(state.started.length, 16);
-  turns(1);
-  assert.deepEqual(state.started, [...Array(20).keys()]);
-});
-
-test("a login beyond 1,024 waiting ones is rejected at once, counted and never started", async () => {
-  const { state, send, turns } = aQueue();
-  await assert.rejects(Promise.race(send(8 + 1024 + 1)), { ...OVERLOADED, message: /1024 logins/ });
-  turns(200);
-  assert.deepEqual([state.started.length, state.rejected], [8 + 1024, 1]);
-});
-
-test("logins that wait for an external system do not block others", () => {
-  const { state, send, turns } = aQueue();
-  send(1000);
-  turns(200);
-  assert.equal(state.started.length, 1000);
-});
-
-test("logins stop starting while commits lag, and resume afterward", () => {
-  const { state, send, turns } = aQueue();
-  state.pendingWrites = 5000;
+test("a burst starts 16 logins per turn, until 128 are running", () => {
+  const { host, state, send } = aQueue();
   send(200);
-  turns(200);
+  host.turns(1);
+  assert.equal(state.started.length, 16);
+  host.turns(100);
   assert.equal(state.started.length, 128);
-  state.pendingWrites = 0;
-  turns(200);
-  assert.equal(state.started.length, 200);
 });
 
-test("a login that has waited for three seconds is rejected", async () => {
-  const { state, send, turns } = aQueue();
-  const logins = send(9);
-  state.nowMs = 3001;
-  turns(1);
-  await assert.rejects(Promise.race(logins), { ...OVERLOADED, message: /waited for 3 s/ });
-  assert.equal(state.started.length, 8);
+test("3,000 logins at one node all start in order, although that takes 48 s", async () => {
+  const { host, state, send, finish } = aQueue();
+  send(3000);
+  for (let seconds = 0; seconds < 48; seconds += 2) {
+    host.advanceMs(2000);
+    host.turns(10);
+    await finish();
+  }
+  assert.deepEqual(state.started, [...Array(3000).keys()]);
 });
 
-test("failed logins free their places", async () => {
-  const { queue, state, send, turns } = aQueue();
-  state.pendingWrites = 5000;
-  const failing = Array.from({ length: 128 }, () => queue.run(() => Promise.reject(new Error("denied"))));
-  turns(20);
-  await Promise.allSettled(failing);
+test("logins beyond the memory budget are rejected immediately and counted, until memory is free", async () => {
+  const { host, state, send, finish } = aQueue(10);
+  send(100);
+  host.turns(10);
+  await finish();
+  assert.match(state.errors[0] ?? "", /limit of 8 MiB/);
+  send(96);
+  assert.deepEqual([state.started.length, state.rejected], [96, 4]);
+});
+
+test("a mount whose provider hangs blocks neither other mounts nor other requests", () => {
+  const { host, state, send } = aQueue(40);
+  send(500, { mount: "ldap" });
+  host.turns(100);
   send(1);
-  assert.equal(state.started.length, 1);
+  host.turns(1);
+  assert.equal(state.started.at(-1), 500);
+  assert.equal(host.budget.shortage("request"), undefined);
 });
 
-test("an empty queue schedules nothing", () => {
-  const { send, turns, isIdle } = aQueue();
+test("busy mounts take turns", () => {
+  const { host, state, send } = aQueue();
+  send(100);
+  send(100, { mount: "approle" });
+  host.turns(1);
+  assert.deepEqual(state.started.slice(0, 4), [0, 100, 1, 101]);
+});
+
+test("few logins start while commits lag, and more afterward", () => {
+  const { host, state, send } = aQueue();
+  state.pendingWrites = 5000;
+  send(100);
+  host.turns(100);
+  assert.equal(state.started.length, 8);
+  state.pendingWrites = 0;
+  host.advanceMs(250);
+  host.turns(100);
+  assert.equal(state.started.length, 100);
+});
+
+for (const [why, timeoutMs, waitedMs] of [
+  ["has waited for 50 s", 90_000, 50_000],
+  ["is about to exceed max_request_duration", 5000, 4750],
+  ["has lost its client", 0, 0],
+] as const) {
+  test(`a login that ${why} is rejected, and never started`, async () => {
+    const { host, state, send, finish } = aQueue();
+    send(1, { timeoutMs });
+    host.advanceMs(waitedMs);
+    host.turns(1);
+    await finish();
+    assert.deepEqual([state.started.length, state.errors.length], [0, 1]);
+  });
+}
+
+test("while clients give up, the newest login goes first", () => {
+  const { host, state, send } = aQueue();
+  send(10, { timeoutMs: 1000 });
   send(10);
-  turns(2);
-  assert.ok(isIdle());
+  host.advanceMs(1000);
+  host.turns(1);
+  assert.equal(state.started[0], 19);
 });
 
-test("forwarded logins free their places, whether they succeed or fail", async () => {
-  const { queue } = aQueue();
-  const outcomes = [() => Promise.resolve(), () => Promise.reject(new Error("lost"))];
-  for (const send of outcomes)
-    await Promise.allSettled(Array.from({ length: 3072 }, () => queue.forward(send)));
-  assert.equal(await queue.forward(async () => "token"), "token");
+test("a login that a lasting queue could not start in time is rejected immediately", async () => {
+  const { host, state, send, finish } = aQueue();
+  send(1000);
+  host.turns(10);
+  host.advanceMs(15_000);
+  send(1);
+  await finish();
+  assert.match(state.errors.join(), /the 872 requests ahead would take more than 50 s/);
 });
 
-test("a lasting queue is limited to the logins of one second, until it is empty", async () => {
-  const { queue, state, send, turns } = aQueue();
-  send(1000);
-  turns(25);
-  state.nowMs = 1000;
-  turns(1);
-  await assert.rejects(Promise.race(send(1)), OVERLOADED);
-  turns(73);
-  assert.throws(() => queue.requireRoom(), { message: /200 logins/ });
-  turns(25);
-  send(1000);
-  assert.equal(state.rejected, 2);
+test("an empty queue schedules nothing", async () => {
+  const { host, send, finish } = aQueue();
+  send(10);
+  host.turns(1);
+  await finish();
+  host.advanceMs(250);
+  assert.ok(host.isIdle);
 });

@@ -1,13 +1,15 @@
 // Which part of a node answers a request while the node's state changes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { LoginQueue, type LoginQueueOptions } from "#apps/server/request/login-queue.ts";
+import { LoginQueue } from "#apps/server/request/login-queue.ts";
 import { RequestHandler, type RequestHandlerOptions } from "#apps/server/request/request-handler.ts";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { quotaPaths } from "#core/quotas/quota-paths.ts";
 import type { VaultError } from "#lib/base/vault-error.ts";
+import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
+import { ManualAdmission } from "#test/http/manual-admission.ts";
 
 const data = { memory: { receipts: new SharedArrayBuffer(1024) } };
 
@@ -39,27 +41,28 @@ test("a login counts once toward its quota, and takes no place in the queue if i
   const core = await aCore({ engines: [system, approleEngine], mounts });
   await core.post("sys/quotas/rate-limit/all", { rate: 2, interval: "1h" });
   let queued = 0;
-  const run = async (login: () => unknown) => {
+  const run = async (_: unknown, login: () => unknown) => {
     queued++;
     return login();
   };
   const handler = new RequestHandler({
     thread: { status: { openLeaderTerm: 1 }, consensus: { readGate: () => true } },
-    parts: { pipeline: core.thread.pipeline, paths: { isLogin: () => true } },
+    parts: { pipeline: core.thread.pipeline, paths: { loginMountOf: () => "approle" } },
     logins: { run, requireRoom() {} },
     forwarding: {},
     data,
   } as unknown as RequestHandlerOptions);
   const login = async () =>
-    handler.serveAsLeader(aRequest({ path: "auth/approle/login", operation: "update" }));
+    handler.serveAsLeader(aRequest({ path: "auth/approle/login", operation: "update" }), "client");
   const exceedsQuota = () => login().catch(({ message }: VaultError) => message.includes("quota exceeded"));
   const results = await core.node.turns.during(Promise.all(Array.from({ length: 4 }, exceedsQuota)));
   assert.deepEqual(results, [false, false, true, true]);
   assert.equal(queued, 2);
 });
 
-test("a standby rejects a login beyond 3,072 forwarded ones, and still forwards other requests", async () => {
+test("a standby holds a login beyond 3,072 forwarded ones, and still forwards other requests", async () => {
   const login = aRequest({ path: "auth/approle/login", operation: "update" });
+  const host = new ManualAdmission(new MemoryBudget(2 ** 30));
   const seen = { forwarded: 0, rejected: 0 };
   const forward = (_leader: unknown, request: unknown) => {
     seen.forwarded++;
@@ -67,32 +70,35 @@ test("a standby rejects a login beyond 3,072 forwarded ones, and still forwards 
   };
   const handler = new RequestHandler({
     thread: { status: { get: () => 0 }, barrier: {}, clock: { monotonicMs: () => 0 } },
-    parts: { pipeline: { warmUp: async () => {} }, paths: { isLogin: (asked: unknown) => asked === login } },
+    parts: {
+      pipeline: { warmUp: async () => {} },
+      paths: { loginMountOf: (asked: unknown) => (asked === login ? "approle" : undefined) },
+    },
     forwarding: { leader: { id: 2 }, forward },
-    logins: new LoginQueue({ onRejected: () => void seen.rejected++ } as LoginQueueOptions),
+    logins: new LoginQueue({ host, pendingWrites: () => 0, onRejected: () => void seen.rejected++ }),
     confirmed: {},
     data,
   } as unknown as RequestHandlerOptions);
-  const logins = Array.from({ length: 3073 }, () => handler.serveOwn(login));
+  for (let sent = 0; sent < 3073; sent++) void handler.serveOwn(login);
+  host.turns(100);
   assert.equal(await handler.serveOwn(aRequest({ path: "kv/a", operation: "update" })), "written");
-  assert.deepEqual(seen, { forwarded: 3073, rejected: 1 });
-  await assert.rejects(Promise.race(logins), { code: "too_many_requests", message: /3072 logins/ });
+  assert.deepEqual(seen, { forwarded: 3073, rejected: 0 });
 });
 
 test("a login that has waited in the queue is not executed in a later term", async () => {
   const status = { openLeaderTerm: 1 };
-  const run = async (login: () => unknown) => {
+  const run = async (_: unknown, login: () => unknown) => {
     status.openLeaderTerm = 3;
     return login();
   };
   const pipeline = { admit() {}, handle: () => assert.fail("the proof of leadership is outdated") };
   const handler = new RequestHandler({
     thread: { status, consensus: { readGate: () => true } },
-    parts: { pipeline, paths: { isLogin: () => true } },
+    parts: { pipeline, paths: { loginMountOf: () => "approle" } },
     logins: { run, requireRoom() {} },
     forwarding: {},
     data,
   } as unknown as RequestHandlerOptions);
   const login = aRequest({ path: "auth/approle/login", operation: "update" });
-  await assert.rejects(async () => handler.serveAsLeader(login), { code: "no_leader" });
+  await assert.rejects(async () => handler.serveAsLeader(login, "client"), { code: "no_leader" });
 });

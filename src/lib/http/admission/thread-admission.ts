@@ -1,0 +1,70 @@
+// What the listeners and queues of one thread share to decide when work starts (docs/decisions/overload.md).
+import type { QueueHost } from "./admission-queue.ts";
+import { MemoryBudget } from "./memory-budget.ts";
+
+/** About 20 ms. */
+const MAX_ACCEPTS_IN_A_ROW = 128;
+const MAX_MONITORS = 1024;
+/** Longer than the usual intervals of probes and scrapes. */
+const MONITOR_MS = 120_000;
+
+export class ThreadAdmission implements QueueHost {
+  readonly budget: MemoryBudget;
+  /** When each address last checked this node, oldest first. */
+  readonly #monitors = new Map<string, number>();
+  #due: (() => void)[] = [];
+  #hasAccepted = false;
+  #yielded = 0;
+
+  constructor(budget = new MemoryBudget()) {
+    this.budget = budget;
+  }
+
+  monotonicMs(): number {
+    return performance.now();
+  }
+
+  after(ms: number, callback: () => void): void {
+    setTimeout(callback, ms).unref();
+  }
+
+  noteAccepted(): void {
+    this.#hasAccepted = true;
+  }
+
+  /**
+   * libuv accepts one connection per turn. Work therefore yields while connections keep arriving, or a probe
+   * would wait in the kernel for one long turn per client ahead of it.
+   */
+  nextTurn(callback: () => void): void {
+    if (this.#due.push(callback) === 1) setImmediate(this.#takeTurn);
+  }
+
+  readonly #takeTurn = (): void => {
+    const yields = this.#hasAccepted && this.#yielded++ < MAX_ACCEPTS_IN_A_ROW;
+    this.#hasAccepted = false;
+    if (yields) {
+      setImmediate(this.#takeTurn);
+      return;
+    }
+    const due = this.#due;
+    this.#due = [];
+    this.#yielded = 0;
+    for (const callback of due) callback();
+  };
+
+  /** A fleet whose pods all check the node's health does not displace the kubelet. */
+  noteMonitor(address: string): void {
+    const nowMs = this.monotonicMs();
+    this.#monitors.delete(address);
+    for (const [known, seenMs] of this.#monitors) {
+      if (this.#monitors.size < MAX_MONITORS || nowMs - seenMs < MONITOR_MS) break;
+      this.#monitors.delete(known);
+    }
+    if (this.#monitors.size < MAX_MONITORS) this.#monitors.set(address, nowMs);
+  }
+
+  isMonitor(address: string): boolean {
+    return this.#monitors.has(address);
+  }
+}

@@ -1,0 +1,83 @@
+// One line of an admission queue: decides who is next, and who cannot be served in time.
+
+export interface Waiter {
+  readonly sinceMs: number;
+  /** How much longer the caller waits; 0 once it has left. */
+  remainingMs(): number;
+  start(): void;
+  reject(reason: string): void;
+}
+
+export interface LineRules {
+  readonly maxWaitMs: number;
+  /** Once the oldest has waited this long, the newest goes first. */
+  readonly inOrderMs: number;
+}
+
+export const SWEEP_MS = 250;
+const RATE_WINDOW_MS = 5000;
+/** The first seconds of a burst go to handshakes and compilation, so their rate predicts nothing. */
+const PREDICTABLE_AFTER_MS = 15_000;
+/** Single callers leave for other reasons than the length of the line. */
+const MANY_LEAVERS = 4;
+
+export class WaitingLine {
+  running = 0;
+  readonly #rules: LineRules;
+  /** Oldest first. */
+  #waiters: Waiter[] = [];
+  #order: "oldest-first" | "newest-first" = "oldest-first";
+  #window: { readonly sinceMs: number; started: number };
+  #startsPerMs = Number.POSITIVE_INFINITY;
+
+  constructor(rules: LineRules, nowMs: number) {
+    this.#rules = rules;
+    this.#window = { sinceMs: nowMs, started: 0 };
+  }
+
+  get length(): number {
+    return this.#waiters.length;
+  }
+
+  /** Why a further waiter would not start in time. */
+  lateness(nowMs: number): string | undefined {
+    const { maxWaitMs } = this.#rules;
+    if (this.#ageMs(nowMs) < PREDICTABLE_AFTER_MS || this.length < this.#startsPerMs * maxWaitMs)
+      return undefined;
+    return `the ${this.length} requests ahead would take more than ${maxWaitMs / 1000} s`;
+  }
+
+  add(waiter: Waiter): void {
+    this.#waiters.push(waiter);
+  }
+
+  startNext(): void {
+    this.#window.started++;
+    const waiter = this.#order === "oldest-first" ? this.#waiters.shift() : this.#waiters.pop();
+    if (waiter?.remainingMs()) waiter.start();
+    else waiter?.reject("the client is no longer waiting");
+  }
+
+  /** Rejects waiters before their time is up, so that they learn that nothing was executed. */
+  sweep(nowMs: number): void {
+    const { maxWaitMs, inOrderMs } = this.#rules;
+    const before = this.length;
+    this.#waiters = this.#waiters.filter((waiter) => {
+      const waitedMs = nowMs - waiter.sinceMs;
+      if (waitedMs < SWEEP_MS || (waitedMs < maxWaitMs && waiter.remainingMs() > 2 * SWEEP_MS)) return true;
+      waiter.reject(`the request has waited for ${Math.ceil(waitedMs / 1000)} s`);
+      return false;
+    });
+    // While callers give up, the oldest are about to, and work on them would be wasted.
+    const isTooLong = before - this.length >= MANY_LEAVERS || this.#ageMs(nowMs) >= inOrderMs;
+    this.#order = isTooLong ? "newest-first" : "oldest-first";
+    const { sinceMs, started } = this.#window;
+    if (nowMs - sinceMs < RATE_WINDOW_MS) return;
+    this.#startsPerMs = started / (nowMs - sinceMs);
+    this.#window = { sinceMs: nowMs, started: 0 };
+  }
+
+  #ageMs(nowMs: number): number {
+    return nowMs - (this.#waiters[0]?.sinceMs ?? nowMs);
+  }
+}
