@@ -3,6 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
+import { requestedPage } from "#sdk/framework/list-names.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { longText } from "#sdk/logical/fields/form.ts";
@@ -37,9 +38,14 @@ export const revocationListsPath = definePath<Cert>()({
   pattern: "crls",
   summary: "Names of all CRLs.",
   operations: {
-    list: reads(async (_cert, { cachedStorage }) => ({ data: { keys: await cachedStorage.list(LISTS) } }), {
-      summary: "List the CRLs.",
-    }),
+    list: reads(
+      async (_cert, { cachedStorage, request }) => ({
+        data: { keys: await cachedStorage.list(LISTS, requestedPage(request)) },
+      }),
+      {
+        summary: "List the CRLs.",
+      },
+    ),
   },
 });
 

@@ -4,6 +4,7 @@ import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { isWithin } from "#sdk/framework/bound-cidrs.ts";
 import { mappedLogins } from "#sdk/framework/granted-roles.ts";
+import { requestedPage } from "#sdk/framework/list-names.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { requireSamePolicies, settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
@@ -79,7 +80,9 @@ const policyMapPaths: readonly AnyPath<Github>[] = MAPS.flatMap((map) => [
     pattern: map,
     summary: "Names that have policies.",
     operations: {
-      list: reads(async (_github, { storage }) => ({ data: { keys: await storage.list(`${map}/`) } })),
+      list: reads(async (_github, { storage, request }) => ({
+        data: { keys: await storage.list(`${map}/`, requestedPage(request)) },
+      })),
       // As in Vault, whose old clients read it.
       read: reads(async (_github, { storage }) => {
         const keys = await storage.list(`${map}/`);

@@ -1,11 +1,12 @@
 // Entities and groups as one transaction sees them, found by id, name, alias or membership.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
+import type { ListOptions } from "#sdk/logical/storage-view.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { jobRecord } from "../state/job-record.ts";
 import { mountRemovalKey } from "../state/mount-removal-job.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { type Entity, entityKey, entityRecord, mergedKey, withEnabledAliases } from "./entity.ts";
+import { type Alias, type Entity, entityKey, entityRecord, mergedKey, withEnabledAliases } from "./entity.ts";
 import { type Group, type GroupsOfEntity, groupKey, groupRecord, groupsAbove, memberKey } from "./group.ts";
 import { IndexedRecords } from "./indexed-records.ts";
 
@@ -96,6 +97,46 @@ export class IdentityRecords {
     return this.groups.byIndex(this.#indexKey(`group-alias-id/${id}`));
   }
 
+  listEntities(by: "id" | "name", page: ListOptions): AsyncIterable<Entity> {
+    return by === "id" || isWhole(page)
+      ? this.entities.all(page.after)
+      : this.#inNameIndex(this.entities, "entity-name", page);
+  }
+
+  listGroups(by: "id" | "name", page: ListOptions): AsyncIterable<Group> {
+    return by === "id" || isWhole(page)
+      ? this.groups.all(page.after)
+      : this.#inNameIndex(this.groups, "group-name", page);
+  }
+
+  /** In the order of the names' hashes, in which a name has its place even after it is deleted. */
+  async *#inNameIndex<T extends Entity | Group>(
+    records: IndexedRecords<T>,
+    folder: string,
+    { after }: ListOptions,
+  ): AsyncIterable<T> {
+    const prefix = this.#indexKey(`${folder}/`);
+    const start = after && this.#byName(folder, after).slice(prefix.length);
+    for await (const { owner } of records.allByIndex(prefix, start)) yield owner;
+  }
+
+  async *listAliases(page: ListOptions): AsyncIterable<{ alias: Alias; owner: Entity }> {
+    if (isWhole(page)) {
+      for await (const owner of this.entities.all())
+        for (const alias of owner.aliases) yield { alias, owner };
+      return;
+    }
+    for await (const { name, owner } of this.entities.allByIndex(this.#indexKey("alias-id/"), page.after)) {
+      const alias = owner.aliases.find(({ id }) => id === name);
+      if (alias) yield { alias, owner };
+    }
+  }
+
+  async *listGroupAliases({ after }: ListOptions): AsyncIterable<{ alias: Alias; group: Group }> {
+    for await (const { owner } of this.groups.allByIndex(this.#indexKey("group-alias-id/"), after))
+      if (owner.alias) yield { alias: owner.alias, group: owner };
+  }
+
   /** Direct and inherited groups. */
   groupsOf(entity: Entity): GroupsOfEntity {
     return groupsAbove(this.#withEnabledAliases(entity), (id) => this.groups.byId(id));
@@ -153,4 +194,9 @@ export class IdentityRecords {
   #indexKey(rest: string): string {
     return storageKey("identity-index", this.namespace, rest);
   }
+}
+
+/** A whole list needs no index, which would double its reads. */
+function isWhole({ after, limit = 0 }: ListOptions): boolean {
+  return !after && limit <= 0;
 }

@@ -56,15 +56,31 @@ export class IndexedRecords<T extends { readonly id: string }> {
     return this.#kind.indexesOf(value).every((key) => this.#transaction.has(key));
   }
 
-  /** All records in applied state, without conditions for later writes. */
-  async *all(): AsyncIterable<T> {
+  /** The records in applied state, by ID and without conditions for later writes. */
+  all(afterId = ""): AsyncIterable<T> {
     const { record, keyOf } = this.#kind;
+    return this.#walk(keyOf(""), afterId, (key) => this.#transaction.peek(record, key));
+  }
+
+  /** As `all`, in the order of an index. `after` and `name` are its keys without the prefix. */
+  allByIndex(prefix: string, after = ""): AsyncIterable<{ name: string; owner: T }> {
+    return this.#walk(prefix, after, (key) => {
+      const owner = this.peekByIndex(key);
+      return owner && { name: key.slice(prefix.length), owner };
+    });
+  }
+
+  async *#walk<Row>(
+    prefix: string,
+    after: string,
+    read: (key: string) => Row | undefined,
+  ): AsyncIterable<Row> {
     const pause = timeSlices();
-    for await (const page of this.#transaction.allKeys(keyOf(""))) {
+    for await (const page of this.#transaction.allKeys(prefix, after ? prefix + after : undefined)) {
       for (const key of page) {
         await pause();
-        const value = this.#transaction.peek(record, key);
-        if (value) yield value;
+        const row = read(key);
+        if (row) yield row;
       }
     }
   }

@@ -12,9 +12,11 @@ import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { defaultTrue, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, Effect } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { ListOptions } from "#sdk/logical/storage-view.ts";
 import { requireStoredPath } from "../model/acl.ts";
 import { type Lease, type LeaseSource, secondsLeft, waitForAll } from "../model/lease.ts";
 import { findNamespace, mayRevokeIn, nameOf, requireInNoNamespace } from "../model/other-namespaces.ts";
+import { pageOfNames } from "../model/restricted-list.ts";
 import type { NamespaceRef } from "../model/services.ts";
 import {
   type SystemReadCall,
@@ -32,7 +34,7 @@ import type { Transaction } from "../state/transaction.ts";
 
 const SCAN_FIELDS = {
   after: apiOnly(text("LIST: return names after this one.")),
-  limit: apiOnly(integer("SCAN: maximum number of leases.")),
+  limit: apiOnly(integer("LIST: maximum number of keys, also for SCAN.")),
 };
 /** Limit per response, since each lease and its token have to be read. */
 const MAX_SCANNED = 5000;
@@ -204,15 +206,14 @@ class LeaseHandlers {
   }
 
   async #list(call: SystemReadCall<typeof SCAN_FIELDS>, prefix: string): Promise<Response> {
-    const { after = "" } = call.fields;
-    const names = [...(await this.#names(call, prefix))];
-    return { data: { keys: (after === "" ? names : names.filter((name) => name > after)).sort() } };
+    const names = await this.#names(call, prefix, call.fields);
+    return { data: { keys: await pageOfNames([...names], call.fields) } };
   }
 
-  async #names({ transaction, request }: Located, prefix: string): Promise<Set<string>> {
+  async #names({ transaction, request }: Located, prefix: string, page: ListOptions): Promise<Set<string>> {
     const names = new Set<string>();
     for (const source of this.#sources) {
-      for (const name of await source.list(transaction, request.namespace, prefix)) names.add(name);
+      for (const name of await source.list(transaction, request.namespace, prefix, page)) names.add(name);
     }
     return names;
   }
@@ -284,7 +285,7 @@ class LeaseHandlers {
     });
     if (!other) return;
     // Leases outlive a disabled mount until they are revoked.
-    if ((await this.#names(call, prefix)).size > 0) return;
+    if ((await this.#names(call, prefix, { limit: 1 })).size > 0) return;
     throwInvalid(`${prefix} is mounted in ${nameOf(other)}, not in this one: nothing was revoked`);
   }
 

@@ -4,6 +4,7 @@ import type { NewAccount } from "#sdk/logical/effects/intent.ts";
 import type { SecretGrant } from "#sdk/logical/grants.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { ListOptions } from "#sdk/logical/storage-view.ts";
 import type { GrantedLease } from "../model/core-response.ts";
 import { type ExternalWorker, markRecord, retryRejected, waitingServers } from "../model/external-work.ts";
 import type {
@@ -123,8 +124,13 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
     return reason === undefined ? lease : { ...lease, revokeError: reason };
   }
 
-  list(transaction: Transaction, namespace: string, prefix: string): Promise<Iterable<string>> {
-    return new TransactionView(transaction, leaseKey(namespace, prefix)).list("");
+  list(
+    transaction: Transaction,
+    namespace: string,
+    prefix: string,
+    page?: ListOptions,
+  ): Promise<Iterable<string>> {
+    return new TransactionView(transaction, leaseKey(namespace, prefix)).list("", page);
   }
 
   scan(

@@ -3,23 +3,34 @@
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { filterInSlices } from "#sdk/framework/time-slices.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
+import { requireAwaited, type Waiting } from "#sdk/logical/awaited-request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { Route } from "./route.ts";
 
 export interface ListRequest {
   readonly path: string;
+  readonly request: Waiting;
   readonly route: Route;
   readonly caller: Pick<SubRequests, "denies" | "firstDenied">;
   findRoute(path: string): Route | undefined;
 }
 
 export async function withoutDeniedDetails(response: Response, list: ListRequest): Promise<Response> {
-  const all = Object.entries((response.data?.key_info ?? {}) as Readonly<Record<string, JsonObject>>);
-  const shown = await filterInSlices(all, ([key, info]) => !isDenied(list, key, info));
+  const rows = (response.data?.key_info ?? {}) as Readonly<Record<string, JsonObject>>;
+  const pause = timeSlices(() => requireAwaited(list.request));
+  const all = Object.keys(rows);
+  const shown: string[] = [];
+  for (const key of all) {
+    await pause();
+    if (!isDenied(list, key, rows[key] as JsonObject)) shown.push(key);
+  }
   if (shown.length === all.length) return response;
-  return { ...response, data: { ...response.data, key_info: Object.fromEntries(shown) } };
+  return {
+    ...response,
+    data: { ...response.data, key_info: Object.fromEntries(shown.map((key) => [key, rows[key]])) },
+  };
 }
 
 function isDenied({ path, route, caller, findRoute }: ListRequest, key: string, info: JsonObject): boolean {

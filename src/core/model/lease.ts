@@ -4,6 +4,7 @@ import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { ListOptions } from "#sdk/logical/storage-view.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { JobService } from "./services.ts";
@@ -27,9 +28,14 @@ export interface LeaseSource {
   find(transaction: Transaction, namespace: string, id: string): Lease | undefined;
   /**
    * The next segments of lease ids below a prefix; folders end in `/`.
-   * @param prefix "", or with its slash
+   * @param prefix "", or with its slash @param page names outside it may be omitted
    */
-  list(transaction: Transaction, namespace: string, prefix: string): Promise<Iterable<string>>;
+  list(
+    transaction: Transaction,
+    namespace: string,
+    prefix: string,
+    page?: ListOptions,
+  ): Promise<Iterable<string>>;
   /** All ids below a prefix, recursively and in order. Absent: these leases are listed elsewhere. */
   scan?(
     transaction: Transaction,

@@ -1,16 +1,18 @@
-// Runs a list under a policy's filter and page limit. Names are filtered before the page is cut, so a page's
-// length and end depend only on the names that the caller may see.
+// Restricts a list to the caller's page, and to a policy's filter and page limit. Names are filtered before
+// the page is cut, so a page's length and end depend only on the names that the caller may see.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { truncationWarning } from "#lib/base/list-pages.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { requestedPage } from "#sdk/framework/list-names.ts";
 import { setKeyOf } from "#sdk/framework/set-key.ts";
-import { mapInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
+import { mapInSlices, sortInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { addLongName, checkHugeNames } from "#sdk/logical/long-names.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { ListOptions } from "#sdk/logical/storage-view.ts";
 import { compareKeys } from "#storage/kv-store.ts";
 import { requestedLimit } from "./list-rule.ts";
 
@@ -43,6 +45,37 @@ export function isPaged({ fields }: AnyPath<unknown>): boolean {
 /** A plugin must not cut the page before its names are filtered. */
 export function withoutLimit(request: Request): Request {
   return { ...request, parameters: new Map([...request.parameters].filter(([name]) => name !== "limit")) };
+}
+
+/** Applies `after` and `limit` for a handler that does not take them. */
+export function cutToPage(
+  response: Response | undefined,
+  request: Request,
+): MaybePromise<Response | undefined> {
+  const { after, limit } = requestedPage(request);
+  const data = response?.data;
+  if ((after === "" && limit === 0) || !data || !isNames(data.keys)) return response;
+  return pageOfNames(data.keys, { after, limit }).then(async (keys) => {
+    const details = data.key_info ? [await detailsOf(data)] : [];
+    const page = await dataOf(data, keys, details);
+    return { ...response, data: { ...data, ...page } };
+  });
+}
+
+function isNames(keys: unknown): keys is readonly string[] {
+  return Array.isArray(keys) && keys.every((key) => typeof key === "string");
+}
+
+/** Sorts the names as storage does. */
+export async function pageOfNames(
+  names: readonly string[],
+  { after = "", limit = 0 }: ListOptions,
+): Promise<string[]> {
+  const sorted = await sortInSlices(
+    names.filter((name) => compareKeys(name, after) > 0),
+    compareKeys,
+  );
+  return limit > 0 ? sorted.slice(0, limit) : sorted;
 }
 
 /** @throws VaultError */
@@ -82,16 +115,13 @@ async function* batchesOf(
   { request, isPaged, run }: RestrictedList,
   needed: number,
 ): AsyncGenerator<{ response: Response | undefined; keys: readonly string[] | undefined }> {
-  const given = request.parameters.get("after");
-  const start = typeof given === "string" ? given : "";
+  const { after: start } = requestedPage(request);
   const seen = new Set<string>();
   for (let after = start, size = needed; ; size *= 2) {
     const response = await run({ after, limit: Math.min(size, BATCH) });
     const all = response ? keysOf(response) : [];
-    if (!Array.isArray(all) || !all.every((key) => typeof key === "string"))
-      return yield { response, keys: undefined };
-    if (!isPaged)
-      return yield { response, keys: all.filter((key) => compareKeys(key, start) > 0).sort(compareKeys) };
+    if (!isNames(all)) return yield { response, keys: undefined };
+    if (!isPaged) return yield { response, keys: await pageOfNames(all, { after: start }) };
     // A handler that repeats its names must not keep this loop running.
     const setKeys = await mapInSlices(all, setKeyOf);
     const keys = all.filter((key, at) => key !== start && !seen.has(setKeys[at] ?? key));

@@ -23,6 +23,7 @@ import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.t
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
 import { noteThreadProgress } from "#lib/base/thread-progress.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -38,7 +39,13 @@ import { noteDeletion } from "../model/login-records.ts";
 import { codesOfHeader } from "../model/mfa-codes.ts";
 import type { Principal } from "../model/principal.ts";
 import { NO_PARAMETERS, readFields } from "../model/read-fields.ts";
-import { isPaged, type RestrictedList, restrictedList, withoutLimit } from "../model/restricted-list.ts";
+import {
+  cutToPage,
+  isPaged,
+  type RestrictedList,
+  restrictedList,
+  withoutLimit,
+} from "../model/restricted-list.ts";
 import type { OpenMount, Route } from "../model/route.ts";
 import type {
   ControlGroupService,
@@ -314,6 +321,8 @@ export class Attempt {
     const { route, path, declaration, fields, factors } = this.#authorization;
     const call = this.#callWith(route.mount, fields);
     if (factors) return this.#hold(call, factors);
+    if (isListOperation(this.operation) && !declaration.writes)
+      this.transaction.onListing = () => this.#requireUsefulList();
     if (this.#listRule && isPaged(path))
       return this.#list(
         call,
@@ -365,7 +374,17 @@ export class Attempt {
 
   #respond(call: HandlerCall, returned: Effect | Response | undefined): MaybePromise<CoreResponse> {
     if (returned !== undefined && "intent" in returned) return this.#begin(call, returned);
-    return this.#listRule ? this.#list(call, false, () => returned) : this.#complete(call, returned);
+    if (this.#listRule) return this.#list(call, false, () => returned);
+    if (!isListOperation(this.operation) || isPaged(this.#authorization.path))
+      return this.#complete(call, returned);
+    return andThen(cutToPage(returned, this.request), (page) => this.#complete(call, page));
+  }
+
+  /** Ends a list that would be discarded. After a write, `runConsistently` repeats it on a snapshot. */
+  #requireUsefulList(): void {
+    requireAwaited(this.request);
+    if (!this.#previous && this.#hasStateChanged)
+      throw new VaultError("not_executed", "not executed: the list has changed");
   }
 
   /** The handler returned an effect. This attempt records the intent, and a later one the outcome. */
@@ -389,6 +408,7 @@ export class Attempt {
     returned: Response | undefined,
     created?: GrantedLease,
   ): MaybePromise<CoreResponse> {
+    this.transaction.onListing = undefined;
     this.#routed.restrictions?.beforeCommit?.({ transaction: this.transaction, hasExternalEffect: false });
     if (!returned?.data?.key_info) return this.#resultOf(call, returned, created);
     return andThen(this.#allowedDetails(call, returned), (shown) => this.#resultOf(call, shown, created));
@@ -450,7 +470,13 @@ export class Attempt {
     const { namespace, path } = this.request;
     const { route } = this.#authorization;
     const findRoute = (one: string) => (route.snapshot ?? this.#dependencies).findRoute(namespace, one);
-    return withoutDeniedDetails(response, { path, route, caller: call.subRequests(), findRoute });
+    return withoutDeniedDetails(response, {
+      path,
+      route,
+      request: this.request,
+      caller: call.subRequests(),
+      findRoute,
+    });
   }
 
   #responseOf(returned: Response | undefined): Response | undefined {

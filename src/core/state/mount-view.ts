@@ -69,7 +69,9 @@ export class TransactionView implements StorageView {
   }
 
   scan(prefix: string, range: { after: string; limit: number }): Promise<string[]> {
-    return namesUnder(this.transaction, this.prefix + prefix, range);
+    return range.limit === 0
+      ? Promise.resolve([])
+      : namesUnder(this.transaction, this.prefix + prefix, range);
   }
 
   below(prefix: string): StorageView {

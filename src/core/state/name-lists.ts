@@ -7,7 +7,7 @@ const LIST_PAGE = 1000;
 
 interface NameRange {
   readonly after?: string | undefined;
-  /** Absent: all names. */
+  /** Absent or 0: all names. */
   readonly limit?: number | undefined;
 }
 
@@ -35,9 +35,10 @@ export function namesUnder(
 }
 
 async function pagedNames(
-  { after = "", limit: most = Number.POSITIVE_INFINITY }: NameRange,
+  { after = "", limit: requested }: NameRange,
   read: (after: string, limit: number) => Promise<string[]>,
 ): Promise<string[]> {
+  const most = requested || Number.POSITIVE_INFINITY;
   const names: string[] = [];
   let longLength = 0;
   while (names.length < most) {

@@ -70,6 +70,8 @@ export class Transaction {
   receipt: { readonly bytes: Uint8Array; readonly term: number } | undefined;
   /** Set by `requireConsistentLists` of a storage view. */
   needsConsistentLists = false;
+  /** Called before each page of a listing. It may throw to abandon the work. */
+  onListing: (() => void) | undefined;
   #store: KvReader;
   readonly #barrier: Barrier;
   readonly #versions = new Map<string, number>();
@@ -256,26 +258,33 @@ export class Transaction {
     this.#hasEventGap = true;
   }
 
-  keys(prefix: string, limit: number, after?: string): Promise<string[]> {
+  #beginListing(): void {
     this.#listings++;
-    return this.#store.keys({ prefix, limit, after });
+    this.onListing?.();
   }
 
-  allKeys(prefix: string): AsyncIterable<readonly string[]> {
-    return pages((after) => this.keys(prefix, PAGE, after));
+  async keys(prefix: string, limit: number, after?: string): Promise<string[]> {
+    this.#beginListing();
+    return await this.#store.keys({ prefix, limit, after });
+  }
+
+  allKeys(prefix: string, start?: string): AsyncIterable<readonly string[]> {
+    return pages((after = start) => this.keys(prefix, PAGE, after));
   }
 
   /** Keys with their decoded records, without checks. Cheaper than `keys` and a `peek` for each. */
   async records<T>(kind: RecordKind<T>, range: KeyRange): Promise<[string, T][]> {
-    this.#listings++;
+    this.#beginListing();
     return this.#decoded(kind, await this.#store.entries(range));
   }
 
   /** Unlike `records`, also for records that can be large. */
   async *allRecords<T>(kind: RecordKind<T>, prefix: string): AsyncIterable<readonly [string, T][]> {
-    this.#listings++;
-    for await (const { entries } of entryPages(this.#store, { prefix, limit: PAGE }))
+    this.#beginListing();
+    for await (const { entries } of entryPages(this.#store, { prefix, limit: PAGE })) {
+      this.onListing?.();
       yield this.#decoded(kind, entries);
+    }
   }
 
   #decoded<T>(kind: RecordKind<T>, entries: readonly [string, StoredValue][]): [string, T][] {
@@ -283,9 +292,9 @@ export class Transaction {
   }
 
   /** Names below a prefix in applied state, without this transaction's own writes. */
-  children(prefix: string, options: { after?: string | undefined; limit: number }): Promise<string[]> {
-    this.#listings++;
-    return this.#store.children({ prefix, ...options });
+  async children(prefix: string, options: { after?: string | undefined; limit: number }): Promise<string[]> {
+    this.#beginListing();
+    return await this.#store.children({ prefix, ...options });
   }
 
   allChildren(prefix: string): AsyncIterable<readonly string[]> {

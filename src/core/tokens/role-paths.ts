@@ -1,4 +1,6 @@
 // auth/token/roles.
+
+import { requestedPage } from "#sdk/framework/list-names.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -55,7 +57,11 @@ function find(roles: TokenRoles, call: ReadRole): TokenRole | undefined {
 }
 
 async function list({ transaction, request }: SystemReadCall): Promise<Response> {
-  return { data: { keys: await childNames(transaction, tokenRoleKey(request.namespace, "")) } };
+  return {
+    data: {
+      keys: await childNames(transaction, tokenRoleKey(request.namespace, ""), requestedPage(request)),
+    },
+  };
 }
 
 function read(role: TokenRole | undefined): Response | undefined {

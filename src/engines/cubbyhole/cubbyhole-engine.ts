@@ -3,7 +3,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { cubbyholeRecord } from "#sdk/framework/cubbyhole-record.ts";
 import { objectOf } from "#sdk/framework/json/body-object.ts";
-import { scanNames } from "#sdk/framework/list-names.ts";
+import { requestedPage, scanNames } from "#sdk/framework/list-names.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -70,9 +70,9 @@ function deleteOwn(_engine: null, call: WriteCall<typeof pathFields>): undefined
 }
 
 async function listOwn(_engine: null, call: Call): Promise<Response> {
-  return { data: { keys: await call.storage.list(storagePathOf(call)) } };
+  return { data: { keys: await call.storage.list(storagePathOf(call), requestedPage(call.request)) } };
 }
 
 async function scanOwn(_engine: null, call: Call): Promise<Response> {
-  return { data: { keys: await scanNames(call.storage, storagePathOf(call)) } };
+  return { data: { keys: await scanNames(call.storage, storagePathOf(call), requestedPage(call.request)) } };
 }

@@ -6,6 +6,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import type { ListOptions, ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { mapInSlices } from "./time-slices.ts";
 
@@ -14,6 +15,18 @@ export const listFields = {
   after: apiOnly(text("LIST: return keys after this one.")),
   limit: apiOnly(integer("LIST: maximum number of keys.")),
 };
+
+/**
+ * The page for a path without `listFields`. The pipeline cuts it from whatever names the handler returns, so
+ * a handler needs this only to read fewer of them. A `limit` that is not a count means no limit.
+ */
+export function requestedPage({ parameters }: Pick<Request, "parameters">): { after: string; limit: number } {
+  const [after, limit] = [parameters.get("after"), parameters.get("limit")];
+  return {
+    after: typeof after === "string" ? after : "",
+    limit: typeof limit === "string" && /^\+?\d+$/.test(limit) ? Number(limit) : 0,
+  };
+}
 
 export interface NamesPath {
   readonly pattern: string;

@@ -159,8 +159,8 @@ export const list = defineCommand({
     ["List the 50 names after a given one:", "list -after=serial -limit=50 pki/certs"],
   ],
   flags: {
-    after: textFlag("Start after this name, on paths that support pagination."),
-    limit: integerFlag("Maximum number of names, on paths that support pagination."),
+    after: textFlag("Start after this name."),
+    limit: integerFlag("Maximum number of names."),
     detailed: maybeFlag("Show details of each name. Environment: VAULT_DETAILED."),
     ...snapshotFlag,
   },

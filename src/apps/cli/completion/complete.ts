@@ -136,8 +136,31 @@ async function pathsNear(client: VaultClient, last: string): Promise<string[]> {
   const folder = last.slice(0, last.lastIndexOf("/") + 1);
   const inside = folder.slice(mount.path.length);
   const listed = mount.isVersioned ? `${mount.path}metadata/${inside}` : folder;
-  const keys = textsOf((await client.list(listed))?.data?.keys);
+  const whole = async (): Promise<readonly string[]> => textsOf((await client.list(listed))?.data?.keys);
+  const typed = last.slice(folder.length);
+  // A policy's `pagination_limit` may deny the page.
+  const keys = await (mount.isVersioned && typed !== ""
+    ? keysNear(client, listed, typed).catch(whole)
+    : whole());
   return keys.map((key) => folder + key);
+}
+
+const PAGE = 1000;
+
+/** Reads only the pages of a sorted list that can have names with this prefix. */
+async function keysNear(client: VaultClient, path: string, prefix: string): Promise<readonly string[]> {
+  let keys: readonly string[] = [];
+  // `after` is exclusive, and the prefix may be a whole name.
+  for (let after = [...prefix].slice(0, -1).join(""); ; ) {
+    const page = textsOf(
+      (await client.list(path, Object.entries({ after, limit: String(PAGE) })))?.data?.keys,
+    );
+    const last = page.at(-1) ?? after;
+    if (last === after) return keys;
+    keys = keys.concat(page);
+    if (page.length !== PAGE || last.slice(0, prefix.length) > prefix) return keys;
+    after = last;
+  }
 }
 
 async function visibleMounts(client: VaultClient): Promise<{ path: string; isVersioned: boolean }[]> {

@@ -4,7 +4,7 @@
 import type { ListDescription } from "#sdk/logical/description.ts";
 import { ApiError, send } from "../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../api/json.ts";
-import { fetchList } from "../api/read.ts";
+import { fetchList, fetchPage } from "../api/read.ts";
 import { pathsOf } from "../screens/api/description.ts";
 import { overwritesUnread } from "../screens/api/destructive.ts";
 import { itemOf } from "../screens/api/match.ts";
@@ -42,6 +42,8 @@ const SHOW_MS_A_GROUP = 0.05;
 /** Lists that take long to load are reloaded less often. */
 const MS_A_NAME = 5;
 
+/** Per list, since logins can create millions of entities. The filter on the list's screen finds the rest. */
+const MAX_LISTED = 5000;
 const CERTIFICATES_A_PAGE = 1000;
 const MAX_CERTIFICATES = 10_000;
 
@@ -117,10 +119,17 @@ class IndexUpdate {
   async #list(kind: ItemKind, path: string, to: string, base = ""): Promise<void> {
     if (!(await isAllowed(path, ["list"]))) return;
     await ignoringRejections(async () => {
-      const { data } = await send({ method: "LIST", path, isBackground: true });
+      const names: string[] = [];
+      let after: string | undefined = "";
+      while (after !== undefined && names.length < MAX_LISTED) {
+        const { items, next } = await fetchPage({ method: "LIST", path, isBackground: true }, after);
+        for (const { key } of items) names.push(key);
+        after = next;
+      }
+      if (after !== undefined) this.#missed.add(path);
       // The list screen links such a name by its ID.
       const toOf = (name: string): string => (kind === "part" || fitsInPath(name) ? to + name : to);
-      this.#add({ kind, base, names: textsOf(data.keys), toOf });
+      this.#add({ kind, base, names, toOf });
     });
   }
 

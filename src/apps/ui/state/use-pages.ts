@@ -68,9 +68,9 @@ export function usePages<T>(
 }
 
 /** Loads all pages while there is a filter. Stops on failure, which would only repeat. */
-export function useAllPages(pages: Pages<unknown>, isFiltered: boolean): void {
-  const { isWhole, isLoading, error, loadMore } = pages;
+export function useAllPages(pages: Pages<unknown> | undefined, isFiltered: boolean): void {
+  const { isWhole, isLoading, error, loadMore } = pages ?? {};
   useEffect(() => {
-    if (isFiltered && !isWhole && !isLoading && error === undefined) loadMore();
-  }, [isFiltered, isWhole, isLoading, error]);
+    if (isFiltered && !isWhole && !isLoading && error === undefined) loadMore?.();
+  }, [isFiltered, isWhole, isLoading, error, pages?.items]);
 }

@@ -1,6 +1,7 @@
 // identity/oidc/key and identity/oidc/role: the keys and roles of identity tokens.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { requestedPage } from "#sdk/framework/list-names.ts";
 import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
@@ -114,8 +115,8 @@ export function rolePaths(keyWork: KeyWork): AnyPath<unknown>[] {
 
 /** @param always names that exist without being stored */
 function listPath(pattern: string, folder: string, always: readonly string[]): AnyPath<unknown> {
-  const list = systemReads(async ({ storage }): Promise<Response | undefined> => {
-    const keys = [...new Set([...(await storage.list(folder)), ...always])].sort();
+  const list = systemReads(async ({ storage, request }): Promise<Response | undefined> => {
+    const keys = [...new Set([...(await storage.list(folder, requestedPage(request))), ...always])].sort();
     return keys.length > 0 ? { data: { keys } } : undefined;
   });
   return systemPath({ pattern, summary: "List the names.", operations: { list } });

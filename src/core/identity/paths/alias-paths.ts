@@ -1,5 +1,6 @@
 // identity/entity-alias, also `alias` and `persona`: the names by which auth methods know an entity.
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
 import { caseless, givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { apiOnly } from "#sdk/logical/fields/form.ts";
@@ -18,7 +19,14 @@ import { type Alias, type Entity, newAlias, newEntity } from "../entity.ts";
 import type { Identity } from "../identity.ts";
 import type { IdentityRecords } from "../identity-records.ts";
 import { requireMetadata, requireName } from "../metadata.ts";
-import { type DescribeMount, describeAlias, listing, mountsOf, recordsOf } from "./identity-call.ts";
+import {
+  type DescribeMount,
+  describeAlias,
+  type ListCall,
+  listing,
+  mountsOf,
+  recordsOf,
+} from "./identity-call.ts";
 
 const FIELDS = {
   id: text("ID of the alias."),
@@ -47,7 +55,7 @@ function pathsBelow(stem: string, identity: Identity): AnyPath<unknown>[] {
       summary: "Create an entity alias, or update one by ID or by mount and name.",
       operations: { update },
     }),
-    systemPath({
+    systemPath(listFields, {
       pattern: `${stem}/id`,
       itemPaths: ({ key, mount }) => [...new Set([stem, ...STEMS])].map((one) => `${mount}${one}/id/${key}`),
       summary: "List the IDs of all aliases.",
@@ -172,9 +180,10 @@ function change(records: IdentityRecords, { owner, alias, mount }: Owned, given:
   return { data: { id: alias.id, canonical_id: target.id } };
 }
 
-function list(identity: Identity, call: SystemReadCall): Promise<Response | undefined> {
+function list(identity: Identity, call: ListCall): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
-  return listing(aliasesOf(recordsOf(identity, call)), ({ alias, owner }) => ({
+  const listed = recordsOf(identity, call).listAliases(call.fields);
+  return listing(call, listed, ({ alias, owner }) => ({
     key: alias.id,
     id: alias.id,
     info: summary(alias, owner, describeMount),
@@ -183,8 +192,4 @@ function list(identity: Identity, call: SystemReadCall): Promise<Response | unde
 
 function summary({ name, mountAccessor }: Alias, owner: Entity, describeMount: DescribeMount) {
   return { name, canonical_id: owner.id, mount_accessor: mountAccessor, ...describeMount(mountAccessor) };
-}
-
-async function* aliasesOf({ entities }: IdentityRecords): AsyncIterable<{ alias: Alias; owner: Entity }> {
-  for await (const owner of entities.all()) for (const alias of owner.aliases) yield { alias, owner };
 }

@@ -2,6 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { caseless, type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
 import { apiOnly } from "#sdk/logical/fields/form.ts";
@@ -23,6 +24,7 @@ import { mergeEntities } from "../merge-entities.ts";
 import { policiesOf, requireMetadata, requireName } from "../metadata.ts";
 import {
   describeAlias,
+  type ListCall,
   listing,
   mountsOf,
   pathsByIdAndName,
@@ -143,7 +145,7 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
     ),
   });
   return [
-    systemPath({
+    systemPath(listFields, {
       pattern: "entity/id",
       itemPaths: pathsByIdAndName("entity", "id"),
       summary: "List the IDs of all entities.",
@@ -156,7 +158,7 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
       summary: "Manage an entity by ID.",
       operations: operationsOf(byId),
     }),
-    systemPath({
+    systemPath(listFields, {
       pattern: "entity/name",
       itemPaths: pathsByIdAndName("entity", "name"),
       summary: "List the names of all entities.",
@@ -239,9 +241,10 @@ function lastLogin({ seenAtMs }: { readonly seenAtMs?: number | undefined }): Js
   return seenAtMs === undefined ? {} : { last_login_time: formatRfc3339(seenAtMs) };
 }
 
-function list(identity: Identity, call: SystemReadCall, by: "id" | "name"): Promise<Response | undefined> {
+function list(identity: Identity, call: ListCall, by: "id" | "name"): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
-  return listing(recordsOf(identity, call).entities.all(), ({ id, name, aliases, seenAtMs }) => ({
+  const listed = recordsOf(identity, call).listEntities(by, call.fields);
+  return listing(call, listed, ({ id, name, aliases, seenAtMs }) => ({
     key: by === "id" ? id : name,
     id,
     info: {

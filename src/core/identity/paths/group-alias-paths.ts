@@ -1,5 +1,6 @@
 // identity/group-alias: the name by which an auth method reports an external group.
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
 import { caseless, givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -14,9 +15,15 @@ import {
 import { newAlias } from "../entity.ts";
 import { changeOf, type Group, newGroup } from "../group.ts";
 import type { Identity } from "../identity.ts";
-import type { IdentityRecords } from "../identity-records.ts";
 import { requireName } from "../metadata.ts";
-import { describeAlias, listing, mountsOf, recordsOf, summarizeAlias } from "./identity-call.ts";
+import {
+  describeAlias,
+  type ListCall,
+  listing,
+  mountsOf,
+  recordsOf,
+  summarizeAlias,
+} from "./identity-call.ts";
 
 const FIELDS = {
   id: text("ID of the alias."),
@@ -36,7 +43,7 @@ export function groupAliasPaths(identity: Identity): AnyPath<unknown>[] {
       summary: "Create the alias of an external group, or update one by ID.",
       operations: { update },
     }),
-    systemPath({
+    systemPath(listFields, {
       pattern: "group-alias/id",
       summary: "List the IDs of all group aliases.",
       operations: { list: systemReads((call) => list(identity, call)) },
@@ -110,15 +117,12 @@ function requireExternal(group: Group | undefined): Group {
   return group;
 }
 
-function list(identity: Identity, call: SystemReadCall): Promise<Response | undefined> {
+function list(identity: Identity, call: ListCall): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
-  return listing(aliasesOf(recordsOf(identity, call)), ({ alias, group }) => ({
+  const listed = recordsOf(identity, call).listGroupAliases(call.fields);
+  return listing(call, listed, ({ alias, group }) => ({
     key: alias.id,
     id: alias.id,
     info: { ...summarizeAlias(alias, describeMount), canonical_id: group.id },
   }));
-}
-
-async function* aliasesOf({ groups }: IdentityRecords) {
-  for await (const group of groups.all()) if (group.alias) yield { alias: group.alias, group };
 }

@@ -1,6 +1,7 @@
 // identity/group: groups of entities and groups, by id and by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { listFields } from "#sdk/framework/list-names.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { caseless, type FieldValues, givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { choice } from "#sdk/logical/fields/form.ts";
@@ -23,6 +24,7 @@ import type { IdentityRecords } from "../identity-records.ts";
 import { policiesOf, requireMetadata, requireName } from "../metadata.ts";
 import {
   describeAlias,
+  type ListCall,
   listing,
   mountsOf,
   pathsByIdAndName,
@@ -92,7 +94,7 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
       summary: "Create a group, or update one by ID or name.",
       operations: { update: systemWrites((call) => write(identity, call)) },
     }),
-    systemPath({
+    systemPath(listFields, {
       pattern: "group/id",
       itemPaths: pathsByIdAndName("group", "id"),
       summary: "List the IDs of all groups.",
@@ -105,7 +107,7 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
       summary: "Manage a group by ID.",
       operations: operationsOf(byId),
     }),
-    systemPath({
+    systemPath(listFields, {
       pattern: "group/name",
       itemPaths: pathsByIdAndName("group", "name"),
       summary: "List the names of all groups.",
@@ -218,9 +220,10 @@ function orNull(ids: readonly string[]): readonly string[] | null {
   return ids.length > 0 ? ids : null;
 }
 
-function list(identity: Identity, call: SystemReadCall, by: "id" | "name"): Promise<Response | undefined> {
+function list(identity: Identity, call: ListCall, by: "id" | "name"): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
-  return listing(recordsOf(identity, call).groups.all(), ({ id, name, parentGroupIds, alias }) => ({
+  const listed = recordsOf(identity, call).listGroups(by, call.fields);
+  return listing(call, listed, ({ id, name, parentGroupIds, alias }) => ({
     key: by === "id" ? id : name,
     id,
     info: {

@@ -1,6 +1,7 @@
 // Shared by the handlers below `identity/`: records of the request's namespace, and mount descriptions.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import type { listFields } from "#sdk/framework/list-names.ts";
 import type { ListedItem } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { SystemReadCall, SystemWriteCall } from "../../model/system-path.ts";
@@ -8,6 +9,7 @@ import type { Alias } from "../entity.ts";
 import type { Identity } from "../identity.ts";
 import type { IdentityRecords } from "../identity-records.ts";
 
+export type ListCall = SystemReadCall<typeof listFields>;
 type AnyCall = SystemReadCall | SystemWriteCall;
 
 /** Describes the mount of an alias, with one lookup for each mount. */
@@ -75,6 +77,7 @@ export function pathsByIdAndName(kind: "entity" | "group", listed: "id" | "name"
 
 /** `undefined` (404) for an empty list. */
 export async function listing<T>(
+  { fields: { limit } }: ListCall,
   all: AsyncIterable<T>,
   describe: (value: T) => { key: string; id: string; info: JsonObject },
 ): Promise<Response | undefined> {
@@ -84,6 +87,7 @@ export async function listing<T>(
     const described = describe(value);
     keys.push(described.key);
     info[described.id] = described.info;
+    if (keys.length === limit) break;
   }
   return keys.length > 0 ? { data: { keys, key_info: info } } : undefined;
 }

@@ -1,6 +1,7 @@
 // sys/policies/password: rules for passwords that engines generate.
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
+import { requestedPage } from "#sdk/framework/list-names.ts";
 import { PasswordMaker } from "#sdk/framework/passwords/password-maker.ts";
 import { newPasswordPolicy, parsePasswordPolicy } from "#sdk/framework/passwords/password-policy.ts";
 import { longText } from "#sdk/logical/fields/form.ts";
@@ -58,7 +59,11 @@ export function passwordPolicyPaths(): AnyPath<unknown>[] {
 }
 
 async function listPolicies({ transaction, request }: SystemReadCall): Promise<Response | undefined> {
-  const names = await namesUnder(transaction, passwordPolicyPrefix(request.namespace));
+  const names = await namesUnder(
+    transaction,
+    passwordPolicyPrefix(request.namespace),
+    requestedPage(request),
+  );
   return names.length > 0 ? { data: { keys: names } } : undefined;
 }
 

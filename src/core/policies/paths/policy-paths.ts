@@ -4,7 +4,8 @@ import { encodeJson } from "#lib/base/json/json-text.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { filterInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
+import { requestedPage } from "#sdk/framework/list-names.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -16,6 +17,7 @@ import {
   ROOT_POLICY,
 } from "#sdk/logical/policy-names.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import { compareKeys } from "#storage/kv-store.ts";
 import { requireStoredPath } from "../../model/acl.ts";
 import {
   type SystemReadCall,
@@ -238,10 +240,14 @@ class PolicyHandlers {
     const { namespace } = call.request;
     const folder = policyFolderOf(call, stem, nameIn(call));
     const stored = await storedNames(call.transaction, namespace, folder);
-    const names = await filterInSlices(
-      stored,
-      (name) => this.#policies.current(namespace, name) !== undefined,
-    );
+    const { after = "", limit = 0 } = call.operation === "list" ? requestedPage(call.request) : {};
+    const pause = timeSlices();
+    const names: string[] = [];
+    for (const name of limit > 0 ? stored.sort(compareKeys) : stored) {
+      await pause();
+      if (compareKeys(name, after) <= 0 || !this.#policies.current(namespace, name)) continue;
+      if (names.push(name) === limit) break;
+    }
     return folder === "" && namespace === ROOT_NAMESPACE ? [...names, ROOT_POLICY] : names;
   }
 

@@ -4,7 +4,7 @@ import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { objectOf, readMembers } from "#sdk/framework/json/body-object.ts";
-import { scanNames } from "#sdk/framework/list-names.ts";
+import { requestedPage, scanNames } from "#sdk/framework/list-names.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
@@ -119,12 +119,12 @@ function deleteValue(_engine: KvV1, { storage, fields, emitEvent }: WriteCall<ty
   emitEvent("kv-v1/delete");
 }
 
-async function listValues(_engine: KvV1, { storage, fields }: Call): Promise<Response> {
-  return { data: { keys: await storage.list(valueKey(fields.path ?? "")) } };
+async function listValues(_engine: KvV1, { storage, request, fields }: Call): Promise<Response> {
+  return { data: { keys: await storage.list(valueKey(fields.path ?? ""), requestedPage(request)) } };
 }
 
-async function scanValues(_engine: KvV1, { storage, fields }: Call): Promise<Response> {
-  return { data: { keys: await scanNames(storage, valueKey(fields.path ?? "")) } };
+async function scanValues(_engine: KvV1, { storage, request, fields }: Call): Promise<Response> {
+  return { data: { keys: await scanNames(storage, valueKey(fields.path ?? ""), requestedPage(request)) } };
 }
 
 function leaseSecondsOf(parameters: ReadonlyMap<string, Parameter>): number | undefined {

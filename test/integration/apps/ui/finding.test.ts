@@ -19,7 +19,7 @@ async function put(path: string, body: object): Promise<void> {
 
 /** Lists of the API that hold many names, which would take long to write. */
 async function pretend(path: string, names: readonly string[]): Promise<void> {
-  await page().route(`**/${path}?list=true`, (route) => route.fulfill({ json: { data: { keys: names } } }));
+  await page().route(`**/${path}?*list=true*`, (route) => route.fulfill({ json: { data: { keys: names } } }));
 }
 
 const numbered = (count: number, name: string): string[] =>

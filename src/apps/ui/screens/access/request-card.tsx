@@ -13,7 +13,7 @@ import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
 import { announceChange, useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, lengthText, momentText, t } from "../../texts/texts.ts";
-import { listIdentities, nameIn } from "../identity/names.ts";
+import { identitiesWith, nameIn } from "../identity/names.ts";
 import { accessText, isRevocable, LENGTHS, pathsText, stateOf } from "./access-request.ts";
 
 export const ABOVE = [
@@ -73,7 +73,7 @@ async function groupsOf(entityId: string): Promise<string> {
   });
   const ids = textsOf(data.group_ids);
   if (ids.length === 0) return t.inNoGroup;
-  const all = (await isAllowed("identity/group/id", ["list"])) ? await listIdentities("group", true) : [];
+  const all = (await isAllowed("identity/group/id", ["list"])) ? await identitiesWith("group", ids) : [];
   return ids.map((id) => nameIn(all, id)).join(", ");
 }
 

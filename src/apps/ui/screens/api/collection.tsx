@@ -3,16 +3,18 @@
 import type { FunctionComponent } from "preact";
 import { useState } from "preact/hooks";
 import type { ApiResponse } from "../../api/client.ts";
-import { type JsonObject, objectOf, textsOf } from "../../api/json.ts";
-import { fetchList } from "../../api/read.ts";
+import type { JsonObject } from "../../api/json.ts";
+import { fetchList, fetchPage, rowsOf } from "../../api/read.ts";
 import type { IconName } from "../../parts/icon.tsx";
 import { AddButton } from "../../parts/may.tsx";
 import { type NamedItem, NameList } from "../../parts/name-list.tsx";
 import { LoadingOrFailure } from "../../parts/notice.tsx";
 import { Group } from "../../parts/panel.tsx";
 import { sendIfAllowed } from "../../state/capabilities.ts";
+import { mounts } from "../../state/mounts.ts";
 import { useRedirect } from "../../state/place.ts";
-import { useChanges, useLoaded } from "../../state/use-loaded.ts";
+import { useChangeCount } from "../../state/use-loaded.ts";
+import { usePages } from "../../state/use-pages.ts";
 import { t } from "../../texts/texts.ts";
 import { filled, knownPart } from "./match.ts";
 import type { ApiPath } from "./open-api.ts";
@@ -44,21 +46,36 @@ export interface CollectionProps {
 }
 
 export function Collection(props: CollectionProps) {
+  return <FolderItems key={props.mount + props.folder} {...props} />;
+}
+
+function useRows({ mount, folder, title }: CollectionProps) {
+  const call = { method: "LIST", path: mount + folder } as const;
+  // A titled list is a section of a mount's screen, which the user did not ask for. Issuers are public.
+  const sender = title && !folder.startsWith("issuers") ? sendIfAllowed : undefined;
+  // A plugin may give `limit` another meaning, or warn about it.
+  const isPlugin = mounts.value?.find(({ path }) => path === mount)?.isPlugin;
+  return usePages(
+    async (after) =>
+      isPlugin
+        ? { items: rowsOf(await fetchList(call, sender)), next: undefined }
+        : fetchPage(call, after, sender),
+    `${useChangeCount()}`,
+  );
+}
+
+function FolderItems(props: CollectionProps) {
   const redirect = useRedirect();
   const { mount, folder, item, base, values = {}, title = folder, newText, showNew: New, most } = props;
   const [isNew, setNew] = useState(false);
-  const path = mount + folder;
-  // A titled list is a section of a mount's screen, which the user did not ask for. Issuers are public.
-  const sender = props.title && !folder.startsWith("issuers") ? sendIfAllowed : undefined;
-  const { value, error, reload } = useLoaded(() => fetchList({ method: "LIST", path }, sender), [path]);
-  useChanges(reload);
+  const pages = useRows(props);
+  const { items: value, error, reload } = pages;
   const addressOfName = (name: string): string => {
     const there = item && filled(item.template.replace(/\{[^{}]+\}$/, "{}"), { ...values, "": name });
     return base + (there ?? `${folder}/${name}`);
   };
-  const info = objectOf(value?.key_info);
-  const items = textsOf(value?.keys).map((name): NamedItem => {
-    const described = props.tell?.(name, objectOf(info[name]));
+  const items = (value ?? []).map(({ key: name, info }): NamedItem => {
+    const described = props.tell?.(name, info);
     return { ...described, name: described?.name || name, to: addressOfName(name) };
   });
   const isWritable = item?.write !== undefined && newText !== undefined;
@@ -91,6 +108,7 @@ export function Collection(props: CollectionProps) {
           icon={props.icon ?? "key"}
           empty={props.empty ?? t.emptyFolder}
           most={most}
+          pages={pages}
         />
       )}
     </Group>

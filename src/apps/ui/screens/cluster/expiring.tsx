@@ -12,7 +12,7 @@ import { useKept } from "../../state/screen-memory.ts";
 import { type Loaded, useLoaded } from "../../state/use-loaded.ts";
 import { agoText, fill, numberText, t, whenText } from "../../texts/texts.ts";
 import { UnusedTokens } from "../access/tokens.tsx";
-import { displayName, useIdentities } from "../identity/names.ts";
+import { displayName, listIdentities } from "../identity/names.ts";
 import {
   type DatedSecrets,
   datedSecrets,
@@ -73,7 +73,7 @@ const ABSENT_MS = 90 * DAY_MS;
 
 /** Links to each inactive user's screen, where it can be disabled or deleted. */
 function AbsentUsers() {
-  const { value } = useIdentities("entity");
+  const { value } = useLoaded(() => listIdentities("entity"), []);
   // The user may lack permission to list them.
   if (!value) return null;
   const absent = value

@@ -71,7 +71,13 @@ function WhoMayLogIn({ name, assignments }: { name: string; assignments: readonl
     async () => (isForAll ? [] : [...(await readAssignments(assignments)).values()]),
     [assignments],
   );
-  const all = { group: useIdentities("group").value, entity: useIdentities("entity").value };
+  const assigned = (kind: Kind): string[] => [
+    ...new Set(assignment.value?.flatMap((one) => textsOf(one[MEMBER_FIELDS[kind]]))),
+  ];
+  const all = {
+    group: useIdentities("group", assigned("group")).value,
+    entity: useIdentities("entity", assigned("entity")).value,
+  };
   const change = async (kind: Kind, id: string, isMember: boolean): Promise<void> => {
     await changeAccess(name, kind, id, isMember);
     assignment.reload();
@@ -79,7 +85,7 @@ function WhoMayLogIn({ name, assignments }: { name: string; assignments: readonl
   };
   if (!assignment.value) return <LoadingOrFailure error={assignment.error} />;
   return (["group", "entity"] as const).map((kind) => {
-    const ids = [...new Set(assignment.value?.flatMap((one) => textsOf(one[MEMBER_FIELDS[kind]])))];
+    const ids = assigned(kind);
     return (
       <Members
         key={kind}

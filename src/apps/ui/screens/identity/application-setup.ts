@@ -4,7 +4,7 @@ import { isSame, type JsonObject, objectOf, textsOf } from "../../api/json.ts";
 import { dataAt, namesAt, unless } from "../../api/read.ts";
 import { exists } from "../../parts/safe-write.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { findIdentity, infoOf, type Kind, listIdentities } from "./names.ts";
+import { identitiesWith, infoOf, type Kind, lookUpIdentity } from "./names.ts";
 
 export const OIDC = "identity/oidc/";
 /** The built-in assignment. */
@@ -114,11 +114,22 @@ const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 /** The API stores any text as an ID. @param typed IDs or names. @throws Error for an unknown one */
 export async function idsOf(kind: Kind, typed: readonly string[]): Promise<readonly string[]> {
-  const all = typed.length === 0 ? [] : await unless([403], listIdentities(kind, true));
-  return typed.map((name) => {
-    if (all ? all.some(({ id }) => id === name) : UUID.test(name)) return name;
-    const found = findIdentity(all ?? [], name);
-    if (!found) throw new Error(fill(t.nobodyNamed, { name }));
-    return found.id;
-  });
+  const all =
+    typed.length === 0
+      ? []
+      : await unless(
+          [403],
+          identitiesWith(
+            kind,
+            typed.filter((name) => UUID.test(name)),
+          ),
+        );
+  return Promise.all(
+    typed.map(async (name) => {
+      if (all ? all.some(({ id }) => id === name) : UUID.test(name)) return name;
+      const found = await lookUpIdentity(kind, all ?? [], name);
+      if (!found) throw new Error(fill(t.nobodyNamed, { name }));
+      return found.id;
+    }),
+  );
 }

@@ -26,7 +26,7 @@ export interface IdentityScreenProps {
 
 export function EntityScreen({ path, data, onChange }: IdentityScreenProps) {
   const reopen = useReopen(path, onChange);
-  const groups = useIdentities("group");
+  const groups = useIdentities("group", [data.direct_group_ids, data.inherited_group_ids].flatMap(textsOf));
   const [isMerging, setMerging] = useState(false);
   const { error, run } = useAction();
   const id = textOf(data.id);
@@ -124,6 +124,7 @@ function Merge({ id, name, onDone, onClose }: MergeProps) {
       <Pick
         label={t.otherEntity}
         action={t.mergeNow}
+        kind="entity"
         among={everybody.value?.filter((one) => one.id !== id)}
         isBusy={isBusy}
         onPick={(other) => void merge(other)}

@@ -11,7 +11,7 @@ import { aliasOf, useIdentities } from "./names.ts";
 
 export function GroupScreen({ path, data, onChange }: IdentityScreenProps) {
   const reopen = useReopen(path, onChange);
-  const groups = useIdentities("group");
+  const groups = useIdentities("group", textsOf(data.parent_group_ids));
   const [id, name] = [textOf(data.id), textOf(data.name)];
   const isExternal = data.type === "external";
   const parents = textsOf(data.parent_group_ids);
@@ -48,7 +48,8 @@ interface GroupMembersProps {
 
 function GroupMembers({ id, data, isExternal, onChange }: GroupMembersProps) {
   const at = `identity/group/id/${id}`;
-  const [entities, groups] = [useIdentities("entity"), useIdentities("group")];
+  const entities = useIdentities("entity", textsOf(data.member_entity_ids));
+  const groups = useIdentities("group", textsOf(data.member_group_ids));
   /** The member list that another user changed concurrently with the last edit. */
   const [overtaken, setOvertaken] = useState<MemberField | undefined>(undefined);
   const membersOf = (field: MemberField) => {

@@ -8,6 +8,7 @@ import { NameList } from "../../parts/name-list.tsx";
 import { LoadingOrFailure } from "../../parts/notice.tsx";
 import { useRedirect } from "../../state/place.ts";
 import { announceChange, useChanges, useLoaded } from "../../state/use-loaded.ts";
+import { usePages } from "../../state/use-pages.ts";
 import { t } from "../../texts/texts.ts";
 import { ApiScreen } from "../api/api-screen.tsx";
 import { ActionForm } from "../mounts/action-form.tsx";
@@ -17,7 +18,7 @@ import { EntityScreen } from "./entity-screen.tsx";
 import { GroupScreen } from "./group-screen.tsx";
 import { IdentityHead } from "./identity-settings.tsx";
 import { MfaMethods } from "./mfa.tsx";
-import { displayName, fitsInPath, type Kind, otherNames, useIdentities } from "./names.ts";
+import { displayName, fitsInPath, identityPage, type Kind, otherNames } from "./names.ts";
 
 export function IdentityScreen({ segments }: { segments: readonly string[] }) {
   const [kind, by, ...rest] = segments;
@@ -57,7 +58,8 @@ const WORDS = {
 
 function IdentityList({ kind }: { kind: Kind }) {
   const redirect = useRedirect();
-  const { value, error } = useIdentities(kind, false);
+  const pages = usePages((after) => identityPage(kind, after, false), kind);
+  const { items: value, error } = pages;
   const [isNew, setNew] = useState(false);
   const words = WORDS[kind];
   return (
@@ -92,6 +94,7 @@ function IdentityList({ kind }: { kind: Kind }) {
           label={words.title}
           icon={kind === "group" ? "people" : "user"}
           empty={words.empty}
+          pages={pages}
         />
       )}
     </>

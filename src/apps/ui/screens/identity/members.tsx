@@ -14,14 +14,14 @@ import { Failure, messageOf } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { aliasText, displayName, findIdentity, type Identity, type Kind, nameIn } from "./names.ts";
+import { aliasText, displayName, type Identity, type Kind, lookUpIdentity, nameIn } from "./names.ts";
 
 interface MembersProps {
   title: string;
   empty: string;
   kind: Kind;
   ids: readonly string[];
-  /** All entities or groups to choose from. */
+  /** The members, and other entities or groups to suggest. */
   all: readonly Identity[] | undefined;
   /** The path that changes the members. Without permission to write it, the list is read-only. */
   at: string;
@@ -67,6 +67,7 @@ export function Members({ title, empty, kind, ids, all, at, addLabel, children, 
         <Pick
           label={addLabel}
           action={t.add}
+          kind={kind}
           among={all}
           taken={ids}
           isBusy={isBusy}
@@ -81,6 +82,7 @@ export function Members({ title, empty, kind, ids, all, at, addLabel, children, 
 interface PickProps {
   label: string;
   action: string;
+  kind: Kind;
   /** `undefined`: not loaded, so no name can be looked up yet. */
   among: readonly Identity[] | undefined;
   /** IDs that are not suggested. Their names still resolve to them, and not to an alias of someone else. */
@@ -89,14 +91,14 @@ interface PickProps {
   onPick(someone: Identity): void;
 }
 
-export function Pick({ label, action, among, taken, isBusy, onPick }: PickProps) {
+export function Pick({ label, action, kind, among, taken, isBusy, onPick }: PickProps) {
   const id = useId();
   const [typed, setTyped] = useState("");
   const { error, run } = useAction();
   const submit = (event: Event): void => {
     event.preventDefault();
     void run(async () => {
-      const found = findIdentity(among ?? [], typed.trim());
+      const found = await lookUpIdentity(kind, among ?? [], typed.trim());
       if (!found) throw new Error(t.nobodyOfThisName);
       setTyped("");
       onPick(found);

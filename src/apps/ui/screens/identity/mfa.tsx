@@ -19,7 +19,7 @@ import { namespace } from "../../state/namespace.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { QrCode } from "../mounts/totp.tsx";
-import { infoOf, nameIn, useIdentities } from "./names.ts";
+import { infoOf, listIdentities, nameIn } from "./names.ts";
 
 const METHODS = "identity/mfa/method/totp";
 const RULES = "identity/mfa/login-enforcement";
@@ -60,7 +60,7 @@ async function choicesAt(path: string): Promise<readonly Method[]> {
 export function MfaMethods() {
   const rules = useLoaded(() => infoOf(RULES), []);
   const methods = useLoaded(() => choicesAt("identity/mfa/method"), []).value ?? [];
-  const groups = useIdentities("group").value;
+  const groups = useLoaded(() => listIdentities("group"), []).value;
   const { value: logins = [], error } = useLoaded(loginMethods, []);
   const removal = useAction();
   const nameOf = (id: string): string =>

@@ -1,9 +1,10 @@
 // Maps the IDs of entities and groups to names, since the API refers to them by ID only.
 
-import { isObject, type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
-import { fetchList } from "../../api/read.ts";
+import { isObject, type JsonObject, listOf, objectOf, textOf } from "../../api/json.ts";
+import { fetchList, fetchPage, LIST_PAGE, orEmpty } from "../../api/read.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
+import type { PartOfList } from "../../state/use-pages.ts";
 import { byName, fill, t } from "../../texts/texts.ts";
 
 export type Kind = "entity" | "group";
@@ -53,13 +54,59 @@ export async function infoOf(
   return objectOf((await fetchList({ method: "LIST", path, query, isQuiet: true }, sendIfAllowed)).key_info);
 }
 
-export async function listIdentities(kind: Kind, isQuiet: boolean): Promise<readonly Identity[]> {
-  const { keys, key_info } = await fetchList(
+/** The server orders pages by ID. Each is sorted separately, so that loaded rows stay in place. */
+export async function identityPage(kind: Kind, after = "", isQuiet = true): Promise<PartOfList<Identity>> {
+  const { items, next } = await fetchPage(
     { method: "LIST", path: `identity/${kind}/id`, isQuiet },
+    after,
     sendIfAllowed,
   );
-  const info = objectOf(key_info);
-  const all = textsOf(keys).map((id) => identityOf(id, objectOf(info[id])));
+  return { items: forDisplay(items.map(({ key, info }) => identityOf(key, info))), next };
+}
+
+/** Reads every page. Only for questions that the API has no lookup for. */
+export async function listIdentities(kind: Kind): Promise<readonly Identity[]> {
+  const pages: (readonly Identity[])[] = [];
+  for (let after: string | undefined = ""; after !== undefined; ) {
+    const { items, next }: PartOfList<Identity> = await identityPage(kind, after);
+    pages.push(items);
+    after = next;
+  }
+  return forDisplay(pages.flat().map((one) => ({ ...one, hasNamesake: false })));
+}
+
+/** Above this, pages of the list take fewer requests. */
+const MAX_SINGLE_READS = 100;
+
+/** The first page, for suggestions, and those with the given IDs. */
+export async function identitiesWith(kind: Kind, ids: readonly string[]): Promise<readonly Identity[]> {
+  const { items, next } = await identityPage(kind);
+  if (next === undefined) return items;
+  const listed = new Set(items.map(({ id }) => id));
+  const missing = [...new Set(ids)].filter((id) => !listed.has(id));
+  if (missing.length > MAX_SINGLE_READS) return listIdentities(kind);
+  const read = await Promise.all(missing.map((id) => readIdentity(`${kind}/id/${id}`)));
+  // A policy may allow the list, but not the reads.
+  return read.every((one) => one !== undefined) ? [...items, ...read] : listIdentities(kind);
+}
+
+async function readIdentity(path: string): Promise<Identity | undefined> {
+  const data = await orEmpty(sendIfAllowed({ method: "GET", path: `identity/${path}`, isQuiet: true }));
+  return data.id ? identityOf(textOf(data.id), data) : undefined;
+}
+
+/** As `findIdentity`, also beyond the first page. @param loaded may omit the one whose screen is open */
+export async function lookUpIdentity(
+  kind: Kind,
+  loaded: readonly Identity[],
+  typed: string,
+): Promise<Identity | undefined> {
+  if (loaded.length + 1 < LIST_PAGE) return findIdentity(loaded, typed);
+  const named = fitsInPath(typed) ? await readIdentity(`${kind}/name/${typed}`) : undefined;
+  return named?.name === typed ? named : findIdentity(await listIdentities(kind), typed);
+}
+
+function forDisplay(all: readonly Identity[]): readonly Identity[] {
   const counts = new Map<string, number>();
   for (const name of all.map(displayName)) counts.set(name, (counts.get(name) ?? 0) + 1);
   return all
@@ -67,9 +114,15 @@ export async function listIdentities(kind: Kind, isQuiet: boolean): Promise<read
     .sort((a, b) => byName(displayName(a), displayName(b)));
 }
 
-/** @param isQuiet for requests that only provide names */
-export function useIdentities(kind: Kind, isQuiet = true) {
-  return useLoaded(() => listIdentities(kind, isQuiet), [kind]);
+/** @param ids those whose names the screen shows */
+export function useIdentities(kind: Kind, ids: readonly string[] = []) {
+  const first = useLoaded(() => identityPage(kind), [kind]);
+  const wanted = first.value?.next === undefined ? [] : ids;
+  const more = useLoaded(
+    async () => (wanted.length > 0 ? identitiesWith(kind, wanted) : undefined),
+    [kind, wanted],
+  );
+  return { value: more.value ?? first.value?.items, error: first.error };
 }
 
 export function nameIn(all: readonly Identity[] | undefined, id: string): string {

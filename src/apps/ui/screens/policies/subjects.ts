@@ -13,6 +13,7 @@ import {
   ambiguousError,
   findIdentity,
   type Identity,
+  identitiesWith,
   identityOf,
   isSameAlias,
   listIdentities,
@@ -43,8 +44,9 @@ export async function subjectOf(kind: SubjectKind, name: string): Promise<Subjec
   if (kind === "role") return subjectOfRole(name);
   const data = await unless([404], dataAt(`identity/entity/name/${name}`));
   if (data) return subjectOfEntity(identityOf(textOf(data.id), data));
-  const login = await withAuthMethod(name);
-  const entity = findIdentity(await listIdentities("entity", true), login);
+  const entities = await listIdentities("entity");
+  const login = await withAuthMethod(name, entities);
+  const entity = findIdentity(entities, login);
   if (entity) return subjectOfEntity(entity);
   // Templated rules and directory groups take effect at the first login.
   return { path: "capabilities", logins: loginWith(await policiesOfUser(login)), unknown: [login] };
@@ -56,8 +58,8 @@ function loginWith(policies: readonly string[]): JsonObject[] {
 }
 
 /** Completes "ann" to "ann @ userpass". @throws Error if several auth methods have this user name */
-async function withAuthMethod(name: string): Promise<string> {
-  const logins = (await subjectNames("entity")).filter((one) => one.startsWith(`${name} @ `));
+async function withAuthMethod(name: string, entities: readonly Identity[]): Promise<string> {
+  const logins = (await subjectNames("entity", entities)).filter((one) => one.startsWith(`${name} @ `));
   if (logins.length > 1) throw ambiguousError(logins);
   return logins[0] ?? name;
 }
@@ -143,7 +145,7 @@ async function loginsOf(id: string, aliases: readonly Alias[]): Promise<Subject 
 async function subjectOfRole(path: string): Promise<Subject> {
   const data = await roleAt(path);
   if (data.allowed_policies) return subjectOfTokenRole(path, data);
-  for (const entity of await listIdentities("entity", true).catch(() => [])) {
+  for (const entity of await listIdentities("entity").catch(() => [])) {
     const alias = entity.aliases.find((one) => isSameAlias(userPathOf(one), path));
     if (alias) return subjectOfEntity({ ...entity, aliases: [alias] });
   }
@@ -219,10 +221,13 @@ function userPathOf({ mountPath, mountType, name }: Alias): string | undefined {
 }
 
 /** Suggestions. Names that may not be listed can still be typed. */
-export async function subjectNames(kind: SubjectKind): Promise<readonly string[]> {
+export async function subjectNames(
+  kind: SubjectKind,
+  entities?: readonly Identity[],
+): Promise<readonly string[]> {
   if (kind === "policies") return knownAt("sys/policies/acl");
   if (kind === "entity") {
-    const all = await listIdentities("entity", true).catch(() => []);
+    const all = entities ?? (await identitiesWith("entity", []).catch(() => []));
     const logins = (await usersWithoutEntity()).map(({ text }) => text);
     return [
       ...new Set([...all.flatMap(({ name, aliases }) => [name, ...aliases.map(aliasText)]), ...logins]),

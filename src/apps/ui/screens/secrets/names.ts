@@ -17,21 +17,19 @@ interface PageAsked {
   readonly signal?: AbortSignal;
 }
 
-/** Version 1 and the cubbyhole do not support pagination and return all names at once. */
 export async function listPage(
   mount: Mount,
   folder: string,
   asked: PageAsked = {},
 ): Promise<PartOfList<string>> {
   const { after = "", isBackground, signal } = asked;
-  const isPaged = mount.version === 2;
   const command = commandLine("vault kv list", {}, mount.path + folder);
   // An empty folder returns the same response as a missing one.
   const data = await fetchList(
     {
       method: "LIST",
-      path: `${mount.path}${isPaged ? "metadata/" : ""}${folder}`,
-      query: isPaged ? { limit: String(PAGE), ...(after !== "" && { after }) } : {},
+      path: `${mount.path}${mount.version === 2 ? "metadata/" : ""}${folder}`,
+      query: { limit: String(PAGE), ...(after !== "" && { after }) },
       isBackground,
       signal,
       ...(mount.type === "kv" && { command }),
@@ -39,7 +37,9 @@ export async function listPage(
     sendIfAllowed,
   );
   const items = textsOf(data.keys);
-  return { items, next: isPaged && items.length >= PAGE ? items.at(-1) : undefined };
+  // During an upgrade, a version 1 mount may return all names each time.
+  if (items.at(-1) === after) return { items: [], next: undefined };
+  return { items, next: items.length >= PAGE ? items.at(-1) : undefined };
 }
 
 const CONCURRENT_REQUESTS = 6;
