@@ -99,8 +99,13 @@ async function isValid({ pause }: ChainSearch, chain: readonly Certificate[], wo
  * signature at most once.
  * @throws VaultError invalid_request if checking name constraints takes too many steps
  */
-export function hasDirectChain({ client, trusted, intermediates, nowMs }: ChainSearch): boolean {
-  if (!isUsable(client, nowMs)) return false;
+export function directChain({
+  client,
+  trusted,
+  intermediates,
+  nowMs,
+}: ChainSearch): Certificate[] | undefined {
+  if (!isUsable(client, nowMs)) return undefined;
   const unused = new Set([
     ...trusted.filter((one) => one.isCa || isVersion1Root(one)),
     ...intermediates.filter((one) => one.isCa),
@@ -110,15 +115,16 @@ export function hasDirectChain({ client, trusted, intermediates, nowMs }: ChainS
     const issuer = unused
       .values()
       .find((one) => last.native.checkIssued(one.native) && mayIssue(one, casBelow, nowMs));
-    if (!issuer) return false;
+    if (!issuer) return undefined;
     unused.delete(issuer);
     chain.push(issuer);
     if (!isSelfIssued(issuer)) casBelow++;
     last = issuer;
   }
   for (let at = chain.length - 1; at > 0; at--)
-    if (!isSignedBy(chain[at - 1] as Certificate, chain[at] as Certificate)) return false;
-  return meetsConstraints(chain, { links: 0, signatureChecks: 0, constraints: constraintBudget() });
+    if (!isSignedBy(chain[at - 1] as Certificate, chain[at] as Certificate)) return undefined;
+  const work = { links: 0, signatureChecks: 0, constraints: constraintBudget() };
+  return meetsConstraints(chain, work) ? chain : undefined;
 }
 
 function meetsConstraints(chain: readonly Certificate[], work: Work): boolean {
