@@ -38,7 +38,7 @@ const REPLACED: Readonly<Record<string, string>> = {
   "iconv-lite":
     '{ decode: (bytes) => bytes.toString("latin1"), encode: (text) => Buffer.from(text, "latin1") }',
 };
-/** It looks for its compiled part beside its own files. */
+/** It finds its native library beside its own files. Coffer's pinned copy may not be that of `level`. */
 const LEVEL_BINDING = /\/classic-level\/binding\.js$/;
 /** An import of all of `node:http` makes Node load its `fetch` for these: 35 ms and 3 MiB. */
 const CLASSES_OF_FETCH = ["CloseEvent", "MessageEvent", "WebSocket"];
@@ -74,8 +74,7 @@ export default http;`,
     onResolve({ filter: /^installed$/ }, ({ path }) => ({ path, namespace: path }));
     onLoad({ filter: /./, namespace: "installed" }, () => ({
       contents: `import { createRequire } from "node:module";
-const { resolve } = createRequire(import.meta.url);
-export const binding = createRequire(resolve("level"))("classic-level/binding.js");`,
+export const binding = createRequire(import.meta.url)("classic-level/binding.js");`,
     }));
     // In a module that is imported there is no `require`.
     onLoad({ filter: /\/node_modules\/.*\.js$/ }, async ({ path }) => ({

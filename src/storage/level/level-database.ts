@@ -12,6 +12,7 @@ import { Level } from "level";
 import { MAX_KEY_BYTES } from "../kv-store.ts";
 import type { RawRecord, StateWrite } from "../state/applied-state.ts";
 import { StateDamageError } from "../storage-errors.ts";
+import { requireBindingVersion } from "./binding-version.ts";
 
 /** The type of Level in Node; the browser's has no compactRange, so the package's type omits it. */
 type Binding = Level<string, Uint8Array> & { compactRange(start: string, end: string): Promise<void> };
@@ -79,6 +80,7 @@ export class LevelDatabase implements IteratorSource {
    * @throws StateDamageError; Error when another process uses the directory, or the binding is unsuitable
    */
   static async open(options: DatabaseOptions, snapshots: SharedArrayBuffer): Promise<LevelDatabase> {
+    requireBindingVersion();
     const binding = new Level(options.directory, {
       keyEncoding: "utf8",
       valueEncoding: "view",

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseAllDocuments } from "yaml";
+import { Composer, parseAllDocuments } from "yaml";
 import { parseManifest } from "#sdk/framework/kubernetes/label-selector.ts";
 import { parseYamlDocuments, requireYamlSize } from "#sdk/framework/parse-yaml.ts";
 
@@ -27,6 +27,23 @@ for (const text of TEXTS) {
     else assert.deepEqual(parsed.documents.map(String), expected.map(String));
   });
 }
+
+test("only the first of many errors is created", async (t) => {
+  const { compose } = Composer.prototype;
+  const counts: number[] = [];
+  t.mock.method(
+    Composer.prototype,
+    "compose",
+    function* (this: Composer, ...args: Parameters<typeof compose>) {
+      for (const document of compose.apply(this, args)) {
+        counts.push(document.errors.length);
+        yield document;
+      }
+    },
+  );
+  await parseYamlDocuments("[,,,,]");
+  assert.deepEqual(counts, [1]);
+});
 
 test("other work runs while a large mapping is parsed", async () => {
   const text = Array.from({ length: 20_000 }, (_, at) => `k${at}: v\n`).join("");

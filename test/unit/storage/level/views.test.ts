@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -84,6 +85,11 @@ test("neither a batch nor a flush starts while another thread holds a snapshot",
     await done;
     assert.deepEqual([early, mock.callCount()], [0, 1]);
   }
+});
+
+test("another version of the native binding is rejected", async (t) => {
+  t.mock.property(createRequire(import.meta.url)("classic-level/package.json"), "version", "3.0.1");
+  await assert.rejects(aStore(t), /classic-level 3\.0\.1 is installed/);
 });
 
 test("a binding that releases snapshots late is rejected", async (t) => {
