@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { npmPack } from "./npm-pack.ts";
 
 export type Architecture = "x64" | "arm64";
 
@@ -72,11 +73,9 @@ export function copyTree(from: string, to: string, leftOut?: RegExp): void {
 function fetchPackage({ name, version, integrity }: RuntimePackage, use: (folder: string) => void): void {
   const folder = mkdtempSync(join(tmpdir(), "coffer-fetched-"));
   try {
-    const words = ["pack", `${name}@${version}`, "--json", "--silent", "--prefer-offline"];
-    const printed = execFileSync("npm", words, { cwd: folder, encoding: "utf8" });
-    const [packed] = JSON.parse(printed) as { filename: string; integrity: string }[];
-    if (packed === undefined || packed.integrity !== integrity)
-      throw new Error(`${name}@${version} is not what package-lock.json says: ${packed?.integrity}`);
+    const packed = npmPack(folder, `${name}@${version}`, "--prefer-offline");
+    if (packed.integrity !== integrity)
+      throw new Error(`${name}@${version} is not what package-lock.json says: ${packed.integrity}`);
     execFileSync("tar", ["-xzf", packed.filename, "--no-same-owner"], { cwd: folder });
     use(join(folder, "package"));
   } finally {

@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { copyFileSync, globSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { npmPack } from "../build/npm-pack.ts";
 import { type Architecture, copyRuntimePackages } from "../build/runtime-packages.ts";
 import { dropUnloaded } from "./drop-unloaded.ts";
 import { stripBinary } from "./strip-binary.ts";
@@ -10,12 +11,7 @@ const ROOT = join(import.meta.dirname, "../..");
 
 /** @returns the archive that npm makes, in `folder` */
 export function packForNpm(folder: string): string {
-  const words = ["pack", "--json", "--silent", `--pack-destination=${folder}`];
-  const [packed] = JSON.parse(execFileSync("npm", words, { cwd: ROOT, encoding: "utf8" })) as {
-    filename: string;
-  }[];
-  if (packed === undefined) throw new Error("npm packed nothing");
-  return join(folder, packed.filename);
+  return join(folder, npmPack(ROOT, `--pack-destination=${folder}`).filename);
 }
 
 export interface ProgramSource {

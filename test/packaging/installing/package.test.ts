@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { freePort, NEIGHBOURS_OF_LOCAL_CLUSTER } from "#test/server/free-port.ts";
 import { runInShell, startLocal } from "#test/tour/run-tour.ts";
+import { npmPack } from "../../../scripts/build/npm-pack.ts";
 
 const MAX_FILES = 1_000;
 const MAX_BYTES = 4_000_000;
@@ -15,15 +16,7 @@ const repository = join(import.meta.dirname, "../../..");
 const folder = mkdtempSync(join(tmpdir(), "coffer-package-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-interface Packed {
-  readonly filename: string;
-  readonly size: number;
-  readonly files: readonly { readonly path: string }[];
-}
-const [archive] = JSON.parse(
-  npm(repository, "pack", "--json", "--silent", `--pack-destination=${folder}`),
-) as Packed[];
-assert.ok(archive, "npm made an archive");
+const archive = npmPack(repository, `--pack-destination=${folder}`);
 
 test("the archive holds the built program, its manual and the licenses of what is built in, and is small", () => {
   const paths = archive.files.map(({ path }) => path);
