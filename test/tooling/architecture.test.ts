@@ -173,3 +173,10 @@ test("every engine and auth method of the catalog runs the contract of all engin
     [],
   );
 });
+
+test("only the platform module asks which operating system this is", () => {
+  const asking = globSync("src/**/*.ts").filter((file) =>
+    readFileSync(file, "utf8").includes("process.platform"),
+  );
+  assert.deepEqual(asking, ["src/lib/process/platform.ts"]);
+});

@@ -1,7 +1,8 @@
 // Runs another program in place of this one: its input, output, signals and exit code are the program's.
 import { spawn } from "node:child_process";
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { constants } from "node:os";
+import { processStat } from "#lib/process/platform.ts";
 import { CliError } from "./cli-error.ts";
 import type { Terminal } from "./terminal.ts";
 
@@ -14,14 +15,11 @@ const SIGNAL_EXIT = 128;
 
 /** Whether Ctrl-C in a terminal reaches this process group, also if standard input is redirected. */
 function isForegroundJob(): boolean {
+  const [, , group, , , foregroundGroup] = processStat("self") ?? [];
+  if (group !== undefined) return group === foregroundGroup;
   try {
-    if (process.platform !== "linux") {
-      closeSync(openSync("/dev/tty", "r"));
-      return true;
-    }
-    const stat = readFileSync("/proc/self/stat", "utf8");
-    const [, , group, , , foregroundGroup] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    return group === foregroundGroup;
+    closeSync(openSync("/dev/tty", "r"));
+    return true;
   } catch {
     return false;
   }

@@ -1,5 +1,4 @@
 // `coffer local`: runs a durable three-node test cluster from one directory, and stops its nodes on exit.
-import { readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { createDataDirectory } from "#apps/server/disk/data-directory.ts";
 import { shellCommand } from "#config/installation.ts";
@@ -7,6 +6,7 @@ import { flagSection } from "#lib/base/flags/describe-flags.ts";
 import { integerFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
+import { processStat } from "#lib/process/platform.ts";
 import { LocalServer } from "./local-server.ts";
 import {
   type LocalNode,
@@ -158,14 +158,8 @@ function stopWithNpm(end: () => void): void {
 /** The parent's id and that of its own parent: on some systems a shell stays between npm and this process. */
 function parents(): string {
   const { ppid } = process;
-  try {
-    // proc_pid_stat(5): the name in parentheses may hold any character. State and parent follow it.
-    const stat = readFileSync(`/proc/${ppid}/stat`, "utf8");
-    const [, parentOfParent] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    return `${ppid} ${parentOfParent}`;
-  } catch {
-    return String(ppid);
-  }
+  const [, parentOfParent = ""] = processStat(ppid) ?? [];
+  return `${ppid} ${parentOfParent}`;
 }
 
 interface RunningCluster {

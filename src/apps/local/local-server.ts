@@ -1,10 +1,11 @@
 // Runs one node of a local cluster as a separate process with a log file.
 import { type ChildProcess, spawn } from "node:child_process";
-import { appendFileSync, closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, closeSync, openSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { programDirectory } from "#config/installation.ts";
 import { isJsonObject } from "#lib/client/json-text.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
+import { exitCause } from "./exit-cause.ts";
 import type { LocalNode } from "./local-settings.ts";
 
 const LAUNCHER = join(programDirectory(), "bin/coffer");
@@ -30,6 +31,8 @@ interface StartOptions {
 export class LocalServer {
   readonly node: LocalNode;
   #child: ChildProcess;
+  /** Where the output of the current process begins. */
+  #logOffset = 0;
   readonly client: VaultClient;
 
   readonly #options: StartOptions;
@@ -37,7 +40,7 @@ export class LocalServer {
   private constructor(node: LocalNode, options: StartOptions) {
     this.node = node;
     this.#options = options;
-    this.#child = spawnNode(node, options);
+    this.#child = this.#spawn();
     this.client = new VaultClient({ address: node.apiAddress, retries: 0, timeoutMs: 5000 });
   }
 
@@ -46,7 +49,12 @@ export class LocalServer {
   }
 
   restart(): void {
-    this.#child = spawnNode(this.node, this.#options);
+    this.#child = this.#spawn();
+  }
+
+  #spawn(): ChildProcess {
+    this.#logOffset = statSync(this.node.logPath, { throwIfNoEntry: false })?.size ?? 0;
+    return spawnNode(this.node, this.#options);
   }
 
   get name(): string {
@@ -68,13 +76,14 @@ export class LocalServer {
     });
   }
 
-  /** Waits until `isReady` accepts the health. @throws Error with the last log line if the node exits */
+  /** Waits until `isReady` accepts the health. @throws Error with the cause if the node exits */
   async waitFor(isReady: (health: NodeHealth) => boolean): Promise<NodeHealth> {
     const deadline = Date.now() + START_MS;
     for (;;) {
       const health = await this.#health();
       if (health && isReady(health)) return health;
-      if (!this.isRunning) throw new Error(`${this.node.name} exited: ${this.lastLogLine()}`);
+      if (!this.isRunning)
+        throw new Error(`${this.node.name} exited: ${this.exitCause()}; see ${this.node.logPath}`);
       if (Date.now() > deadline)
         throw new Error(
           `${this.node.name} is not ready after ${START_MS / 1000} s; see ${this.node.logPath}`,
@@ -104,8 +113,9 @@ export class LocalServer {
     }
   }
 
-  lastLogLine(): string {
-    return readFileSync(this.node.logPath, "utf8").trim().split("\n").at(-1) ?? "no log";
+  exitCause(): string {
+    const cause = exitCause(readFileSync(this.node.logPath).toString("utf8", this.#logOffset));
+    return this.#child.signalCode ? `${cause} (${this.#child.signalCode})` : cause;
   }
 
   stop(): void {

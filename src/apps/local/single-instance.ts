@@ -1,10 +1,10 @@
 // Prevents two local clusters from sharing a directory or a port: the second one would overwrite the first
 // one's files and talk to the first one's nodes.
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { assertPortsFree } from "#apps/server/main/process.ts";
 import { shellCommand } from "#config/installation.ts";
+import { readProc } from "#lib/process/platform.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { LOCAL_HOST, type LocalSettings, readLine, writeLine } from "./local-settings.ts";
 
@@ -63,11 +63,7 @@ function isCofferProcess(pid: number): boolean {
 }
 
 function commandOf(pid: number): string {
-  if (!existsSync("/proc/self/cmdline"))
-    return spawnSync("ps", ["-o", "command=", "-p", String(pid)], { encoding: "utf8" }).stdout ?? "";
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, "utf8");
-  } catch {
-    return "";
-  }
+  const fromPs = (): string | null =>
+    spawnSync("ps", ["-o", "command=", "-p", String(pid)], { encoding: "utf8" }).stdout;
+  return readProc(`${pid}/cmdline`) ?? fromPs() ?? "";
 }

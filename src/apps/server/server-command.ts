@@ -74,7 +74,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   } catch (error) {
     return reject(`Error starting the server: ${(error as Error).message}`);
   }
-  const settings = nodeSettings(config, thisMachine(), directory.path);
+  const settings = nodeSettings(config, await thisMachine(), directory.path);
   const ended = Promise.withResolvers<number>();
   const memory = createSharedMemory();
   let log: RunningLog;

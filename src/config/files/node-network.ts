@@ -1,7 +1,7 @@
 // Lists this machine's addresses, and on Linux marks the interface of the default route.
-import { readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import type { NetworkAddress } from "#lib/address/network-address.ts";
+import { readProc } from "#lib/process/platform.ts";
 
 export function nodeNetworkAddresses(): readonly NetworkAddress[] {
   const withDefaultRoute = defaultRouteInterfaces();
@@ -19,11 +19,11 @@ export function nodeNetworkAddresses(): readonly NetworkAddress[] {
 /** proc(5): the destination is `route`'s second field and `ipv6_route`'s first, the interface the last. */
 function defaultRouteInterfaces(): ReadonlySet<string> {
   const found = new Set<string>();
-  for (const line of linesOf("/proc/net/route")) {
+  for (const line of linesOf("net/route")) {
     const [name, destination, , , , , , mask] = line.split(/\s+/);
     if (name !== undefined && destination === "00000000" && mask === "00000000") found.add(name);
   }
-  for (const line of linesOf("/proc/net/ipv6_route")) {
+  for (const line of linesOf("net/ipv6_route")) {
     const fields = line.trim().split(/\s+/);
     const name = fields.at(-1);
     const isDefault = fields[0] === "0".repeat(32) && fields[1] === "00";
@@ -33,9 +33,5 @@ function defaultRouteInterfaces(): ReadonlySet<string> {
 }
 
 function linesOf(path: string): readonly string[] {
-  try {
-    return readFileSync(path, "utf8").split("\n");
-  } catch {
-    return [];
-  }
+  return readProc(path)?.split("\n") ?? [];
 }

@@ -4,6 +4,7 @@ import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { PLATFORM } from "#lib/process/platform.ts";
 import { type ChildProcess, spawnProgram } from "#lib/process/spawn-child.ts";
 import { EmptySchema, MultiplexingSupportResponseSchema, StdioDataSchema } from "#proto/plugin_pb.js";
 import { EgressError } from "#sdk/logical/egress.ts";
@@ -141,7 +142,7 @@ export async function startPlugin(program: PluginProgram, options: StartOptions)
 
 /** On Linux, executes the open file; elsewhere a private copy. */
 async function commandOf(folder: SocketDir, file: FileHandle, program: PluginFile): Promise<string[]> {
-  if (process.platform === "linux") {
+  if (PLATFORM.canExecuteDescriptors) {
     const open = `/proc/self/fd/${PROGRAM_DESCRIPTOR}`;
     return existsSync(SETPRIV) ? [SETPRIV, ...privileges(folder.user), "--", open] : [open];
   }

@@ -141,7 +141,7 @@ export class LocalCluster implements AsyncDisposable {
     const deadlineMs = performance.now() + RECOVERY_MS;
     while (!(await this.#isHealthy()) && !interrupted.aborted) {
       const exited = this.nodes.find(({ isRunning }) => !isRunning);
-      if (exited) throw new ChaosError(`${exited.name} exited: ${exited.lastLogLine()}`);
+      if (exited) throw new ChaosError(`${exited.name} exited: ${exited.exitCause()}`);
       if (performance.now() > deadlineMs)
         throw new ChaosError(`the cluster is not healthy after ${RECOVERY_MS / 1000} s`);
       await pause(POLL_MS);

@@ -1,24 +1,17 @@
 // Prepares the data directory before anything is opened. Errors name the path and what to do.
-import fs, {
-  accessSync,
-  chmodSync,
-  constants,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  rmSync,
-  statfsSync,
-} from "node:fs";
+import fs, { accessSync, chmodSync, constants, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import type { LoadedConfig } from "#config/load-config.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import { makeDirectories } from "#lib/base/make-directories.ts";
+import { memoryDirectory } from "#lib/process/platform.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 
+/** For storage `inmem`. Containers have a memory file system of 64 MB, which the log would fill. */
 const LEAST_MEMORY_BYTES = 512 * 1024 * 1024;
 
 export interface DataDirectory {
@@ -37,7 +30,8 @@ export function prepareDataDirectory(
   const { path } = storage;
   if (storage.sharedStore !== undefined)
     return makeTemporary(`storage ${storage.type}`, join(tmpdir(), "coffer-copy-"));
-  if (path === undefined) return makeTemporary("storage inmem", join(memoryFolder(), "coffer-inmem-"));
+  if (path === undefined)
+    return makeTemporary("storage inmem", join(memoryDirectory(LEAST_MEMORY_BYTES), "coffer-inmem-"));
   createDataDirectory(path);
   if (tighten) close(tighten);
   attempt(`the data directory ${path} is not writable`, () =>
@@ -85,16 +79,6 @@ function makeTemporary(storage: string, prefix: string): DataDirectory {
     // Retries, since another process may be checking whether the directory is in use.
     remove: () => rmSync(path, { recursive: true, force: true, maxRetries: 5 }),
   };
-}
-
-/** For storage `inmem`. Containers have a memory file system of 64 MB, which the log would fill. */
-function memoryFolder(): string {
-  try {
-    const { bavail, bsize } = statfsSync("/dev/shm");
-    return bavail * bsize >= LEAST_MEMORY_BYTES ? "/dev/shm" : tmpdir();
-  } catch {
-    return tmpdir();
-  }
 }
 
 const ADVICE: Readonly<Record<string, string>> = {

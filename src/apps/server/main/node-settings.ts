@@ -9,6 +9,7 @@ import { declaredFileProblem } from "#core/audit/devices/declared-file.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { BUILD_DATE, COFFER_VERSION, VAULT_VERSION } from "#lib/base/version.ts";
+import { availableMemory, canSharePorts } from "#lib/process/platform.ts";
 import { threadLogOptions } from "../logging/start-logging.ts";
 
 export type NodeSettings = Readonly<ReturnType<typeof nodeSettings>>;
@@ -17,6 +18,8 @@ export interface Machine {
   /** The processors and bytes that this process may use, within the limits of its cgroup. */
   processors: number;
   memoryBytes: number;
+  /** Without `reusePort`, only one thread can listen on a port. */
+  lacksPortSharing?: boolean;
 }
 
 /** The least memory that a request thread needs for code, caches and heap. */
@@ -27,7 +30,9 @@ const DEFAULT_AUTOPILOT_MS = 2000;
 export function nodeSettings(config: ServerConfig, machine: Machine, dataDirectory: string) {
   const { cluster } = config.storage;
   const hasPeers = cluster !== undefined && cluster.retryJoin.length > 0;
-  const requestThreads = config.node.requestThreads ?? requestThreadsFor(machine, hasPeers);
+  const requestThreads = machine.lacksPortSharing
+    ? 1
+    : (config.node.requestThreads ?? requestThreadsFor(machine, hasPeers));
   return {
     /** The configured name of this node; `undefined`: the node chooses one. */
     nodeId: nodeIdOf(config),
@@ -108,10 +113,10 @@ function cacheBytesFor({ memoryBytes }: Machine): number {
 }
 
 /** Node takes cgroup limits into account. */
-export function thisMachine(): Machine {
+export async function thisMachine(): Promise<Machine> {
   const limit = process.constrainedMemory();
-  const memoryBytes = limit > 0 && limit < Number.MAX_SAFE_INTEGER ? limit : process.availableMemory();
-  return { processors: availableParallelism(), memoryBytes };
+  const memoryBytes = limit > 0 && limit < Number.MAX_SAFE_INTEGER ? limit : availableMemory();
+  return { processors: availableParallelism(), memoryBytes, lacksPortSharing: !(await canSharePorts()) };
 }
 
 export type AuditSettings = Readonly<ReturnType<typeof auditSettings>>;

@@ -4,6 +4,7 @@
 import { createServer, type Server } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { listen } from "#lib/http/listen.ts";
+import { PLATFORM } from "#lib/process/platform.ts";
 
 const POLL_MS = 20;
 /** Any local process can take a lock, so one that stays taken must not prevent the start. */
@@ -18,7 +19,7 @@ export async function withPortLocks<T>(ports: readonly number[], run: () => Prom
 }
 
 async function lock(port: number): Promise<Server | undefined> {
-  if (process.platform !== "linux") return undefined;
+  if (!PLATFORM.hasAbstractSockets) return undefined;
   for (let waitedMs = 0; waitedMs < MAX_WAIT_MS; waitedMs += POLL_MS) {
     const server = createServer((socket) => socket.destroy());
     try {

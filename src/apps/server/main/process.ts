@@ -1,9 +1,10 @@
 // Process-level duties: checks the ports, writes the PID file, and helps the process to stop.
 import type * as Ffi from "node:ffi";
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { constants, setPriority } from "node:os";
 import { bindHost } from "#lib/address/host-port.ts";
+import { listProc } from "#lib/process/platform.ts";
 
 interface Address {
   readonly host: string;
@@ -67,11 +68,7 @@ export function lowerPriority(): void {
 
 /** Linux has a priority for each thread. */
 function threads(): number[] {
-  try {
-    return readdirSync("/proc/self/task").map(Number);
-  } catch {
-    return [process.pid];
-  }
+  return listProc("self/task")?.map(Number) ?? [process.pid];
 }
 
 /** `process.exit` waits for all threads, so a file operation that hangs would keep the process alive. */

@@ -1,4 +1,5 @@
 // Starts the parts of a server in the order of their dependencies.
+import { setTimeout as delay } from "node:timers/promises";
 import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import { RejectionLog } from "#cluster/membership/network/rejection-log.ts";
 import { OwnIdentity } from "#cluster/membership/own-identity.ts";
@@ -41,6 +42,8 @@ import type { OpenedSeals } from "./open-seals.ts";
 import { assertPortsFree } from "./process.ts";
 import { prepareCertificates, RunningServer, type ServerParts } from "./running-server.ts";
 import type { RequestThreadInput } from "./thread-data.ts";
+
+const CLEANUP_MS = 5000;
 
 export interface StartOptions extends Omit<RequestThreadInput, "identity" | "startTls"> {
   /** Opens the configured seals that unseal automatically. @throws when one cannot be opened */
@@ -102,9 +105,14 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
     }
     return server;
   } catch (error) {
-    await threads.abandon();
+    await abandonStart(threads);
     throw error;
   }
+}
+
+/** A cleanup that fails or hangs must not hide why the start failed. */
+async function abandonStart(threads: NodeThreads): Promise<void> {
+  await Promise.race([threads.abandon().catch(() => {}), delay(CLEANUP_MS, undefined, { ref: false })]);
 }
 
 interface OpenedState {
@@ -159,7 +167,8 @@ function createParts(
     fail,
     logger: logger.named("cluster"),
   });
-  threads.closeBeforeState(() => cluster.close());
+  // The seal's background tasks read the store, which closes with the cluster.
+  threads.closeBeforeState(() => seal.close().finally(() => cluster.close()));
   const joining = new NodeJoining({
     sealType: config.seal.type,
     seal: seal.seal,
@@ -243,6 +252,8 @@ async function prepareListeners({ config, settings, logger }: StartOptions): Pro
   const api = config.listeners.filter(({ socket }) => !socket).map(({ address }) => address);
   await assertPortsFree(isClustered ? [...api, listen, listenForwarding] : api);
   for (const { socket } of config.listeners) if (socket) await removeStaleSocket(socket.socketPath);
+  if ((config.node.requestThreads ?? 1) > settings.requestThreads)
+    logger.warn("request_threads is ignored: on this system, only one thread can listen on a port");
   if (!limitClientChains())
     logger.warn("this build of Node.js cannot limit the depth of client certificate chains");
   return isClustered ? [...api, listenForwarding] : api;

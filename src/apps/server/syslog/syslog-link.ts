@@ -7,14 +7,14 @@ import type { SyslogTarget } from "#core/audit/devices/socket-target.ts";
 import { syslogLine } from "#core/audit/devices/syslog-line.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
+import { PLATFORM } from "#lib/process/platform.ts";
 
 /** Where a daemon may listen. */
 const PATHS = ["/dev/log", "/var/run/syslog", "/var/run/log"];
 const AF_UNIX = 1;
 /** Most daemons take datagrams, some a stream. */
 const SOCKET_TYPES = [2, 1];
-const IS_LINUX = process.platform === "linux";
-const MSG_DONTWAIT = IS_LINUX ? 0x40 : 0x80;
+const MSG_DONTWAIT = PLATFORM.hasBsdSockets ? 0x80 : 0x40;
 const AGAIN_MS = 5;
 const TIMEOUT_MS = 1000;
 
@@ -124,6 +124,6 @@ function connect(library: Library, paths: readonly string[]): number | undefined
 /** `sockaddr_un`: BSD's begins with its length. */
 function addressOf(path: string): Uint8Array {
   const name = utf8(`${path}\0`);
-  const head = IS_LINUX ? [AF_UNIX, 0] : [name.length + 2, AF_UNIX];
+  const head = PLATFORM.hasBsdSockets ? [name.length + 2, AF_UNIX] : [AF_UNIX, 0];
   return Uint8Array.from([...head, ...name]);
 }

@@ -4,6 +4,7 @@ import { getPriority, setPriority } from "node:os";
 import { parentPort } from "node:worker_threads";
 import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
 import { generateRsaSync } from "#lib/crypto/rsa-generation.ts";
+import { PLATFORM } from "#lib/process/platform.ts";
 import type { KeyThreadWork } from "../request/key-threads.ts";
 
 /** Under load it still gets a third of a request thread's CPU time, so that clients do not starve. */
@@ -11,8 +12,7 @@ const NICENESS = 5;
 const MIN_PRIORITY = 19;
 
 rejectCodeFromStrings();
-// Linux has a priority for each thread. Elsewhere this would change that of the whole process.
-if (process.platform === "linux") setPriority(Math.min(getPriority() + NICENESS, MIN_PRIORITY));
+if (PLATFORM.hasThreadPriorities) setPriority(Math.min(getPriority() + NICENESS, MIN_PRIORITY));
 parentPort?.on("message", async (work: KeyThreadWork) => {
   parentPort?.postMessage(await resultOf(work));
 });

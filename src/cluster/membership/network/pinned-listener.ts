@@ -12,6 +12,7 @@ import {
 import { bindHost } from "#lib/address/host-port.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import { NO_SESSION_TICKETS } from "#lib/crypto/tls-hardening.ts";
+import { canSharePorts } from "#lib/process/platform.ts";
 import { type Caller, setCaller } from "#raft/grpc/caller.ts";
 import {
   AcceptedConnections,
@@ -59,12 +60,13 @@ export class PinnedListener {
   }
 
   /** @returns the port */
-  listen(): Promise<number> {
+  async listen(): Promise<number> {
     const { address, isShared } = this.#options;
+    const reusePort = isShared && (await canSharePorts());
     return new Promise((resolve, reject) => {
       // Later errors concern single connections that could not be accepted.
       this.#server.on("error", reject);
-      this.#server.listen({ host: bindHost(address.host), port: address.port, reusePort: isShared }, () => {
+      this.#server.listen({ host: bindHost(address.host), port: address.port, reusePort }, () => {
         const bound = this.#server.address();
         resolve(typeof bound === "object" && bound !== null ? bound.port : address.port);
       });

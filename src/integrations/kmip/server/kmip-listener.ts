@@ -4,6 +4,7 @@ import { createServer, type SecureContextOptions, type Server, type TLSSocket } 
 import type { Connection } from "#lib/base/connection.ts";
 import { peerOf } from "#lib/http/client-connection.ts";
 import { listen } from "#lib/http/listen.ts";
+import { canSharePorts } from "#lib/process/platform.ts";
 import { MessageReader } from "../message/message-reader.ts";
 import { writeRejection } from "../message/messages.ts";
 import { KmipRejection } from "../message/rejection.ts";
@@ -76,10 +77,10 @@ export class KmipListener {
     });
   }
 
-  /** Nodes on one machine share the port. @returns the port. @throws the system's error if in use */
-  listen(): Promise<number> {
+  /** Nodes on one machine share the port if they can. @returns the port. @throws if it is in use */
+  async listen(): Promise<number> {
     const { host, port } = this.#options;
-    return listen(this.#server, { ...(host !== "" && { host }), port, reusePort: true });
+    return listen(this.#server, { ...(host !== "" && { host }), port, reusePort: await canSharePorts() });
   }
 
   /** Stops accepting connections. Pending messages are served until the deadline. */

@@ -1,4 +1,6 @@
 // The child process that loads a PKCS#11 module, so that a library that hangs or crashes fails only one call.
+
+import { PLATFORM } from "#lib/process/platform.ts";
 import { type RequestMessage, type ResponseMessage, TokenError } from "../token-work.ts";
 import { type Cryptoki, loadCryptoki } from "./cryptoki.ts";
 import { operationsOf } from "./token-operations.ts";
@@ -48,7 +50,7 @@ async function respondTo(
 
 /** Linux kills this process when the server is killed, even while the library hangs. */
 async function endWithParent(): Promise<void> {
-  if (process.platform !== "linux") return;
+  if (!PLATFORM.hasParentDeathSignal) return;
   const { dlopen } = await import("node:ffi");
   const { functions } = dlopen(null, { prctl: { arguments: ["int32", "uint64"], return: "int32" } });
   functions.prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -69,7 +69,7 @@ async function waitUntil(
   const deadlineMs = performance.now() + REPAIR_MS;
   while (!interrupted.aborted && !(await isDone())) {
     if (!victim.isRunning)
-      throw new ChaosError(`${victim.name} exited before it could ${what}: ${victim.lastLogLine()}`);
+      throw new ChaosError(`${victim.name} exited before it could ${what}: ${victim.exitCause()}`);
     if (performance.now() > deadlineMs)
       throw new ChaosError(`${victim.name} did not ${what} within ${REPAIR_MS / 1000} s`);
     await wait(POLL_MS);

@@ -5,6 +5,7 @@ import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { type JsonObject, textOf } from "#lib/client/json-text.ts";
+import { PLATFORM } from "#lib/process/platform.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { cleanPath } from "../../input/paths.ts";
@@ -137,7 +138,7 @@ async function showAddress(call: Call<FlagSet>, settings: BrowserSettings, url: 
 
 /** The program that opens URLs; `undefined` without a display, as in an SSH session. */
 function openerOf({ environment }: Terminal): string | undefined {
-  if (process.platform === "darwin") return "open";
+  if (PLATFORM.urlOpener) return PLATFORM.urlOpener;
   return environment.DISPLAY || environment.WAYLAND_DISPLAY ? "xdg-open" : undefined;
 }
 

@@ -1,7 +1,7 @@
 // Metrics of the process under the names that every Prometheus client library uses.
-import { readdirSync, readFileSync } from "node:fs";
 import type { Meter } from "#lib/metrics/meter.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
+import { listProc, readProc } from "#lib/process/platform.ts";
 
 const MICROSECONDS_PER_SECOND = 1e6;
 const KIB = 1024;
@@ -22,19 +22,12 @@ export function meterProcess(meter: Meter, startedAtMs: number): void {
 
 /** Figures of /proc, which only Linux has. */
 function linuxGauges(): GaugeReading[] {
-  try {
-    const status = readFileSync("/proc/self/status", "utf8");
-    const limits = readFileSync("/proc/self/limits", "utf8");
-    const anonymous = /^RssAnon:\s+(\d+) kB$/m.exec(status)?.[1];
-    const files = /^Max open files\s+(\d+)/m.exec(limits)?.[1];
-    return [
-      gauge("process.open_fds", readdirSync("/proc/self/fd").length),
-      ...(anonymous === undefined
-        ? []
-        : [gauge("process.resident_anonymous_bytes", Number(anonymous) * KIB)]),
-      ...(files === undefined ? [] : [gauge("process.max_fds", Number(files))]),
-    ];
-  } catch {
-    return [];
-  }
+  const anonymous = /^RssAnon:\s+(\d+) kB$/m.exec(readProc("self/status") ?? "")?.[1];
+  const files = /^Max open files\s+(\d+)/m.exec(readProc("self/limits") ?? "")?.[1];
+  const open = listProc("self/fd");
+  return [
+    ...(open === undefined ? [] : [gauge("process.open_fds", open.length)]),
+    ...(anonymous === undefined ? [] : [gauge("process.resident_anonymous_bytes", Number(anonymous) * KIB)]),
+    ...(files === undefined ? [] : [gauge("process.max_fds", Number(files))]),
+  ];
 }

@@ -1,0 +1,37 @@
+import assert from "node:assert/strict";
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { assertFailover } from "#test/cluster/assert-failover.ts";
+import { HttpClient } from "#test/http-client/http-client.ts";
+import { freePort, NEIGHBOURS_OF_LOCAL_CLUSTER } from "#test/server/free-port.ts";
+import { ServerProcess } from "#test/server/server-process.ts";
+import { startLocal } from "#test/tour/run-tour.ts";
+import { until } from "#test/until.ts";
+
+const NODE_OPTIONS = `--import=${import.meta.resolve("#test/emulate-macos.ts")}`;
+/** A shell on macOS has this limit, and no jemalloc. */
+const SHELL = ["sh", "-c", 'ulimit -Sn 256 && exec env LD_PRELOAD= "$@"', "sh"];
+
+test("three local nodes start and fail over without Linux's capabilities", async () => {
+  await using cleanup = new AsyncDisposableStack();
+  const data = cleanup.use(mkdtempDisposableSync(join(tmpdir(), "coffer-macos-"))).path;
+  const port = await freePort(NEIGHBOURS_OF_LOCAL_CLUSTER);
+  const command = [`NODE_OPTIONS=${NODE_OPTIONS}`, "bin/coffer", "local", `-data=${data}`, `-port=${port}`];
+  const local = await startLocal([...SHELL, ...command], ".");
+  cleanup.defer(async () => void (await local.stop()));
+  const read = (name: string): string => readFileSync(join(data, "local", name), "utf8").trim();
+  await assertFailover(
+    [0, 1, 2].map((at) => ({
+      root: new HttpClient({ address: `http://127.0.0.1:${port + 10 * at}`, token: read("root-token") }),
+      kill: () => process.kill(Number(read(`node${at + 1}.pid`)), "SIGKILL"),
+    })),
+  );
+});
+
+test("without port sharing, a server uses one request thread and says so", async () => {
+  await using server = await ServerProcess.start({ tls: false, requestThreads: 4, env: { NODE_OPTIONS } });
+  assert.match(server.output, /Request Threads: 1$/m);
+  await until("the warning", () => server.output.includes("request_threads is ignored"));
+});
