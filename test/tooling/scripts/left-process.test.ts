@@ -8,7 +8,9 @@ import { until } from "#test/until.ts";
 
 const PRINTING_PROCESS = join(import.meta.dirname, "../../support/server/printing-process.ts");
 
-test("a test that leaks a child process still exits, and kills it", async () => {
+test("a test that leaks a child process still exits, and kills it", {
+  skip: process.platform !== "linux" && "needs /proc",
+}, async () => {
   for (const options of ["{}", "{ isGroup: true }"]) {
     const script = `import { PrintingProcess } from "${PRINTING_PROCESS}";
       console.log(new PrintingProcess("sleep", ["600"], ${options}).pid);`;

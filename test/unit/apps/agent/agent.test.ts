@@ -293,7 +293,7 @@ test("the program of exec gets secrets as variables, is restarted when they chan
 test("an agent that is stopped while a reload ends its program starts no other one", async () => {
   await using place = await Place.open();
   const settings = (name: string): string => {
-    const script = `cd ${place.folder}; trap 'echo ending >> runs; until test -e may-end; do sleep 0.02; done; exit 3' TERM; echo ${name} >> runs; while :; do sleep 0.02; done`;
+    const script = `cd ${place.folder}; trap 'echo ending >> runs; until test -e may-end; do sleep 0.02; done; exit 3' TERM; echo ${name} >> runs; while :; do sleep 0.02; done 2>/dev/null`;
     return `env_template "URL" { contents = "x" } exec { command = ["/bin/sh", "-c", ${JSON.stringify(script)}] }`;
   };
   const agent = place.agent(settings("one"));
@@ -312,7 +312,7 @@ test("an agent that is stopped while a reload ends its program starts no other o
 test("the child process gets its variable unchanged, and every stop signal", async () => {
   await using place = await Place.open();
   const traps = "trap 'echo ending >> runs' TERM; trap 'exit 3' INT";
-  const script = `cd ${place.folder}; ${traps}; echo "$TEXT" > runs; while :; do sleep 0.02; done`;
+  const script = `cd ${place.folder}; ${traps}; echo "$TEXT" > runs; while :; do sleep 0.02; done 2>/dev/null`;
   const agent = place.agent(`
     env_template "TEXT" { contents = "\ufeffx" }
     exec { command = ["/bin/sh", "-c", ${JSON.stringify(script)}] }`);

@@ -7,9 +7,9 @@ import { pkiEngine } from "#engines/pki/pki-engine.ts";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import type { TestResponse } from "#test/core-harness/test-response.ts";
-import { foreignTool, runTool } from "../../../compatibility/foreign-tool.ts";
+import { runTool } from "../../../compatibility/foreign-tool.ts";
 
-export const openssl = foreignTool("openssl", ["version"]);
+export { openssl } from "#test/openssl.ts";
 
 /** A core with pki at `pki/`, and at `below/` for intermediates. Certificates may live for ten years. */
 export function withPki(options: CoreOptions = {}): Promise<TestCore> {

@@ -22,7 +22,9 @@ test("a network without a way to the server is the response, and no error of the
   });
 });
 
-test("a name with several addresses: the first that responds counts", async () => {
+test("a name with several addresses: the first that responds counts", {
+  skip: process.platform !== "linux" && "needs several loopback addresses",
+}, async () => {
   const server = createSocket("udp4");
   server.on("message", (_, { address, port }) => server.send("yes", port, address));
   const silent = createSocket("udp4");

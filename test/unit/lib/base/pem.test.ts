@@ -11,6 +11,7 @@ import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { readPublicKeys } from "#lib/crypto/public-key.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
+import { openssl } from "#test/openssl.ts";
 
 const sample = (name: string) =>
   readFileSync(join(import.meta.dirname, "../../config/testdata", name), "utf8");
@@ -47,7 +48,7 @@ for (const [form, saved] of Object.entries(savedForms)) {
   });
 }
 
-test("encrypted keys keep the lines that say how", () => {
+test("encrypted keys keep the lines that say how", openssl, () => {
   const traditional = execFileSync("openssl", ["rsa", "-traditional", "-aes256", "-passout", "pass:horse"], {
     input: execFileSync("openssl", ["genrsa", "2048"], { stdio: ["ignore", "pipe", "ignore"] }),
     stdio: ["pipe", "pipe", "ignore"],
@@ -101,7 +102,7 @@ test("a certificate is found among its issuers, and two of equal rank are reject
   assert.equal(readPublicKeys(ann.pem + ben.pem)?.length, 2);
 });
 
-test("a certificate with OpenSSL's notes on trust is one", () => {
+test("a certificate with OpenSSL's notes on trust is one", openssl, () => {
   const trusted = execFileSync("openssl", ["x509", "-trustout", "-addtrust", "clientAuth"], {
     input: certificate,
     encoding: "utf8",

@@ -7,6 +7,7 @@ import { after, describe, test } from "node:test";
 import { createSecureContext } from "node:tls";
 import { readKeyStore, writeKeyStore } from "#lib/crypto/pkcs12/key-store.ts";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { openssl } from "#test/openssl.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "coffer-pkcs12-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -27,7 +28,7 @@ describe("a PKCS #12 file", () => {
     ["without a password", "", []],
     ["with its certificate in the clear", "password", ["-certpbe", "NONE", "-macalg", "sha512"]],
   ] as const)
-    test(`of OpenSSL is read: ${how}`, () => {
+    test(`of OpenSSL is read: ${how}`, openssl, () => {
       const file = fileOfOpenssl(password, ...more);
       const { key, certificates } = readKeyStore(file, password);
       assert.ok(
@@ -37,7 +38,7 @@ describe("a PKCS #12 file", () => {
       assert.throws(() => readKeyStore(file, "other"), /the password is wrong/);
     });
 
-  test("of ours is read by OpenSSL, with the right password", () => {
+  test("of ours is read by OpenSSL, with the right password", openssl, () => {
     const { key } = readKeyStore(fileOfOpenssl("a"), "a");
     const pfx = Buffer.from(writeKeyStore({ key, certificates: [made.der] }, "pässword"));
     createSecureContext({ pfx, passphrase: "pässword" });

@@ -6,8 +6,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { meetsTlsClientRules } from "#lib/crypto/x509/tls-client-rules.ts";
+import { openssl } from "#test/openssl.ts";
 
-const skip = !/^OpenSSL [3-9]/.test(String(spawnSync("openssl", ["version"]).stdout)) && "needs OpenSSL 3";
+const { skip } = openssl;
 const EC = "-newkey ec -pkeyopt ec_paramgen_curve:P-256";
 const RSA = "-newkey rsa:2048";
 const PSS = "-sigopt rsa_padding_mode:pss";

@@ -55,7 +55,8 @@ for (const tls of [false, true]) {
 
     test("a connection without a request is closed without an answer", async () => {
       await using front = await aFront({ tls, listener: { readHeaderTimeoutMs: 50, readTimeoutMs: 50 } });
-      await using connection = await RawConnection.open(front);
+      // On a busy machine, the same timeout can end the handshake.
+      await using connection = await until("a connection", () => RawConnection.open(front));
       await connection.closed();
       assert.equal(connection.unread.toString(), "");
     });

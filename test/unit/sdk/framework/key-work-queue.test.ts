@@ -30,7 +30,9 @@ class Works {
   }
 }
 
-test("private keys are used one after the other on a thread, in the order of asking", async () => {
+test("private keys are used one after the other on a thread, in the order of asking", async (t) => {
+  // After a wait of one second, the queue would change its order.
+  t.mock.method(performance, "now", () => 0);
   const queue = new KeyWorkQueue(KeyWorkQueue.slotsFor(64));
   const works = new Works();
   const results = Array.from({ length: 20 }, (_, at) => queue.use(works.make(at)));

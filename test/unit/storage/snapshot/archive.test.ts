@@ -77,8 +77,10 @@ test("tar and sha256sum read it as they read Vault's", async (t) => {
   writeFileSync(join(folder, "backup.snap"), await written());
   const run = (command: string, ...words: string[]) =>
     execFileSync(command, words, { cwd: folder, encoding: "utf8" });
-  assert.equal(run("tar", "xzvf", "backup.snap"), "meta.json\nstate.bin\nSHA256SUMS\nSHA256SUMS.sealed\n");
-  assert.equal(run("sha256sum", "-c", "SHA256SUMS"), "meta.json: OK\nstate.bin: OK\n");
+  run("tar", "xzf", "backup.snap");
+  assert.equal(run("tar", "tzf", "backup.snap"), "meta.json\nstate.bin\nSHA256SUMS\nSHA256SUMS.sealed\n");
+  const checker = process.platform === "darwin" ? "shasum" : "sha256sum";
+  assert.equal(run(checker, "-c", "SHA256SUMS"), "meta.json: OK\nstate.bin: OK\n");
 });
 
 const FILES = filesAround(contentOf(RECORDS));

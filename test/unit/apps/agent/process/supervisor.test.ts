@@ -14,7 +14,7 @@ cd "$FOLDER"
 mkdir running || { echo "a second program" >> seen; exit; }
 trap 'echo ending >> seen; until test -e may-end; do sleep 0.02; done; rmdir running; exit 3' TERM
 echo "$URL" >> seen
-while :; do sleep 0.02; done`;
+while :; do sleep 0.02; done 2>/dev/null`;
 
 class SlowProgram implements AsyncDisposable {
   readonly folder = mkdtempSync(join(tmpdir(), "coffer-supervisor-"));

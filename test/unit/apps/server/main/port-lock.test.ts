@@ -5,9 +5,12 @@ import { withPortLocks } from "#apps/server/main/port-lock.ts";
 import { assertPortsFree } from "#apps/server/main/process.ts";
 import { bindHost } from "#lib/address/host-port.ts";
 import { listen } from "#lib/http/listen.ts";
+import { canSharePorts } from "#lib/process/platform.ts";
 import { freePort } from "#test/server/free-port.ts";
 
-test("a server that starts between another's check and bind does not share its port", async (t) => {
+const skip = !(await canSharePorts()) && "this system cannot share ports";
+
+test("a server that starts between another's check and bind does not share its port", { skip }, async (t) => {
   const address = { host: "127.0.0.1", port: await freePort() };
   let second: Promise<void> | undefined;
   await withPortLocks([address.port], async () => {

@@ -183,7 +183,7 @@ test("a file that takes no bytes and gives no reason is an error, not a loop", (
 test("no descriptor stays open: not after closing, and not when opening fails half-way", () => {
   using scratch = new ScratchDirectory();
   fs.mkdirSync(scratch.file("directory"));
-  const open = (): number => fs.readdirSync("/proc/self/fd").length;
+  const open = (): number => fs.readdirSync("/dev/fd").length;
   const before = open();
   for (let round = 0; round < 50; round++) {
     const device = fileDevice(scratch.file("a.log"));

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, readlinkSync, realpathSync, rmSync } from "node:fs";
+import { fstatSync, lstatSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { AnyJson } from "#test/core-harness/test-response.ts";
@@ -25,14 +25,17 @@ export class ScratchDirectory implements Disposable {
 
   /** Files of the directory that this process has open. */
   openFiles(): string[] {
-    return readdirSync("/proc/self/fd").flatMap((descriptor) => {
+    const open = readdirSync("/dev/fd").flatMap((descriptor) => {
       try {
-        const path = readlinkSync(join("/proc/self/fd", descriptor));
-        return path.startsWith(this.path) ? [path] : [];
+        return [fstatSync(Number(descriptor))];
       } catch {
         // The one of the list itself.
         return [];
       }
+    });
+    return readdirSync(this.path, { recursive: true, encoding: "utf8" }).filter((name) => {
+      const { dev, ino } = lstatSync(this.file(name));
+      return open.some((file) => file.dev === dev && file.ino === ino);
     });
   }
 
