@@ -1,5 +1,10 @@
 // Selects the program behind an npm script by its first argument, as in `npm run sim -- sites`.
-const NODE_TEST = ["--disable-proto=delete", "--test", "--test-timeout=180000"];
+const NODE_TEST = [
+  "--disable-proto=delete",
+  "--test",
+  "--test-reporter=./scripts/test/reporter.ts",
+  "--test-timeout=180000",
+];
 
 /** Node's arguments, by npm script and first argument. "" is the default. */
 const PROGRAMS: Record<string, Record<string, readonly string[]>> = {

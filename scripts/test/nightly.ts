@@ -4,14 +4,23 @@
 //   --resume       runs only the stages that have not passed with these sources
 //   --minutes 120  stops a stage after this time
 import { execFileSync, spawnSync } from "node:child_process";
+import { homedir } from "node:os";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { leave } from "#test/command/leave.ts";
 import { readOptions } from "#test/command/read-options.ts";
+import { missingExternalData } from "#test/external-data.ts";
 import { missingForCluster } from "#test/kubernetes/node/whole-cluster.ts";
+import { describeSkips } from "./results.ts";
 import { runStages, type Stage, type StageResult } from "./stages.ts";
 
 const STAGES: readonly Stage[] = [
   { name: "files", command: "npm test -- --nightly" },
+  {
+    name: "external-data",
+    command:
+      "npm test -- core/traces core/purity injector/charts recorded-reviews compatibility/templates compatibility/terraform",
+    missing: missingExternalData(),
+  },
   { name: "chaos", command: "npm run chaos -- --minutes 15" },
   { name: "chaos-released", command: "npm run chaos -- --minutes 5 --released" },
   { name: "chaos-peer", command: "npm run chaos -- --minutes 10 --peer" },
@@ -38,7 +47,11 @@ const STAGES: readonly Stage[] = [
     command: "npm test -- --openbao",
     missing: missing(process.env.COFFER_OPENBAO ?? "bao"),
   },
-  { name: "containers", command: "COFFER_CI=1 npm test -- --containers", missing: missing("docker") },
+  {
+    name: "containers",
+    command: "npm test -- --containers",
+    missing: missing("docker") ?? missingExternalData(),
+  },
   { name: "packages", command: "npm test -- --packages", missing: missing("docker", "mmdebstrap", "rpm") },
   { name: "fresh-clone", command: "npm test -- --fresh-clone" },
   { name: "kubernetes", command: "npm test -- --kubernetes", missing: missingForCluster() },
@@ -61,6 +74,8 @@ if (unknown) leave(2, `unknown stage "${unknown}"; --list shows the stages`);
 const stages = STAGES.filter(({ name }) => names.length === 0 || names.includes(name));
 if (list) leave(0, stages.map(({ name, command }) => name.padEnd(19) + command).join("\n"));
 
+// `.ci/install --nightly` puts Go there.
+process.env.PATH += `:${homedir()}/.cache/coffer-tests/go/bin`;
 const interrupt = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => interrupt.abort());
 const folder = `.cache/nightly/${sourceVersion()}`;
@@ -71,11 +86,13 @@ const limitMs = Math.ceil(minutes * 60_000);
 for await (const result of runStages(stages, { folder, resume, limitMs, interrupt: interrupt.signal }))
   console.log(`${results.push(result)}/${stages.length} ${result.name}: ${result.outcome}`);
 
-console.log(`\n${"Stage".padEnd(19)}${"Result".padEnd(12)}Minutes`);
-for (const { name, outcome, seconds, detail } of results) {
+console.log(`\n${"Stage".padEnd(19)}${"Result".padEnd(12)}Minutes  Skipped tests`);
+for (const { name, outcome, seconds, detail, skippedTests } of results) {
   const note = outcome === "passed" ? "" : `  ${detail.replaceAll("\n", "; ")}`;
-  console.log(name.padEnd(19) + outcome.padEnd(12) + (seconds / 60).toFixed(1).padStart(7) + note);
+  const figures = (seconds / 60).toFixed(1).padStart(7) + String(skippedTests.length).padStart(15);
+  console.log(name.padEnd(19) + outcome.padEnd(12) + figures + note);
 }
+for (const line of describeSkips(results.flatMap(({ skippedTests }) => skippedTests))) console.log(line);
 // A skipped stage makes the run incomplete.
 if (results.filter(({ outcome }) => outcome === "passed").length < stages.length) process.exitCode = 1;
 

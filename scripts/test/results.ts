@@ -24,16 +24,20 @@ export function readResults(file: string): Results {
   };
 }
 
-export function summarize({ passed, failed, skipped }: Results): string {
-  const reasons = Array.from(
+/** One line for each reason. */
+export function describeSkips(skipped: Results["skipped"]): string[] {
+  return Array.from(
     Map.groupBy(skipped, ({ reason }) => reason),
     ([reason, tests]) => {
       const [first, ...others] = new Set(tests.map(({ file }) => file));
       return `Skipped ${tests.length}: ${reason} (${first}${others.length > 0 ? ` and ${others.length} more` : ""})`;
     },
   );
+}
+
+export function summarize({ passed, failed, skipped }: Results): string {
   return [
-    ...reasons,
+    ...describeSkips(skipped),
     ...failed.map((test) => `Failed: ${test}`),
     `${passed} passed, ${failed.length} failed, ${skipped.length} skipped`,
   ].join("\n");

@@ -1,11 +1,12 @@
 // Runs shell commands in sequence, each with a log, a time limit and a saved result.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { killGroup } from "#test/server/printing-process.ts";
 import { until } from "#test/until.ts";
+import { type Results, readResults } from "./results.ts";
 
 /** How long a stage has to remove its servers and containers. */
 const GRACE_MS = 30_000;
@@ -23,6 +24,7 @@ export interface StageResult {
   readonly seconds: number;
   /** The log file, or the reason for a skip. */
   readonly detail: string;
+  readonly skippedTests: Results["skipped"];
 }
 
 export interface RunOptions {
@@ -49,12 +51,16 @@ export async function* runStages(stages: readonly Stage[], options: RunOptions):
 }
 
 async function runStage({ name, command, missing }: Stage, options: RunOptions): Promise<StageResult> {
-  if (missing) return { name, outcome: "skipped", seconds: 0, detail: missing };
+  if (missing) return { name, outcome: "skipped", seconds: 0, detail: missing, skippedTests: [] };
   const detail = join(options.folder, `${name}.log`);
   await using log = await open(detail, "w");
+  const results = resolve(options.folder, `${name}.results`);
+  rmSync(results, { force: true });
+  // A missing test program fails its tests instead of skipping them.
+  const env = { ...process.env, COFFER_CI: "1", COFFER_TEST_RESULTS: results };
   const startedAt = performance.now();
   // Its own process group, so that no server survives into the next stage.
-  const child = spawn(command, { shell: true, detached: true, stdio: ["ignore", log.fd, log.fd] });
+  const child = spawn(command, { env, shell: true, detached: true, stdio: ["ignore", log.fd, log.fd] });
   const exited = once(child, "exit");
   const timeout = AbortSignal.timeout(options.limitMs);
   const stop = AbortSignal.any([timeout, ...(options.interrupt ? [options.interrupt] : [])]);
@@ -63,7 +69,7 @@ async function runStage({ name, command, missing }: Stage, options: RunOptions):
   const outcome = timeout.aborted ? "timed out" : stop.aborted ? "interrupted" : finished;
   const seconds = Math.round((performance.now() - startedAt) / 1000);
   if (child.pid !== undefined) await stopGroup(child.pid);
-  return { name, outcome, seconds, detail };
+  return { name, outcome, seconds, detail, skippedTests: readResults(results).skipped };
 }
 
 async function stopGroup(pid: number): Promise<void> {

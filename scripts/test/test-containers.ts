@@ -5,6 +5,7 @@ import { globSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { ContainerEngine } from "#test/containers/container-engine.ts";
 import { buildImage } from "#test/containers/test-image.ts";
+import { REPORTER } from "./results.ts";
 
 const IMAGE = "coffer:test";
 
@@ -24,7 +25,7 @@ else {
 function runAll(env: NodeJS.ProcessEnv): number {
   const base = buildImage(IMAGE, env);
   const atOnce = `--test-concurrency=${availableParallelism()}`;
-  const flags = ["--no-warnings", "--test", "--test-timeout=300000", atOnce];
+  const flags = ["--no-warnings", "--test", `--test-reporter=${REPORTER}`, "--test-timeout=300000", atOnce];
   const { status } = spawnSync(process.execPath, [...flags, ...files], {
     stdio: "inherit",
     env: {

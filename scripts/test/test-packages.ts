@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { Architecture } from "../build/runtime-packages.ts";
 import { extractDebianPackages } from "../release/debian-packages.ts";
 import { layOutProgram, packForNpm } from "../release/program-tree.ts";
+import { REPORTER } from "./results.ts";
 
 const filters = process.argv.slice(2);
 const files = globSync("test/packaging/installing/*.installed.ts").filter(
@@ -19,7 +20,13 @@ try {
   const [debian, program] = [join(work, "debian"), join(work, "program")];
   extractDebianPackages(debian, process.arch as Architecture);
   await layOutProgram({ npmArchive: packForNpm(work), debian }, program, process.arch as Architecture);
-  const flags = ["--no-warnings", "--test", "--test-timeout=600000", "--test-concurrency=1"];
+  const flags = [
+    "--no-warnings",
+    "--test",
+    `--test-reporter=${REPORTER}`,
+    "--test-timeout=600000",
+    "--test-concurrency=1",
+  ];
   const { status } = spawnSync(process.execPath, [...flags, ...files], {
     stdio: "inherit",
     env: { ...process.env, COFFER_RELEASE: work },

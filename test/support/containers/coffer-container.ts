@@ -28,6 +28,13 @@ export class CofferContainer extends GenericContainer {
     this.withStartupTimeout(START_MS);
   }
 
+  /** `withExposedPorts` alone would publish it on every interface. */
+  withLoopbackPort(port: number): this {
+    this.withExposedPorts(port);
+    this.hostConfig.PortBindings[`${port}/tcp`] = [{ HostIp: "127.0.0.1", HostPort: "0" }];
+    return this;
+  }
+
   withReadOnlyRoot(): this {
     this.hostConfig.ReadonlyRootfs = true;
     return this;

@@ -30,3 +30,15 @@ test("a stage that hangs is stopped", async () => {
   const stages = [{ name: "a", command: "exec sleep 600" }];
   assert.deepEqual(await outcomes(folder.path, stages, { limitMs: 10 }), ["timed out"]);
 });
+
+test("a stage requires its test programs, and reports the skips of its latest run", async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-stages-"));
+  const skipped = [{ file: "a.test.ts", reason: "needs root" }];
+  const line = JSON.stringify({ passed: 1, failed: [], skipped });
+  const stages = [{ name: "a", command: `[ "$COFFER_CI" = 1 ] && echo '${line}' >> "$COFFER_TEST_RESULTS"` }];
+  await outcomes(folder.path, stages);
+  const [result] = await Array.fromAsync(
+    runStages(stages, { folder: folder.path, resume: false, limitMs: 60_000 }),
+  );
+  assert.deepEqual(result?.skippedTests, skipped);
+});
