@@ -4,6 +4,14 @@ import type { AddressInfo } from "node:net";
 import { exportJWK, generateKeyPair } from "jose";
 import { Provider } from "oidc-provider";
 
+// The package warns about each development default that these tests want, and has no option to stop that.
+for (const level of ["info", "warn"] as const) {
+  const print = console[level];
+  console[level] = (...args: unknown[]) => {
+    if (!/oidc-provider (NOTICE|WARNING): (a quick start|default )/.test(String(args[0]))) print(...args);
+  };
+}
+
 export const CLIENT = { oidc_client_id: "coffer", oidc_client_secret: "client-secret-canary" };
 
 interface ProviderOptions {
