@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 
-export interface PackedArchive {
+interface PackedArchive {
   readonly filename: string;
   readonly integrity: string;
   readonly size: number;

@@ -65,7 +65,12 @@ function bindError({ reusePort, path = "", host = "" }: net.ListenOptions): stri
 }
 
 function hideSymbols(): void {
-  intercept(process.getBuiltinModule("node:ffi") ?? {}, "dlopen", (original, self, args) => {
+  // Loading the module warns that it is experimental, even in programs that never use it.
+  const { emitWarning } = process;
+  process.emitWarning = () => {};
+  const ffi = process.getBuiltinModule("node:ffi") ?? {};
+  process.emitWarning = emitWarning;
+  intercept(ffi, "dlopen", (original, self, args) => {
     const missing = Object.keys(args[1] ?? {}).find((name) => MISSING_SYMBOL.test(name));
     if (missing) throw new Error(`symbol not found: ${missing}`);
     return Reflect.apply(original, self, args);

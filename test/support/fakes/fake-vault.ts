@@ -61,6 +61,8 @@ export class FakeVault implements AsyncDisposable {
       options.tls === undefined
         ? createServer(listener)
         : createSecureServer({ ...tlsOf(options.tls), maxVersion: options.tls.maxVersion }, listener);
+    // Vault's idle timeout. Node's 5 s would close connections under a client on a busy machine.
+    server.keepAliveTimeout = 300_000;
     if (options.rejectBodies === true) {
       server.on("checkContinue", (incoming: IncomingMessage, response: ServerResponse) => {
         respond(incoming, response, { handler, remembered, body: "" });

@@ -77,6 +77,8 @@ test("what arrives after its client has heard that it took too long is not execu
   const { pair, first, served } = there;
   first.there.cut();
   const late = pair.links.forward(pair.leader, aRequest({ path: "late", remainingMs: () => 50 }));
+  // The deadline is set when the request is sent, in the next turn.
+  await new Promise(setImmediate);
   const startedMs = performance.now();
   await until("the client's time is over", () => performance.now() - startedMs > 60 || undefined);
   first.there.heal();

@@ -3,9 +3,11 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { LineOutput } from "#lib/logging/line-output.ts";
 import { ProgramLog } from "#lib/logging/program-log.ts";
 
-test("a log whose new file cannot be opened goes on in the old one", () => {
+test("a log whose new file cannot be opened goes on in the old one", (t) => {
+  t.mock.method(LineOutput.prototype, "write", () => {});
   const folder = mkdtempSync(join(tmpdir(), "coffer-log-"));
   const settings = {
     level: "info",

@@ -216,7 +216,9 @@ test("strangers who say nothing hold up no stop", async () => {
   assert.deepEqual(told, []);
 });
 
-test("strangers begin only so many handshakes a second; an address from which a member called is free", async () => {
+test("strangers begin only so many handshakes a second; an address from which a member called is free", async (t) => {
+  const nowMs = clock.monotonicMs();
+  const frozen = t.mock.method(clock, "monotonicMs", () => nowMs);
   await listener.close();
   listener = await listening({ unknownPerSecond: 3 });
   port = await listener.listen();
@@ -229,6 +231,7 @@ test("strangers begin only so many handshakes a second; an address from which a 
     }
   }
   assert.ok(rejections > 0);
+  frozen.mock.restore();
   // The same address: until a token is there again it is one of the many.
   await until(
     "the member is in",
