@@ -78,7 +78,7 @@ async function runCluster(settings: LocalSettings): Promise<number> {
   stopWithNpm(stop);
   try {
     const { leader, isNew } = await startCluster(settings, servers);
-    const rootToken = await ensureRootToken(settings, leader.client);
+    const rootToken = await ensureRootToken(settings, leader.setupClient);
     if (rootToken === "made") say("the root token was revoked; created a new one with the recovery key");
     const running = { leader: leader.node, isNew, hasRootToken: rootToken !== undefined };
     process.stdout.write(welcome(settings, running));
@@ -123,7 +123,7 @@ async function startCluster(
   // If any node has data, the cluster exists, and nodes without data join it.
   const isNew = healths.every(({ initialized }) => !initialized);
   if (isNew) {
-    await initialize(settings, first.client);
+    await initialize(settings, first.setupClient);
     say(
       `initialized; the root token is in ${settings.rootTokenPath}, with the recovery key in the same ` +
         "directory",

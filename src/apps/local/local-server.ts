@@ -57,6 +57,11 @@ export class LocalServer {
     return spawnNode(this.node, this.#options);
   }
 
+  /** For requests that are not repeated. Giving up on initialization would lose the cluster's keys. */
+  get setupClient(): VaultClient {
+    return this.client.with({ timeoutMs: START_MS });
+  }
+
   get name(): string {
     return this.node.name;
   }
@@ -96,7 +101,7 @@ export class LocalServer {
   async waitForLeader(): Promise<string> {
     const deadline = Date.now() + START_MS;
     for (;;) {
-      const response = await this.client.json({ method: "GET", path: "sys/leader" });
+      const response = await this.setupClient.json({ method: "GET", path: "sys/leader" });
       if (isJsonObject(response) && response.leader_address !== "") return String(response.leader_address);
       if (Date.now() > deadline)
         throw new Error(`${this.node.name} found no leader; see ${this.node.logPath}`);
