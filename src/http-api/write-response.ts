@@ -5,10 +5,14 @@ import { JsonText } from "#lib/base/json/json-text.ts";
 import { pooledJson } from "#lib/base/json/pooled-json.ts";
 import { quoted } from "#lib/base/json/quoted.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import { EmptySegmentError, originFormOf, withoutEmptySegments } from "#lib/http/request-target.ts";
+import { ByteChunks } from "#sdk/framework/json/byte-chunks.ts";
+import { isLarge, LargeJson } from "#sdk/framework/json/large-json.ts";
+import { nextSlice, timeSlices } from "#sdk/framework/time-slices.ts";
 import { isListOperation, isReadOperation } from "#sdk/logical/operation.ts";
 
 const STATUS = {
@@ -61,10 +65,16 @@ const UNEXECUTED: ReadonlySet<ErrorCode> = new Set([
 /** A local response, one relayed from the leader, or a redirect to the leader. */
 export type Outcome = CoreResponse | RelayedResponse | Redirection;
 
-/** @param target of the request line */
-export function writeOutcome(outcome: Outcome, target = "/"): HttpResponse {
+/** Smaller data is encoded within a few milliseconds. */
+const LARGE_DATA_BYTES = 128 * 1024;
+
+/** Large data is encoded in time slices. @param target of the request line */
+export function writeOutcome(outcome: Outcome, target = "/"): MaybePromise<HttpResponse> {
   if (outcome instanceof RelayedResponse) return outcome;
-  return outcome instanceof Redirection ? redirect(outcome, target) : writeResponse(outcome);
+  if (outcome instanceof Redirection) return redirect(outcome, target);
+  const data = outcome.response?.data;
+  if (!data || !isLarge([data], LARGE_DATA_BYTES)) return writeResponse(outcome);
+  return largeBody(outcome, data).then((body) => withHeaders(outcome, writeBody(outcome, body)));
 }
 
 /** Without a body, as in Vault. */
@@ -77,18 +87,22 @@ function redirect({ apiAddress }: Redirection, target: string): HttpResponse {
   };
 }
 
+/** In one step, whatever the size. */
 export function writeResponse(result: CoreResponse): HttpResponse {
-  const written = writeBody(result);
+  return withHeaders(result, writeBody(result));
+}
+
+function withHeaders(result: CoreResponse, written: HttpResponse): HttpResponse {
   return result.headers ? { ...written, headers: { ...written.headers, ...result.headers } } : written;
 }
 
-function writeBody(result: CoreResponse): HttpResponse {
+function writeBody(result: CoreResponse, encoded?: Uint8Array): HttpResponse {
   const { response } = result;
   const { status = 200, headers, raw } = response ?? {};
   if (BODILESS.has(status)) return { status, contentType: typeWithoutBody(status), body: undefined, headers };
   if (raw) return { status, ...raw, headers };
   if (isNothing(result)) return nothing(result);
-  const body = response?.bare ? bare(response.data ?? {}) : envelope(result);
+  const body = encoded ?? (response?.bare ? bare(response.data ?? {}) : envelope(result));
   return { status, contentType: JSON_TYPE, body, headers };
 }
 
@@ -138,14 +152,41 @@ export function writeError(error: unknown, target = "/"): HttpResponse {
 }
 
 function envelope(result: CoreResponse): Uint8Array {
-  const { response, lease, auth, wrap, warnings } = result;
-  const data = response?.data;
+  const { response } = result;
+  const text = new JsonText().literal(beforeData(result)).value(response?.rawData ?? response?.data);
+  addAfterData(text, result);
+  if (response?.data && result.dataAtTop) text.furtherMembers(response.data);
+  return pooledJson(text.literal("}\n"));
+}
+
+/** The same bytes as `bare` or `envelope`. */
+async function largeBody(result: CoreResponse, data: JsonObject): Promise<Uint8Array> {
+  await nextSlice();
+  const [output, pause] = [new ByteChunks(), timeSlices()];
+  const add = (text: JsonText): void => {
+    for (const piece of text.pieces()) output.add(piece);
+  };
+  const json = new LargeJson(output, pause, (value) => add(new JsonText().value(value)));
+  if (result.response?.bare) {
+    await json.value(data);
+    return output.join(pause, "", "\n");
+  }
+  await json.value(result.response?.rawData ?? data);
+  add(addAfterData(new JsonText(), result));
+  if (result.dataAtTop) await json.members(Object.keys(data), (name) => data[name], ",");
+  return output.join(pause, beforeData(result), "}\n");
+}
+
+function beforeData({ response, lease, wrap, requestId }: CoreResponse): string {
   const seconds = lease?.seconds ?? response?.leaseDurationSeconds ?? 0;
-  const text = new JsonText()
-    // The request's ID stays with the wrapped response.
-    .literal(`{"request_id":"${wrap ? "" : result.requestId}","lease_id":${quoted(lease?.id ?? "")},`)
-    .literal(`"renewable":${lease?.renewable === true},"lease_duration":${seconds},"data":`)
-    .value(response?.rawData ?? data)
+  // The request's ID stays with the wrapped response.
+  const ids = `"request_id":"${wrap ? "" : requestId}","lease_id":${quoted(lease?.id ?? "")}`;
+  return `{${ids},"renewable":${lease?.renewable === true},"lease_duration":${seconds},"data":`;
+}
+
+function addAfterData(text: JsonText, result: CoreResponse): JsonText {
+  const { response, auth, wrap, warnings } = result;
+  text
     .literal(',"wrap_info":')
     .value(wrap && wrapInfoOf(wrap))
     .literal(',"warnings":')
@@ -154,8 +195,7 @@ function envelope(result: CoreResponse): Uint8Array {
     .value(auth && authOf(auth))
     .literal(`,"mount_type":${quoted(result.mountType)}`);
   if (response?.secretsSet?.length) text.literal(',"secrets_set":').value(response.secretsSet);
-  if (data && result.dataAtTop) text.furtherMembers(data);
-  return pooledJson(text.literal("}\n"));
+  return text;
 }
 
 function wrapInfoOf(wrap: WrapInfo): JsonValue {

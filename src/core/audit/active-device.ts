@@ -48,6 +48,16 @@ export class ActiveDevice {
     }
   }
 
+  /** Takes over one line, and frees it once it is written, before the response needs memory of its own. */
+  appendLarge(line: Uint8Array, decided: Promise<unknown>): MaybePromise<boolean> {
+    return andThen(this.append(line, 1, decided), (isWritten) => {
+      const isPooled = line.length <= Buffer.poolSize;
+      if (isWritten && this.#options.device.releasesLines && !isPooled)
+        (line.buffer as ArrayBuffer).transfer(0);
+      return isWritten;
+    });
+  }
+
   /** Whether it would accept entries now. Opens its destination, but writes nothing. */
   isReady(): MaybePromise<boolean> {
     const { device, failures } = this.#options;

@@ -187,11 +187,13 @@ export class AuditBroker implements AuditLog {
       const { path, entry } = device;
       await entry?.prepare(subject, outcome, pause).catch(() => 0);
       await pause();
-      const bytes = Buffer.from(
-        this.#line(path, () => entry?.line(kind, subject, outcome, this.#now()) ?? "", kind),
+      const bytes = await this.#line(
+        path,
+        () => entry?.bytes(kind, subject, outcome, this.#now()) ?? EMPTY_BYTES,
+        kind,
       );
       await pause();
-      if (device === next()) results.set(device, device.append(bytes, 1, decided));
+      if (device === next()) results.set(device, device.appendLarge(bytes, decided));
       await pause();
     }
     const isKept = results.size === 0 || (await isAnyRecorded([...results.values()]));
@@ -214,7 +216,7 @@ export class AuditBroker implements AuditLog {
   }
 
   /** An unrecorded request is not executed. The error may contain a secret, so only its name is logged. */
-  #line(device: string, make: () => string, kind: EntryKind): string {
+  #line<T>(device: string, make: () => T, kind: EntryKind): T {
     try {
       return make();
     } catch (error) {

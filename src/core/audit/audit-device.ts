@@ -6,6 +6,8 @@ import type { EntryKind } from "./entry/audit-entry.ts";
 export class BacklogError extends Error {}
 
 export interface AuditDevice {
+  /** After a successful `append`, nothing uses the memory of its lines. */
+  readonly releasesLines?: true;
   /**
    * Accepts whole lines, in order and without interleaving.
    * @param decided resolves once no request waits for the lines. A device that is far behind then drops them

@@ -18,10 +18,7 @@ export function openApiPaths(
     const mounts = await mountsFor(call);
     const isGeneric = call.fields.generic_mount_paths === true;
     const groups = await Promise.all(mounts.map((mount) => describedGroup(mount, isGeneric)));
-    const paths: Record<string, RawJson> = {};
-    const encoder = new MemberEncoder("descriptions of API paths");
-    for (const group of groups)
-      for (const [path, item] of pathItemsOf(group)) paths[path] = await encoder.encode(item);
+    const paths = await encodedPaths(groups);
     return { data: openApiOf(groups, call.request.redaction?.version, paths), bare: true };
   });
   return [
@@ -33,6 +30,24 @@ export function openApiPaths(
       operations: { read, update: read },
     }),
   ];
+}
+
+/** Mounts of one type share the bytes of their items, unless these name the mount. */
+async function encodedPaths(groups: readonly PathGroup[]): Promise<JsonObject> {
+  const paths: Record<string, RawJson> = {};
+  const encoder = new MemberEncoder("descriptions of API paths");
+  const known = new Map<unknown, [string, JsonObject | RawJson][]>();
+  for (const group of groups) {
+    const key = group.document || group.parameters.length > 0 ? group : group.paths;
+    const encoded: [string, RawJson][] = [];
+    for (const [path, item] of known.get(key) ?? pathItemsOf({ ...group, base: "" })) {
+      const json = await encoder.encode(item);
+      paths[group.base + path] = json;
+      encoded.push([path, json]);
+    }
+    known.set(key, encoded);
+  }
+  return paths;
 }
 
 /** A plugin describes its own paths. If it does not respond, the declared ones are shown. */

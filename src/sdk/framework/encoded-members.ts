@@ -20,10 +20,10 @@ export class MemberEncoder {
   /** @throws VaultError invalid_request above the limit */
   async encode(value: JsonValue): Promise<RawJson> {
     await this.#pause();
-    const bytes = encodeJson(value);
-    this.#bytes += bytes.length;
+    const json = value instanceof RawJson ? value : new RawJson(encodeJson(value));
+    this.#bytes += json.bytes.length;
     if (this.#bytes > MAX_MIB * 2 ** 20)
       throwInvalid(`the ${this.#subject} exceed the limit of ${MAX_MIB} MiB for one response`);
-    return new RawJson(bytes);
+    return json;
   }
 }

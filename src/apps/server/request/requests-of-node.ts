@@ -54,7 +54,7 @@ export function requestsOfNode(
       headers: { get: () => undefined, names: () => [] },
       remainingMs: () => untilMs - monotonicMs(),
     });
-    const { status, body } = writeOutcome(outcome);
+    const { status, body } = await writeOutcome(outcome);
     const { data, errors } = body === undefined ? {} : JSON.parse(await new Response(body).text());
     if (status === 200) return data ?? {};
     const reason = errors?.join("; ") || `the leader responded with status ${status}`;

@@ -51,7 +51,7 @@ export function requestSender(
         },
       }),
     );
-    const { status: code, body, contentType } = writeOutcome(result);
+    const { status: code, body, contentType } = await writeOutcome(result);
     const text = body === undefined ? "" : await new Response(body).text();
     const parsed = text !== "" && contentType?.startsWith("application/json") ? JSON.parse(text) : {};
     if (code >= 400) throwInvalid(parsed.errors?.join("; ") || `the response has status ${code}`);

@@ -77,6 +77,7 @@ export function checkAuditFile(
 }
 
 export class FileDevice implements AuditDevice {
+  readonly releasesLines = true;
   readonly #options: FileDeviceOptions;
   #file: OpenFile | undefined;
   /** The end of the file is an incomplete line that could not be repaired. */

@@ -15,6 +15,7 @@ const MAX_LATE_BYTES = 8 * 1024 * 1024;
 const STALL_MS = 10_000;
 
 export class StreamDevice implements AuditDevice {
+  readonly releasesLines = true;
   readonly #sink: ByteSink;
   readonly #scheduler: Scheduler;
   readonly #backlog = new Backlog((lines) => this.#write(lines));

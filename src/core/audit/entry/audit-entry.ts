@@ -1,16 +1,19 @@
 // Formats one device's audit entries as JSON lines in Vault's format: a request before its handler runs, a
 // response before it is sent. See docs/reference/audit-format.md for fields and differences.
+
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { type ErrorCode, oneError, VaultError } from "#lib/base/vault-error.ts";
-import type { Pause } from "#sdk/framework/time-slices.ts";
+import { isLarge } from "#sdk/framework/json/large-json.ts";
+import { type Pause, timeSlices } from "#sdk/framework/time-slices.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { AuditOutcome, AuditSubject } from "../../model/audit-log.ts";
 import type { HeaderRules } from "../audited-headers.ts";
 import { AuthText } from "./auth-text.ts";
 import { parametersText } from "./data-text.ts";
-import { isLarge, LargeDataText } from "./large-data-text.ts";
+import { largeDataText } from "./large-data-text.ts";
 import type { MountTexts } from "./mount-text.ts";
-import { ResponseText } from "./response-text.ts";
+import { DATA_MARK, ResponseText } from "./response-text.ts";
 import { type DataRules, dataRules, type ValueText } from "./value-text.ts";
 
 export type EntryKind = "request" | "response";
@@ -62,8 +65,8 @@ export class AuditEntry {
   async prepare(subject: AuditSubject, { response }: AuditOutcome, pause: Pause): Promise<number> {
     const { parameters } = subject.request;
     if (parameters.size > 0 && !this.#requests.has(subject)) {
-      const data = await new LargeDataText(this.#requestRules(subject), pause).ofMembers(parameters);
-      this.#requests.set(subject, this.#describe(subject, data));
+      const data = await largeDataText(parameters, this.#requestRules(subject), pause);
+      this.#requests.set(subject, this.#describe(subject, data.text()));
     }
     const responseLength = response ? await this.#response.prepare(subject, response, pause) : 0;
     return responseLength + (this.#requests.get(subject)?.tail.length ?? 0);
@@ -81,6 +84,20 @@ export class AuditEntry {
     const failed = error === undefined ? errorOfStatus(result?.response?.status) : error;
     const failure = failed === undefined ? "" : `,${errorMembers(failed)}`;
     return `${this.#options.prefix}{"time":"${time}","type":"${kind}","auth":${auth},"request":${request}${response}${failure}}\n`;
+  }
+
+  /** As `line`, but the prepared data of a response never becomes a string. */
+  bytes(
+    kind: EntryKind,
+    subject: AuditSubject,
+    outcome: AuditOutcome,
+    time: string,
+  ): MaybePromise<Uint8Array> {
+    const data = kind === "response" ? this.#response.takePrepared(outcome) : undefined;
+    const line = this.line(kind, subject, outcome, time);
+    if (!data) return Buffer.from(line);
+    const at = line.lastIndexOf(DATA_MARK);
+    return data.join(timeSlices(), line.slice(0, at), line.slice(at + 1));
   }
 
   /** The test entry written when a device is enabled. */

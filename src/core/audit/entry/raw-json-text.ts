@@ -45,6 +45,13 @@ export class RawJsonText {
     return this.#text;
   }
 
+  /** Removes and returns the text so far. */
+  take(): string {
+    const text = this.#text;
+    this.#text = "";
+    return text;
+  }
+
   /** Processes about this many bytes ahead of `text`. @returns whether more remain */
   advance(bytes: number): boolean {
     const end = Math.min(this.#at + bytes, this.#bytes.length);

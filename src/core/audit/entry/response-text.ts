@@ -2,6 +2,7 @@
 import { AWAITS_APPROVAL } from "#lib/base/awaits-approval.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import type { ByteChunks } from "#sdk/framework/json/byte-chunks.ts";
 import type { Pause } from "#sdk/framework/time-slices.ts";
 import { isListOperation } from "#sdk/logical/operation.ts";
 import type { RawResponse, Response } from "#sdk/logical/response.ts";
@@ -10,7 +11,7 @@ import type { CoreResponse } from "../../model/core-response.ts";
 import { LeaseFailure } from "../../model/lease.ts";
 import type { AuthText } from "./auth-text.ts";
 import { objectText, valueText } from "./data-text.ts";
-import { LargeDataText } from "./large-data-text.ts";
+import { largeDataText } from "./large-data-text.ts";
 import type { MountTexts } from "./mount-text.ts";
 import { type DataRules, dataRules, type ValueText } from "./value-text.ts";
 
@@ -28,9 +29,12 @@ export interface ResponseTextOptions {
   auth: AuthText;
 }
 
+/** Stands for the data in a line. JSON cannot contain it unescaped. */
+export const DATA_MARK = "\0";
+
 export class ResponseText {
   readonly #options: ResponseTextOptions;
-  readonly #prepared = new WeakMap<CoreResponse, string>();
+  readonly #prepared = new WeakMap<CoreResponse, ByteChunks | typeof DATA_MARK>();
 
   constructor(options: ResponseTextOptions) {
     this.#options = options;
@@ -39,11 +43,20 @@ export class ResponseText {
   /** Builds the text of large data in time slices, ahead of `of`. @returns its length */
   async prepare(subject: AuditSubject, result: CoreResponse, pause: Pause): Promise<number> {
     const data = this.#dataOf(result);
-    if (!data) return 0;
+    if (!data || result.response?.raw) return 0;
     const rules = dataRules(subject, this.#options, this.#options.mounts.of(subject.mount).clearResponseKeys);
-    const text = this.#prepared.get(result) ?? (await new LargeDataText(rules, pause).of(data, false));
+    const text = this.#prepared.get(result) ?? (await largeDataText(data, rules, pause));
     this.#prepared.set(result, text);
     return text.length;
+  }
+
+  /** Returns the prepared data, if any. The next call of `of` writes `DATA_MARK` in its place. */
+  takePrepared({ response, error }: AuditOutcome): ByteChunks | undefined {
+    if (!response || error !== undefined) return undefined;
+    const prepared = this.#prepared.get(response);
+    if (prepared === undefined || prepared === DATA_MARK) return undefined;
+    this.#prepared.set(response, DATA_MARK);
+    return prepared;
   }
 
   of(subject: AuditSubject, { response, error }: AuditOutcome): string {
@@ -78,7 +91,7 @@ export class ResponseText {
     const prepared = this.#prepared.get(result);
     if (prepared === undefined) return valueText(data, rules, false);
     this.#prepared.delete(result);
-    return prepared;
+    return prepared === DATA_MARK ? prepared : prepared.text();
   }
 
   #dataOf({ response, operation }: CoreResponse): JsonObject | RawJson | undefined {

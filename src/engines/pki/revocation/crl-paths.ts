@@ -1,6 +1,6 @@
 // Serves CRLs as DER, PEM or JSON, without a token.
 
-import { utf8 } from "#lib/base/bytes.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { pemOf } from "#lib/base/pem.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -157,11 +157,21 @@ function issuerOfLists(cachedStorage: ReadStorageView, reference: string): Issue
   }
 }
 
+/** A CRL of 20,000 entries takes 20 ms to encode, so its PEM is kept for as long as its DER is cached. */
+const pems = new WeakMap<Uint8Array, Uint8Array>();
+
+function pemWithNewline(der: Uint8Array): Uint8Array {
+  const pem = pems.get(der) ?? utf8(`${pemOf("X509 CRL", der)}\n`);
+  pems.set(der, pem);
+  return pem;
+}
+
 function shown(der: Uint8Array | undefined, form: Form, end: string): Response {
   if (!der) return { status: 204 };
   if (form === "der") return rawResponse(LIST_TYPE, der);
-  const pem = pemOf("X509 CRL", der) + end;
-  if (form === "pem") return rawResponse(PEM_TYPE, pem);
+  const bytes = pemWithNewline(der).subarray(0, end === "" ? -1 : undefined);
+  if (form === "pem") return rawResponse(PEM_TYPE, bytes);
+  const pem = utf8Text(bytes);
   return {
     data:
       form === "crl" ? { crl: pem } : { certificate: pem, revocation_time: 0, revocation_time_rfc3339: "" },

@@ -4,7 +4,7 @@ import { ForwardingService } from "#cluster/forwarding/receiver/forwarding-servi
 import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
 import type { SiteStep } from "#cluster/membership/lineage/failover.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
-import { writeError, writeResponse } from "#http-api/write-response.ts";
+import { writeError, writeOutcome } from "#http-api/write-response.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -68,7 +68,7 @@ function serveForMember(
   if (!forwarding.isLeading) throw new VaultError("standby", "this node is not the leader");
   if (request.admits) return andThen(largeBodies.admit(request), () => written(ADMITTED));
   const response = largeBodies.serveForwarded(request, (whole) => life.serveAsLeader(whole, "member"));
-  return andThen(response, (made) => written(writeResponse(made)));
+  return andThen(response, (made) => andThen(writeOutcome(made), written));
 }
 
 async function rejected(error: unknown): Promise<ForwardedResponse> {

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { valueText } from "#core/audit/entry/data-text.ts";
-import { isLarge, LargeDataText } from "#core/audit/entry/large-data-text.ts";
+import { largeDataText } from "#core/audit/entry/large-data-text.ts";
 import { HashedValues } from "#core/audit/entry/value-text.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { isLarge } from "#sdk/framework/json/large-json.ts";
 import { aSubject } from "../stage/a-subject.ts";
 import { auditedCore, declaredFile } from "../stage/audited-core.ts";
 import { ScratchDirectory } from "../stage/scratch-directory.ts";
@@ -30,7 +31,7 @@ const VALUES: Readonly<Record<string, unknown>> = {
 for (const [what, value] of Object.entries(VALUES) as [string, JsonValue][]) {
   test(`${what} has the same text in slices as in one step`, async () => {
     let pauses = 0;
-    const text = await new LargeDataText(RULES, () => void pauses++).of(value, false);
+    const text = (await largeDataText(value, RULES, () => void pauses++)).text();
     assert.equal(text, valueText(value, RULES, false));
     assert.ok(isLarge([value]) && pauses > 3);
   });

@@ -95,7 +95,7 @@ for (const [name, request] of Object.entries(COMMITTED)) {
     const standby = await aStandby();
     await standby.core.request(WRITE);
     const { seen, result } = lose(standby, request);
-    const recovered = writeOutcome(await result);
+    const recovered = await writeOutcome(await result);
     assert.ok(seen.original);
     assert.deepEqual(recovered, writeOutcome(seen.original));
   });
@@ -199,7 +199,7 @@ for (const [what, leader, waitMs] of [
 test("a deposed leader's 409 reaches the client only if the log proves nothing", async () => {
   const response = new RelayedResponse({ status: 409, contentType: undefined, headers: {}, body: undefined });
   const resultOf = async (loss: Loss) => lose(await aStandby(), WRITE, { ...loss, response }).result;
-  assert.equal(writeOutcome(await resultOf({})).status, 200);
+  assert.equal((await writeOutcome(await resultOf({}))).status, 200);
   await assert.rejects(resultOf({ commits: 0 }), { outcome: "not-committed" });
   assert.equal(await resultOf({ commits: 0, afterward: () => {} }), response);
 });
