@@ -84,7 +84,8 @@ export class TokenRemoval {
       transaction.delete(key);
     }
     if (keys.length === CUBBYHOLE_PAGE) return false;
-    transaction.delete(generationKey);
+    // Most tokens have none, and deleting an absent key would leave a tombstone in the way of the next list.
+    if (transaction.has(generationKey)) transaction.delete(generationKey);
     return true;
   }
 }

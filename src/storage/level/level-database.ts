@@ -41,6 +41,8 @@ export interface Walk {
   readonly limit?: number;
   /** The values of the records are then meaningless. */
   readonly isKeysOnly?: boolean;
+  /** From the end of the range. Views do not support it. */
+  readonly isReverse?: boolean;
   /** A read returns once it has this many bytes. */
   readonly readBytes: number;
 }
@@ -160,6 +162,7 @@ export class LevelDatabase implements IteratorSource {
         ...(walk.before !== undefined && { lt: walk.before }),
         limit: walk.limit ?? Number.POSITIVE_INFINITY,
         values: !walk.isKeysOnly,
+        reverse: walk.isReverse === true,
         snapshot,
         fillCache: false,
         highWaterMarkBytes: walk.readBytes,

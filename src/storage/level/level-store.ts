@@ -10,6 +10,7 @@ import { type DatabaseOptions, isCorruption, LevelDatabase, SNAPSHOT_COUNT_BYTES
 import { childrenOf, entriesOf, keysOf, type PageSize, pagesOf } from "./level-ranges.ts";
 import { RecordSnapshot } from "./record-snapshot.ts";
 import { openShared } from "./shared-handles.ts";
+import { Tombstones } from "./tombstones.ts";
 import { LevelView } from "./views/level-view.ts";
 import { UndoIndex } from "./views/undo-index.ts";
 import { UndoJournal, type UndoMemory } from "./views/undo-journal.ts";
@@ -34,6 +35,9 @@ export interface LevelStoreOptions extends DatabaseOptions {
 /** About a millisecond of hashing. The thread yields after each page. */
 const SCAN_PAGE: PageSize = { bytes: 256 * 1024, records: 1000 };
 
+/** A compaction that fills the disk would fail all later writes. */
+const COMPACTION_ROOM_BYTES = 256 * 1024 * 1024;
+
 export class LevelStore implements KvStore, StateStore, AsyncDisposable {
   readonly directory: string;
   /** Called when a read or a check finds damage, until the store is closed. */
@@ -42,11 +46,13 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
   readonly #leavesBytes: number;
   readonly #journal: UndoJournal;
   readonly #undos: UndoIndex;
+  /** Absent for temporary stores. */
+  readonly #tombstones: Tombstones | undefined;
   readonly #close: () => Promise<void>;
 
   private constructor(
     database: LevelDatabase,
-    { directory, leavesBytes = 0 }: LevelStoreOptions,
+    { directory, leavesBytes = 0, isNodeState }: LevelStoreOptions,
     { undo }: StoreMemory,
     close = () => database.close(),
   ) {
@@ -56,6 +62,8 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
     this.#leavesBytes = leavesBytes;
     this.#journal = new UndoJournal(undo);
     this.#undos = new UndoIndex(this.#journal);
+    const hasRoom = async (): Promise<boolean> => (await freeBytesAt(directory)) > COMPACTION_ROOM_BYTES;
+    this.#tombstones = isNodeState && new Tombstones(database, hasRoom);
   }
 
   static memory(undo = UndoJournal.memory()): StoreMemory {
@@ -123,6 +131,7 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
     const previous = (): StateWrite[] =>
       batch.filter(({ key }) => !key.startsWith("!")).map(({ key }) => ({ key, value: this.getRaw(key) }));
     await this.#database.write(batch, (write) => this.#journal.write(previous, write));
+    void this.#tombstones?.note(batch);
   }
 
   /** Compacting a range without keys makes LevelDB write its memtable to a synced table. */
@@ -147,7 +156,7 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
 
   close(): Promise<void> {
     this.onDamage = undefined;
-    return this.#close();
+    return this.#tombstones ? this.#tombstones.close().then(this.#close) : this.#close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
