@@ -1,5 +1,7 @@
 // Counts mounts and the bytes of their records, again only when the mount table has changed. Paths and sizes
 // are not encrypted, so a sealed node can count them too.
+
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { JOB_PREFIX } from "../state/job-record.ts";
@@ -44,7 +46,9 @@ export class MountFigures {
     const figures = (["auth", "logical"] as const).flatMap((kind) =>
       [false, true].map((isLocal) => ({ kind, isLocal, entries: 0, bytes: 0 })),
     );
+    const pause = timeSlices();
     for (const [key, { value }] of stored) {
+      await pause();
       const kind = key.split("/", 3)[2] === "auth" ? "auth" : "logical";
       const isLocal = this.#isLocal(key);
       const figure = figures.find((each) => each.kind === kind && each.isLocal === isLocal);

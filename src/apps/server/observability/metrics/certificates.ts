@@ -10,6 +10,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { GaugeName } from "#lib/metrics/catalogue.ts";
 import { type GaugeReading, gauge, type Labels } from "#lib/metrics/reading.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { type LocalMountDependencies, localMountData } from "../../request/local-mount-data.ts";
 import { mountCode } from "../../request/mount-code.ts";
 
@@ -83,7 +84,9 @@ export class CertificateFigures {
   async #check(): Promise<(readonly [string, NextExpirations])[]> {
     const { wallMs } = this.#options;
     const found: (readonly [string, NextExpirations])[] = [];
+    const pause = timeSlices();
     for (const entry of await this.#pkiMounts()) {
+      await pause();
       const { nextExpirations } = await mountCode.pki();
       found.push([
         pathFromRoot(entry),

@@ -8,6 +8,7 @@ import {
 import { nextExpirySeconds } from "#engines/kv/v2/expiry-notices.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";
 import { localMountData } from "../../request/local-mount-data.ts";
 import type { CertificateFiguresOptions } from "./certificates.ts";
@@ -64,7 +65,9 @@ export class SecretExpiryFigures {
       this.#mountsAt = at;
     }
     const found: [string, number][] = [];
+    const pause = timeSlices();
     for (const entry of this.#mounts) {
+      await pause();
       const seconds = await nextExpirySeconds(localMountData(this.#options, entry));
       if (seconds !== undefined) found.push([pathFromRoot(entry), seconds]);
     }

@@ -27,6 +27,7 @@ import { ListenerAccess } from "../../request/listener-access.ts";
 import { LogMonitors } from "../log-monitors.ts";
 import { auditVolumeGauges } from "../metrics/audit.ts";
 import { CertificateFigures } from "../metrics/certificates.ts";
+import { MountScan } from "../metrics/mount-scan.ts";
 import { SecretExpiryFigures } from "../metrics/secret-expiry.ts";
 import { meterCache } from "../metrics/storage.ts";
 import { jobGauges, mountGauges, usageGauges } from "../metrics/usage.ts";
@@ -115,7 +116,7 @@ export interface RequestTelemetryOptions {
 }
 
 interface NodeFigures {
-  readonly mounts: MountFigures;
+  readonly scan: MountScan;
   readonly jobs: JobFigures;
   readonly certificates: CertificateFigures;
   readonly secrets: SecretExpiryFigures;
@@ -179,7 +180,7 @@ export class RequestTelemetry {
 
   /** This thread's part of a scrape. */
   async read(): Promise<Reading> {
-    await Promise.all(Object.values(this.#figures ?? {}).map((figures) => figures.refresh()));
+    await Promise.all([this.#figures?.jobs.refresh(), this.#figures?.scan.beforeScrape()]);
     return this.instruments.meter.read();
   }
 
@@ -189,8 +190,8 @@ export class RequestTelemetry {
 
   /** When certificates of listeners and issuers expire, by what they are for: Unix time in milliseconds. */
   async certificateEnds(): Promise<Readonly<Record<string, number>>> {
-    const { certificates } = this.#figures ?? {};
-    await certificates?.refresh();
+    const { certificates, scan } = this.#figures ?? {};
+    await scan?.run();
     const listeners = [...(this.#listeners?.certificateEnds ?? [])];
     return Object.fromEntries([
       ...listeners.map(([address, endMs]) => [`the listener ${address}`, endMs] as const),
@@ -251,7 +252,9 @@ export class RequestTelemetry {
       const nowMs = thread.monotonicMs();
       return latest ? usageGauges(latest, { nowMs, maxSeries, labelsLeaseNamespaces }) : [];
     });
-    return { mounts, jobs, certificates, secrets };
+    // Counting comes first, since it loads the mount table into the cache in time slices.
+    const scan = new MountScan({ ...local, figures: [mounts, certificates, secrets] });
+    return { scan, jobs, certificates, secrets };
   }
 
   #makeNodeTelemetry(levels: LogLevels): NodeTelemetry {
