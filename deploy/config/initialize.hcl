@@ -19,7 +19,7 @@ POLICY
   request "userpass" {
     operation = "update"
     path      = "sys/auth/userpass"
-    data      = { type = "userpass" }
+    data      = { type = "userpass", config = { listing_visibility = "unauth" } }
   }
 
   request "admin" {
