@@ -158,8 +158,9 @@ while (Date.now() < endsAtMs) {
 }
 await keep(browser, page, "cluster");
 await at("");
-await page.getByText("First steps").click();
+await page.getByText("First steps").waitFor();
 await keep(browser, page, "first-steps");
+await page.locator(".first-steps > button").click();
 await at("access/tokens");
 await page.getByText("Active tokens").waitFor();
 await page.getByRole("link", { name: /^carol/ }).waitFor();

@@ -28,7 +28,7 @@ import { Unseal } from "./screens/start/unseal.tsx";
 import { CommandLine } from "./screens/tools/command-line.tsx";
 import { OF_TOOLS, Tools } from "./screens/tools/tools.tsx";
 import { Search } from "./search/search.tsx";
-import type { Destination, Right, Screen } from "./state/destination.ts";
+import { type Destination, listOrRead, type Right, type Screen } from "./state/destination.ts";
 import { place } from "./state/place.ts";
 import { useStore } from "./state/store.ts";
 import { fill, t } from "./texts/texts.ts";
@@ -43,7 +43,7 @@ interface Area extends Destination {
 const HOME: Area = { text: "home", icon: "home", to: "", Screen: Home };
 
 const FOR_POLICIES: readonly Right[] = [
-  { at: "sys/policies/acl", to: ["list"] },
+  ...listOrRead("sys/policies/acl"),
   { at: "sys/policies/acl/", to: ["write"] },
 ];
 

@@ -10,6 +10,7 @@ import { Clients } from "./screens/cluster/clients.tsx";
 import { Leases } from "./screens/cluster/leases.tsx";
 import { Recover } from "./screens/cluster/recover.tsx";
 import { IdentityScreen } from "./screens/identity/identity.tsx";
+import { PolicyHints } from "./screens/policies/policy-hints.tsx";
 import { ImportPanel } from "./screens/secrets/import-panel.tsx";
 import { Settings } from "./screens/settings/settings.tsx";
 import { KeyPart } from "./screens/transit/key-part.tsx";
@@ -24,6 +25,7 @@ export const SCREENS: Screens = {
   KeyPart,
   Leases,
   Namespaces,
+  PolicyHints,
   Recover,
   Settings,
 };

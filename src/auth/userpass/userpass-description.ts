@@ -21,5 +21,5 @@ export const userpass: Description = {
       empty: "No users yet. Create one with a password and policies.",
     },
   ],
-  forms: { users: { groups: [["Login constraints", "password"], TOKEN_ACCESS] } },
+  forms: { users: { groups: [["", "password"], TOKEN_ACCESS] } },
 };

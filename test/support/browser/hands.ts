@@ -32,11 +32,11 @@ function press(name: string, within: Place): Promise<void> {
   return within.getByRole("button", { name, exact: true }).click();
 }
 
-/** @param label or the API name next to it */
+/** @param label or the field's API name */
 export function labelled(within: Place, label: string): Locator {
   if (!/^[a-z][a-z_]*$/.test(label)) return within.getByLabel(label, { exact: true });
   return within.locator(
-    `:is(.named:has(> .api-name:text-is("${label}")), .field:has(> .named > .api-name:text-is("${label}"))) :is(input, select, textarea)`,
+    `:is(.named[data-name="${label}"], .field:has(> .named[data-name="${label}"])) :is(input, select, textarea)`,
   );
 }
 

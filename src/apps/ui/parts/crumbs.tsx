@@ -9,12 +9,14 @@ interface HeadProps {
   /** The parent folders, each as text and URL. */
   above?: readonly (readonly [text: string, to: string])[];
   text?: string | undefined;
+  /** Shown below the title. */
+  status?: ComponentChildren;
   /** Whether the title is a name, which is shown unchanged. */
   isCode?: boolean;
   children?: ComponentChildren;
 }
 
-export function Head({ title, above = [], text, isCode = false, children }: HeadProps) {
+export function Head({ title, above = [], text, status, isCode = false, children }: HeadProps) {
   useEffect(() => {
     document.title = `${title} · Coffer`;
   }, [title]);
@@ -34,6 +36,7 @@ export function Head({ title, above = [], text, isCode = false, children }: Head
         <div class="actions">{children}</div>
       </div>
       {text && <p class="muted">{text}</p>}
+      {status}
     </header>
   );
 }

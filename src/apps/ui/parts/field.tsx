@@ -1,5 +1,6 @@
 import type { ComponentChildren, InputHTMLAttributes, TargetedEvent, TextareaHTMLAttributes } from "preact";
 import { useEffect, useId, useRef } from "preact/hooks";
+import { spellsLabel } from "../texts/redundancy.ts";
 import { Button } from "./button.tsx";
 
 /** Returns the props that bind a field to a property of `input`. */
@@ -19,13 +20,25 @@ export interface Labeled {
 /** The API name is outside of the label, so that screen readers do not read the name twice. */
 export function Label({ id, label, apiName }: Labeled & { id: string }) {
   const own = <label for={id}>{label}</label>;
-  return apiName ? <WithApiName name={apiName}>{own}</WithApiName> : own;
+  return apiName ? (
+    <WithApiName name={apiName} label={label}>
+      {own}
+    </WithApiName>
+  ) : (
+    own
+  );
 }
 
-export function WithApiName({ name, children }: { name: string; children: ComponentChildren }) {
+interface WithApiNameProps {
+  name: string;
+  label: ComponentChildren;
+  children: ComponentChildren;
+}
+
+export function WithApiName({ name, label, children }: WithApiNameProps) {
   return (
-    <div class="named">
-      {children} <code class="api-name">{name}</code>
+    <div class="named" data-name={name}>
+      {children} {!spellsLabel(name, label) && <code class="api-name">{name}</code>}
     </div>
   );
 }
@@ -176,7 +189,13 @@ export function Check({ label, apiName, isOn, onChange, hint, error }: CheckProp
       <span>{label}</span>
     </label>
   );
-  const control = apiName ? <WithApiName name={apiName}>{box}</WithApiName> : box;
+  const control = apiName ? (
+    <WithApiName name={apiName} label={label}>
+      {box}
+    </WithApiName>
+  ) : (
+    box
+  );
   if (!hint && !error) return control;
   return (
     <div class="field with-check">

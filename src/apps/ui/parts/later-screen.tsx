@@ -20,6 +20,7 @@ export interface Screens
     onClose(): void;
   }>;
   readonly KeyPart: FunctionComponent<{ mount: string; name: string }>;
+  readonly PolicyHints: FunctionComponent<{ text: string }>;
   readonly Settings: FunctionComponent<{ mount: string; base: string }>;
 }
 

@@ -14,6 +14,7 @@ import { fill, numberText, t } from "../texts/texts.ts";
 import { useDestinations } from "./destinations.ts";
 import { type Found, type Item, type ItemKind, incrementalFind, type NameGroup } from "./find.ts";
 import { type SearchIndex, searchIndex, updateIndex } from "./search-index.ts";
+import { useTypedPath } from "./typed-path.ts";
 
 const MAX_PLACES = 8;
 
@@ -154,8 +155,10 @@ function useFound(typed: string, destinations: NameGroup): Pick<FoundListProps, 
   const find = useMemo(incrementalFind, []);
   const groups = useMemo(() => [destinations, ...all.groups], [destinations, all.groups]);
   const matches = useMemo(() => find(groups, typed), [groups, typed]);
+  const isIndexed = all.groups.length > 0 && all.reading.length === 0 && all.described === undefined;
+  const found = useTypedPath(typed, matches, isIndexed);
   if (typed === "") return { found: others, hint: t.recentlyOpened };
-  return { found: matches.items, hint: reachOf(matches, all) };
+  return { found, hint: reachOf(matches, all) };
 }
 
 interface FoundListProps {

@@ -47,3 +47,11 @@ export function screenIn(all: readonly Destination[], segments: readonly string[
 export function accessFor({ needs, needsOne }: Destination): readonly Right[] | undefined {
   return needs ? [needs] : needsOne?.();
 }
+
+/** Either right makes a list's screen useful, since items can be opened by name. */
+export function listOrRead(list: string): readonly Right[] {
+  return [
+    { at: list, to: ["list"] },
+    { at: `${list}/`, to: ["read"] },
+  ];
+}

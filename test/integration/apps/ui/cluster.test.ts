@@ -291,6 +291,7 @@ test("nodes are killed, the one behind the page at last, while it leads: the pag
   await follower.end("SIGKILL");
   await row(follower).getByText("no response for").waitFor();
   await page.getByText("If one more fails, the cluster stops").waitFor();
+  await page.locator(".notice.bad", { hasText: `Degraded: check ${follower.name}.` }).waitFor();
   await follower.start();
   const sealed = row(follower).getByText("sealed");
   await sealed.waitFor();

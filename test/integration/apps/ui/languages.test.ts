@@ -48,7 +48,7 @@ function textsIn({ about, login, lists = [], setup, forms = {} }: Description): 
   const ofGroups = Object.values(forms).flatMap(({ groups }) => groups.map(([title]) => title));
   const labels = login?.fields.map(({ label }) => label) ?? [];
   return [about, login?.name, ...labels, ...ofLists, setup?.text, ...ofGroups].filter(
-    (text) => text !== undefined,
+    (text): text is string => text !== undefined && text !== "",
   );
 }
 

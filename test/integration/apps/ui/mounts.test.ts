@@ -78,7 +78,7 @@ async function runCommand(command: string): Promise<void> {
 test("shell commands omit the values that were typed in the command line", { skip }, async () => {
   await open("tools/");
   await runCommand("write cubbyhole/aws secret_key=hunter2");
-  await page().getByText("As shell commands").click();
+  await page().getByText("Requests of this page").click();
   assert.doesNotMatch(await page().getByText("vault write cubbyhole/aws").innerText(), /hunter2/);
 });
 

@@ -265,7 +265,6 @@ test("the first steps are ticked one by one, until the root token is revoked", {
   await fresh.close();
   await open("");
   const steps = page().locator(".first-steps");
-  await steps.getByText("First steps").click();
   // Kim can log in, but may not look after the cluster.
   await fill(steps, { Username: "ann", Password: "ann-1234" });
   await press("Create the user", steps);
@@ -275,7 +274,6 @@ test("the first steps are ticked one by one, until the root token is revoked", {
   const child = await place.anotherPage();
   await child.goto(`${address}/ui/`);
   await logIn(child, (await root.put("/v1/auth/token/create", {})).expect(200).json.auth.client_token);
-  await child.getByText("First steps").click();
   await child.getByText("your token has a parent").waitFor();
   await child.close();
   await put("sys/audit/file", { type: "file", options: { file_path: "discard" } });

@@ -25,10 +25,13 @@ test("an error in a policy is marked at its line", { skip }, async () => {
   await editor.getByLabel("Name").fill("shop");
   const text = editor.getByLabel("Text of the policy");
   await text.fill('path "a" {\n  capabilities = ["read"]\n}\npath "b" {\n  capabilities = ["raed"]\n}\n');
+  await shown('line 5: "raed" is not a capability', editor);
+  assert.deepEqual(await editor.locator(".syntax-capability").allInnerTexts(), ['"read"']);
   await press("Save", editor);
   await editor.getByRole("alert").waitFor();
   assert.deepEqual(await editor.locator("li.wrong").allInnerTexts(), ["5"]);
   await text.fill('path "a" {\n  capabilities = ["read"\n}\n');
+  await shown(/line 3/, editor.locator(".policy-hints"));
   await press("Save", editor);
   await editor.locator("li.wrong", { hasText: "3" }).waitFor();
   await text.fill('path "a" {\n  capabilities = ["read"]\n}\n');
@@ -89,8 +92,9 @@ test("a policy that lacks a word of kv version 2 is explained, and another one i
   const editor = panel("Text of the policy");
   const text = editor.getByRole("textbox", { name: "Text of the policy" });
   await text.fill('path "secret/shop/*" {\n  capabilities = ["read"]\n}\n');
-  await press("Save", editor);
   await shown("line 1: secret/shop/*, probably secret/data/shop/*", editor);
+  await press("Save", editor);
+  await shown("Saved", editor);
   const may = panel("Check access");
   await fill(may, { Path: "secret/shop/mail" });
   await press("Check", may);

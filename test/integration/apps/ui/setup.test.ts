@@ -45,7 +45,7 @@ test("a stored secret shows as set, and stays when another field changes", { ski
   await fill(page(), { issuer: "cluster" });
   const changes = page().getByRole("list", { name: "Changes to save" });
   assert.equal(await changes.innerText(), "Issuer: (empty) → cluster");
-  assert.equal(await page().getByText("As shell commands").count(), 1);
+  assert.equal(await page().getByText("Requests of this page").count(), 1);
   assert.deepEqual(await axeFindings(page()), []);
   await press("Save");
   await shown("Saved.");

@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { hasSuccessor, type Member, toleranceOf } from "#apps/ui/screens/cluster/tolerance.ts";
+import {
+  hasSuccessor,
+  impairedMembers,
+  type Member,
+  toleranceOf,
+} from "#apps/ui/screens/cluster/tolerance.ts";
 
 const STATES = {
   unsealed: {},
@@ -35,3 +40,10 @@ for (const state of ["unsealed", "sealed", "down", "non-voter"] as const) {
     assert.equal(hasSuccessor(cluster([state]), "0"), canLead);
   });
 }
+
+test("sealed and silent members degrade a cluster, and non-voters do not", () => {
+  assert.deepEqual(
+    impairedMembers(cluster(["sealed", "down", "non-voter"])).map(({ id }) => id),
+    ["1", "2"],
+  );
+});

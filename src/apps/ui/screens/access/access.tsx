@@ -8,7 +8,7 @@ import { ListGroup, type NamedItem } from "../../parts/name-list.tsx";
 import { NewMount } from "../../parts/new-mount.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
 import { Group } from "../../parts/panel.tsx";
-import { creationAt, type Destination, screenIn } from "../../state/destination.ts";
+import { creationAt, type Destination, listOrRead, screenIn } from "../../state/destination.ts";
 import { findMount } from "../../state/find-mount.ts";
 import { loadMounts, type Mount, mounts } from "../../state/mounts.ts";
 import { useStore } from "../../state/store.ts";
@@ -90,7 +90,7 @@ export const OF_ACCESS: readonly Destination[] = [
     icon: "user",
     to: "access/identity/entity/name/",
     hint: "entitiesHint",
-    needs: { at: "identity/entity/name", to: ["list"] },
+    needsOne: () => listOrRead("identity/entity/name"),
     Screen: IdentityScreen,
   },
   {
@@ -98,7 +98,7 @@ export const OF_ACCESS: readonly Destination[] = [
     icon: "people",
     to: "access/identity/group/name/",
     hint: "groupsHint",
-    needs: { at: "identity/group/name", to: ["list"] },
+    needsOne: () => listOrRead("identity/group/name"),
     Screen: IdentityScreen,
   },
   {
@@ -114,7 +114,7 @@ export const OF_ACCESS: readonly Destination[] = [
     icon: "tools",
     to: "access/identity/oidc/",
     hint: "applicationsHint",
-    needs: { at: "identity/oidc/client", to: ["list"] },
+    needsOne: () => listOrRead("identity/oidc/client"),
     Screen: IdentityScreen,
   },
   {

@@ -12,7 +12,8 @@ import { Field } from "../../parts/field.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { AddButton, May } from "../../parts/may.tsx";
 import { NamespaceLink, openNamespace } from "../../parts/namespace-choice.tsx";
-import { Failure, Waiting } from "../../parts/notice.tsx";
+import { Failure } from "../../parts/notice.tsx";
+import { MissingList } from "../../parts/open-by-name.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { exists, existsError } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
@@ -56,8 +57,13 @@ export function Namespaces() {
         {!isNew && <AddButton isMain at={`${PATH}/`} text={t.newNamespace} onClick={() => setNew(true)} />}
       </Head>
       {isNew && <NewNamespace onClose={() => setNew(false)} />}
-      <Failure error={found.error ?? error} />
-      {!found.value && !found.error && <Waiting />}
+      <Failure error={(found.value && found.error) ?? error} />
+      {!found.value && (
+        <MissingList
+          error={found.error}
+          onOpen={(name) => openNamespace(namespacePath(namespace.value + name))}
+        />
+      )}
       {found.value?.length === 0 && !isNew && <p class="empty">{t.noNamespaces}</p>}
       {found.value && found.value.length > 0 && (
         <ul class="rows panel" aria-label={t.namespaces}>

@@ -8,7 +8,7 @@ import { fetchList, fetchPage, rowsOf } from "../../api/read.ts";
 import type { IconName } from "../../parts/icon.tsx";
 import { AddButton } from "../../parts/may.tsx";
 import { type NamedItem, NameList } from "../../parts/name-list.tsx";
-import { LoadingOrFailure } from "../../parts/notice.tsx";
+import { MissingList } from "../../parts/open-by-name.tsx";
 import { Group } from "../../parts/panel.tsx";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { mounts } from "../../state/mounts.ts";
@@ -100,7 +100,7 @@ function FolderItems(props: CollectionProps) {
           onCancel={() => setNew(false)}
         />
       )}
-      {!value && <LoadingOrFailure error={error} />}
+      {!value && <MissingList error={error} to={addressOfName} />}
       {value && !(isNew && items.length === 0) && (
         <NameList
           items={items}

@@ -6,6 +6,7 @@ import { NamesField } from "../../parts/names-field.tsx";
 import { withPastedLines } from "../../parts/pasted-lines.ts";
 import { POLICY_NAMES, useKnownNames } from "../../state/known-names.ts";
 import { labelFor, labelOf } from "../../texts/api-name.tsx";
+import { withoutRepetition } from "../../texts/redundancy.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { SourceField } from "../mounts/broker-source.tsx";
 import type { FieldGroup } from "./arranged-fields.ts";
@@ -63,9 +64,8 @@ function unknownPolicies(known: readonly string[] | undefined, names: readonly s
   return fill(t.unknownPolicies, { names: unknown.join(", ") });
 }
 
-/** The description, unless it only repeats the label. */
 function helpOf(type: string, { name, description }: ApiField): string {
-  return description === `${labelOf({ name, type })}.` ? "" : description;
+  return withoutRepetition(description, labelOf({ name, type }), name);
 }
 
 function FieldInput({ mount, type: engine, field, value, first, error, onValue }: FieldInputProps) {

@@ -114,7 +114,7 @@ function Term({ name, type }: { name: string; type: string | undefined }) {
   const label = labelOf({ name, type });
   if (label === name) return name;
   return (
-    <WithApiName name={name}>
+    <WithApiName name={name} label={label}>
       <span>{label}</span>
     </WithApiName>
   );

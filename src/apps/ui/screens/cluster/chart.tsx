@@ -24,7 +24,7 @@ const CHARTS = "/ui/uplot.js";
 const HEIGHT = 190;
 /** Distances between the grid lines, with at most one decimal place. */
 const STEPS = [0.1, 1, 10, 100, 1000, 10_000, 100_000].flatMap((ten) => [ten, 2 * ten, 5 * ten]);
-const COLOURS = ["--accent", "--warn", "--muted", "--bad", "--text"];
+const COLOURS = ["--series-0", "--series-1", "--series-2", "--series-3", "--series-4"];
 
 function Chart({ title, names, times, lines, format }: ChartProps) {
   const { place, chosen, choose } = usePlot({ title, names, times, lines, format });

@@ -22,9 +22,10 @@ import { SealedOthers } from "../start/sealed-others.tsx";
 import { Charts } from "./chart.tsx";
 import { Expiring } from "./expiring.tsx";
 import { Failover } from "./failover.tsx";
+import { Health } from "./health.tsx";
 import { NodeTable } from "./node-table.tsx";
 import { Snapshots } from "./snapshots.tsx";
-import { hasSuccessor, toleranceOf } from "./tolerance.ts";
+import { hasSuccessor } from "./tolerance.ts";
 import { AUTOPILOT, type ClusterNode, useCluster } from "./watch-cluster.ts";
 import { useFigures } from "./watch-figures.ts";
 
@@ -70,7 +71,7 @@ function Overview() {
   const mayNotSee = hasStatus(cluster?.error, 403);
   return (
     <>
-      <Head title={node?.clusterName || t.cluster} text={toleranceText(nodes)}>
+      <Head title={node?.clusterName || t.cluster} status={<Health members={nodes} />}>
         <ClusterMenu nodes={nodes} state={node} run={run} />
       </Head>
       <Failure error={error ?? (mayNotSee ? undefined : cluster?.error)} />
@@ -85,13 +86,6 @@ function Overview() {
       <Cards of={OF_CLUSTER} />
     </>
   );
-}
-
-export function toleranceText(all: readonly ClusterNode[]): string | undefined {
-  const nodes = all.length;
-  if (nodes < 2) return nodes === 1 ? t.oneNode : undefined;
-  const count = toleranceOf(all, nodeState.value?.storageType);
-  return fill([t.toleratesNone, t.toleratesOne][count] ?? t.tolerates, { nodes, count });
 }
 
 const ARCHIVE = "sys/storage/raft/snapshot";

@@ -10,6 +10,7 @@ import { Field } from "../../parts/field.tsx";
 import { Link } from "../../parts/link.tsx";
 import { May } from "../../parts/may.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
+import { OpenByName } from "../../parts/open-by-name.tsx";
 import { NAME_COLUMN, type PickItem, PickList, TIME_COLUMNS } from "../../parts/pick-list.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { allMounts } from "../../state/all-mounts.ts";
@@ -170,6 +171,9 @@ function LeaseFolder({ path }: { path: string }) {
           question={t.revokeLeasesQuestion}
           revoke={revokeLease}
         />
+      )}
+      {path !== "" && hasStatus(found.error, 403) && (
+        <OpenByName to={(name) => `cluster/leases/${path}${name}`} />
       )}
     </>
   );

@@ -119,7 +119,8 @@ function NodeRow({ node, figures, isSealed, takesKeys, onRemove }: NodeRowProps)
 }
 
 function StateTag({ node: { withoutContactMs, isLeader } }: { node: ClusterNode }) {
-  if (withoutContactMs === undefined) return <span class="tag good">{isLeader ? t.leads : t.follows}</span>;
+  if (withoutContactMs === undefined)
+    return <span class={isLeader ? "tag good leader" : "tag good"}>{isLeader ? t.leads : t.follows}</span>;
   return <span class="tag bad">{fill(t.silent, { seconds: Math.ceil(withoutContactMs / 1000) })}</span>;
 }
 

@@ -17,6 +17,10 @@ function canLead(member: Member): boolean {
   return votes(member) && member.isHealthy;
 }
 
+export function impairedMembers(members: readonly Member[]): readonly Member[] {
+  return members.filter(({ isHealthy, withoutContactMs }) => !isHealthy || withoutContactMs !== undefined);
+}
+
 /** Whether another node than `id` is or can become the leader. */
 export function hasSuccessor(members: readonly Member[], id: string): boolean {
   return members.some((one) => one.id !== id && canLead(one));

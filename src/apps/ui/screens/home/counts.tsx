@@ -1,4 +1,4 @@
-// The first row of the home screen. A figure appears only if the user may read its source.
+// The counters of the home screen. A figure appears only if the user may read its source.
 import { Link } from "../../parts/link.tsx";
 import type { ActivityPage } from "../../state/activity.ts";
 import { agoText, numberText, t } from "../../texts/texts.ts";

@@ -22,6 +22,7 @@ import { CurrentRequests } from "../access/access-requests.tsx";
 import { ActivityTable } from "../activity/activity-table.tsx";
 import { ExpiringTable, OLD_COLUMNS } from "../cluster/expiring.tsx";
 import { hasExpired } from "../cluster/expiring-items.ts";
+import { Health } from "../cluster/health.tsx";
 import { EngineList, useCreation } from "../secrets/engines.tsx";
 import { FirstSteps } from "../start/first-steps.tsx";
 import { Counts, DENIED } from "./counts.tsx";
@@ -39,17 +40,17 @@ export function Home() {
   useCurrentTimes();
   return (
     <>
-      <Head title={t.home} text={watched?.nodes}>
+      <Head title={t.home} status={<Health members={watched?.nodes ?? []} />}>
         {buttons}
       </Head>
       {form}
       <Failure error={error} />
-      <Counts watched={watched} recent={recent} denied={denied} />
       {watched && watched.attention.length > 0 && (
         <ListGroup title={t.attention} items={watched.attention} icon="secret" empty="" most={MAX_ITEMS} />
       )}
       {/* The steps are cluster-wide: a login in another namespace cannot replace the root token. */}
       {namespace.value === "" && <FirstSteps />}
+      <Counts watched={watched} recent={recent} denied={denied} />
       <CurrentRequests />
       <ExpiringTable title={t.overdueTitle} items={ending.filter(hasExpired)} most={MAX_ITEMS} />
       <OwnSecrets />

@@ -8,12 +8,11 @@ import { isAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { ALL_REQUESTS, waitingRequests } from "../access/access-request.ts";
-import { toleranceText } from "../cluster/cluster.tsx";
 import { isOverdue } from "../cluster/expiring.tsx";
 import { keptCredentials } from "../cluster/expiring-items.ts";
 import { holdReason } from "../cluster/hold.tsx";
 import { AUTO, schedules } from "../cluster/snapshots.tsx";
-import { readCluster } from "../cluster/watch-cluster.ts";
+import { type ClusterNode, readCluster } from "../cluster/watch-cluster.ts";
 import { requestText } from "../mounts/broker.tsx";
 
 /** `undefined`: unknown, or not visible to this user. */
@@ -22,7 +21,7 @@ export interface Watched {
   /** Access requests and broker approvals that await this user. */
   readonly waiting: number | undefined;
   readonly overdueCredentials: number | undefined;
-  readonly nodes: string | undefined;
+  readonly nodes: readonly ClusterNode[] | undefined;
   /** Time of the newest scheduled snapshot; empty if there is none. */
   readonly snapshot: string | undefined;
 }
@@ -94,9 +93,9 @@ async function countOverdueCredentials(): Promise<number | undefined> {
   return (await keptCredentials()).filter(isOverdue).length;
 }
 
-async function stateOfNodes(): Promise<string | undefined> {
+async function stateOfNodes(): Promise<readonly ClusterNode[] | undefined> {
   if (!(await isAllowed("sys/storage/raft/autopilot/state", ["read"]))) return undefined;
-  return toleranceText((await readCluster()).nodes);
+  return (await readCluster()).nodes;
 }
 
 async function newestSnapshot(): Promise<string | undefined> {

@@ -6,7 +6,7 @@ import { Check, Choice, Field, fieldsFor, optionsOf } from "../../parts/field.ts
 import { AddButton } from "../../parts/may.tsx";
 import { NameList } from "../../parts/name-list.tsx";
 import { NamesField } from "../../parts/names-field.tsx";
-import { LoadingOrFailure } from "../../parts/notice.tsx";
+import { MissingList } from "../../parts/open-by-name.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { mayCreate } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
@@ -33,7 +33,7 @@ export function Applications() {
         )}
       </Head>
       {isNew && <NewApplication onClose={() => setNew(false)} />}
-      {!clients.value && <LoadingOrFailure error={clients.error} />}
+      {!clients.value && <MissingList error={clients.error} to={(name) => SCREEN + name} />}
       {clients.value && !(isNew && names.length === 0) && (
         <NameList
           items={Object.entries(clients.value).map(([name, info]) => ({

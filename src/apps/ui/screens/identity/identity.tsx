@@ -6,6 +6,7 @@ import { Head } from "../../parts/crumbs.tsx";
 import { AddButton } from "../../parts/may.tsx";
 import { NameList } from "../../parts/name-list.tsx";
 import { LoadingOrFailure } from "../../parts/notice.tsx";
+import { MissingList } from "../../parts/open-by-name.tsx";
 import { useRedirect } from "../../state/place.ts";
 import { announceChange, useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { usePages } from "../../state/use-pages.ts";
@@ -83,7 +84,7 @@ function IdentityList({ kind }: { kind: Kind }) {
           onCancel={() => setNew(false)}
         />
       )}
-      {!value && <LoadingOrFailure error={error} />}
+      {!value && <MissingList error={error} to={(name) => `access/identity/${kind}/name/${name}`} />}
       {value && (
         <NameList
           items={value.map((one) => ({

@@ -1,9 +1,10 @@
-// A text area with line numbers and completion. It marks the line of an error and moves the cursor there.
+// A text area with line numbers, syntax colors and completion. It marks and selects the line of an error.
 import type { TargetedKeyboardEvent } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { Button } from "../../parts/button.tsx";
 import { Failure, messageOf } from "../../parts/notice.tsx";
 import { fill, t } from "../../texts/texts.ts";
+import { ColoredText } from "./colored-text.tsx";
 import { RULE, type Spot, type Suggestion, spotAt, suggestionsFor } from "./completion.ts";
 import { pathsIn } from "./known-paths.ts";
 
@@ -18,6 +19,7 @@ const MIN_LINES = 12;
 export function CodeArea({ text, onText, error }: CodeAreaProps) {
   const id = useId();
   const area = useRef<HTMLTextAreaElement>(null);
+  const colored = useRef<HTMLPreElement>(null);
   const wrong = error === undefined ? undefined : lineOf(messageOf(error));
   const count = Math.max(MIN_LINES, text.split("\n").length);
   const offered = useSuggestions(area);
@@ -29,13 +31,8 @@ export function CodeArea({ text, onText, error }: CodeAreaProps) {
       <label for={id}>{t.policyText}</label>
       <div class="code-frame">
         <div class="code-area">
-          <ol aria-hidden="true">
-            {Array.from({ length: count }, (_, at) => (
-              <li key={at} class={at + 1 === wrong ? "wrong" : ""}>
-                {at + 1}
-              </li>
-            ))}
-          </ol>
+          <LineNumbers count={count} wrong={wrong} />
+          <ColoredText text={text} element={colored} />
           <textarea
             ref={area}
             id={id}
@@ -57,6 +54,9 @@ export function CodeArea({ text, onText, error }: CodeAreaProps) {
               void offered.look(false);
             }}
             onKeyDown={offered.onKeyDown}
+            onScroll={(event) =>
+              colored.current?.scrollTo(event.currentTarget.scrollLeft, event.currentTarget.scrollTop)
+            }
             onBlur={offered.close}
             onClick={offered.close}
           />
@@ -76,6 +76,18 @@ export function CodeArea({ text, onText, error }: CodeAreaProps) {
         <Failure error={error} />
       </div>
     </div>
+  );
+}
+
+function LineNumbers({ count, wrong }: { count: number; wrong: number | undefined }) {
+  return (
+    <ol aria-hidden="true">
+      {Array.from({ length: count }, (_, at) => (
+        <li key={at} class={at + 1 === wrong ? "wrong" : ""}>
+          {at + 1}
+        </li>
+      ))}
+    </ol>
   );
 }
 

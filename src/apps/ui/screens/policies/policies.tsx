@@ -6,6 +6,7 @@ import { AddButton } from "../../parts/may.tsx";
 import { NameList } from "../../parts/name-list.tsx";
 import { Neighbors } from "../../parts/neighbors.tsx";
 import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
+import { MissingList } from "../../parts/open-by-name.tsx";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { creationAt, type Destination } from "../../state/destination.ts";
 import { announceChange, useChanges, useLoaded } from "../../state/use-loaded.ts";
@@ -48,7 +49,7 @@ function PolicyList() {
       </Head>
       {open === "new" && <PolicyEditor name="" stored={NO_POLICY} onClose={() => setOpen(undefined)} />}
       {open === "question" && <AccessCheck />}
-      {!value && <LoadingOrFailure error={error} />}
+      {!value && <MissingList error={error} to={(name) => `policies/${name}`} />}
       {value && (
         <NameList
           items={value.map((name) => ({ name, to: `policies/${name}` }))}

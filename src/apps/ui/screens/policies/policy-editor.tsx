@@ -1,22 +1,23 @@
 // Reads, edits and deletes a policy, without overwriting concurrent changes.
 import { useLayoutEffect, useState } from "preact/hooks";
 import { commandLine } from "#lib/base/shell-word.ts";
-import { lostRules } from "#sdk/logical/kv-paths.ts";
 import { HELD, isConflict, send } from "../../api/client.ts";
 import { isSame, type JsonObject, numberOf, textOf } from "../../api/json.ts";
 import { unless } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Field, Form } from "../../parts/field.tsx";
+import { laterScreen } from "../../parts/later-screen.tsx";
 import { May } from "../../parts/may.tsx";
 import { Notice } from "../../parts/notice.tsx";
 import { confirmRecreation, existsError } from "../../parts/safe-write.ts";
-import { allMounts } from "../../state/all-mounts.ts";
 import { useRedirect } from "../../state/place.ts";
 import { useUnsaved } from "../../state/unsaved.ts";
-import { useAction, useLoaded } from "../../state/use-loaded.ts";
+import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { CodeArea } from "./code-area.tsx";
+
+const PolicyHints = laterScreen("PolicyHints");
 
 interface PolicyEditorProps {
   /** Empty for a new policy. */
@@ -98,7 +99,6 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
         <CodeArea text={text} onText={setText} error={error} />
         {theirs !== undefined && <pre class="value">{theirs}</pre>}
         {isSaved && text === kept && <Notice kind="good">{t.saved}</Notice>}
-        <IneffectiveRules text={kept} />
         <div class="row">
           <May to={["write"]} at={`sys/policies/acl/${name}`}>
             <Button type="submit" class="primary" disabled={isBusy} text={t.save} />
@@ -110,24 +110,10 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
             </May>
           )}
         </div>
+        {/* Below the buttons, which must not move just before a click. */}
+        <PolicyHints text={text} />
       </Form>
     </section>
-  );
-}
-
-/** Warns about rules that are valid but have no effect. */
-function IneffectiveRules({ text }: { text: string }) {
-  const rules = lostRules(text, useLoaded(() => allMounts("secret"), []).value ?? []);
-  if (rules.length === 0) return null;
-  return (
-    <Notice kind="bad">
-      <p>{t.lostRules}</p>
-      <ul>
-        {rules.map(({ line, path, better }) => (
-          <li key={line}>{fill(t.lostRule, { line, path, better })}</li>
-        ))}
-      </ul>
-    </Notice>
   );
 }
 

@@ -11,7 +11,8 @@ import { Link } from "../../parts/link.tsx";
 import { LongList } from "../../parts/long-list.tsx";
 import { AddButton, May } from "../../parts/may.tsx";
 import { Menu } from "../../parts/menu.tsx";
-import { Failure, LoadingOrFailure, messageOf, Notice, WayOn } from "../../parts/notice.tsx";
+import { Failure, LoadingOrFailure } from "../../parts/notice.tsx";
+import { MissingList } from "../../parts/open-by-name.tsx";
 import { Pin } from "../../parts/pin.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
 import type { Mount } from "../../state/mounts.ts";
@@ -158,11 +159,13 @@ function NameList({ path, hasFacts, title, found }: NameListProps) {
     <>
       <Failure error={error} />
       {rejection && (
-        <Notice kind="plain">
-          <p>{messageOf(rejection)}</p>
-          <p>{names.length > 0 ? t.fromPolicies : t.maybeMore}</p>
-          <WayOn error={rejection} />
-        </Notice>
+        <>
+          <MissingList
+            error={rejection}
+            to={(name) => `secrets/${name.startsWith(path) ? "" : path}${name}`}
+          />
+          <p class="muted">{names.length > 0 ? t.fromPolicies : t.maybeMore}</p>
+        </>
       )}
       {names.length > MANY && (
         <input

@@ -1,6 +1,6 @@
 // A checklist for a new cluster, shown after the first login.
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { logOut, session } from "../../api/session.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
@@ -34,6 +34,11 @@ export function FirstSteps() {
 
 function Steps({ onClose }: { onClose(): void }) {
   const { value, reload } = useLoaded(stepsDone, []);
+  // Snapshots are recorded per browser, so that step alone does not mean that the cluster is new.
+  const isNew = useMemo(
+    () => value && (!value.hasLogin || !value.isAudited || value.rootTokens.length > 0),
+    [value === undefined],
+  );
   // Users without permission to check these steps are not responsible for them.
   if (!value) return null;
   const { hasLogin, isAudited, hasSnapshot, rootTokens } = value;
@@ -41,7 +46,7 @@ function Steps({ onClose }: { onClose(): void }) {
   const steps = [hasLogin, isAudited, hasSnapshot, hasNoRoot];
   const done = steps.filter(Boolean).length;
   return (
-    <details class="panel first-steps">
+    <details class="panel first-steps" open={isNew === true}>
       <summary>
         {t.firstSteps} <span class="muted">{fill(t.doneOf, { done, all: steps.length })}</span>
       </summary>
