@@ -16,8 +16,7 @@ export function makeChartArchive(
   const name = `coffer-chart-${version}.tgz`;
   const work = mkdtempSync(join(folder, "chart-"));
   try {
-    // Some of its files are those of other folders, by a link.
-    cpSync(CHART, join(work, "coffer"), { recursive: true, dereference: true });
+    cpSync(CHART, join(work, "coffer"), { recursive: true });
     // The default image tag is the appVersion, and must name the image of the same release.
     const metadata = join(work, "coffer/Chart.yaml");
     const appVersion = `appVersion: ${imageTagOf(version)}`;

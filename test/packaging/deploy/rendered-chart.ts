@@ -17,7 +17,6 @@ export function run(words: readonly string[], values: object): string {
   return execFileSync(helm ?? "", [...words, CHART, "--values", "-"], {
     encoding: "utf8",
     input: JSON.stringify(values),
-    // Helm logs each symbolic link to standard error.
     stdio: "pipe",
   });
 }

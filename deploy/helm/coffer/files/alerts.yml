@@ -1,1 +1,104 @@
-../../../../docs/monitoring/alerts.yml
+# Starter alert rules for Prometheus. See docs/operate/monitoring.md for how to load them.
+groups:
+  - name: coffer
+    rules:
+      - alert: CofferNodeDown
+        expr: up{job="coffer"} == 0
+        for: 2m
+        annotations:
+          summary: "{{ $labels.instance }} is unreachable"
+      - alert: CofferNoNodes
+        expr: absent(up{job="coffer"} == 1)
+        for: 2m
+        annotations:
+          summary: "Prometheus cannot scrape any node of the cluster"
+      - alert: CofferSealed
+        expr: vault_core_unsealed == 0
+        for: 2m
+        annotations:
+          summary: "{{ $labels.instance }} is sealed: unseal it, or check its KMS or HSM"
+      - alert: CofferNoLeader
+        expr: max by (job, namespace) (vault_core_active) == 0
+        for: 1m
+        annotations:
+          summary: "The cluster has no leader and cannot accept writes"
+      - alert: CofferFrequentElections
+        expr: max by (job, namespace) (changes(vault_raft_storage_stats_term[30m])) > 5
+        annotations:
+          summary: "The leader changed more than five times in 30 minutes"
+      - alert: CofferNoSpareMember
+        expr: vault_autopilot_failure_tolerance == 0
+        for: 10m
+        annotations:
+          summary: "The cluster will lose quorum if one more voter fails"
+      - alert: CofferSealUnusable
+        expr: coffer_seal_healthy == 0
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its seal: a restart would leave it sealed"
+      - alert: CofferAuditFails
+        expr: increase(vault_audit_log_request_failure[5m]) + increase(vault_audit_log_response_failure[5m]) > 0
+        annotations:
+          summary: "{{ $labels.instance }} is rejecting requests because no audit device can write"
+      - alert: CofferAuditVolumeFilling
+        expr: coffer_audit_volume_free_bytes < 0.15 * coffer_audit_volume_size_bytes
+        for: 5m
+        annotations:
+          summary: "The volume of audit device {{ $labels.device }} on {{ $labels.instance }} has less than 15% free"
+      - alert: CofferNoAudit
+        expr: coffer_audit_devices == 0
+        for: 1h
+        annotations:
+          summary: "No audit device is enabled"
+      - alert: CofferDiskFull
+        expr: coffer_storage_full > 0 or coffer_storage_free_bytes < 2e9
+        for: 1m
+        annotations:
+          summary: "The data disk of {{ $labels.instance }} is full or nearly full"
+      - alert: CofferNoSnapshots
+        expr: >-
+          max by (job, namespace) (vault_core_active) == 1
+          unless count by (job, namespace) (coffer_snapshot_interval_seconds)
+        for: 1h
+        annotations:
+          summary: "No snapshot schedule exists: the cluster has no automatic backups"
+      - alert: CofferSnapshotOld
+        expr: time() - vault_autosnapshots_last_success_time > 2 * coffer_snapshot_interval_seconds
+        for: 15m
+        annotations:
+          summary: "Snapshot schedule {{ $labels.snapshot_config_name }} is overdue: run vault read sys/storage/raft/snapshot-auto/status/{{ $labels.snapshot_config_name }}"
+      - alert: CofferStateDamaged
+        expr: coffer_state_damaged == 1 or increase(coffer_state_repairs_total[1h]) > 0 or (coffer_state_repairs_total > 0 unless coffer_state_repairs_total offset 1h)
+        annotations:
+          summary: "{{ $labels.instance }} found damage in its state: check its log and its disk"
+      - alert: CofferNotWell
+        expr: coffer_verification_findings{severity="fail"} > 0
+        for: 15m
+        annotations:
+          summary: "The cluster integrity check failed: run coffer operator verify"
+      - alert: CofferSecretExpiring
+        expr: min by (job, namespace, mount_point) (coffer_kv_next_secret_expiration_time_seconds) - time() < 7 * 86400
+        for: 15m
+        annotations:
+          summary: "A secret in {{ $labels.mount_point }} has expired or expires within 7 days: rotate it and update its expires_at"
+      - alert: CofferErrors
+        expr: >-
+          sum by (instance) (rate(vault_core_response_status_code{type="5xx"}[5m]))
+          > 0.05 * sum by (instance) (rate(vault_core_response_status_code[5m]))
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }} returns server errors for more than 5% of requests"
+      - alert: CofferLeasesStuck
+        expr: vault_expire_num_irrevocable_leases > 0
+        for: 15m
+        annotations:
+          summary: "Dynamic credentials could not be revoked: run vault read sys/leases type=irrevocable"
+      - alert: CofferOnHold
+        expr: max by (job, namespace) (coffer_leases_on_hold) == 1
+        for: 1h
+        annotations:
+          summary: "Revocations and rotations are on hold: run vault read sys/leases/release"
+      - alert: CofferManyBarrierKeys
+        expr: coffer_barrier_keys > 6000
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value }} barrier keys: at 7168, time-based and manual rotation stop. Rotate less often"

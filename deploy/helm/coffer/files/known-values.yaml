@@ -1,1 +1,219 @@
-../values.yaml
+# See docs/kubernetes/helm.md. Names match Vault's chart where the meaning is the same.
+global:
+  imagePullSecrets: []
+  # Address of an external server. If set, this release deploys no server.
+  externalVaultAddr: ""
+  # Plain HTTP. Tokens and secrets would cross the cluster's network unencrypted.
+  tlsDisable: false
+  # DNS domain of the Kubernetes cluster, for the names in the server's certificate.
+  clusterDomain: cluster.local
+  # Let OpenShift assign user and group IDs.
+  openshift: false
+  # Labels for all objects.
+  labels: {}
+
+# Image for all components; each can override it.
+image:
+  registry: ""
+  repository: coffer
+  tag: "" # the chart's appVersion
+  pullPolicy: IfNotPresent
+
+server:
+  enabled: "-" # unless global.externalVaultAddr is set
+  image: {}
+  logLevel: info
+  logFormat: standard
+  resources:
+    requests: { cpu: 250m, memory: 512Mi }
+    limits: { memory: 1Gi }
+  # RollingUpdate or OnDelete. If empty, RollingUpdate with auto-unseal, and otherwise OnDelete.
+  updateStrategyType: ""
+  quorumGuard:
+    # Stop rolling updates that would lose the quorum.
+    enabled: true
+    # A cluster-wide ValidatingAdmissionPolicy, which also guards rollouts that `helm upgrade` cannot check.
+    # "-": an installation on Kubernetes 1.30 or later has it if authDelegator is enabled, and an upgrade keeps the choice.
+    admissionPolicy: "-"
+  ha:
+    replicas: 3
+    # The address in redirects and sys/leader. The default resolves only in this namespace. For all namespaces, use
+    # https://$(VAULT_K8S_POD_NAME).RELEASE-internal.NAMESPACE.svc:8200.
+    apiAddr: ""
+    raft:
+      # HCL that replaces the entire configuration.
+      config: ""
+    disruptionBudget: { enabled: true, maxUnavailable: 1 }
+  # HCL that is added to the configuration.
+  extraConfig: ""
+  tls:
+    # Secret with tls.crt, tls.key and ca.crt. If empty, the chart generates one.
+    secretName: ""
+    # Additional host names that external clients use.
+    extraNames: []
+    certManager:
+      enabled: false
+      # If empty, the chart creates a CA for this release.
+      issuerRef: {}
+  # Auto-unseal. By default, operators unseal the pods with the keys from `operator init`.
+  seal:
+    # A seal stanza in HCL, such as `seal "awskms" { ... }`.
+    config: ""
+    # Generate a static seal key in a Secret. Anyone who can read that Secret and the volumes can read all data.
+    static: false
+    # Unseal with the transit engine of another cluster, the peer.
+    transit:
+      # URL of the peer, such as https://peer.vault.svc:8200.
+      address: ""
+      # Secret with the peer's CA and the credentials: `password` for userpass, `token`, or `role-id` and `secret-id`.
+      secretName: ""
+      # userpass, token or approle.
+      auth: userpass
+      username: autounseal
+      keyName: autounseal
+      mountPath: transit
+      # Key of the CA in the Secret. If empty, the peer needs a publicly trusted certificate.
+      caKey: ca.crt
+  # Self-initialization, which requires auto-unseal. These values apply only to the first start of a cluster.
+  initialize:
+    enabled: false
+    # Enable an audit device: a file on the auditStorage volume, or else standard output.
+    audit: true
+    admin:
+      # The service account that logs in with the `admin` role. If empty, the chart creates RELEASE-admin.
+      serviceAccount: ""
+      namespace: ""
+      tokenTTL: 1h
+      # A second login with full access, at auth/coffer-admin.
+      separateLogin: "-" # unless `requests` may restrict the administrator
+    # Path of a KV v2 mount. If empty, there is none.
+    kvPath: secret
+    # Make this cluster a peer. Its Secret RELEASE-unseal is for server.seal.transit of the other cluster.
+    unsealPeer: false
+    # Additional requests, in order: [{ path, data, operation, name, token, allow_failure }]
+    requests: []
+    # ASCII-armored PGP public keys. Each gets one recovery key. If empty, create recovery keys after the first login.
+    recovery: { pgpKeys: [], threshold: null, unseals: false }
+  dataStorage: { size: 10Gi, storageClass: null, accessMode: ReadWriteOnce, annotations: {} }
+  auditStorage: { enabled: false, size: 10Gi, storageClass: null, accessMode: ReadWriteOnce, annotations: {} }
+  # Setting either declares the audit device `file` on the auditStorage volume, and clearing both disables that device.
+  # `bytes` defaults to 100MiB. No rotated log is deleted unless `maxFiles` is above 0.
+  auditRotation: { bytes: "", maxFiles: "" }
+  # A volume for daily snapshots. Like auditStorage, it cannot be added to an existing release.
+  snapshotStorage: { enabled: false, size: 10Gi, storageClass: null, accessMode: ReadWriteOnce, annotations: {} }
+  # LoadBalancer and NodePort open the API to clients outside the cluster.
+  service: { type: ClusterIP, nodePort: null, annotations: {} }
+  ingress:
+    enabled: false
+    ingressClassName: ""
+    # [{ host: vault.example.com, paths: [/] }]
+    hosts: []
+    pathType: Prefix
+    # The server terminates TLS; most ingress controllers need an annotation for that.
+    annotations: {}
+    labels: {}
+    tls: []
+    # Route only to the active node. Otherwise standbys serve or forward requests.
+    activeService: true
+  serviceAccount: { annotations: {} }
+  # Allow the server to use the TokenReview API, for the Kubernetes auth method.
+  authDelegator:
+    enabled: true
+    # Also allow it to read namespaces, for roles with bound_service_account_namespace_selector.
+    readNamespaces: false
+  networkPolicy:
+    enabled: false
+    # Sources allowed to call the API. If empty, all are allowed.
+    ingress: []
+    # The namespace from which Prometheus reads metrics.
+    metricsNamespace: monitoring
+  extraEnvironmentVars: {}
+  # [{ envName, secretName, secretKey }]
+  extraSecretEnvironmentVars: []
+  volumes: []
+  volumeMounts: []
+  annotations: {}
+  extraLabels: {}
+  # If empty, pods prefer different nodes.
+  affinity: {}
+  topologySpreadConstraints: []
+  tolerations: []
+  nodeSelector: {}
+  priorityClassName: ""
+  # `helm test` runs `coffer chaos` for 10 seconds against all pods.
+  test:
+    # Secret whose key `token` has the policy from `coffer chaos -output-policy`. If empty, the release has no test.
+    tokenSecret: ""
+    # Delete the leader's pod, and keep testing until its replacement is ready.
+    deleteLeader: false
+    # Such as [-fault=step-down, -max-outage=2s]
+    extraArgs: []
+
+# A dedicated Service for the web UI.
+ui:
+  enabled: false
+  serviceType: ClusterIP
+  serviceNodePort: null
+  externalPort: 8200
+  activeVaultPodOnly: false
+  publishNotReadyAddresses: true
+  loadBalancerSourceRanges: []
+  annotations: {}
+
+injector:
+  enabled: true
+  image: {}
+  replicas: 2
+  authPath: auth/kubernetes
+  logLevel: info
+  # Resources of injected agent containers.
+  agentDefaults: { cpuLimit: 500m, cpuRequest: 50m, memLimit: 128Mi, memRequest: 40Mi }
+  webhook:
+    # With Fail, no pod starts while the injector is down.
+    failurePolicy: Ignore
+    timeoutSeconds: 30
+    namespaceSelector: {}
+  extraEnvironmentVars: {}
+  resources:
+    requests: { cpu: 20m, memory: 64Mi }
+    limits: { memory: 192Mi }
+  tolerations: []
+  nodeSelector: {}
+
+csi:
+  # Requires the Secrets Store CSI driver. The provider needs a hostPath volume, which restricted namespaces forbid:
+  # install it as a separate release, with global.externalVaultAddr.
+  enabled: false
+  image: {}
+  logLevel: info
+  daemonSet: { providersDir: /var/run/secrets-store-csi-providers, kubeletRootDir: /var/lib/kubelet }
+  extraArgs: []
+  resources:
+    requests: { cpu: 20m, memory: 64Mi }
+    limits: { memory: 192Mi }
+  pod: { tolerations: [{ operator: Exists }], nodeSelector: {} }
+
+operator:
+  enabled: false
+  # Create missing CRDs. Existing ones are never replaced or removed.
+  definitions: true
+  image: {}
+  replicas: 2
+  # Namespaces to watch. If empty, all.
+  namespaces: []
+  # Needed only with namespaces: lets the operator persist logins (storageEncryption). It can then read all Secrets in
+  # this namespace.
+  saveLogins: false
+  logLevel: info
+  resources:
+    requests: { cpu: 20m, memory: 96Mi }
+    limits: { memory: 256Mi }
+  tolerations: []
+  nodeSelector: {}
+
+# serviceMonitor and prometheusRules require the Prometheus Operator. alerts and dashboard are plain ConfigMaps.
+serverTelemetry:
+  serviceMonitor: { enabled: false, interval: 30s, scrapeTimeout: 10s, selectors: {} }
+  prometheusRules: { enabled: false, selectors: {} }
+  alerts: { enabled: false, labels: {} }
+  dashboard: { enabled: false, labels: { grafana_dashboard: "1" } }
