@@ -282,7 +282,7 @@ test("the first steps are ticked one by one, until the root token is revoked", {
   await press("Download a snapshot");
   await loading;
   await open("");
-  await steps.getByText("3 of 4 done").click();
+  await steps.getByText("3 of 4 done").waitFor();
   await press("Revoke the root token", steps);
   await agree("Revoke");
   await press("staff");

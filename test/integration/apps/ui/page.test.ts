@@ -311,8 +311,8 @@ const SCREENS = [
   ...["cluster/", "cluster/audit/", "cluster/leases/"],
 ];
 
-/** Elements that a user with a phone would have to scroll sideways. */
-const TOO_WIDE = `[document.documentElement, ...document.querySelectorAll("main .wide-table, main pre")]
+/** Elements that a user with a phone would have to scroll sideways. The policy editor does not wrap lines. */
+const TOO_WIDE = `[document.documentElement, ...document.querySelectorAll("main .wide-table, main pre:not(.code-area *)")]
   .filter((one) => one.scrollWidth > one.clientWidth)
   .map((one) => one.className || one.tagName)`;
 
