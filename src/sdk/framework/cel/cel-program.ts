@@ -94,7 +94,7 @@ export async function runProgram(program: CelProgram, surroundings: CelEnvironme
   let result: unknown;
   for (const { place, name, expression } of partsOf(program)) {
     await pause();
-    const outcome = await evaluator.evaluate(expression, pause);
+    const outcome = await evaluator.evaluate(expression, pause, program);
     if ("fault" in outcome) throwInvalid(`cel_program: ${place}: ${outcome.fault}`);
     if (name !== undefined) evaluator.define(name, outcome.value);
     result = outcome.value;

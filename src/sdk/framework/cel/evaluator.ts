@@ -65,6 +65,15 @@ export function faultInSyntax(expression: string): string | undefined {
 
 /** Cached by message table. */
 const registries = new WeakMap<MessageTypes, Registry>();
+type Tree = ReturnType<typeof parse>;
+const trees = new WeakMap<object, Map<string, Tree>>();
+
+function treeOf(expression: string): Tree {
+  const parsed = parse(expression);
+  requireOperandsOfHas(parsed.expr);
+  addCheckpoints(parsed.expr);
+  return parsed;
+}
 
 export class Evaluator {
   readonly #environment;
@@ -91,15 +100,19 @@ export class Evaluator {
     for (const [name, value] of Object.entries(variables)) this.#variables[name] = inputOf(value);
   }
 
-  /** @param pause awaited between parsing and running, which can each take a while */
+  /**
+   * @param pause awaited between parsing and running, which can each take a while
+   * @param owner keeps the parsed expression for as long as it lives
+   */
   async evaluate(
     expression: string,
     pause: Pause,
+    owner: object,
   ): Promise<{ readonly value: unknown } | { readonly fault: string }> {
     try {
-      const parsed = parse(expression);
-      requireOperandsOfHas(parsed.expr);
-      addCheckpoints(parsed.expr);
+      const parsed = trees
+        .getOrInsertComputed(owner, () => new Map())
+        .getOrInsertComputed(expression, treeOf);
       const program = plan(this.#environment, parsed);
       await pause();
       const value = this.#budget.run(() => program(this.#variables));
