@@ -1,8 +1,9 @@
 // Entities and groups as one transaction sees them, found by id, name, alias or membership.
 import { VaultError } from "#lib/base/vault-error.ts";
-import { timeSlices } from "#sdk/framework/time-slices.ts";
+import { sortInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
 import type { ListOptions } from "#sdk/logical/storage-view.ts";
 import { storageKey } from "#storage/key-areas.ts";
+import { compareKeys } from "#storage/kv-store.ts";
 import { jobRecord } from "../state/job-record.ts";
 import { mountRemovalKey } from "../state/mount-removal-job.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -100,24 +101,11 @@ export class IdentityRecords {
   listEntities(by: "id" | "name", page: ListOptions): AsyncIterable<Entity> {
     return by === "id" || isWhole(page)
       ? this.entities.all(page.after)
-      : this.#inNameIndex(this.entities, "entity-name", page);
+      : pageByName(this.entities.all(), page);
   }
 
   listGroups(by: "id" | "name", page: ListOptions): AsyncIterable<Group> {
-    return by === "id" || isWhole(page)
-      ? this.groups.all(page.after)
-      : this.#inNameIndex(this.groups, "group-name", page);
-  }
-
-  /** In the order of the names' hashes, in which a name has its place even after it is deleted. */
-  async *#inNameIndex<T extends Entity | Group>(
-    records: IndexedRecords<T>,
-    folder: string,
-    { after }: ListOptions,
-  ): AsyncIterable<T> {
-    const prefix = this.#indexKey(`${folder}/`);
-    const start = after && this.#byName(folder, after).slice(prefix.length);
-    for await (const { owner } of records.allByIndex(prefix, start)) yield owner;
+    return by === "id" || isWhole(page) ? this.groups.all(page.after) : pageByName(this.groups.all(), page);
   }
 
   async *listAliases(page: ListOptions): AsyncIterable<{ alias: Alias; owner: Entity }> {
@@ -194,6 +182,20 @@ export class IdentityRecords {
   #indexKey(rest: string): string {
     return storageKey("identity-index", this.namespace, rest);
   }
+}
+
+/** Names are indexed by their hashes, so a page reads all records, but holds at most twice its size. */
+async function* pageByName<T extends Entity | Group>(
+  all: AsyncIterable<T>,
+  { after = "", limit = 0 }: ListOptions,
+): AsyncIterable<T> {
+  const size = limit > 0 ? limit : Number.POSITIVE_INFINITY;
+  const firstOf = async (records: T[]): Promise<T[]> =>
+    (await sortInSlices(records, (a, b) => compareKeys(a.name, b.name))).slice(0, size);
+  let kept: T[] = [];
+  for await (const record of all)
+    if (compareKeys(record.name, after) > 0 && kept.push(record) > 2 * size) kept = await firstOf(kept);
+  yield* await firstOf(kept);
 }
 
 /** A whole list needs no index, which would double its reads. */

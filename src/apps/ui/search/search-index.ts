@@ -118,12 +118,15 @@ class IndexUpdate {
 
   async #list(kind: ItemKind, path: string, to: string, base = ""): Promise<void> {
     if (!(await isAllowed(path, ["list"]))) return;
+    // Each page of identities by name reads them all.
+    const byId = `identity/${kind}/id`;
+    const source = (kind === "entity" || kind === "group") && (await isAllowed(byId, ["list"])) ? byId : path;
     await ignoringRejections(async () => {
       const names: string[] = [];
       let after: string | undefined = "";
       while (after !== undefined && names.length < MAX_LISTED) {
-        const { items, next } = await fetchPage({ method: "LIST", path, isBackground: true }, after);
-        for (const { key } of items) names.push(key);
+        const { items, next } = await fetchPage({ method: "LIST", path: source, isBackground: true }, after);
+        for (const { key, info } of items) names.push(source === byId ? textOf(info.name) : key);
         after = next;
       }
       if (after !== undefined) this.#missed.add(path);

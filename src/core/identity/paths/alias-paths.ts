@@ -183,7 +183,7 @@ function change(records: IdentityRecords, { owner, alias, mount }: Owned, given:
 function list(identity: Identity, call: ListCall): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
   const listed = recordsOf(identity, call).listAliases(call.fields);
-  return listing(call, listed, ({ alias, owner }) => ({
+  return listing(call.fields, listed, ({ alias, owner }) => ({
     key: alias.id,
     id: alias.id,
     info: summary(alias, owner, describeMount),

@@ -2,13 +2,14 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { listFields } from "#sdk/framework/list-names.ts";
+import { listFields, requestedPage } from "#sdk/framework/list-names.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { caseless, type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
 import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { boolean, ignored, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { ListOptions } from "#sdk/logical/storage-view.ts";
 import { requireStoredPath } from "../../model/acl.ts";
 import {
   type SystemReadCall,
@@ -24,7 +25,6 @@ import { mergeEntities } from "../merge-entities.ts";
 import { policiesOf, requireMetadata, requireName } from "../metadata.ts";
 import {
   describeAlias,
-  type ListCall,
   listing,
   mountsOf,
   pathsByIdAndName,
@@ -149,7 +149,7 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
       pattern: "entity/id",
       itemPaths: pathsByIdAndName("entity", "id"),
       summary: "List the IDs of all entities.",
-      operations: { list: systemReads((call) => list(identity, call, "id")) },
+      operations: { list: systemReads((call) => list(identity, call, "id", call.fields)) },
     }),
     systemPath(FIELDS, {
       pattern: "entity/id/:id",
@@ -158,11 +158,11 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
       summary: "Manage an entity by ID.",
       operations: operationsOf(byId),
     }),
-    systemPath(listFields, {
+    systemPath({
       pattern: "entity/name",
       itemPaths: pathsByIdAndName("entity", "name"),
       summary: "List the names of all entities.",
-      operations: { list: systemReads((call) => list(identity, call, "name")) },
+      operations: { list: systemReads((call) => list(identity, call, "name", requestedPage(call.request))) },
     }),
     systemPath(NAMED, {
       pattern: "entity/name/:name*",
@@ -241,10 +241,15 @@ function lastLogin({ seenAtMs }: { readonly seenAtMs?: number | undefined }): Js
   return seenAtMs === undefined ? {} : { last_login_time: formatRfc3339(seenAtMs) };
 }
 
-function list(identity: Identity, call: ListCall, by: "id" | "name"): Promise<Response | undefined> {
+function list(
+  identity: Identity,
+  call: SystemReadCall,
+  by: "id" | "name",
+  page: ListOptions,
+): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
-  const listed = recordsOf(identity, call).listEntities(by, call.fields);
-  return listing(call, listed, ({ id, name, aliases, seenAtMs }) => ({
+  const listed = recordsOf(identity, call).listEntities(by, page);
+  return listing(page, listed, ({ id, name, aliases, seenAtMs }) => ({
     key: by === "id" ? id : name,
     id,
     info: {

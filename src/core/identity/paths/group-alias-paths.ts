@@ -120,7 +120,7 @@ function requireExternal(group: Group | undefined): Group {
 function list(identity: Identity, call: ListCall): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
   const listed = recordsOf(identity, call).listGroupAliases(call.fields);
-  return listing(call, listed, ({ alias, group }) => ({
+  return listing(call.fields, listed, ({ alias, group }) => ({
     key: alias.id,
     id: alias.id,
     info: { ...summarizeAlias(alias, describeMount), canonical_id: group.id },

@@ -1,13 +1,14 @@
 // identity/group: groups of entities and groups, by id and by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { listFields } from "#sdk/framework/list-names.ts";
+import { listFields, requestedPage } from "#sdk/framework/list-names.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { caseless, type FieldValues, givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { choice } from "#sdk/logical/fields/form.ts";
 import { ignored, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { ListOptions } from "#sdk/logical/storage-view.ts";
 import { requireStoredPath } from "../../model/acl.ts";
 import type { JobService } from "../../model/services.ts";
 import {
@@ -24,7 +25,6 @@ import type { IdentityRecords } from "../identity-records.ts";
 import { policiesOf, requireMetadata, requireName } from "../metadata.ts";
 import {
   describeAlias,
-  type ListCall,
   listing,
   mountsOf,
   pathsByIdAndName,
@@ -98,7 +98,7 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
       pattern: "group/id",
       itemPaths: pathsByIdAndName("group", "id"),
       summary: "List the IDs of all groups.",
-      operations: { list: systemReads((call) => list(identity, call, "id")) },
+      operations: { list: systemReads((call) => list(identity, call, "id", call.fields)) },
     }),
     systemPath(FIELDS, {
       pattern: "group/id/:id",
@@ -107,11 +107,11 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
       summary: "Manage a group by ID.",
       operations: operationsOf(byId),
     }),
-    systemPath(listFields, {
+    systemPath({
       pattern: "group/name",
       itemPaths: pathsByIdAndName("group", "name"),
       summary: "List the names of all groups.",
-      operations: { list: systemReads((call) => list(identity, call, "name")) },
+      operations: { list: systemReads((call) => list(identity, call, "name", requestedPage(call.request))) },
     }),
     systemPath(NAMED, {
       pattern: "group/name/:name*",
@@ -220,10 +220,15 @@ function orNull(ids: readonly string[]): readonly string[] | null {
   return ids.length > 0 ? ids : null;
 }
 
-function list(identity: Identity, call: ListCall, by: "id" | "name"): Promise<Response | undefined> {
+function list(
+  identity: Identity,
+  call: SystemReadCall,
+  by: "id" | "name",
+  page: ListOptions,
+): Promise<Response | undefined> {
   const describeMount = mountsOf(identity, call);
-  const listed = recordsOf(identity, call).listGroups(by, call.fields);
-  return listing(call, listed, ({ id, name, parentGroupIds, alias }) => ({
+  const listed = recordsOf(identity, call).listGroups(by, page);
+  return listing(page, listed, ({ id, name, parentGroupIds, alias }) => ({
     key: by === "id" ? id : name,
     id,
     info: {

@@ -4,6 +4,7 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import type { listFields } from "#sdk/framework/list-names.ts";
 import type { ListedItem } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { ListOptions } from "#sdk/logical/storage-view.ts";
 import type { SystemReadCall, SystemWriteCall } from "../../model/system-path.ts";
 import type { Alias } from "../entity.ts";
 import type { Identity } from "../identity.ts";
@@ -77,7 +78,7 @@ export function pathsByIdAndName(kind: "entity" | "group", listed: "id" | "name"
 
 /** `undefined` (404) for an empty list. */
 export async function listing<T>(
-  { fields: { limit } }: ListCall,
+  { limit }: ListOptions,
   all: AsyncIterable<T>,
   describe: (value: T) => { key: string; id: string; info: JsonObject },
 ): Promise<Response | undefined> {

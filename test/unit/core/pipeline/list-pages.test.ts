@@ -95,6 +95,12 @@ test("a list of entity names continues after a name that was deleted", async () 
   assert.deepEqual(await keysAt(path, { after: second }), rest);
 });
 
+test("pages of entity names are alphabetical", async () => {
+  const path = "identity/entity/name";
+  for (const name of ["zf", "zb", "ze", "za", "zd", "zc", "zg"]) await root.put(`/v1/${path}/${name}`, {});
+  assert.deepEqual(await keysAt(path, { after: "z", limit: "2" }), ["za", "zb"]);
+});
+
 test("a KV version 1 secret may have fields named limit and after", async () => {
   await root.put("/v1/sys/mounts/plain", { type: "kv" });
   const secret = { limit: "none", after: { a: 1 } };
