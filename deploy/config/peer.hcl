@@ -14,6 +14,11 @@ listener "tcp" {
   tls_key_file  = "/vault/tls/tls.key"
 }
 
+# The nodes' password is random. With a lockout, anyone could keep them sealed.
+user_lockout "userpass" {
+  disable_lockout = true
+}
+
 # The peer uses a static key that the "secrets" service generates. Anyone with that key and the nodes' files can read
 # all secrets. In production, unseal the peer with key shares or a cloud KMS.
 seal "static" {

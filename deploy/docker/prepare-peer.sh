@@ -35,7 +35,11 @@ path "transit/decrypt/autounseal" {
   capabilities = ["update"]
 }
 POLICY
-vault auth list -format=json | grep -q '"userpass/"' || vault auth enable userpass
+vault auth list -format=json | grep -q '"userpass/"' || {
+  vault auth enable userpass
+  # With a lockout, anyone could keep the other cluster sealed. An existing mount may have other users, who need it.
+  echo '{"user_lockout_config":{"lockout_disable":true}}' | vault write sys/auth/userpass/tune - >/dev/null
+}
 # Strip the trailing newline.
 printf %s "$(cat "$password")" \
   | vault write "auth/userpass/users/$user" password=- token_policies=autounseal token_ttl=1h >/dev/null

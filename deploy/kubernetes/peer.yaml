@@ -40,6 +40,11 @@ data:
       tls_key_file  = "/vault/tls/tls.key"
     }
 
+    # The servers' password is random. With a lockout, anyone could keep them sealed.
+    user_lockout "userpass" {
+      disable_lockout = true
+    }
+
     seal "static" {
       current_key_id = "kubernetes-1"
       current_key    = "file:///vault/keys/unseal.key"

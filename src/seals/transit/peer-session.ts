@@ -1,22 +1,27 @@
 // An authenticated session with the peer: a client and a token that is renewed, replaced by a new login, or
 // read again when its file changes. A rejected token is read again once a call, so a new one needs no
 // restart.
+
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
 import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
 import { numberOf } from "#lib/client/json-text.ts";
+import { type Login, RejectedLogins } from "#lib/client/rejected-logins.ts";
 import { ApiError } from "#lib/client/response.ts";
 import { tlsFiles } from "#lib/client/tls-settings.ts";
 import { TransportError } from "#lib/client/transport.ts";
-import { VaultClient } from "#lib/client/vault-client.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
-import { pathsOf, type SecretLocation } from "#sdk/framework/secret-location.ts";
+import { CredentialError, pathsOf, type SecretLocation } from "#sdk/framework/secret-location.ts";
+import { isUnavailable, PeerNodes } from "./peer-nodes.ts";
 import { dueStep, lifeOf, logIn, nextLook, type PeerToken } from "./peer-token.ts";
 import type { TransitSettings } from "./transit-settings.ts";
 
 /** A failure of the peer, for an operator's log. */
 export function describePeerFailure(error: unknown): string {
+  if (error instanceof AggregateError) return error.errors.map(describePeerFailure).join("; ");
   if (error instanceof ApiError) {
     const said = error.errors.join("; ").trim() || "no reason given";
     return plainReason(`the peer responded with ${error.status}: ${said}`);
@@ -24,6 +29,15 @@ export function describePeerFailure(error: unknown): string {
   if (error instanceof TransportError)
     return plainReason(`the peer at ${new URL(error.url).origin}: ${error.reason}`);
   return plainReason(error instanceof Error ? error.message : String(error));
+}
+
+/** What an operator can do about a failure of `send`. */
+export function remedyFor(error: unknown): string | undefined {
+  if (error instanceof AggregateError || isUnavailable(error))
+    return "make sure that the peer is running, reachable and unsealed";
+  if (error instanceof CredentialError || isRejection(error))
+    return "correct the seal's credentials, or restore the peer and send SIGHUP";
+  return undefined;
 }
 
 export interface PeerDependencies {
@@ -36,19 +50,16 @@ const CHECK_INTERVAL_MS = 1000;
 const RETRY_MS = 5000;
 /** A peer may be down for a day, so the same reason is logged only this often. */
 const LOG_AGAIN_MS = 600_000;
-/** Deadline of a whole call, redirects included. */
-const TIMEOUT_MS = 10_000;
-/** Far above any response of a transit engine to one small item. */
-const MAX_RESPONSE_BYTES = 64 * 1024;
 const DAY_MS = 24 * 3600 * 1000;
 
 export class PeerSession {
   readonly #dependencies: PeerDependencies;
   readonly #closing = new AbortController();
   readonly #looking: Promise<void>;
+  readonly #rejected: RejectedLogins;
   #settings: TransitSettings;
   #files: FileFingerprints;
-  #client: VaultClient;
+  #nodes: PeerNodes;
   #token: PeerToken | undefined;
   #obtaining: Promise<PeerToken> | undefined;
   /** Why the token could not be kept alive, and when that was logged last. */
@@ -57,7 +68,8 @@ export class PeerSession {
   constructor(settings: TransitSettings, dependencies: PeerDependencies) {
     this.#settings = settings;
     this.#dependencies = dependencies;
-    this.#client = connect(settings);
+    this.#rejected = new RejectedLogins(dependencies.clock);
+    this.#nodes = new PeerNodes(settings);
     this.#files = new FileFingerprints(filesOf(settings));
     this.#looking = this.#check();
   }
@@ -83,11 +95,16 @@ export class PeerSession {
 
   /** Other credentials or certificates, or the same settings with files to be read again. */
   reload(settings: TransitSettings): void {
+    this.#rejected.clear();
+    this.#reconnect(settings);
+  }
+
+  #reconnect(settings: TransitSettings): void {
     if (this.#closing.signal.aborted) return;
-    const before = this.#client;
+    const before = this.#nodes;
     this.#settings = settings;
     this.#files = new FileFingerprints(filesOf(settings));
-    this.#client = connect(settings);
+    this.#nodes = new PeerNodes(settings);
     this.#token?.secret.wipe();
     this.#token = undefined;
     this.#obtaining = undefined;
@@ -97,7 +114,8 @@ export class PeerSession {
 
   async close(): Promise<void> {
     this.#closing.abort();
-    this.#client.close();
+    this.#rejected.clear();
+    this.#nodes.close();
     this.#token?.secret.wipe();
     this.#token = undefined;
     await this.#looking;
@@ -109,8 +127,12 @@ export class PeerSession {
 
   async #post(path: string, body: Uint8Array, token: PeerToken): Promise<Uint8Array> {
     const headers = [["Content-Type", "application/json"]] as const;
-    const client = this.#client.with({ token: token.secret });
-    return (await client.call({ method: "POST", path, body, headers, repeatable: true })).bytes;
+    const request = { method: "POST", path, body, headers, repeatable: true };
+    return (await this.#callAs(token, (client) => client.call(request))).bytes;
+  }
+
+  #callAs<T>({ secret }: PeerToken, request: (client: VaultClient) => Promise<T>): Promise<T> {
+    return this.#nodes.call((client) => request(client.with({ token: secret })));
   }
 
   /** One login serves all calls that need it at the same time. */
@@ -127,7 +149,7 @@ export class PeerSession {
 
   async #logIn(): Promise<PeerToken> {
     const settings = this.#settings;
-    const { secret, grant } = await logIn(settings.login, this.#client);
+    const { secret, grant } = await logIn(settings.login, (login) => this.#sendLogin(login));
     const isFromLogin = grant !== undefined;
     const life = grant && lifeOf(grant.seconds, grant.isRenewable, this.#nowMs);
     const token: PeerToken = {
@@ -144,6 +166,17 @@ export class PeerSession {
     return token;
   }
 
+  async #sendLogin(login: Login): Promise<Envelope | undefined> {
+    const send = () => this.#nodes.call((client) => client.write(login.path, login.body));
+    try {
+      return await this.#rejected.attempt(login, send);
+    } catch (error) {
+      // As an ApiError, a login's 400 would be mistaken for a wrong key.
+      if (!(error instanceof ApiError) || error.isTemporary) throw error;
+      throw new CredentialError(`login failed: ${describePeerFailure(error)}`);
+    }
+  }
+
   async #check(): Promise<void> {
     const { signal } = this.#closing;
     while (!signal.aborted) {
@@ -151,7 +184,7 @@ export class PeerSession {
       if (signal.aborted) return;
       if (this.#files.haveChanged()) {
         this.#dependencies.logger.info("the seal's credentials or certificates have changed: reloading them");
-        this.reload(this.#settings);
+        this.#reconnect(this.#settings);
       }
       const token = this.#token;
       const isOwn = this.#settings.login.method !== "none";
@@ -202,13 +235,13 @@ export class PeerSession {
   }
 
   async #lookUp(token: PeerToken): Promise<void> {
-    const response = await this.#client.with({ token: token.secret }).read("auth/token/lookup-self");
+    const response = await this.#callAs(token, (client) => client.read("auth/token/lookup-self"));
     const seconds = numberOf(response?.data?.ttl) ?? 0;
     this.#grant(token, seconds, response?.data?.renewable === true);
   }
 
   async #renew(token: PeerToken): Promise<void> {
-    const response = await this.#client.with({ token: token.secret }).write("auth/token/renew-self", {});
+    const response = await this.#callAs(token, (client) => client.write("auth/token/renew-self", {}));
     this.#grant(token, response?.auth?.leaseDurationSeconds ?? 0, response?.auth?.renewable === true);
     this.#dependencies.logger.debug("the token for the seal's peer was renewed", {
       ttl_seconds: this.#ttlForLog(),
@@ -243,17 +276,6 @@ export class PeerSession {
     const seconds = this.tokenTtlSeconds;
     return seconds === undefined ? undefined : Math.round(seconds);
   }
-}
-
-function connect({ address, namespace, tls }: TransitSettings): VaultClient {
-  return new VaultClient({
-    address,
-    namespace,
-    tls,
-    timeoutMs: TIMEOUT_MS,
-    retries: 0,
-    maxResponseBytes: MAX_RESPONSE_BYTES,
-  });
 }
 
 function isRejection(error: unknown): boolean {

@@ -1,7 +1,8 @@
 // The peer's token and its lifetime. Times use the monotonic clock, since a TTL is relative to now.
 import { Secret } from "#lib/base/secret.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
-import type { VaultClient } from "#lib/client/vault-client.ts";
+import type { Login } from "#lib/client/rejected-logins.ts";
 import { CredentialError, readCredential, readCredentialText } from "#sdk/framework/secret-location.ts";
 import type { PeerLogin } from "./transit-login.ts";
 
@@ -66,10 +67,13 @@ export interface FreshToken {
 type RealLogin = Exclude<PeerLogin, { method: "token" | "none" }>;
 
 /** @throws CredentialError, ApiError, TransportError */
-export async function logIn(login: PeerLogin, client: VaultClient): Promise<FreshToken> {
+export async function logIn(
+  login: PeerLogin,
+  send: (login: Login) => Promise<Envelope | undefined>,
+): Promise<FreshToken> {
   if (login.method === "none") return { secret: Secret.ofText(""), grant: undefined };
   if (login.method === "token") return { secret: readCredential(login.token, "token"), grant: undefined };
-  const response = await client.write(pathOf(login), bodyOf(login));
+  const response = await send({ path: pathOf(login), body: bodyOf(login) });
   const auth = response?.auth;
   if (!auth || auth.clientToken === "") {
     throw new CredentialError(`the ${login.method} login at the peer returned no token`);

@@ -5,7 +5,7 @@ import { EnvelopeSeal } from "../envelope-seal.ts";
 import { base64At, textAt, UnusableResponseError } from "../json-response.ts";
 import { ForeignCiphertextError, type RemoteKey, type WrappedDataKey } from "../remote-key.ts";
 import type { SealKind } from "../seal.ts";
-import { describePeerFailure, type PeerDependencies, PeerSession } from "./peer-session.ts";
+import { describePeerFailure, type PeerDependencies, PeerSession, remedyFor } from "./peer-session.ts";
 import type { TransitSettings } from "./transit-settings.ts";
 
 export const TRANSIT: SealKind = { type: "transit", unsealsBy: "itself" };
@@ -78,7 +78,7 @@ class TransitKey implements RemoteKey<TransitSettings> {
   }
 
   describe(error: unknown): string {
-    return describePeerFailure(error);
+    return [describePeerFailure(error), remedyFor(error) ?? []].flat().join("; ");
   }
 
   /** Applies new credentials and certificates; the peer and its key stay. */

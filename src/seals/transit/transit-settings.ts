@@ -1,9 +1,12 @@
 // seal "transit": the transit engine of another cluster protects the root key.
+
 import { isLoopbackHost, parseAdvertisedUrl } from "#lib/address/host-port.ts";
 import { utf8 } from "#lib/base/bytes.ts";
+import { toText } from "#lib/base/hcl/convert-hcl.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { parseServerAddress, type ServerAddress } from "#lib/client/server-address.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
+import { toWords } from "#lib/config-reader/convert-value.ts";
 import { filledBy, ignored, overriddenBy, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 import { SEAL_KEYS } from "../seal-keys.ts";
@@ -15,7 +18,7 @@ export const TRANSIT_SEAL = {
   title: 'seal "transit"',
   description: "Auto-unseal with another cluster's transit secrets engine.",
   keys: {
-    address: used("URL of the peer cluster.", {
+    address: used("URL of the peer cluster, or the URLs of its nodes as a list or separated by commas.", {
       environment: { names: ["TRANSIT_SEAL_ADDR"], wins: "over the file" },
     }),
     token: used("Token, `file://…` or `env://…`.", {
@@ -58,19 +61,23 @@ export const TRANSIT_SEAL = {
 export type TransitSealKey = keyof (typeof TRANSIT_SEAL)["keys"];
 
 export function readTransitSeal(stanza: Stanza<TransitSealKey>) {
-  const address = readAddress(stanza);
+  const addresses = readAddresses(stanza);
+  const [address, ...otherAddresses] = addresses;
   const keyName = stanza.word("key_name");
   const mountPath = withoutSlashes(stanza.word("mount_path") ?? "transit");
   const namespace = withoutSlashes(stanza.word("namespace") ?? "");
   const renewsToken = !(stanza.flag("disable_renewal") ?? false);
   const tls = readTransitTls(stanza);
-  const login = readTransitLogin(stanza, isLoopbackHost(serverAt(address ?? "")?.host ?? ""));
+  const isLocal =
+    address !== undefined && addresses.every((one) => isLoopbackHost(serverAt(one)?.host ?? ""));
+  const login = readTransitLogin(stanza, isLocal);
   if (keyName === undefined) stanza.error("key_name", "is required");
   else if (!/^[\w.-]{1,256}$/.test(keyName)) stanza.error("key_name", "must be the name of a transit key");
   if (mountPath === "") stanza.error("mount_path", "must not be empty");
   if (address === undefined || keyName === undefined || login === undefined) return undefined;
   return {
     address,
+    ...(otherAddresses.length > 0 && { otherAddresses }),
     login,
     keyName,
     /** Without slashes at its ends. */
@@ -82,11 +89,25 @@ export function readTransitSeal(stanza: Stanza<TransitSealKey>) {
   };
 }
 
+/** Only before a scheme, since a path prefix or a socket's name can contain a comma. */
+const ADDRESS_SEPARATOR = /\s*,\s*(?=\w+:\/\/)/;
+
 /** VAULT_ADDR applies only without `address`, as in Vault: in a pod it points to the pod itself. */
-function readAddress(stanza: Stanza<TransitSealKey>): string | undefined {
-  const given = stanza.word("address") ?? stanza.context.environment.find("ADDR")?.value;
+function readAddresses(stanza: Stanza<TransitSealKey>): string[] {
+  const text = stanza.value("address", (value) =>
+    value.kind === "list" ? toWords(value).join() : toText(value),
+  );
+  const given = text?.trim() || stanza.context.environment.find("ADDR")?.value;
   if (given === undefined) {
-    if (!stanza.has("address")) stanza.error("address", "is required");
+    if (!stanza.isWrong("address")) stanza.error("address", "is required");
+    return [];
+  }
+  return given.split(ADDRESS_SEPARATOR).flatMap((address) => checkAddress(stanza, address) ?? []);
+}
+
+function checkAddress(stanza: Stanza<TransitSealKey>, given: string): string | undefined {
+  if (serverAt(given)?.host.includes(",")) {
+    stanza.error("address", "needs a scheme, such as https://, before each host");
     return undefined;
   }
   const url = parseAdvertisedUrl(given);

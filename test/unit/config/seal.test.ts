@@ -210,3 +210,15 @@ describe("the key of a KMIP server", () => {
     assert.match(said, /client_key: is required/);
   });
 });
+
+test("a transit seal takes several addresses, and a comma in a path separates none", () => {
+  const addressesOf = (hcl: string) => {
+    const seal = decide(MINIMAL + TRANSIT.replace('"https://p:8200"', hcl)).config?.seal;
+    return seal?.type === "transit" ? [seal.address, ...(seal.otherAddresses ?? [])] : undefined;
+  };
+  for (const hcl of ['["https://a:1", "https://b:1"]', '"https://a:1, https://b:1"'])
+    assert.deepEqual(addressesOf(hcl), ["https://a:1", "https://b:1"]);
+  assert.deepEqual(addressesOf('"https://a:1/x,y"'), ["https://a:1/x,y"]);
+  for (const hcl of ["[]", '["https://a:1", "b:1"]', '"https://a,b"', '"https://a:1,ftp://b:1"'])
+    assert.equal(addressesOf(hcl), undefined, hcl);
+});

@@ -1,10 +1,12 @@
 // Reads the credentials of an auth method from files. The files may be deleted after they were read, so their
 // content is kept in memory for the next login.
+
 import { readFileSync, realpathSync, rmSync } from "node:fs";
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { decodeText } from "#lib/base/text-file.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
+import { GUESSABLE_FIELDS } from "#lib/client/rejected-logins.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { AgentSetting } from "#sdk/logical/description.ts";
 import type { LoginSettings } from "../settings/auto-auth.ts";
@@ -13,9 +15,6 @@ import { AGENT_METHODS } from "../settings/method-config.ts";
 export type Credentials =
   | { readonly kind: "token"; readonly token: string }
   | { readonly kind: "login"; readonly path: string; readonly body: JsonObject };
-
-/** Failed logins with these fields count toward user lockout, at the server or in a directory. */
-const GUESSABLE_FIELDS = ["secret_id", "password"];
 
 export class CredentialReader {
   readonly #settings: LoginSettings;

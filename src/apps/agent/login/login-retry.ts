@@ -1,4 +1,4 @@
-// Retries around the token from before a restart or reload: the configured login, and the token's lookup.
+// Retries of the configured login, and of the lookup of the token from before a restart or reload.
 import type { Logger } from "#lib/base/logger.ts";
 import { Backoff, pause } from "../process/backoff.ts";
 import { type ActiveToken, isRejection } from "./active-token.ts";
@@ -33,6 +33,19 @@ export async function retryLogin(
       logger[isNew ? "warn" : "debug"](`login failed; still renewing the token: ${failure.message}`);
     }
   }
+}
+
+const CREDENTIAL_POLL_MS = 500;
+
+/** Replaces the backoff after a rejection, so that corrected credentials are used at once. */
+export async function awaitNewCredentials(
+  rejection: Error,
+  { isWaiting, logger }: { isWaiting: () => boolean; logger: Logger },
+  signal: AbortSignal,
+): Promise<undefined> {
+  logger.error(`login failed: ${rejection.message}`);
+  do await pause(CREDENTIAL_POLL_MS, signal);
+  while (!signal.aborted && isWaiting());
 }
 
 const FIRST_LOOKUP_WAIT_MS = 250;

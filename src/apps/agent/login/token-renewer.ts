@@ -1,7 +1,9 @@
 // Logs in and keeps the token valid: renews it at two thirds of its TTL, and replaces it when it expires.
+
 import { formatDurationShort } from "#lib/base/duration.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { RejectedLoginError, RejectedLogins } from "#lib/client/rejected-logins.ts";
 import { afterFailedRenewal, isCapped, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
@@ -22,7 +24,7 @@ import {
   ttlText,
 } from "./active-token.ts";
 import { CredentialReader } from "./credentials.ts";
-import { retryLogin, retryLookup } from "./login-retry.ts";
+import { awaitNewCredentials, retryLogin, retryLookup } from "./login-retry.ts";
 import { wrappingHeaders, wrappingText } from "./wrapping.ts";
 
 /** For the agent's metrics, over all reloads. */
@@ -63,6 +65,7 @@ export class TokenRenewer {
   #ownClient: VaultClient | undefined;
   readonly #credentials: CredentialReader;
   readonly #backoff: Backoff;
+  readonly #rejected = new RejectedLogins();
   readonly #stopLogins = new AbortController();
   #recheckTrigger = new AbortController();
   #earlierToken: string | undefined;
@@ -128,6 +131,7 @@ export class TokenRenewer {
   /** @param settings may differ only in the backoff and `exit_on_err` */
   use(settings: LoginSettings): void {
     this.#options = { ...this.#options, settings };
+    this.#rejected.clear();
     this.#backoff.useLimits(settings.minBackoffMs, settings.maxBackoffMs);
   }
 
@@ -228,6 +232,9 @@ export class TokenRenewer {
       if (left !== undefined || signal.aborted) return left;
       count.isFailing = true;
       if (settings.exitsOnError) throw error;
+      const isWaiting = (): boolean => this.#rejected.isWaiting(error) && this.#credentials.mayLockOut();
+      if (error instanceof RejectedLoginError)
+        return await awaitNewCredentials(error, { isWaiting, logger }, signal);
       const hasResponse = error instanceof ApiError;
       const waitMs = Math.min(this.#backoff.next(), hasResponse ? FOREVER_MS : MAX_UNREACHED_MS);
       logger.error(`login failed: ${(error as Error).message}`, {
@@ -302,7 +309,9 @@ export class TokenRenewer {
     const { wrapMs } = this.#options.settings;
     const request = { method: "PUT", path: credentials.path, json: credentials.body };
     const headers = wrapMs === undefined ? [] : wrappingHeaders(wrapMs);
-    const response = await this.#client.envelope({ ...request, headers });
+    const response = await this.#rejected.attempt(credentials, () =>
+      this.#client.envelope({ ...request, headers }),
+    );
     // The agent never sees this token. The program that unwraps it must renew it.
     if (wrapMs !== undefined) return { token: wrappingText(response), ttlMs: 0, isRenewable: false };
     if (response?.auth?.mfaRequirement !== undefined)

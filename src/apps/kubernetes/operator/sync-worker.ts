@@ -1,9 +1,11 @@
 // Syncs the Secret of one resource: when the resource, the secret on the server or the Secret itself has
 // changed, and periodically.
+
 import { Backoff, type Limiter, pause } from "#apps/agent/process/backoff.ts";
 import { KubernetesError } from "#integrations/kubernetes/call-kubernetes.ts";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import type { Logger } from "#lib/base/logger.ts";
+import { RejectedLoginError } from "#lib/client/rejected-logins.ts";
 import { RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import { TemplateError } from "#lib/templates/language/template-error.ts";
@@ -193,7 +195,9 @@ export class SyncWorker implements Disposable {
       if (this.#hasEnded) return undefined;
       if (error instanceof Rejection && error.reason === OTHER_CONTROLLER) return undefined;
       this.#hasFailed = true;
-      const waitMs = Math.min(this.#backoff.next(), isOutage(error) ? MAX_OUTAGE_WAIT_MS : MAX_WAIT_MS);
+      // After a rejected login, a retry only checks for new credentials.
+      const retriesSoon = isOutage(error) || error instanceof RejectedLoginError;
+      const waitMs = Math.min(this.#backoff.next(), retriesSoon ? MAX_OUTAGE_WAIT_MS : MAX_WAIT_MS);
       const outcome = failureOf(error);
       const isNew = !owner || (await reporter.report(kind, owner, outcome).catch(() => true));
       const facts = { kind: this.#kind, namespace, name, reason: outcome.message };

@@ -163,3 +163,32 @@ test("a mount or a key that is not there is named by the peer's own words", asyn
   assert.match(outcome.reason, /404: no handler for route/);
   await seal.close();
 });
+
+for (const fault of ["hang up", "sealed", "error 500"] as const) {
+  test(`the seal passes over an address that fails with "${fault}", and stays with the next`, async (t) => {
+    await using failing = await FakeTransitPeer.start();
+    failing.fault = fault;
+    const seal = openSeal(failing.address, { otherAddresses: [other.address] });
+    t.after(() => seal.close());
+    assert.deepEqual(await seal.checkHealth(), { healthy: true });
+    assert.equal(failing.requests.length, 1);
+  });
+}
+
+test("a rejected login is no wrong key, and is repeated at no address before a reload", async (t) => {
+  await using strict = await FakeTransitPeer.start();
+  const password = { kind: "value", secret: Secret.ofText("secret") } as const;
+  const login = { method: "userpass", mountPath: "userpass", username: "seal", password } as const;
+  const settings = { ...settingsFor(strict.address), otherAddresses: [strict.address], login };
+  const seal = openSeal(strict.address);
+  t.after(() => seal.close());
+  const made = await seal.wrap(Secret.ofText("root key"), "root-key");
+  assert.ok(made.kind === "wrapped");
+  seal.reload(settings);
+  for (let round = 0; round < 6; round++)
+    assert.equal((await seal.unwrap(made.blob, "root-key")).kind, "unreachable");
+  assert.equal(strict.logins, 1);
+  strict.accounts.set("seal", { secret: "secret", token: { ttl: 60, renewable: true } });
+  seal.reload(settings);
+  assert.equal((await seal.unwrap(made.blob, "root-key")).kind, "unwrapped");
+});

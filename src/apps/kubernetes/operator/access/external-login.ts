@@ -13,7 +13,9 @@ const READ_AGAIN_SECONDS = 600;
 export function externalLogin(context: StoreContext, auth: Settings): ServerAccess["logIn"] {
   const logIn = loginOf(context, auth);
   const { namespace } = auth;
-  return namespace ? (client) => logIn(client.with({ namespace })) : logIn;
+  return namespace
+    ? (client, guard) => logIn(client.with({ namespace }), guard && { ...guard, namespace })
+    : logIn;
 }
 
 type Method = (context: StoreContext, settings: Settings) => ServerAccess["logIn"];

@@ -2,9 +2,11 @@
 // operator's namespace, encrypted by the server's transit engine, if a VaultAuth there has
 // `storageEncryption` (https://developer.hashicorp.com/vault/docs/deploy/kubernetes/vso/api-reference).
 // Otherwise nothing is saved, since users who can read Secrets may lack these tokens' permissions.
+
 import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { LoginSession, type SavedLogin } from "#lib/client/login-session.ts";
+import { RejectedLogins } from "#lib/client/rejected-logins.ts";
 import { reasonInOneLine } from "#lib/client/response.ts";
 import type { SavedSecret } from "#lib/client/secret-cache.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
@@ -28,6 +30,7 @@ const LABEL = "cacheStorageEncryption";
 const FIELD = "session";
 
 export class SavedSessions implements Disposable {
+  readonly #rejected = new RejectedLogins();
   readonly #sources: AccessSources;
   readonly #logger: Logger;
   #encryption: Promise<Encryption | undefined> | undefined;
@@ -120,7 +123,8 @@ export class SavedSessions implements Disposable {
     this.#connection?.close();
     this.#connection = new VaultClient({ address, namespace, headers, tls, timeoutMs });
     const { mount, keyName } = auth.spec.storageEncryption;
-    return { login: new LoginSession(this.#connection, logIn), mount, keyName };
+    const guard = { rejected: this.#rejected, namespace };
+    return { login: new LoginSession(this.#connection, (client) => logIn(client, guard)), mount, keyName };
   }
 }
 

@@ -1,10 +1,12 @@
 // How a resource connects to the server and logs in.
+
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { authMountOf } from "#lib/base/slashes.ts";
 import type { AuthInfo } from "#lib/client/envelope.ts";
 import type { Json, JsonObject } from "#lib/client/json-text.ts";
 import { tokenIn } from "#lib/client/login-session.ts";
+import type { RejectedLogins } from "#lib/client/rejected-logins.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { ClusterClient } from "../cluster/objects.ts";
@@ -18,7 +20,13 @@ export interface ServerAccess {
   readonly timeoutMs: number | undefined;
   /** Resources with equal keys share a login. */
   readonly key: string;
-  readonly logIn: (client: VaultClient) => Promise<AuthInfo>;
+  readonly logIn: (client: VaultClient, guard?: LoginGuard) => Promise<AuthInfo>;
+}
+
+/** Resources with separate sessions can share credentials, and therefore a lockout. */
+interface LoginGuard {
+  readonly rejected: RejectedLogins;
+  readonly namespace: string | undefined;
 }
 
 /** A value for the login, read again each time. */
@@ -38,9 +46,11 @@ export function loginAt(
 
 /** @param body called for each login */
 export function loginWith(path: string, body: () => Promise<JsonObject>): ServerAccess["logIn"] {
-  return async (client) => {
+  return async (client, guard) => {
     const full = `auth/${authMountOf(path)}`;
-    return tokenIn(await client.post(full, (await body()) as Json), full);
+    const login = { path: `${client.origin}/${guard?.namespace ?? ""}/${full}`, body: await body() };
+    const send = () => client.post(full, login.body as Json);
+    return tokenIn(await (guard ? guard.rejected.attempt(login, send) : send()), full);
   };
 }
 

@@ -1,8 +1,10 @@
 // Logins that resources share. Each subscribes to its server's events, so changes sync immediately.
+
 import { ChangeWatch } from "#apps/agent/secrets/change-watch.ts";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { LoginSession } from "#lib/client/login-session.ts";
+import { RejectedLogins } from "#lib/client/rejected-logins.ts";
 import { type SavedSecret, SecretCache } from "#lib/client/secret-cache.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
 import type { VaultDependency } from "#lib/templates/vault/dependency.ts";
@@ -43,9 +45,10 @@ export class ServerSession implements Disposable {
     { address, namespace, headers, tls, timeoutMs = TIMEOUT_MS, logIn, key }: ServerAccess,
     saved: SavedSessions,
     logger: Logger,
+    rejected: RejectedLogins = new RejectedLogins(),
   ) {
     this.#connection = new VaultClient({ address, namespace, headers, tls, timeoutMs });
-    this.login = new LoginSession(this.#connection, logIn);
+    this.login = new LoginSession(this.#connection, (client) => logIn(client, { rejected, namespace }));
     this.#saved = saved;
     this.#key = key;
     this.#resumed = this.#resume();
@@ -151,6 +154,7 @@ export class ServerSessions implements Disposable {
   /** The key of the session that each one uses. */
   readonly #keys = new Map<SessionUser, string>();
   readonly #saved: SavedSessions;
+  readonly #rejected = new RejectedLogins();
   readonly #logger: Logger;
 
   constructor(saved: SavedSessions, logger: Logger) {
@@ -162,7 +166,8 @@ export class ServerSessions implements Disposable {
   join(access: ServerAccess, user: SessionUser): ServerSession {
     const { key } = access;
     if (this.#keys.get(user) !== key) this.leave(user);
-    const session = this.#sessions.get(key) ?? new ServerSession(access, this.#saved, this.#logger);
+    const session =
+      this.#sessions.get(key) ?? new ServerSession(access, this.#saved, this.#logger, this.#rejected);
     this.#sessions.set(key, session);
     this.#keys.set(user, key);
     session.users.add(user);

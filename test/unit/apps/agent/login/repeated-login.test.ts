@@ -1,4 +1,5 @@
 // Each login replaces the agent's dynamic credentials, so it must not happen without need.
+
 import assert from "node:assert/strict";
 import { mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,6 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Agent } from "#apps/agent/agent.ts";
 import { agentSettings } from "#test/agent-settings.ts";
+import { FakeTransitPeer } from "#test/fakes/fake-transit-peer.ts";
 import { type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 import { FakeSecrets } from "#test/fakes/fake-vault-of-secrets.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
@@ -77,4 +79,28 @@ test("a token that is accepted again subscribes to events again", async () => {
     override: [/lookup-self/, { json: { data: { ttl: 1 } } }],
     stopAfter: [2, "subscribe/kv"],
   });
+});
+
+test("a rejected password is sent once, and a corrected one does not wait for the backoff", async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-agent-"));
+  await using server = await FakeTransitPeer.start();
+  server.accounts.set("app", { secret: "new", token: { ttl: 3600, renewable: true } });
+  const file = join(folder.path, "credential");
+  writeFileSync(file, "outdated");
+  const method = USERPASS.replace("FILE", file).replace("{", '{ min_backoff = "4m"');
+  const text = `vault { address = "${server.address}" }
+    auto_auth {
+      method ${method}
+      sink "file" { config { path = "${folder.path}/token" } }
+    }`;
+  const agent = new Agent(agentSettings(folder.path, text), recordingLogger());
+  const ended = agent.run();
+  try {
+    await until("the rejection", () => server.logins === 1);
+    writeFileSync(file, "new");
+    await until("the second login", () => server.tokens.has("token-of-login-2"));
+  } finally {
+    await agent.stop("SIGTERM");
+    await ended;
+  }
 });

@@ -1,0 +1,87 @@
+// Keeps an unattended client from locking out its own login. By default, five failures lock a user or role
+// for all its clients, and the count resets only after 15 minutes without a failure from any of them.
+import type { Clock } from "#lib/base/clock.ts";
+import type { JsonObject } from "./json-text.ts";
+import { ApiError } from "./response.ts";
+
+export interface Login {
+  readonly path: string;
+  readonly body: JsonObject;
+}
+
+/** Failed logins with these fields count toward user lockout, at the server or in a directory. */
+export const GUESSABLE_FIELDS: readonly string[] = ["secret_id", "password"];
+/** By message, because Vault also responds with 400 if a directory is down. */
+const WRONG_CREDENTIALS = /invalid (?:role|secret|username|credentials)|failed to bind as user/i;
+const MIN_WAIT_MS = 16 * 60_000;
+/** All clients retry at multiples of this wall time, so that the count resets between their attempts. */
+const SLOT_MS = 20 * 60_000;
+
+type LoginClock = Pick<Clock, "wallMs" | "monotonicMs">;
+
+const SYSTEM_CLOCK: LoginClock = { wallMs: () => Date.now(), monotonicMs: () => performance.now() };
+
+export class RejectedLoginError extends ApiError {
+  /** Monotonic. */
+  readonly retryAtMs: number;
+
+  constructor(rejection: ApiError, clock: LoginClock) {
+    const nowMs = clock.wallMs();
+    const slotMs = Math.ceil((nowMs + MIN_WAIT_MS) / SLOT_MS) * SLOT_MS;
+    const note = `to avoid a lockout, these credentials are not sent again before ${new Date(slotMs).toISOString()}`;
+    super({ ...rejection, errors: [...rejection.errors, note] });
+    this.retryAtMs = clock.monotonicMs() + slotMs - nowMs;
+  }
+}
+
+export class RejectedLogins {
+  readonly #clock: LoginClock;
+  readonly #rejected = new Map<string, RejectedLoginError>();
+  readonly #pending = new Map<string, Promise<unknown>>();
+
+  constructor(clock: LoginClock = SYSTEM_CLOCK) {
+    this.#clock = clock;
+  }
+
+  /** Calls `send`, unless the same login was rejected recently. @throws RejectedLoginError, or as `send` */
+  async attempt<T>({ path, body }: Login, send: () => Promise<T>): Promise<T> {
+    if (!GUESSABLE_FIELDS.some((field) => field in body)) return await send();
+    const key = JSON.stringify([path, body]);
+    // Concurrent attempts would all count, so they take turns and share a failure.
+    while (this.#pending.has(key)) await this.#pending.get(key);
+    this.#expire();
+    const rejected = this.#rejected.get(key);
+    if (rejected) throw rejected;
+    const sent = send()
+      .catch((error: unknown) => {
+        throw this.#note(key, error);
+      })
+      .finally(() => this.#pending.delete(key));
+    this.#pending.set(key, sent);
+    return await sent;
+  }
+
+  /** Whether `error` is a rejection that `attempt` would still repeat. */
+  isWaiting(error: unknown): boolean {
+    this.#expire();
+    return this.#rejected.values().some((rejected) => rejected === error);
+  }
+
+  /** Allows another attempt, since an operator may have corrected the server. */
+  clear(): void {
+    this.#rejected.clear();
+    this.#pending.clear();
+  }
+
+  #note(key: string, error: unknown): unknown {
+    if (!(error instanceof ApiError) || !WRONG_CREDENTIALS.test(error.errors.join())) return error;
+    const rejected = new RejectedLoginError(error, this.#clock);
+    this.#rejected.set(key, rejected);
+    return rejected;
+  }
+
+  #expire(): void {
+    for (const [key, { retryAtMs }] of this.#rejected)
+      if (retryAtMs <= this.#clock.monotonicMs()) this.#rejected.delete(key);
+  }
+}

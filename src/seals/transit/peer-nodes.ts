@@ -1,0 +1,50 @@
+// Clients for the peer's addresses. A request goes to the node that last responded, then to the others.
+import { ApiError } from "#lib/client/response.ts";
+import { TransportError } from "#lib/client/transport.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
+import type { TransitSettings } from "./transit-settings.ts";
+
+/** Deadline of a call to one address, redirects included. */
+const TIMEOUT_MS = 10_000;
+/** Far above any response of a transit engine to one small item. */
+const MAX_RESPONSE_BYTES = 64 * 1024;
+
+export class PeerNodes {
+  #clients: readonly VaultClient[];
+  #isClosed = false;
+
+  constructor({ address: first, otherAddresses = [], namespace, tls }: TransitSettings) {
+    const options = {
+      namespace,
+      tls,
+      timeoutMs: TIMEOUT_MS,
+      retries: 0,
+      maxResponseBytes: MAX_RESPONSE_BYTES,
+    };
+    this.#clients = [first, ...otherAddresses].map((address) => new VaultClient({ ...options, address }));
+  }
+
+  /** @throws a node's rejection, which the others would repeat; AggregateError if several are unavailable */
+  async call<T>(request: (client: VaultClient) => Promise<T>): Promise<T> {
+    const failures: unknown[] = [];
+    for (const client of this.#clients) {
+      try {
+        return await request(client);
+      } catch (error) {
+        if (this.#isClosed || !isUnavailable(error)) throw error;
+        failures.push(error);
+        this.#clients = [...this.#clients.filter((other) => other !== client), client];
+      }
+    }
+    throw failures.length === 1 ? failures[0] : new AggregateError(failures);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const client of this.#clients) client.close();
+  }
+}
+
+export function isUnavailable(error: unknown): boolean {
+  return error instanceof TransportError || (error instanceof ApiError && error.isTemporary);
+}

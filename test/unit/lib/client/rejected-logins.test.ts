@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { LoginFailures } from "#core/lockout/login-failures.ts";
+import { RejectedLogins } from "#lib/client/rejected-logins.ts";
+import { ApiError } from "#lib/client/response.ts";
+import { TestClock } from "#test/core-harness/test-clock.ts";
+
+const LOGIN = { path: "auth/approle/login", body: { secret_id: "outdated" } };
+
+async function reject(reason = "invalid role or secret ID", status = 400): Promise<never> {
+  throw new ApiError({
+    method: "PUT",
+    url: "",
+    status,
+    errors: [reason],
+    warnings: [],
+    rawBody: undefined,
+    data: undefined,
+  });
+}
+
+test("three clients that start minutes apart keep retrying for hours without a lockout", async () => {
+  const clock = new TestClock();
+  const failures = new LoginFailures(() => clock.monotonicMs());
+  const rule = { threshold: 5, durationMs: 900_000, counterResetMs: 900_000 };
+  const verdicts: string[] = [];
+  const send = () => {
+    verdicts.push(failures.failed({ mount: "approle", name: "role", rule }));
+    return reject();
+  };
+  const clients: RejectedLogins[] = [];
+  for (let minute = 0; minute < 180; minute++) {
+    if ([0, 7, 13].includes(minute)) clients.push(new RejectedLogins(clock));
+    for (const client of clients) await assert.rejects(client.attempt(LOGIN, send), /invalid role/);
+    clock.advanceSeconds(60);
+  }
+  assert.ok(verdicts.length > 20);
+  assert.deepEqual(new Set(verdicts), new Set(["counted"]));
+});
+
+test("failures that do not count toward a lockout delay no retry", async () => {
+  const logins = new RejectedLogins();
+  await assert.rejects(logins.attempt(LOGIN, () => reject("ldap operation failed")));
+  await assert.rejects(logins.attempt(LOGIN, () => reject("permission denied", 403)));
+  assert.equal(await logins.attempt(LOGIN, async () => "token"), "token");
+});
