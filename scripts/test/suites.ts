@@ -37,6 +37,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "integration/apps/{ui,kubernetes,cli/commands/import}/**/*",
     "integration/cluster/{acme,aws,broker,certificates,config-clients,database,kmip,plugins,secrets-in-pods}",
     "integration/cluster/{moved-mount-snapshots,recover-large,recover-merged-entities,snapshot-comparison}",
+    "integration/cluster/peer-loss",
     "integration/server/{recover-*,vault-import-*,vault-export,broker-run,*plugins*}",
     "packaging/installing/package",
     "tooling/bench/*",

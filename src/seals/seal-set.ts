@@ -1,17 +1,27 @@
 // Several seals that protect one secret: each wraps a copy, and any of them can unwrap it. A set of one
 // behaves like its member. Members can change while it is in use.
+
 import { sameBytes } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { Secret } from "#lib/base/secret.ts";
-import type { Seal, SealHealth, SealPurpose, Unreachable, UnwrapOutcome, WrapOutcome } from "./seal.ts";
+import { currentCopies, isReplaced, withReplaced } from "./replaced-copies.ts";
+import { ReplacementDetector, type Rewrap } from "./replacement-detector.ts";
+import type {
+  Seal,
+  SealHealth,
+  SealMember,
+  SealPurpose,
+  Unreachable,
+  UnwrapOutcome,
+  WrapOutcome,
+} from "./seal.ts";
 import { copiesIn, encodeCopies, type SealedCopy } from "./sealed-copies.ts";
 
 const SEVERAL_SEALS = "multiseal";
 
-export interface SealMember {
-  /** Its name in the configuration. */
-  readonly name: string;
-  readonly seal: Seal;
+interface MemberWrap {
+  readonly member: SealMember;
+  readonly outcome: WrapOutcome;
 }
 
 /** Which copies of a blob the members can decrypt. */
@@ -39,6 +49,7 @@ export class SealSet implements Seal {
   readonly #down = new Set<Seal>();
   /** The copy that each member failed to unwrap: its key was replaced, so the copy must be rewrapped. */
   readonly #rejected = new WeakMap<Seal, Uint8Array>();
+  readonly #detector = new ReplacementDetector();
 
   /** @param members in the order in which they are tried for unwrapping */
   constructor(members: readonly SealMember[], pause: Pause) {
@@ -61,12 +72,45 @@ export class SealSet implements Seal {
   }
 
   async wrap(secret: Secret, purpose: SealPurpose, before?: Uint8Array): Promise<WrapOutcome> {
-    const members = this.#members;
-    const kept = before ? copiesIn(before) : [];
-    const made = await Promise.all(
-      members.map(async (member) => ({ member, outcome: await member.seal.wrap(secret, purpose) })),
+    return this.#combine(await this.#wrapByEach(secret, purpose), before);
+  }
+
+  /**
+   * Like `wrap` for a stored root key, but also keeps the copies of members whose key was replaced.
+   * @param others if given, these copies are kept instead of those of unreachable members
+   */
+  async rewrap(rootKey: Secret, rewrap: Rewrap, others?: readonly SealedCopy[]): Promise<WrapOutcome> {
+    const made = await this.#wrapByEach(rootKey, "root-key");
+    const combined = this.#combine(made, others ? undefined : rewrap.before);
+    if (combined.kind !== "wrapped") return combined;
+    const replaced: SealedCopy[] = [];
+    for (const { member, outcome } of made) {
+      const { name, seal } = member;
+      const fresh = outcome.kind === "wrapped" ? outcome.blob : undefined;
+      const isOnlyOfType = this.#isOnlyOfType(seal);
+      const kept = await this.#detector.copiesToKeep({ name, seal, isOnlyOfType }, fresh, rewrap);
+      if (!kept) return { kind: "unreachable", reason: `${name} cannot decrypt its new copy` };
+      replaced.push(...kept);
+    }
+    const rest = (others ?? []).filter((copy) => !replaced.some(({ blob }) => sameBytes(blob, copy.blob)));
+    const blob = rest.length > 0 ? encodeCopies([...copiesIn(combined.blob), ...rest]) : combined.blob;
+    return { kind: "wrapped", blob: withReplaced(blob, replaced) };
+  }
+
+  #wrapByEach(secret: Secret, purpose: SealPurpose): Promise<MemberWrap[]> {
+    return Promise.all(
+      this.#members.map(async (member) => {
+        const outcome = await member.seal.wrap(secret, purpose);
+        this.#note(member.seal, outcome.kind === "wrapped");
+        if (outcome.kind === "wrapped" && purpose === "root-key")
+          this.#detector.noteOwn(member.seal, outcome.blob);
+        return { member, outcome };
+      }),
     );
-    for (const { member, outcome } of made) this.#note(member.seal, outcome.kind === "wrapped");
+  }
+
+  #combine(made: readonly MemberWrap[], before: Uint8Array | undefined): WrapOutcome {
+    const kept = before ? currentCopies(before) : [];
     const fresh = made.filter(({ outcome }) => outcome.kind === "wrapped");
     if (fresh.length === 0) return unreachable(made.map(({ member, outcome }) => [member, outcome]));
     const copies = made.flatMap(({ member: { name, seal }, outcome }): SealedCopy[] => {
@@ -75,7 +119,7 @@ export class SealSet implements Seal {
       return old ? [{ ...old, name }] : [];
     });
     const [only] = copies;
-    return { kind: "wrapped", blob: only && members.length === 1 ? only.blob : encodeCopies(copies) };
+    return { kind: "wrapped", blob: only && made.length === 1 ? only.blob : encodeCopies(copies) };
   }
 
   /** Tries the members in order, starting the next after a failure or HEAD_START_MS. */
@@ -110,7 +154,9 @@ export class SealSet implements Seal {
     const openAny = async (member: SealMember) => {
       let outcome: UnwrapOutcome = NO_MEMBERS;
       for (const copy of copiesFor(member, copies)) {
-        outcome = await this.#open(member, copy, purpose);
+        const result = await this.#open(member, copy, purpose);
+        // A replaced copy is expected to fail, which says nothing about the seal.
+        if (result.kind === "unwrapped" || !isReplaced(copy)) outcome = result;
         if (outcome.kind === "unwrapped") break;
       }
       opening.settle(member, outcome);
@@ -121,7 +167,7 @@ export class SealSet implements Seal {
 
   /** Decides by decrypting, because a name or type does not tell another node's seal from a member. */
   async survey(blob: Uint8Array, purpose: SealPurpose): Promise<CopySurvey> {
-    const copies = copiesIn(blob);
+    const copies = currentCopies(blob);
     const opened = new Set<SealedCopy>();
     const stateOf = async (member: SealMember): Promise<"fresh" | "down" | "lacking"> => {
       for (const copy of copiesFor(member, copies)) {
@@ -144,7 +190,7 @@ export class SealSet implements Seal {
 
   /** Whether a reachable member has no copy yet while another member has one. */
   lacksCopy(blob: Uint8Array): boolean {
-    const copies = copiesIn(blob);
+    const copies = currentCopies(blob);
     const hasCopy = this.#members.some((member) => copiesFor(member, copies).length > 0);
     const isWithout = (member: SealMember) => !copies.some((copy) => this.#isOwn(member, copy));
     return hasCopy && this.#members.some((member) => !this.#down.has(member.seal) && isWithout(member));
@@ -152,7 +198,7 @@ export class SealSet implements Seal {
 
   /** Ignores unreachable members, which could not wrap either. */
   needsRewrap(blob: Uint8Array): boolean {
-    const copies = copiesIn(blob);
+    const copies = currentCopies(blob);
     const hasCopy = this.#members.some((member) => copiesFor(member, copies).length > 0);
     if (!hasCopy) return false;
     const isKnown = (copy: SealedCopy) => this.#members.some((member) => this.#isNamedAs(member, copy));
@@ -162,7 +208,7 @@ export class SealSet implements Seal {
 
   /** Every member has wrapped `blob` under its newest key. */
   hasWrappedAll(blob: Uint8Array): boolean {
-    const copies = copiesIn(blob);
+    const copies = currentCopies(blob);
     return this.#members.every((member) => this.#hasFreshCopy(member, copies));
   }
 
@@ -201,7 +247,8 @@ export class SealSet implements Seal {
     if (outcome.kind === "unreachable") return outcome;
     // A seal with a lost key responds, but still cannot wrap.
     if (outcome.kind === "unwrapped") this.#down.delete(seal);
-    if (!this.#isOwn(member, copy)) return outcome;
+    if (outcome.kind === "unwrapped" && purpose === "root-key") this.#detector.noteOwn(seal, copy.blob);
+    if (isReplaced(copy) || !this.#isOwn(member, copy)) return outcome;
     if (outcome.kind === "unwrapped") this.#rejected.delete(seal);
     else this.#rejected.set(seal, copy.blob);
     return outcome;
@@ -214,8 +261,11 @@ export class SealSet implements Seal {
 
   /** A copy belongs to the member with its name, or to the only member of its type. */
   #isOwn({ name, seal }: SealMember, copy: SealedCopy): boolean {
-    const isAlone = this.memberTypes.filter((type) => type === seal.type).length === 1;
-    return copy.type === seal.type && (copy.name === name || isAlone);
+    return copy.type === seal.type && (copy.name === name || this.#isOnlyOfType(seal));
+  }
+
+  #isOnlyOfType(seal: Seal): boolean {
+    return this.memberTypes.filter((type) => type === seal.type).length === 1;
   }
 
   #note(seal: Seal, isUp: boolean): void {
@@ -264,10 +314,11 @@ class FirstOpened {
   }
 }
 
-/** Its own copy first; a renamed seal finds what it wrapped under its old name. */
+/** Its own copy first, and replaced ones last; a renamed seal finds what it wrapped under its old name. */
 function copiesFor(member: SealMember, copies: readonly SealedCopy[]): readonly SealedCopy[] {
   const ofType = copies.filter(({ type }) => type === member.seal.type);
-  return ofType.toSorted((a, b) => Number(b.name === member.name) - Number(a.name === member.name));
+  const rank = (copy: SealedCopy): number => Number(isReplaced(copy)) - Number(copy.name === member.name);
+  return ofType.toSorted((a, b) => rank(a) - rank(b));
 }
 
 function typesOf(copies: readonly SealedCopy[]): string {
@@ -286,5 +337,6 @@ function unreachable(failures: readonly Failure[]): Unreachable {
 }
 
 function namedReasons(failures: readonly Failure[]): string {
-  return failures.map(([{ name }, { reason, kind }]) => `${name}: ${reason ?? kind}`).join("; ");
+  const reasons = failures.map(([{ name }, { reason, kind }]) => `${name}: ${reason ?? kind}`);
+  return [...new Set(reasons)].join("; ");
 }

@@ -40,6 +40,12 @@ export interface Seal extends SealKind {
   close(): Promise<void>;
 }
 
+export interface SealMember {
+  /** Its name in the configuration. */
+  readonly name: string;
+  readonly seal: Seal;
+}
+
 export type WrapOutcome = { readonly kind: "wrapped"; readonly blob: Uint8Array } | Unreachable;
 
 export type UnwrapOutcome =

@@ -96,6 +96,7 @@ function leader(core: TestCore, dataDirectory: string, options: LeaderOptions) {
     },
     logger: core.logger,
     freeBytes: async () => 10_000_000_000,
+    probeSeal: async () => undefined,
     loaded,
     audit: NO_AUDIT,
     nodeId: "one",

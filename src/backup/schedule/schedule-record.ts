@@ -116,6 +116,8 @@ export interface ScheduleStatus {
   readonly failedUploadsMs?: readonly number[];
   /** Why the newest snapshot failed to load, if it did. */
   readonly loadingError?: string;
+  /** Identifies the last seal key replacement before the latest attempt, by its wall time. */
+  readonly sealReplacedMs?: number | undefined;
   readonly dueMs: number;
 }
 

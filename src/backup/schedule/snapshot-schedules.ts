@@ -3,6 +3,7 @@
 import type { SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import type { AuditLog } from "#core/model/audit-log.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { allReplacedKeys, type SealProbe } from "#core/sealing/replaced-keys.ts";
 import { oldestVersion } from "#core/sealing/seal-records.ts";
 import { isSelfInitPending } from "#core/sealing/self-init-record.ts";
 import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
@@ -14,6 +15,7 @@ import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { closeAfter } from "#storage/snapshot/read-archive.ts";
 import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
+import { problemOfNewest } from "./check-newest.ts";
 import { withSeries } from "./earlier-series.ts";
 import type { ServerCloudAccess } from "./open-storage.ts";
 import { checkLimitMs, dueAfter, type Series, seriesOf, snapshotName } from "./plan.ts";
@@ -32,7 +34,7 @@ import {
   statusRecord,
   storedSchedules,
 } from "./schedule-record.ts";
-import { damageOf, type SnapshotStorage } from "./snapshot-storage.ts";
+import type { SnapshotStorage } from "./snapshot-storage.ts";
 import { StorageAccess } from "./storage-access.ts";
 import { type TakeOptions, takeSnapshot } from "./take-snapshot.ts";
 
@@ -54,6 +56,7 @@ export interface SchedulesOptions {
   /** Configured for the first schedule. */
   readonly snapshotFolder?: string | undefined;
   readonly cloud: ServerCloudAccess;
+  readonly probeSeal: SealProbe;
   readonly meter: ScheduleMeter;
   readonly freeBytes: TakeOptions["freeBytes"];
   readonly loaded: Pick<LoadedSnapshots, "present" | "load" | "ageMsOf" | "problemOf">;
@@ -131,9 +134,12 @@ export class SnapshotSchedules {
     for (const { name } of await this.#all()) {
       // Read again: it may have changed while the previous schedule ran.
       const one = (await this.#all()).find((found) => found.name === name);
+      const replacedMs = (await allReplacedKeys(this.#options.thread.store)).at(-1)?.atMs;
       if (signal.aborted) return;
-      if (one && (one.status.dueMs <= this.#options.thread.logTimeMs() || this.#beginsSeries(one)))
-        await this.#run(one, signal);
+      if (!one) continue;
+      const hasNewSealKey = replacedMs !== undefined && replacedMs !== one.status.sealReplacedMs;
+      if (one.status.dueMs <= this.#options.thread.logTimeMs() || this.#beginsSeries(one) || hasNewSealKey)
+        await this.#run(one, signal, replacedMs);
     }
   }
 
@@ -144,7 +150,7 @@ export class SnapshotSchedules {
   }
 
   /**
-   * Checks that the newest snapshot of each schedule exists and is intact. The leader checks buckets;
+   * Checks that the newest snapshot of each schedule exists and is usable. The leader checks buckets;
    * a local directory is checked by the node that wrote to it, or by the leader if that node has left.
    * @param closing aborts the checks, whose results are then meaningless
    * @returns problems by schedule
@@ -180,14 +186,8 @@ export class SnapshotSchedules {
   }
 
   async #problemOf({ schedule, status: { kept } }: NamedSchedule, closing: AbortSignal): Promise<string> {
-    const file = kept.url.slice(kept.url.lastIndexOf("/") + 1);
-    const check = async (storage: SnapshotStorage): Promise<string> => {
-      // After a change of location, the run that the change started reports its own result.
-      if (storage.urlOf(file) !== kept.url) return "";
-      if (!(await storage.has(file))) return `the newest snapshot is missing: ${kept.url}`;
-      const damage = await damageOf(storage.open(file));
-      return damage && `the newest snapshot is truncated or damaged: ${kept.url}: ${damage}`;
-    };
+    const check = (storage: SnapshotStorage): Promise<string> =>
+      problemOfNewest(storage, kept.url, this.#options.probeSeal);
     const limitMs = checkLimitMs(kept);
     try {
       return await this.#access.use(schedule, AbortSignal.any([closing, this.#timeout(limitMs)]), check);
@@ -200,7 +200,7 @@ export class SnapshotSchedules {
     return (await this.#options.thread.transactor.run(storedSchedules)).result;
   }
 
-  async #run(one: NamedSchedule, leading: AbortSignal): Promise<void> {
+  async #run(one: NamedSchedule, leading: AbortSignal, sealReplacedMs: number | undefined): Promise<void> {
     const { thread, meter, logger, audit } = this.#options;
     const { name, schedule, status } = one;
     // Two runs in one second would share a file name, so this one would overwrite the newest snapshot.
@@ -211,7 +211,7 @@ export class SnapshotSchedules {
     const limitMs = Math.min(Math.max(schedule.interval * 1000, RUN_LIMITS_MS.least), RUN_LIMITS_MS.most);
     const signal = AbortSignal.any([leading, this.#timeout(limitMs)]);
     const progress: RunProgress = {
-      status: { ...status, startedMs: thread.logTimeMs(), url: "", error: "", failures: 0 },
+      status: { ...status, startedMs: thread.logTimeMs(), url: "", error: "", failures: 0, sealReplacedMs },
     };
     try {
       await this.#access.use(schedule, signal, (storage) => this.#take(one, { storage, signal }, progress));

@@ -7,7 +7,7 @@ import { withoutSlashes } from "#lib/base/slashes.ts";
 import { sha256Stream } from "#lib/crypto/sha256.ts";
 import type { ObjectCalls } from "#physical/objects/object-store.ts";
 import { requireOwnMeta } from "#storage/snapshot/archive-format.ts";
-import { ContentReader } from "#storage/snapshot/content-reader.ts";
+import { ContentReader, type ContentRecord } from "#storage/snapshot/content-reader.ts";
 import { closeAfter, readArchive } from "#storage/snapshot/read-archive.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
 import type { Schedule } from "./schedule-record.ts";
@@ -173,10 +173,12 @@ function denialOrThrow(error: unknown): ServiceRejection {
   throw error;
 }
 
+type RecordVisitor = (record: ContentRecord) => void;
+
 /** @returns "" if it is intact, or if the account is write-only or the object archived @throws Error */
-export async function damageOf(archive: AsyncIterable<Uint8Array>): Promise<string> {
+export async function damageOf(archive: AsyncIterable<Uint8Array>, visit?: RecordVisitor): Promise<string> {
   try {
-    await requireIntact(archive);
+    await requireIntact(archive, visit);
     return "";
   } catch (error) {
     if (error instanceof ArchiveError) return error.message;
@@ -186,9 +188,12 @@ export async function damageOf(archive: AsyncIterable<Uint8Array>): Promise<stri
 }
 
 /** @throws ArchiveError */
-export async function requireIntact(archive: AsyncIterable<Uint8Array>): Promise<void> {
+export async function requireIntact(
+  archive: AsyncIterable<Uint8Array>,
+  visit: RecordVisitor = () => {},
+): Promise<void> {
   const content = new ContentReader();
-  const visitor = { meta: requireOwnMeta, state: (part: Uint8Array) => void content.take(part) };
+  const visitor = { meta: requireOwnMeta, state: (part: Uint8Array) => content.take(part).forEach(visit) };
   await closeAfter(archive, (parts) => readArchive(parts, visitor));
   content.end();
 }

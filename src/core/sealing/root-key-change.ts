@@ -1,5 +1,6 @@
 // Replaces the root key in one proposal: the keyring encrypted with the new key, the new key wrapped by the
 // seal, and the new key encrypted with the old one, for nodes that still have that.
+
 import type { KeyMemory } from "#core/barrier/key-memory.ts";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import {
@@ -18,6 +19,7 @@ import type { Check, Outcome } from "#storage/consensus.ts";
 import type { KvReader, Write } from "#storage/kv-store.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { renewedRecoveryCopy } from "./recovery-copy.ts";
+import { requireNoReplacedKey } from "./replaced-keys.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, type SealConfig, sealConfigRecord } from "./seal-records.ts";
 import type { SealedProposal } from "./seal-watch.ts";
 
@@ -68,6 +70,7 @@ async function propose(
   const checks = [KEYRING_KEY, ROOT_KEY_KEY, SEAL_CONFIG_KEY, ROOT_KEY_UPGRADE_KEY].map((key) =>
     checkOf(store, key),
   );
+  if (guard.seal.unsealsBy === "itself") await requireNoReplacedKey(store, guard.seal);
   const upgrades = upgradesOf(store.get(ROOT_KEY_UPGRADE_KEY)?.value).slice(1 - MAX_UPGRADES);
   const stored = store.get(KEYRING_KEY);
   if (!stored) throw new VaultError("internal", "the stored keyring is missing");

@@ -9,7 +9,7 @@ import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { decodeKeyBytes, decodeKeyText } from "#seals/key-text.ts";
-import type { Seal } from "#seals/seal.ts";
+import type { Seal, UnwrapOutcome } from "#seals/seal.ts";
 import { mayOpen } from "#seals/sealed-copies.ts";
 import { joinShares, openShamirSeal, SHAMIR, shamirSealUnder } from "#seals/shamir-seal.ts";
 import { ShareProgress } from "#seals/shares.ts";
@@ -59,6 +59,9 @@ export interface UnsealProgress {
 /** How long the request with the last share waits for the cluster's state, which also arrives later. */
 const STATE_MS = 10_000;
 const CHECK_INTERVAL_MS = 20;
+const REMEDIES: Partial<Record<UnwrapOutcome["kind"], string>> = {
+  "wrong-key": "; if the seal's key was replaced, restore it from a backup of the peer, KMS or key file",
+};
 
 export class SealManager {
   readonly #options: SealManagerOptions;
@@ -269,7 +272,7 @@ export class SealManager {
     }
     const outcome = await openRootKey(seal, this.#store, copies);
     if (outcome.kind !== "unreachable") this.#options.migration.noteForeign(outcome.kind === "wrong-key");
-    if (outcome.kind !== "unwrapped") return describeUnwrapFailure(outcome);
+    if (outcome.kind !== "unwrapped") return describeUnwrapFailure(outcome) + (REMEDIES[outcome.kind] ?? "");
     return this.#open(outcome.secret, epoch) ? undefined : "it was sealed in the meantime";
   }
 

@@ -3,7 +3,7 @@
 import type { KeyMemory } from "#core/barrier/key-memory.ts";
 import { sameBytes } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import type { Seal } from "#seals/seal.ts";
+import type { Seal, WrapOutcome } from "#seals/seal.ts";
 import type { SealSet } from "#seals/seal-set.ts";
 import { mayOpen } from "#seals/sealed-copies.ts";
 import type { Check, Outcome } from "#storage/consensus.ts";
@@ -24,6 +24,7 @@ export interface SealedProposal {
 export interface SealWatchOptions extends Pick<CoreThread, "store" | "status" | "logger" | "pause"> {
   seal: SealSet;
   keys: KeyMemory;
+  wallMs(): number;
   commit(proposal: SealedProposal): Promise<Outcome["kind"]>;
   /** This node's DR site. */
   site?: string | undefined;
@@ -34,6 +35,8 @@ export interface SealWatchOptions extends Pick<CoreThread, "store" | "status" | 
   /** Called after each successful health check. */
   checkSiteCopy?(): Promise<void> | undefined;
 }
+
+type Wrap = (rootKey: Secret) => Promise<WrapOutcome>;
 
 export const MIGRATION_COMPLETE = "seal migration complete: moved the root key to the new seal";
 
@@ -154,11 +157,15 @@ export class SealWatch {
   }
 
   async #checkClusterCopy(stored: StoredValue): Promise<void> {
-    const { seal, logger } = this.#options;
+    const { seal, logger, site, previousSeal, wallMs } = this.#options;
+    const before = stored.value;
+    const mayBeForeign = site !== undefined || previousSeal !== undefined;
+    const rewrap: Wrap = (rootKey) => seal.rewrap(rootKey, { before, mayBeForeign, nowMs: wallMs() });
+    const migrate: Wrap = (rootKey) => seal.wrap(rootKey, "root-key", before);
     if (await this.#mayWrap(stored)) {
-      if (seal.needsRewrap(stored.value) && (await this.#wrapAgain(stored)))
+      if (seal.needsRewrap(stored.value) && (await this.#wrapAgain(stored, rewrap)))
         logger.info("wrapped the root key with the seal's latest key", { seal: seal.type });
-    } else if ((await this.#mustCompleteMigration(stored)) && (await this.#wrapAgain(stored))) {
+    } else if ((await this.#mustCompleteMigration(stored)) && (await this.#wrapAgain(stored, migrate))) {
       logger.info(MIGRATION_COMPLETE, { seal: seal.type });
     }
   }
@@ -200,7 +207,7 @@ export class SealWatch {
       if (outcome.kind === "wrong-key" && !hasRemovedSeal && version !== this.#foreignVersion) {
         this.#foreignVersion = version;
         logger.warn(
-          "the seal's key was replaced: existing snapshots need the old key, so take a new one after the leader rewraps the root key",
+          "the seal's key was replaced: existing snapshots need the old key, which can unseal until it is retired; run coffer operator verify",
           {
             seal: seal.type,
           },
@@ -236,8 +243,8 @@ export class SealWatch {
   }
 
   /** Runs only on the leader, since it writes. @returns whether it did */
-  async #wrapAgain(stored: StoredValue): Promise<boolean> {
-    const { seal, store, status, keys, logger, commit } = this.#options;
+  async #wrapAgain(stored: StoredValue, wrap: Wrap): Promise<boolean> {
+    const { store, status, keys, logger, commit } = this.#options;
     const epoch = status.get("sealEpoch");
     if (!status.isOpenLeader || status.get("unsealed") === 0) return false;
     const config = this.#renamedConfig();
@@ -245,7 +252,7 @@ export class SealWatch {
     try {
       // After a rotation, this node may see the new record slightly before it has the new root key.
       if (!opensStoredKeyring(store, rootKey)) return false;
-      const made = await seal.wrap(rootKey, "root-key", stored.value);
+      const made = await wrap(rootKey);
       if (made.kind !== "wrapped") return false;
       const outcome = await commit({
         epoch,

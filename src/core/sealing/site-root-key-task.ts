@@ -1,12 +1,14 @@
 // Maintains this site's copy of the root key. During a rolling change, the site's nodes have different seals,
 // so a node adds its own seals and keeps the others. It removes those only once after a start, a reload or a
 // change of its own KMS key.
+
 import type { KeyMemory } from "#core/barrier/key-memory.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { currentCopies } from "#seals/replaced-copies.ts";
 import type { CopySurvey, SealSet } from "#seals/seal-set.ts";
-import { copiesIn, encodeCopies, type SealedCopy } from "#seals/sealed-copies.ts";
+import { copiesIn, type SealedCopy } from "#seals/sealed-copies.ts";
 import { SHAMIR } from "#seals/shamir-seal.ts";
 import type { KvReader, StoredValue } from "#storage/kv-store.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
@@ -24,6 +26,7 @@ export interface SiteRootKeyTaskOptions {
   readonly status: NodeStatus;
   /** @throws Error when the leader has not stored it */
   readonly write: (made: SiteRootKey) => Promise<void>;
+  readonly wallMs: () => number;
   readonly pause: Pause;
   readonly logger: Logger;
 }
@@ -111,17 +114,17 @@ export class SiteRootKeyTask {
   /** @returns whether the copy is up to date */
   async #rewrapIfNeeded(version: number): Promise<boolean> {
     const stored = this.#stored;
-    // An older copy may hold a former root key, so none of it is kept.
-    if (!stored || stored.version <= version) return this.#rewrap(version, {});
+    // An older copy may hold a former root key, so only what a replaced key wrapped is kept.
+    if (!stored || stored.version <= version) return this.#rewrap(version, stored, []);
     const survey =
       this.#survey?.version === stored.version ? this.#survey.result : await this.#surveyOf(stored);
-    if (!this.#mustPrune) return !survey.lacksCopy || this.#rewrap(version, { others: survey.others });
+    if (!this.#mustPrune) return !survey.lacksCopy || this.#rewrap(version, stored, survey.others);
     const isExact =
       !survey.lacksCopy &&
-      survey.freshCount === copiesIn(stored.value).length &&
+      survey.freshCount === currentCopies(stored.value).length &&
       !this.#options.seal.needsRewrap(stored.value);
     // An unreachable seal keeps its part.
-    return isExact || this.#rewrap(version, { before: stored.value });
+    return isExact || this.#rewrap(version, stored);
   }
 
   async #surveyOf({ version, value }: StoredValue): Promise<CopySurvey> {
@@ -134,18 +137,20 @@ export class SiteRootKeyTask {
   /** @param version of the cluster's copy. @returns whether it was stored */
   async #rewrap(
     version: number,
-    { before, others = [] }: { before?: Uint8Array; others?: readonly SealedCopy[] },
+    stored: StoredValue | undefined,
+    others?: readonly SealedCopy[],
   ): Promise<boolean> {
-    const { site, seal, store, keys, write, logger } = this.#options;
+    const { site, seal, store, keys, write, logger, wallMs } = this.#options;
     const rootKey = new Secret(keys.rootKey.slice());
     try {
       // After a root key change, the record may arrive before this node has the new key.
       if (!opensStoredKeyring(store, rootKey)) return false;
-      const made = await seal.wrap(rootKey, "root-key", before);
+      const rewrap = { before: stored?.value ?? new Uint8Array(0), nowMs: wallMs(), mayBeForeign: true };
+      const made = await seal.rewrap(rootKey, rewrap, others?.slice(0, MAX_OTHER_COPIES));
       if (made.kind !== "wrapped") throw new Error(made.reason);
-      const kept = others.slice(0, MAX_OTHER_COPIES);
-      const copy = kept.length > 0 ? encodeCopies([...copiesIn(made.blob), ...kept]) : made.blob;
-      await write({ site, copy, version });
+      // Another node of the site may have just stored a replaced copy that this one does not know.
+      if (this.#stored?.version !== stored?.version) return false;
+      await write({ site, copy: made.blob, version });
       logger.info("stored the root key for this site's seal", { site, seal: seal.type });
       return true;
     } finally {

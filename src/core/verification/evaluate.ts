@@ -15,6 +15,7 @@ export interface ClusterFacts {
   /** Why changes on external systems are on hold; `undefined`: they are not. */
   readonly holdReason: string | undefined;
   readonly lacksRecoveryKeys: boolean;
+  readonly replacedSealKeys?: readonly { readonly seal: string; readonly atMs: number }[];
   readonly nowMs: number;
   /** Absent if the schedules are unavailable. */
   readonly snapshots?: readonly ScheduledSnapshots[];
@@ -63,6 +64,7 @@ export function evaluate(verification: Verification, facts: ClusterFacts): reado
     ...ofDifferences(reports, facts.members),
     ...reports.flatMap(([, report]) => ofMissingSnapshots(report)),
     ...ofSecrets(reports, facts.nowMs),
+    ...ofReplacedKeys(facts),
     ...ofCluster(facts),
     ...(verification.accounts ?? []).flatMap(ofAccounts),
   ];
@@ -214,6 +216,15 @@ function ofSettings(reports: Reports, members: ClusterFacts["members"]): readonl
   });
 }
 
+function ofReplacedKeys({ replacedSealKeys = [] }: ClusterFacts): readonly Check[] {
+  return replacedSealKeys.map(({ seal, atMs }) => {
+    const message = `its key was replaced at ${new Date(atMs).toISOString()}, so older snapshots may need the earlier key`;
+    const advice =
+      "Restore the earlier key, or back up the current one and save a snapshot. Then retire the unused key: vault delete sys/seal-replaced-keys";
+    return found("warn", `seal ${seal}`, message, advice);
+  });
+}
+
 function ofCluster({ irrevocableLeases, holdReason, snapshots }: ClusterFacts): readonly Check[] {
   const checks = snapshots ? [...ofSnapshots(snapshots), ...snapshots.flatMap(ofEarlierSeries)] : [];
   if (irrevocableLeases > 0) {
@@ -261,7 +272,7 @@ function namesOf({ count, first }: Found): string {
 
 function ofMissingSnapshots({ snapshotProblems = {} }: NodeReport): readonly Check[] {
   return Object.entries(snapshotProblems).map(([name, problem]) => {
-    const advice = `Check the storage, then write sys/storage/raft/snapshot-auto/config/${name} again to take a new snapshot.`;
+    const advice = `Check the storage and the seal, then write sys/storage/raft/snapshot-auto/config/${name} again to take a new snapshot.`;
     return found("fail", `snapshots ${name}`, problem, advice);
   });
 }

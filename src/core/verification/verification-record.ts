@@ -24,7 +24,7 @@ export interface NodeReport {
   readonly version: string;
   /** Digests of the settings that should be the same on each node. */
   readonly settings: Readonly<Record<string, string>>;
-  /** By schedule: why its newest snapshot is missing or truncated. Absent in reports of 0.1.0. */
+  /** By schedule: why its newest snapshot is missing or unusable. Absent in reports of 0.1.0. */
   readonly snapshotProblems?: Readonly<Record<string, string>> | undefined;
   readonly hasAudit: boolean;
   readonly failingSeals: readonly string[];

@@ -108,6 +108,8 @@ const NODE_GAUGES = {
   "raft_storage.follower.last_heartbeat_ms": "Milliseconds since a follower's last message",
   "seal.unreachable.time": "Seconds since the seal became unreachable",
   "coffer.seal_healthy": "Whether the seal's last operation or health check succeeded",
+  "coffer.seal_key_replaced":
+    "Whether a seal's key was replaced and the earlier key is not retired; reported by the active node",
   "coffer.seal_token_ttl_seconds":
     "Seconds until the transit seal's token expires; absent if it does not expire",
   "runtime.alloc_bytes": "Heap usage of all threads in bytes",

@@ -44,6 +44,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   "kubernetes/secrets-operator.md": "a cluster of Kubernetes",
   "auth/kubernetes.md": "test/docs/kubernetes-login.test.ts",
   "secrets/kubernetes.md": "a cluster of Kubernetes",
+  "concepts/seal.md": "test/integration/cluster/peer-loss.test.ts",
   "operate/lost-seal.md": "a sealed cluster",
   "get-started/migrate-from-vault.md": "test/integration/server/vault-import.test.ts",
   "reference/vault-import.md": "test/integration/server/vault-import.test.ts",

@@ -1,4 +1,4 @@
-// A one-node cluster that guards other clusters. Its configuration unseals it.
+// A cluster that guards other clusters. Its configuration unseals it.
 import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -33,8 +33,25 @@ export class UnsealPeer implements AsyncDisposable {
   }
 
   /** With a key, a policy for it, and a user. */
-  static async start(): Promise<UnsealPeer> {
-    const peer = new UnsealPeer(await startCluster({ nodes: 1 }));
+  static async start(nodes = 1): Promise<UnsealPeer> {
+    const peer = new UnsealPeer(await startCluster({ nodes }));
+    await peer.#prepare();
+    return peer;
+  }
+
+  /** Loses all data, and is set up again with a new key and the same password. */
+  async empty(): Promise<void> {
+    const { nodes } = this.cluster;
+    await Promise.all(nodes.map((node) => node.end("SIGKILL")));
+    for (const node of nodes) node.loseDisk();
+    await Promise.all(nodes.map((node) => node.start()));
+    const made = await this.node.client.put("/v1/sys/init", { recovery_shares: 1, recovery_threshold: 1 });
+    this.cluster.rootToken = made.expect(200).json.root_token;
+    await this.cluster.whole();
+    await this.#prepare();
+  }
+
+  async #prepare(): Promise<void> {
     for (const [path, body] of [
       ["sys/mounts/transit", { type: "transit" }],
       ["transit/keys/autounseal", {}],
@@ -42,8 +59,7 @@ export class UnsealPeer implements AsyncDisposable {
       ["sys/auth/userpass", { type: "userpass" }],
       [`auth/userpass/users/${USER}`, { password: PASSWORD, token_policies: "autounseal", token_ttl: "1h" }],
     ] as const)
-      (await peer.root.put(`/v1/${path}`, body)).expect(200, 204);
-    return peer;
+      (await this.root.put(`/v1/${path}`, body)).expect(200, 204);
   }
 
   /** The same, by the script of the compose file. */
@@ -73,7 +89,7 @@ export class UnsealPeer implements AsyncDisposable {
   /** HCL of a seal that this peer guards; by default its user logs in. */
   seal({ login = this.#userLogin, keyName = "autounseal", isDisabled = false }: SealOptions = {}): string {
     return `seal "transit" {
-  address  = "${this.node.address}"
+  address  = "${this.cluster.nodes.map(({ address }) => address).join()}"
   key_name = "${keyName}"
   disabled = "${isDisabled}"
   ${login}

@@ -1,11 +1,13 @@
 // Several seals over one secret: any of them opens it, copies are renewed, and a seal alone writes what it always wrote.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8 } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { LocalSeal } from "#seals/local-seal.ts";
-import { type SealMember, SealSet } from "#seals/seal-set.ts";
+import type { SealMember } from "#seals/seal.ts";
+import { SealSet } from "#seals/seal-set.ts";
 import { copiesIn, mayOpen } from "#seals/sealed-copies.ts";
 import { TestClock } from "#test/core-harness/test-clock.ts";
 import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";

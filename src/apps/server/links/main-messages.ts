@@ -28,6 +28,7 @@ import type { CollectedReadings } from "../observability/threads/meter-collector
 export type MainMethods = QuorumMethods & {
   progress(): UnsealProgress;
   sealCondition(): SealCondition;
+  probeSeal(wrappedRootKey: Uint8Array): Promise<string | undefined>;
   submitKey(argument: { key: string; use: KeyUse }): Promise<void>;
   resetUnseal(): void;
   seal(): Promise<void>;

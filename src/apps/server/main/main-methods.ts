@@ -51,6 +51,7 @@ export function mainMethods(server: OpenedServer, options: MainMethodOptions): M
     lockedLogins: () => loginFailures.locked(),
     progress: () => server.sealManager.progress,
     sealCondition: () => server.seal.condition,
+    probeSeal: (wrappedRootKey) => server.seal.probe(wrappedRootKey),
     submitKey: async ({ key, use }) => {
       server.cluster.membership.requireMember();
       await server.joining.joinNow();

@@ -1,10 +1,12 @@
 // This node's auto-unseal seals and their tasks: unsealing, migration, health checks and reloads.
+
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import type { ReloadOutcome } from "#config/setting-changes.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
 import { AutoUnsealer } from "#core/sealing/auto-unsealer.ts";
 import type { SealBackend, SealCondition } from "#core/sealing/node-port.ts";
+import { describeUnwrapFailure } from "#core/sealing/pending-join.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
 import { SealMigration } from "#core/sealing/seal-migration.ts";
 import { type SealedProposal, SealWatch } from "#core/sealing/seal-watch.ts";
@@ -13,7 +15,8 @@ import { SiteRootKeyTask } from "#core/sealing/site-root-key-task.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Meter } from "#lib/metrics/meter.ts";
 import { type GaugeReading, gauge, type Labels } from "#lib/metrics/reading.ts";
-import { type SealMember, SealSet } from "#seals/seal-set.ts";
+import type { SealMember } from "#seals/seal.ts";
+import { SealSet } from "#seals/seal-set.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
@@ -122,6 +125,7 @@ export class NodeSeal {
       keys: new KeyMemory(memory.keys),
       status: new NodeStatus(memory.status),
       pause,
+      wallMs: () => systemClock.wallMs(),
     };
     const hasDisabledSeal = this.#previous !== undefined;
     if (site !== undefined)
@@ -135,6 +139,19 @@ export class NodeSeal {
     });
     this.#watch.start();
     await Promise.race([first, pause(START_WAIT_MS)]);
+  }
+
+  /** A `SealProbe`. It bypasses the metered seals, since an old snapshot says nothing about their health. */
+  async probe(wrappedRootKey: Uint8Array): Promise<string | undefined> {
+    if (!this.seal) return undefined;
+    const seals = new SealSet(
+      this.#members.map(({ opened }) => opened),
+      pause,
+    );
+    const outcome = await seals.unwrap(wrappedRootKey, "root-key");
+    if (outcome.kind !== "unwrapped") return describeUnwrapFailure(outcome);
+    outcome.secret.wipe();
+    return undefined;
   }
 
   /** Called after the state got another root key, which the seal may be able to open. */
@@ -238,11 +255,11 @@ interface MemberOptions {
 class NodeSealMember implements SealMember {
   readonly name: string;
   readonly seal: MeteredSeal;
-  readonly #opened: OpenedSeal;
+  readonly opened: OpenedSeal;
 
   constructor(opened: OpenedSeal, { meter, logger, isAlone }: MemberOptions) {
     this.name = opened.name;
-    this.#opened = opened;
+    this.opened = opened;
     this.seal = new MeteredSeal(opened.seal, {
       meter,
       clock: systemClock,
@@ -261,11 +278,11 @@ class NodeSealMember implements SealMember {
   }
 
   reload(options: SealOptions): void {
-    this.#opened.reload(options);
+    this.opened.reload(options);
   }
 
   gauges(labels: Labels): GaugeReading[] {
-    const ttl = this.#opened.tokenTtlSeconds();
+    const ttl = this.opened.tokenTtlSeconds();
     const healthy = gauge("coffer.seal_healthy", Number(this.seal.isHealthy), labels);
     if (ttl === undefined) return [healthy];
     return [healthy, gauge("coffer.seal_token_ttl_seconds", ttl, labels)];

@@ -1,7 +1,7 @@
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import type { SealMember } from "#seals/seal-set.ts";
+import type { SealMember } from "#seals/seal.ts";
 import { openSealOf } from "#seals/seal-types.ts";
 import { cloudContext } from "../cloud-context.ts";
 import { systemClock } from "../system-clock.ts";

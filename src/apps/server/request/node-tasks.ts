@@ -176,6 +176,7 @@ function createSchedules(data: RequestThreadData, core: ThreadCore): SnapshotSch
     nodeId: data.record.nodeId,
     lineageId: () => members.ids?.lineageId,
     cloud: serverCloudAccess(),
+    probeSeal: (wrappedRootKey) => core.node.probeSeal(wrappedRootKey),
     freeBytes: freeBytesAt,
     meter: snapshotMeter(telemetry.instruments.meter),
     logger: thread.logger.named("snapshots"),

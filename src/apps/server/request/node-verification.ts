@@ -107,10 +107,12 @@ export class NodeVerification {
     const last = thread.cache.read(verificationRecord, VERIFICATION_KEY).value;
     const facts = clusterFacts({ thread, membership }, parts);
     const hold = gauge("coffer.leases_on_hold", facts.holdReason === undefined ? 0 : 1);
-    if (!last) return [hold];
+    const replaced = gauge("coffer.seal_key_replaced", facts.replacedSealKeys?.length ? 1 : 0);
+    if (!last) return [hold, replaced];
     const counts = countFindings(last, facts);
     return [
       hold,
+      replaced,
       gauge("coffer.verification_start_time_seconds", last.startedAtMs / 1000),
       ...Object.entries(counts).map(([severity, count]) =>
         gauge("coffer.verification_findings", count, { severity }),

@@ -114,6 +114,10 @@ export class RemoteNode implements NodePort, JoiningPort {
     return this.#options.main.call("sealCondition");
   }
 
+  probeSeal(wrappedRootKey: Uint8Array): Promise<string | undefined> {
+    return this.#options.main.call("probeSeal", wrappedRootKey);
+  }
+
   submitKey(key: string, use: KeyUse): Promise<void> {
     return this.#options.main.call("submitKey", { key, use });
   }

@@ -8,6 +8,7 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
 import type { NodePort } from "#core/sealing/node-port.ts";
 import type { QuorumPort } from "#core/sealing/quorum/quorum-methods.ts";
+import type { SealProbe } from "#core/sealing/replaced-keys.ts";
 import type { PluginPrograms } from "#core/state/plugin-registration.ts";
 import type { LastUses } from "#core/tokens/last-uses.ts";
 import type { PluginPort } from "#plugins/mount/plugin-port.ts";
@@ -28,7 +29,7 @@ export interface AssembleOptions {
   /** Read with every call, since SIGHUP changes them. */
   auditRules: AuditSettings;
   activity: ActivitySearch;
-  node: NodePort & JoiningPort & { readonly quorum: QuorumPort };
+  node: NodePort & JoiningPort & { readonly quorum: QuorumPort; readonly probeSeal: SealProbe };
   membership: MembershipOperations;
   /** Promotes this node's DR site. */
   failover: Failover;

@@ -53,6 +53,7 @@ import { EncryptionCounter } from "#core/sealing/encryption-counter.ts";
 import { healthPaths } from "#core/sealing/health-paths.ts";
 import { rekeyPaths } from "#core/sealing/quorum/rekey-paths.ts";
 import { rootPaths } from "#core/sealing/quorum/root-paths.ts";
+import { replacedKeys, replacedKeysPath } from "#core/sealing/replaced-keys.ts";
 import { rotationPaths } from "#core/sealing/rotation-paths.ts";
 import { sealPaths } from "#core/sealing/seal-paths.ts";
 import { lacksRecoveryKeys } from "#core/sealing/seal-records.ts";
@@ -233,11 +234,16 @@ export function clusterFacts(
   }: Pick<AssembleOptions, "thread"> & { readonly membership: Pick<MembershipOperations, "nodes"> },
   { effectServices }: Pick<SystemPathServices, "effectServices">,
 ): ClusterFacts {
+  const members: ClusterFacts["members"] = membership.nodes;
   return {
-    members: membership.nodes,
+    members,
     irrevocableLeases: thread.status.get("irrevocable"),
     holdReason: effectServices.effectsOwner.holdReason(),
     lacksRecoveryKeys: lacksRecoveryKeys(thread.store),
+    replacedSealKeys: replacedKeys(
+      thread.store,
+      members.values().map(({ site }) => site),
+    ),
     nowMs: thread.clock.wallMs(),
   };
 }
@@ -254,6 +260,7 @@ function nodePaths(options: AssembleOptions, tokens: Tokens): AnyPath<unknown>[]
   const encryptions = (term: number) => new EncryptionCounter(memory.encryptions).of(term);
   return [
     ...sealPaths(node),
+    replacedKeysPath(thread.store, (wrappedRootKey) => node.probeSeal(wrappedRootKey)),
     ...healthPaths(node),
     ...rotationPaths({ barrier, cache, encryptions }),
     ...rekeyPaths(quorum),

@@ -1,9 +1,11 @@
 // Installs and operates Helm releases while clients write. Runs in the cluster's network:
 // chart-operations.ts DIRECTORY [STAGE...]
+
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { breakApplicationLogins, reissueCertificate } from "./chart-access.ts";
 import { checkMonitoring } from "./chart-monitoring.ts";
+import { loseAndRestorePeer } from "./chart-peer.ts";
 import { ChartRelease, run } from "./chart-release.ts";
 import { replaceLeader, rollOutWithPodDown, scale } from "./chart-rollouts.ts";
 import { runTutorial } from "./chart-tutorial.ts";
@@ -20,6 +22,7 @@ const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   lockout: () => breakApplicationLogins(release),
   certificates: () => reissueCertificate(release),
   scaling: () => scale(release),
+  peer: () => loseAndRestorePeer(release, directory),
   alerts: async () => checkMonitoring(run, await release.logIn(), directory),
   policy: checkQuorumPolicy,
   upgrade: () => upgradeReleased(join(directory, "released")),

@@ -18,15 +18,19 @@ kubectl label namespace vault pod-security.kubernetes.io/enforce=restricted`);
     .split(/^## /m)
     .slice(1)) {
     for (const [, block = ""] of section.matchAll(/^```sh\n(.*?)^```$/gms)) {
-      const printed = await run(block, directory).catch((error: Error) => {
-        // containerd can drop the input of `kubectl exec -i` (containerd/containerd#12734).
-        if (!error.message.includes("standard input is empty")) throw error;
-        console.log("repeating a login whose input was lost");
-        return run(block, directory);
-      });
+      const printed = await runBlock(block, directory);
       for (const [, expected = ""] of block.matchAll(/# => (.*)/g))
         assert.ok(printed.includes(expected), printed);
     }
     console.log(section.slice(0, section.indexOf("\n")));
   }
+}
+
+export function runBlock(block: string, directory: string): Promise<string> {
+  return run(block, directory).catch((error: Error) => {
+    // containerd can drop the input of `kubectl exec -i` (containerd/containerd#12734).
+    if (!error.message.includes("standard input is empty")) throw error;
+    console.log("repeating a login whose input was lost");
+    return run(block, directory);
+  });
 }

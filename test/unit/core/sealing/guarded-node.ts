@@ -52,7 +52,15 @@ export class GuardedNode {
   /** The parts of the node that the classes which look after the seal work on. */
   get dependencies() {
     const { disk, keys, status, logger, clock } = this.node;
-    return { store: disk.store, keys, status, logger, pause: clock.pause, commit: this.commit };
+    return {
+      store: disk.store,
+      keys,
+      status,
+      logger,
+      pause: clock.pause,
+      commit: this.commit,
+      wallMs: () => clock.wallMs(),
+    };
   }
 
   readonly commit = async (proposal: SealedProposal): Promise<Outcome["kind"]> => {

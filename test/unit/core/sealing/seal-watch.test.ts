@@ -54,7 +54,7 @@ async function watched({
     looks: async (count) => {
       await guarded.until(`look ${count}`, () => seal.looksAtMs.length >= count);
       // The watch acts on the result of the look.
-      await guarded.pass(100);
+      await guarded.pass(400);
     },
     [Symbol.asyncDispose]: () => watch.stop(),
   };
@@ -106,7 +106,7 @@ test("once the peer's key is rotated, the leader wraps the root key again: under
   assert.equal(guarded.said(/seal's latest key/), 1);
   guarded.peer.keys[0] = new Uint8Array(32);
   guarded.node.seal();
-  assert.equal(await guarded.sealManager().unsealItself(), undefined);
+  assert.equal(await guarded.sealManager(stage.seals).unsealItself(), undefined);
 });
 
 for (const [who, change] of [
@@ -152,7 +152,7 @@ test("the peer was set up again with another key: the root key is wrapped by tha
   assert.equal(guarded.said(/seal's key was replaced/), 1);
   assert.equal(guarded.said(/seal's latest key/), 1);
   guarded.node.seal();
-  assert.equal(await guarded.sealManager().unsealItself(), undefined);
+  assert.equal(await guarded.sealManager(stage.seals).unsealItself(), undefined);
 });
 
 test("removing another site's seal is not logged as a replaced key", async () => {
@@ -181,7 +181,7 @@ test("a recreated key wraps the root key after a restore rewrote its record", as
   assert.equal(await guarded.commit({ epoch, checks: [], writes }), "committed");
   await stage.looks(2);
   guarded.node.seal();
-  assert.equal(await guarded.sealManager().unsealItself(), undefined);
+  assert.equal(await guarded.sealManager(stage.seals).unsealItself(), undefined);
 });
 
 test("a key that is recreated a second after another node wrapped the root key rewraps it", async () => {
@@ -198,7 +198,7 @@ test("a key that is recreated a second after another node wrapped the root key r
   guarded.peer.keys[0] = new Uint8Array(32).fill(1);
   await stage.looks(seal.looksAtMs.length + 1);
   guarded.node.seal();
-  assert.equal(await guarded.sealManager().unsealItself(), undefined);
+  assert.equal(await guarded.sealManager(stage.seals).unsealItself(), undefined);
 });
 
 test("a key that is recreated twice in a row rewraps the root key each time", async () => {
@@ -219,7 +219,7 @@ test("the root key is rewrapped with a new key when the KMS denies access to the
   guarded.peer.rotate();
   await stage.looks(2);
   guarded.node.seal();
-  assert.equal(await guarded.sealManager().unsealItself(), undefined);
+  assert.equal(await guarded.sealManager(stage.seals).unsealItself(), undefined);
 });
 
 test("a root key under another peer's key is left alone, however new this one's is, and said once", async () => {

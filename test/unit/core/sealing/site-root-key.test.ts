@@ -4,6 +4,7 @@ import { Barrier } from "#core/barrier/barrier.ts";
 import { ROOT_KEY_UPGRADE_KEY } from "#core/barrier/root-key-upgrade.ts";
 import { changeRootKey } from "#core/sealing/root-key-change.ts";
 import { SealManager } from "#core/sealing/seal-manager.ts";
+import { ROOT_KEY_KEY } from "#core/sealing/seal-records.ts";
 import { SealWatch } from "#core/sealing/seal-watch.ts";
 import { SITE_ROOT_KEYS, type SiteRootKey } from "#core/sealing/site-root-key.ts";
 import { SiteRootKeyTask } from "#core/sealing/site-root-key-task.ts";
@@ -178,4 +179,18 @@ test("nodes that can decrypt each other's KMS key settle on a copy for both keys
   const settled = site.writeCount();
   await site.guarded.pass(10_000);
   assert.equal(site.writeCount(), settled);
+});
+
+test("a site keeps its copy under a replaced key, also when the cluster's copy changes", async () => {
+  const peer = new FakePeer();
+  await using site = await siteWithOwnSeals(peer);
+  const { store, status } = site.options;
+  const [original = assert.fail()] = peer.keys.splice(0, 1, new Uint8Array(32).fill(1));
+  await site.task.recheck();
+  await site.stored(2);
+  const writes = [{ key: ROOT_KEY_KEY, value: store.get(ROOT_KEY_KEY)?.value }];
+  await site.guarded.commit({ epoch: status.get("sealEpoch"), checks: [], writes });
+  await site.start([peer]);
+  peer.keys[0] = original;
+  assert.equal(await site.unsealAgain(), undefined);
 });

@@ -24,6 +24,7 @@ import { Expiring } from "./expiring.tsx";
 import { Failover } from "./failover.tsx";
 import { Health } from "./health.tsx";
 import { NodeTable } from "./node-table.tsx";
+import { ReplacedSealKey } from "./replaced-seal-key.tsx";
 import { Snapshots } from "./snapshots.tsx";
 import { hasSuccessor } from "./tolerance.ts";
 import { AUTOPILOT, type ClusterNode, useCluster } from "./watch-cluster.ts";
@@ -78,6 +79,7 @@ function Overview() {
       {/* A denial needs no explanation if the user can use other pages here. */}
       {mayNotSee && !isOffered && <Notice kind="plain">{messageOf(cluster?.error)}</Notice>}
       {!cluster && <Waiting />}
+      <ReplacedSealKey />
       <Failover />
       <SealedOthers />
       <NodeTable nodes={nodes} history={history} run={run} />
