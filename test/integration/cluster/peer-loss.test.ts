@@ -15,10 +15,10 @@ const REPLACED = "/v1/sys/seal-replaced-keys";
 const SECRET = "/v1/secret/kept";
 const SCHEDULES = "/v1/sys/storage/raft/snapshot-auto";
 
-const peer = await UnsealPeer.start(3);
-after(() => peer[Symbol.asyncDispose]());
-const cluster = await startCluster({ nodes: 3, seal: { hcl: peer.seal() } });
-after(() => cluster[Symbol.asyncDispose]());
+// If the setup fails, no `after` hook runs.
+await using starting = new AsyncDisposableStack();
+const peer = starting.use(await UnsealPeer.start(3));
+const cluster = starting.use(await startCluster({ nodes: 3, seal: { hcl: peer.seal() } }));
 const root = cluster.root(cluster.node(0));
 const peerToken = peer.cluster.rootToken;
 (await root.put("/v1/sys/mounts/secret", { type: "kv" })).expect(204);
@@ -31,6 +31,8 @@ const storage = {
 (await root.put(`${SCHEDULES}/config/daily`, { interval: "24h", retain: 9, ...storage })).expect(200, 204);
 await until("the first snapshot", newestSnapshot);
 await runSection(peer.cluster, "Back up the peer");
+const started = starting.move();
+after(() => started.disposeAsync());
 
 async function runSection(target: TestCluster, title: string): Promise<true> {
   const env = {
