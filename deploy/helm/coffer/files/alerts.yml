@@ -36,6 +36,10 @@ groups:
         for: 5m
         annotations:
           summary: "{{ $labels.instance }} cannot use its seal: a restart would leave it sealed"
+      - alert: CofferSealKeyReplaced
+        expr: max by (job, namespace) (coffer_seal_key_replaced) == 1
+        annotations:
+          summary: "The seal's key was replaced, so older snapshots may need the earlier key: run coffer operator verify"
       - alert: CofferAuditFails
         expr: increase(vault_audit_log_request_failure[5m]) + increase(vault_audit_log_response_failure[5m]) > 0
         annotations:
