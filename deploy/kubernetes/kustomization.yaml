@@ -1,6 +1,5 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-# Also apply quorum-guard.yaml, or a rollout can lose the quorum. It needs Kubernetes 1.30 and more permissions.
 resources:
   - namespaces.yaml
   - rbac.yaml
@@ -9,6 +8,7 @@ resources:
   - services.yaml
   - network-policies.yaml
   - disruption-budgets.yaml
+  - quorum-guard.yaml # requires Kubernetes 1.30 and permission to manage admission policies
   - statefulset.yaml
 # Set your image location. A digest (`digest: sha256:…` instead of newTag) is safer than a tag.
 images:

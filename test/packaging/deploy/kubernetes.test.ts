@@ -57,9 +57,9 @@ test("every manifest passes the strict schemas of old and new Kubernetes", {
   }
 });
 
-test("kustomization names every manifest but the admission policy, and the image by this version", () => {
+test("kustomization names every manifest, and the image by this version", () => {
   const { resources, images } = parse(readFileSync(join(FOLDER, "kustomization.yaml"), "utf8"));
-  assert.deepEqual([...resources, "quorum-guard.yaml"].toSorted(), files.toSorted());
+  assert.deepEqual(resources.toSorted(), files.toSorted());
   assert.deepEqual(images, [{ name: "coffer", newName: "coffer", newTag: COFFER_VERSION }]);
   for (const { spec } of manifests.filter(({ kind }) => kind === "StatefulSet"))
     assert.equal(spec.template.spec.containers[0].image, `coffer:${COFFER_VERSION}`);
