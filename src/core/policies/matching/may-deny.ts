@@ -10,6 +10,21 @@ import { type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 const ANY = "\0";
 /** Access requests need no policy, so only a deny rule prevents them. */
 const ACCESS_REQUESTS = "identity/access/own";
+/** Handlers of the first path also obey deny rules for the second (`requireNoneDenied`). */
+const EQUIVALENTS = [
+  ["sys/mounts/auth/*", "sys/auth/*"],
+  ["identity/mfa/method/+", "identity/mfa/method/*"],
+] as const;
+/** These act in descendant namespaces, and obey the deny rules for them. */
+const CROSS_NAMESPACE = [
+  "sys/remount",
+  "sys/namespaces/*",
+  ...["sys/capabilities", "auth/token/lookup", "auth/token/renew", "auth/token/revoke"].flatMap((path) => [
+    path,
+    `${path}-accessor`,
+  ]),
+  "auth/token/revoke-orphan",
+];
 
 interface Reach extends WildcardRule {
   /** The path is as written, so its priority is known. */
@@ -18,13 +33,26 @@ interface Reach extends WildcardRule {
 
 export async function mayDeny(added: readonly Rule[], held: readonly Rule[]): Promise<boolean> {
   const granted = held.filter(({ capabilities }) => grantsSomething(capabilities)).flatMap(reachOf);
+  const isGranted = (path: string): boolean => granted.some((grant) => covers(grant, path));
+  const indirect = [
+    ACCESS_REQUESTS,
+    ...EQUIVALENTS.filter(([own]) => isGranted(own)).map(([, other]) => other),
+  ];
+  const crossesNamespaces = CROSS_NAMESPACE.some(isGranted);
   const pause = timeSlices();
   for (const deny of added.filter(({ capabilities }) => capabilities === DENY).flatMap(reachOf)) {
-    if (overlap(deny, wildcardRule(ACCESS_REQUESTS, false, deny.grant))) return true;
+    if (indirect.some((path) => covers(deny, path))) return true;
+    // Any prefix may name a namespace.
+    if (crossesNamespaces && (deny.isPrefix || /\/(?:sys|auth|\+)\//.test(deny.text))) return true;
     if (granted.some((grant) => restricts(deny, grant))) return true;
     await pause();
   }
   return false;
+}
+
+/** Whether the rule matches some path of the pattern, which may end in `*`. */
+function covers(rule: Reach, pattern: string): boolean {
+  return overlap(rule, wildcardRule(pattern.replace("*", ""), pattern.endsWith("*"), rule.grant));
 }
 
 function restricts(deny: Reach, grant: Reach): boolean {

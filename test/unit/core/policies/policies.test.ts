@@ -357,6 +357,13 @@ for (const [denied, granted, expected] of [
   ["ops/ann/key", "ops/{{identity.entity.name}}/*", true],
   ["ops/root", "app/{{identity.entity.name}}/*", false],
   ["identity/access/*", "app/*", true],
+  ["sys/auth/*", "sys/mounts/*", true],
+  ["ops/*", "sys/mounts/*", false],
+  ["identity/mfa/method/totp/1", "identity/mfa/method/totp", true],
+  ["team/*", "sys/remount", true],
+  ["team/sys/namespaces/a", "sys/namespaces/*", true],
+  ["ops/root", "sys/remount", false],
+  ["team/*", "auth/token/revoke-self", false],
 ] as const)
   test(`denying ${denied} ${expected ? "can" : "cannot"} restrict a holder of ${granted}`, async () => {
     const harness = new PolicyHarness();
