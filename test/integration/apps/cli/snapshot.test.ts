@@ -133,6 +133,15 @@ for (const name of ["descriptor", "link", "path"] as const)
     assert.deepEqual(await readdir(directory), ["link", "open"]);
   });
 
+test("an open file keeps its content if the request fails", async (t) => {
+  const path = join(await aDirectory(t), "open");
+  await writeFile(path, "older");
+  await using file = await open(path, "r+");
+  const environment = { VAULT_ADDR: `unix://${path}.sock`, VAULT_TOKEN: "t", VAULT_MAX_RETRIES: "0" };
+  const run = await runCommand(`operator raft snapshot save /dev/fd/${file.fd}`, { environment });
+  assert.deepEqual([run.code, await readFile(path, "utf8")], [2, "older"]);
+});
+
 test("a link to a file stays one, and what it leads to is written", async (t) => {
   const directory = await aDirectory(t);
   const [link, path] = [join(directory, "latest"), join(directory, "backup.snap")];

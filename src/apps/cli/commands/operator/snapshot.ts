@@ -1,6 +1,6 @@
 // `operator raft snapshot`: save and restore. Files are verified before they are used.
 
-import { createReadStream } from "node:fs";
+import { constants, createReadStream } from "node:fs";
 import { type FileHandle, open, realpath, rm } from "node:fs/promises";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -78,10 +78,13 @@ async function saveToFile(call: Call<FlagSet>, given: string): Promise<Saved> {
 }
 
 async function saveInPlace(call: Call<FlagSet>, path: string): Promise<Saved> {
-  await using file = await open(path, "w");
+  await using file = await open(path, constants.O_WRONLY);
   const isFile = (await file.stat()).isFile();
+  // The file keeps its content until the server accepts the request.
+  const body = await download(call);
   try {
-    const { meta } = await checkArchive(copied(untilStalled(call, await download(call)), file));
+    if (isFile) await file.truncate();
+    const { meta } = await checkArchive(copied(untilStalled(call, body), file));
     if (isFile) await file.sync();
     return { meta, bytes: (await file.stat()).size };
   } catch (error) {
