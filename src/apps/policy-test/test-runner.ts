@@ -2,6 +2,7 @@
 // A test therefore gets a verdict only if that also holds for what its author may have meant.
 import { MAX_MOUNT_SEGMENTS, type Route } from "#core/model/route.ts";
 import { quoted } from "#core/policies/document/reject-policy.ts";
+import { distance } from "#lib/base/nearest-word.ts";
 import { prefixesOf } from "#lib/base/slashes.ts";
 import { apiPathOf } from "#sdk/logical/kv-paths.ts";
 import { isListOperation } from "#sdk/logical/operation.ts";
@@ -21,6 +22,7 @@ interface Outcome extends Omit<Decision, "verdict"> {
   readonly warning?: string;
 }
 
+const MAX_TYPO_EDITS = 2;
 const PATH_MISTAKES = [
   [/^https?:\/\//, "omit the server's address"],
   [/\?\w+=/, "move the query to parameters"],
@@ -99,18 +101,19 @@ export class TestRunner {
     if (reason === undefined) return decision;
     if (decision.verdict !== "deny") return { ...decision, verdict: "unsupported", reason };
     const other = meant && this.#evaluator.decide(meant, this.#routes.find(mount, meant.path));
-    const isDenied = other ? other.verdict === "deny" : route.match || this.#deniesMount(question, mount);
+    const isDenied = other ? other.verdict === "deny" : route.match || this.#deniesSimilar(question, route);
     return isDenied
       ? { ...decision, warning: reason }
       : { ...(other ?? decision), verdict: "undecidable", reason };
   }
 
-  #deniesMount(question: Question, { path }: Mount): boolean {
+  #deniesSimilar(question: Question, route: Route): boolean {
+    const { path } = route.mount.entry;
     // Every `default` policy grants some paths of `sys/`.
     const policies = question.policies.filter((name) => name !== DEFAULT_POLICY || path !== "sys/");
     // Any token may ask for help, so only the added check decides.
     const help = { ...question, policies, operation: "help" } as const;
-    return this.#evaluator.decide(help, undefined, anyAccessTo([path])).verdict === "deny";
+    return this.#evaluator.decide(help, undefined, anyAccessTo(similarPrefixes(route))).verdict === "deny";
   }
 
   #withoutMount(question: Question): Decision {
@@ -130,6 +133,18 @@ export class TestRunner {
       `use the path ${quoted(meant.path)}, or declare ${mount} if it is not KV v2`,
     );
   }
+}
+
+/** Where the route that a test meant can be, if the mount lacks the one that it names. */
+function similarPrefixes({ mount: { entry, engine }, relative }: Route): string[] {
+  const firstSegment = (path: string): string => path.split("/", 1)[0] ?? "";
+  const written = firstSegment(relative);
+  const known = new Set(engine.paths.map(({ pattern }) => firstSegment(pattern)));
+  if (known.has(written)) return [`${entry.path}${written}/`];
+  // An engine's path may lack a segment, such as `creds/`. In `sys/`, Vault has routes that Coffer lacks.
+  if (entry.path !== "sys/" || !/^[\w-]+$/.test(written)) return [entry.path];
+  const similar = known.values().filter((one) => distance(one, written) <= MAX_TYPO_EDITS);
+  return [written, ...similar].map((one) => `${entry.path}${one}/`);
 }
 
 /** The request that a `kv` command sends for this path. `undefined`: the path is already that of the API. */

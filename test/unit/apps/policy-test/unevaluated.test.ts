@@ -16,6 +16,8 @@ const KV = { "mounts.test.hcl": 'mount "secret" { type = "kv-v2" }' };
 const ALL = policyText({ "secret/data/*": "read", "secret/metadata/*": "list" });
 const V1 = policyText({ "secret/a": "read" });
 const JSON_POLICY = '{"path": {"secret/a": {"capabilities": ["read"]}}}';
+const TRANSIT = { "mounts.test.hcl": 'mount "transit" { type = "transit" }' };
+const SOME = policyText({ "sys/mounts": "read", "transit/export/encryption-key/a": "read" });
 const DENIAL = expecting("deny read secret/data/a");
 const testing = (policy: string, words: string, mounts: Files = KV): Files => ({
   ...mounts,
@@ -39,6 +41,11 @@ const CASES: readonly [name: string, files: Files, code: number, output: RegExp]
     /lacks this route/,
   ],
   ["a missing route in a denied mount", testing(ALL, "deny read sys/none"), 0, /warning: test "t"/],
+  ["a route that only Vault has", testing(SOME, "deny read sys/raw/core"), 0, /warning: test "t"/],
+  ["a wildcard for denied routes", testing(SOME, "deny update transit/keys/*", TRANSIT), 0, /warning/],
+  ["a wildcard for granted routes", testing(SOME, "deny read sys/*"), 2, /lacks this route/],
+  ["an incomplete granted route", testing(SOME, "deny read transit/export/a", TRANSIT), 2, /lacks this/],
+  ["a name without its route", testing(SOME, "deny read transit/a", TRANSIT), 2, /lacks this route/],
   ["a query", testing("", "deny read secret/data/a?version=1"), 2, /move the query/],
   ["an empty segment", testing(ALL, "deny read secret//data/a"), 2, /empty or relative/],
   [
