@@ -23,7 +23,7 @@ export async function testPolicies(directory: PolicyDirectory, logs: readonly Au
     for (const { file, line, message } of omissions.filter((one) => !acceptances.acceptOmission(one)))
       errors.push({ file, line, message: `${message} (not evaluated)` });
   };
-  for (const source of [directory, testFiles, policies]) reportOmissions(source);
+  for (const source of [directory, policies]) reportOmissions(source);
   const evaluator = new Evaluator(policies);
   const runner = new TestRunner(policies, evaluator, routes);
   const tests = isValid ? cases.map((one) => runner.run(one)) : [];
@@ -40,7 +40,12 @@ export async function testPolicies(directory: PolicyDirectory, logs: readonly Au
     errors.length === 0 &&
     tests.every(({ expected, actual }) => expected === actual) &&
     Object.values(replay?.findings ?? {}).every(({ requests }) => requests === 0);
-  const warnings = [...policies.warnings, ...lint(policies.rules, routes), ...runner.warnings];
+  const warnings = [
+    ...testFiles.warnings,
+    ...policies.warnings,
+    ...lint(policies.rules, routes),
+    ...runner.warnings,
+  ];
   return { passed, policies: policies.count, errors, warnings, tests, replay, accepted: acceptances.report };
 }
 

@@ -10,7 +10,7 @@ import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { DEFAULT_POLICY, normalizePolicyName, normalizePolicyNames } from "#sdk/logical/policy-names.ts";
-import { Acceptances, type AcceptedScope, FINDING_FILTERS, type Omission } from "./acceptances.ts";
+import { Acceptances, type AcceptedScope, FINDING_FILTERS } from "./acceptances.ts";
 import { type Question, requestPath } from "./evaluator.ts";
 import type { SourceFile } from "./policy-files.ts";
 import type { FindingKind, Message, TestResult, Verdict } from "./report.ts";
@@ -29,7 +29,7 @@ const FINDINGS: readonly FindingKind[] = ["now_denied", "now_allowed", "unsuppor
 export class TestFiles {
   readonly cases: TestCase[] = [];
   readonly acceptances = new Acceptances();
-  readonly omissions: Omission[] = [];
+  readonly warnings: Message[] = [];
   readonly options = new Map<string, PolicyOptions & Omit<Message, "message">>();
   readonly #routes: Routes;
 
@@ -42,8 +42,7 @@ export class TestFiles {
   add({ file, name, text }: SourceFile): boolean {
     if (!name.endsWith(".test")) return false;
     const reader = new HclReader(parseHcl(text));
-    if (reader.object.items.length === 0)
-      this.omissions.push({ file, line: 0, message: "contains no tests" });
+    if (reader.object.items.length === 0) this.warnings.push({ file, line: 0, message: "contains no tests" });
     if (reader.object.items.every(({ keys }) => ["path", "name"].includes(keys[0].name))) return false;
     for (const block of reader.blocks("mount", 1)) this.#addMount(block);
     for (const block of reader.blocks("policy", 1)) this.#addOptions(file, block);

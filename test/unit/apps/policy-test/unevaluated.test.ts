@@ -76,7 +76,7 @@ const CASES: readonly [name: string, files: Files, code: number, output: RegExp]
   ["broken JSON", { "a.json": '{"pa' }, 1, /a\.json: error/],
   ["equal HCL and JSON", { "a.hcl": `\n${V1}`, "a.json": JSON_POLICY }, 0, /Valid policies: 1/],
   ["different HCL and JSON", { "a.hcl": ALL, "a.json": JSON_POLICY }, 1, /a\.json: error: another file/],
-  ["an emptied test file", { "a.hcl": "", "a.test.hcl": "# none" }, 1, /contains no tests/],
+  ["an emptied test file", { "a.hcl": "", "a.test.hcl": "# none" }, 0, /warning: contains no tests/],
   ["another extension", { "a.hcl": "", "b.policy": `# b\n${ALL}` }, 1, /b\.policy: .*not evaluated/],
   [
     "a request body",
