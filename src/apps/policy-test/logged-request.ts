@@ -1,6 +1,6 @@
 // Reads what authorization needs from an audit entry of Vault, OpenBao or Coffer.
 import { type Members, membersOf, parseEntry, textOf } from "#core/activity/activity-event.ts";
-import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
+import { NOT_MOUNTED, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { resolvePolicyName } from "#sdk/logical/policy-names.ts";
 import { type Question, requestPath } from "./evaluator.ts";
 import { MOUNT_LOOKUP } from "./handler-checks.ts";
@@ -135,8 +135,12 @@ function oldVerdict({
   return isResponse || textOf(error) === "" ? true : undefined;
 }
 
-function resultOf({ isResponse, members: { error, response } }: LogEntry): LoggedRequest["result"] {
+function resultOf({
+  isResponse,
+  members: { error, error_reason, response },
+}: LogEntry): LoggedRequest["result"] {
   if (!isResponse) return "unknown";
+  if (error_reason === NOT_MOUNTED) return "failed";
   if (textOf(error).includes(PERMISSION_DENIED)) return "denied";
   return error || membersOf(membersOf(response).data).error ? "failed" : "succeeded";
 }

@@ -2,7 +2,7 @@
 // commands and templates. Needs no token, but the response depends on it.
 
 import type { RawJson } from "#lib/base/json/raw-json.ts";
-import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { NOT_MOUNTED, permissionDenied } from "#lib/base/permission-denied.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { MemberEncoder } from "#sdk/framework/encoded-members.ts";
@@ -97,7 +97,7 @@ function preflight(
   // A caller who may access the path also learns that nothing is mounted there.
   if (!entry && acl.mayReachBelow(place.path)) {
     const reason = `preflight capability check returned 403: nothing is mounted at "${path}/"`;
-    throw new VaultError("permission_denied", reason);
+    throw new VaultError("permission_denied", reason, { cause: NOT_MOUNTED });
   }
   if (!entry || !acl.mayReachBelow(entry.path)) {
     throw new VaultError(

@@ -4,6 +4,8 @@ import { oneError, VaultError } from "./vault-error.ts";
 
 export const PERMISSION_DENIED = "permission denied";
 export const INVALID_TOKEN = "invalid token";
+/** The cause of a denied mount lookup that no policy would allow. */
+export const NOT_MOUNTED = "nothing is mounted at the path";
 
 /** @param cause goes to the server's log and the audit log, not to the client */
 export function permissionDenied(cause: string): VaultError {

@@ -101,6 +101,11 @@ for (const [path, parameters, narrow, findings] of CASES)
     assert.equal((await policyReport(files)).tests[0]?.actual, one.expect);
   });
 
+test("a lookup of a mount that does not exist is not a finding", async (t) => {
+  const { isServed, log } = await (await startServer(t))(SUDO, "sys/internal/ui/mounts/typo/a");
+  assert.deepEqual([isServed, await replay(SUDO, log)], [false, ""]);
+});
+
 test("a request without its response is undecidable if the handler would reject it", async (t) => {
   const { log } = await (await startServer(t))(SUDO, CREATE, { no_parent: true });
   const [request = ""] = log.split("\n");
