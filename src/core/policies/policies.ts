@@ -230,10 +230,15 @@ export class Policies {
   }
 
   /** Whether the deny rules of `added` could take away anything that `held` grants. Names are normalized. */
-  async mayDeny(namespace: string, added: readonly string[], held: readonly string[]): Promise<boolean> {
+  async mayDeny(
+    namespace: string,
+    added: readonly string[],
+    held: readonly string[],
+    hasChildNamespaces: boolean,
+  ): Promise<boolean> {
     const denying = await this.#rulesNamed(namespace, added);
     const granting = await this.#rulesNamed(namespace, held);
-    return !denying || !granting || (await mayDeny(denying, granting));
+    return !denying || !granting || (await mayDeny(denying, granting, hasChildNamespaces));
   }
 
   /** `undefined`: a policy cannot be parsed, so it denies everything. */

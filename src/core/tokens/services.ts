@@ -24,7 +24,12 @@ export interface PolicyService {
   exists(namespace: string, name: string): boolean;
   hasDenyRule(namespace: string, name: string): Promise<boolean>;
   /** Whether the deny rules of `added` could take away anything that `held` grants. */
-  mayDeny(namespace: string, added: readonly string[], held: readonly string[]): Promise<boolean>;
+  mayDeny(
+    namespace: string,
+    added: readonly string[],
+    held: readonly string[],
+    hasChildNamespaces: boolean,
+  ): Promise<boolean>;
 }
 
 export interface MountService extends AuthMounts {

@@ -3,6 +3,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { IdentityService } from "../model/caller-identity.ts";
+import { findNamespace } from "../model/other-namespaces.ts";
 import type { LoginOrigin } from "../model/services.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { PolicyService } from "./services.ts";
@@ -18,9 +19,10 @@ export function unknownGroupsCheck(
   { identities, policies }: { readonly identities: IdentityService; readonly policies: PolicyService },
   transaction: Transaction,
   { alias, unknownGroupsError }: AuthGrant,
-  { namespace, mount }: LoginOrigin,
+  origin: LoginOrigin,
 ): GroupsCheck | undefined {
   if (unknownGroupsError === undefined) return undefined;
+  const { namespace, mount } = origin;
   const entityId = identities.entityOfAlias(transaction, mount, alias.name);
   const before = identities.policiesOf(transaction, { namespace, entityId });
   const grants = entityId === "" ? [] : (identities.find(namespace, entityId)?.grants ?? []);
@@ -33,7 +35,9 @@ export function unknownGroupsCheck(
     const avoided = denying.filter((name) => !own.includes(name));
     if (avoided.length === 0) return [];
     const hasGrant = grants.some(({ untilMs }) => untilMs > transaction.nowMs);
-    if (hasGrant || (await policies.mayDeny(namespace, avoided, [...own, ...ofEntity])))
+    // The origin has no namespace path, so any other namespace counts as a child.
+    const child = await findNamespace(transaction, origin, (one) => one !== namespace);
+    if (hasGrant || (await policies.mayDeny(namespace, avoided, [...own, ...ofEntity], child !== undefined)))
       throwInvalid(unknownGroupsError);
     return [WARNING];
   };

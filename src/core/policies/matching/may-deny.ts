@@ -8,69 +8,54 @@ import { type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
 /** Stands for a template. Request paths cannot contain it. */
 const ANY = "\0";
-/** Access requests need no policy, so only a deny rule prevents them. */
-const ACCESS_REQUESTS = "identity/access/own";
-/** Handlers of the first path also obey deny rules for the second (`requireNoneDenied`). */
-const EQUIVALENTS = [
-  ["sys/mounts/auth/*", "sys/auth/*"],
-  ["identity/mfa/method/+", "identity/mfa/method/*"],
-] as const;
-/** These act in descendant namespaces, and obey the deny rules for them. */
-const CROSS_NAMESPACE = [
-  "sys/remount",
-  "sys/namespaces/*",
-  ...["sys/capabilities", "auth/token/lookup", "auth/token/renew", "auth/token/revoke"].flatMap((path) => [
-    path,
-    `${path}-accessor`,
-  ]),
-  "auth/token/revoke-orphan",
-];
+/** Every token can use these mounts, in descendant namespaces too: some of their paths need no policy. */
+const CORE_MOUNTS = ["sys/", "auth/token/", "identity/"];
+const NESTED_CORE_MOUNT = /\/(?:sys|auth|identity|\+)\//;
+/** One KV secret. With three segments after `data/`, it could be a config release that others inherit. */
+const SECRET = /^[^/]+\/data\/(?!(?:[^/]+\/){2}[^/]+\/?$)/;
 
-interface Reach extends WildcardRule {
-  /** The path is as written, so its priority is known. */
-  readonly isLiteral: boolean;
-}
-
-export async function mayDeny(added: readonly Rule[], held: readonly Rule[]): Promise<boolean> {
+/**
+ * A deny rule also acts on paths that it does not match (`alsoDeniedBy`, list rows, inheritance), but only
+ * in its own mount. So it counts if the holder can use that mount at all, unless it names a single secret.
+ */
+export async function mayDeny(
+  added: readonly Rule[],
+  held: readonly Rule[],
+  hasChildNamespaces: boolean,
+): Promise<boolean> {
   const granted = held.filter(({ capabilities }) => grantsSomething(capabilities)).flatMap(reachOf);
-  const isGranted = (path: string): boolean => granted.some((grant) => covers(grant, path));
-  const indirect = [
-    ACCESS_REQUESTS,
-    ...EQUIVALENTS.filter(([own]) => isGranted(own)).map(([, other]) => other),
-  ];
-  const crossesNamespaces = CROSS_NAMESPACE.some(isGranted);
+  const mounts = granted.map(widestMountOf);
   const pause = timeSlices();
   for (const deny of added.filter(({ capabilities }) => capabilities === DENY).flatMap(reachOf)) {
-    if (indirect.some((path) => covers(deny, path))) return true;
-    // Any prefix may name a namespace.
-    if (crossesNamespaces && (deny.isPrefix || /\/(?:sys|auth|\+)\//.test(deny.text))) return true;
-    if (granted.some((grant) => restricts(deny, grant))) return true;
+    if (reachesCoreMount(deny, hasChildNamespaces)) return true;
+    const isRestricting =
+      !deny.isPrefix && SECRET.test(deny.text)
+        ? granted.some((grant) => overlap(deny, grant))
+        : mounts.some((mount) => overlap(deny, mount));
+    if (isRestricting) return true;
     await pause();
   }
   return false;
 }
 
-/** Whether the rule matches some path of the pattern, which may end in `*`. */
-function covers(rule: Reach, pattern: string): boolean {
-  return overlap(rule, wildcardRule(pattern.replace("*", ""), pattern.endsWith("*"), rule.grant));
+function reachesCoreMount(deny: WildcardRule, hasChildNamespaces: boolean): boolean {
+  // Any prefix may name a namespace.
+  if (hasChildNamespaces && (deny.isPrefix || NESTED_CORE_MOUNT.test(deny.text))) return true;
+  return CORE_MOUNTS.some((mount) => overlap(deny, wildcardRule(mount, true, deny.grant)));
 }
 
-function restricts(deny: Reach, grant: Reach): boolean {
-  if (!deny.stem.startsWith(grant.stem) && !grant.stem.startsWith(deny.stem)) return false;
-  const isOutranked =
-    deny.isPrefix && deny.isLiteral && grant.isLiteral && grant.stem.length > deny.stem.length;
-  return !isOutranked && overlap(deny, grant);
+/** All paths that share the rule's first segment. */
+function widestMountOf(rule: WildcardRule): WildcardRule {
+  const end = rule.text.indexOf("/");
+  return end < 0 ? rule : wildcardRule(rule.text.slice(0, end + 1), true, rule.grant);
 }
 
 /** Covers every template value, and the spellings that authorization also checks: case and a final slash. */
-function reachOf(rule: Rule): Reach[] {
+function reachOf(rule: Rule): WildcardRule[] {
   const { parts, isPrefix, isTemplate, allowsSlashes } = rule.pattern;
   const written = parts.map((part) => (typeof part === "string" ? part : ANY)).join("");
   const lower = written.toLowerCase();
-  const reach = (text: string, isOpen: boolean): Reach => ({
-    ...wildcardRule(text, isOpen, rule),
-    isLiteral: !isTemplate && lower === written,
-  });
+  const reach = (text: string, isOpen: boolean): WildcardRule => wildcardRule(text, isOpen, rule);
   if (isTemplate && allowsSlashes) return [reach(lower.slice(0, lower.indexOf(ANY)), true)];
   const text = lower
     .split("/")

@@ -343,13 +343,21 @@ test("a policy can deny access if it has a deny rule or is unreadable", async ()
     assert.equal(await harness.policies.hasDenyRule(ROOT_NAMESPACE, name), denies, name);
 });
 
-for (const [denied, granted, expected] of [
+for (const [denied, granted, expected, hasChildNamespaces = false] of [
   ["ops/root", "app/*", false],
   ["ops/root", "ops/*", true],
   ["ops/*", "ops/*", true],
-  ["ops/*", "ops/public/*", false],
+  ["ops/*", "ops/public/*", true],
   ["ops/+/key", "ops/*", true],
-  ["ops/+/key", "ops/+/name", false],
+  ["kv/data/+/key", "kv/data/+/name", false],
+  ["secret/data/ops/root", "secret/data/shared/*", false, true],
+  ["secret/data/ops/root", "secret/+/ops/*", true],
+  ["kv/metadata/ops/root", "kv/detailed-metadata/*", true],
+  ["pki/issuer/root", "pki/issuers", true],
+  ["config/data/ops/default/db", "config/data/web/*", true],
+  ["config/data/ops/*", "config/data/web/*", true],
+  ["sys/wrapping/unwrap", "app/*", true],
+  ["team/sys/wrapping/unwrap", "app/*", true, true],
   ["ops", "ops/*", true],
   ["ops/*", "+", true],
   ["users/a*", "users/Admin", true],
@@ -360,8 +368,8 @@ for (const [denied, granted, expected] of [
   ["sys/auth/*", "sys/mounts/*", true],
   ["ops/*", "sys/mounts/*", false],
   ["identity/mfa/method/totp/1", "identity/mfa/method/totp", true],
-  ["team/*", "sys/remount", true],
-  ["team/sys/namespaces/a", "sys/namespaces/*", true],
+  ["team/*", "sys/remount", true, true],
+  ["team/sys/namespaces/a", "sys/namespaces/*", true, true],
   ["ops/root", "sys/remount", false],
   ["team/*", "auth/token/revoke-self", false],
 ] as const)
@@ -370,5 +378,8 @@ for (const [denied, granted, expected] of [
     harness.put("group", policyText({ [denied]: "deny" }));
     harness.put("own", policyText({ [granted]: "list" }));
     harness.cache.refresh();
-    assert.equal(await harness.policies.mayDeny(ROOT_NAMESPACE, ["group"], ["own"]), expected);
+    assert.equal(
+      await harness.policies.mayDeny(ROOT_NAMESPACE, ["group"], ["own"], hasChildNamespaces),
+      expected,
+    );
   });
