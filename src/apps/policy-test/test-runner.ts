@@ -138,12 +138,15 @@ export class TestRunner {
 /** Where the route that a test meant can be, if the mount lacks the one that it names. */
 function similarPrefixes({ mount: { entry, engine }, relative }: Route): string[] {
   const firstSegment = (path: string): string => path.split("/", 1)[0] ?? "";
-  const written = firstSegment(relative);
+  const written = firstSegment(relative).toLowerCase();
   const known = new Set(engine.paths.map(({ pattern }) => firstSegment(pattern)));
   if (known.has(written)) return [`${entry.path}${written}/`];
   // An engine's path may lack a segment, such as `creds/`. In `sys/`, Vault has routes that Coffer lacks.
-  if (entry.path !== "sys/" || !/^[\w-]+$/.test(written)) return [entry.path];
-  const similar = known.values().filter((one) => distance(one, written) <= MAX_TYPO_EDITS);
+  if (entry.path !== "sys/" || written === "sys" || !/^[\w-]+$/.test(written)) return [entry.path];
+  const similar = engine.paths.flatMap(({ pattern }) => {
+    const [first = "", ...rest] = pattern.split("/");
+    return rest.includes(written) || distance(first, written) <= MAX_TYPO_EDITS ? [first] : [];
+  });
   return [written, ...similar].map((one) => `${entry.path}${one}/`);
 }
 

@@ -18,6 +18,7 @@ const V1 = policyText({ "secret/a": "read" });
 const JSON_POLICY = '{"path": {"secret/a": {"capabilities": ["read"]}}}';
 const TRANSIT = { "mounts.test.hcl": 'mount "transit" { type = "transit" }' };
 const SOME = policyText({ "sys/mounts": "read", "transit/export/encryption-key/a": "read" });
+const ACLS = policyText({ "sys/policies/acl/*": "read" });
 const DENIAL = expecting("deny read secret/data/a");
 const testing = (policy: string, words: string, mounts: Files = KV): Files => ({
   ...mounts,
@@ -46,6 +47,9 @@ const CASES: readonly [name: string, files: Files, code: number, output: RegExp]
   ["a wildcard for granted routes", testing(SOME, "deny read sys/*"), 2, /lacks this route/],
   ["an incomplete granted route", testing(SOME, "deny read transit/export/a", TRANSIT), 2, /lacks this/],
   ["a name without its route", testing(SOME, "deny read transit/a", TRANSIT), 2, /lacks this route/],
+  ["a system route without its start", testing(ACLS, "deny read sys/acl/a"), 2, /lacks this route/],
+  ["a system route in uppercase", testing(SOME, "deny read sys/MOUNTS"), 2, /lacks this route/],
+  ["a repeated sys/", testing(SOME, "deny read sys/sys/mounts"), 2, /lacks this route/],
   ["a query", testing("", "deny read secret/data/a?version=1"), 2, /move the query/],
   ["an empty segment", testing(ALL, "deny read secret//data/a"), 2, /empty or relative/],
   [
