@@ -16,6 +16,21 @@ const WRONG_CREDENTIALS = /invalid (?:role|secret|username|credentials)|failed t
 const MIN_WAIT_MS = 16 * 60_000;
 /** All clients retry at multiples of this wall time, so that the count resets between their attempts. */
 const SLOT_MS = 20 * 60_000;
+/** Long enough for a setup script to create the role or user. */
+const EARLY_RETRY_MS = 15_000;
+/** Above the longest wait, so that credentials in use get only one early retry. */
+const REMEMBER_MS = 60 * 60_000;
+/** A login at an auth mount that does not exist yet. */
+const NO_MOUNT = [403, 404];
+
+/** When a first rejection is retried early. Three clients of one role cannot always afford that. */
+type EarlyRetry = "always" | "after-missing-mount";
+
+interface History {
+  readonly state: "mount-missing" | "rejected";
+  /** Monotonic. */
+  readonly endsMs: number;
+}
 
 type LoginClock = Pick<Clock, "wallMs" | "monotonicMs">;
 
@@ -25,9 +40,11 @@ export class RejectedLoginError extends ApiError {
   /** Monotonic. */
   readonly retryAtMs: number;
 
-  constructor(rejection: ApiError, clock: LoginClock) {
+  constructor(rejection: ApiError, clock: LoginClock, retriesEarly: boolean) {
     const nowMs = clock.wallMs();
-    const slotMs = Math.ceil((nowMs + MIN_WAIT_MS) / SLOT_MS) * SLOT_MS;
+    const slotMs = retriesEarly
+      ? nowMs + EARLY_RETRY_MS
+      : Math.ceil((nowMs + MIN_WAIT_MS) / SLOT_MS) * SLOT_MS;
     const note = `to avoid a lockout, these credentials are not sent again before ${new Date(slotMs).toISOString()}`;
     super({ ...rejection, errors: [...rejection.errors, note] });
     this.retryAtMs = clock.monotonicMs() + slotMs - nowMs;
@@ -38,8 +55,11 @@ export class RejectedLogins {
   readonly #clock: LoginClock;
   readonly #rejected = new Map<string, RejectedLoginError>();
   readonly #pending = new Map<string, Promise<unknown>>();
+  readonly #history = new Map<string, History>();
+  readonly #earlyRetry: EarlyRetry;
 
-  constructor(clock: LoginClock = SYSTEM_CLOCK) {
+  constructor(clock: LoginClock = SYSTEM_CLOCK, earlyRetry: EarlyRetry = "always") {
+    this.#earlyRetry = earlyRetry;
     this.#clock = clock;
   }
 
@@ -58,7 +78,9 @@ export class RejectedLogins {
       })
       .finally(() => this.#pending.delete(key));
     this.#pending.set(key, sent);
-    return await sent;
+    const response = await sent;
+    this.#history.delete(key);
+    return response;
   }
 
   /** Whether `error` is a rejection that `attempt` would still repeat. */
@@ -74,13 +96,24 @@ export class RejectedLogins {
   }
 
   #note(key: string, error: unknown): unknown {
-    if (!(error instanceof ApiError) || !WRONG_CREDENTIALS.test(error.errors.join())) return error;
-    const rejected = new RejectedLoginError(error, this.#clock);
+    if (!(error instanceof ApiError)) return error;
+    const before = this.#history.get(key)?.state;
+    const endsMs = this.#clock.monotonicMs() + REMEMBER_MS;
+    if (!WRONG_CREDENTIALS.test(error.errors.join())) {
+      if (NO_MOUNT.includes(error.status))
+        this.#history.set(key, { state: before ?? "mount-missing", endsMs });
+      return error;
+    }
+    this.#history.set(key, { state: "rejected", endsMs });
+    const retriesEarly = before ? before === "mount-missing" : this.#earlyRetry === "always";
+    const rejected = new RejectedLoginError(error, this.#clock, retriesEarly);
     this.#rejected.set(key, rejected);
     return rejected;
   }
 
   #expire(): void {
+    for (const [key, { endsMs }] of this.#history)
+      if (endsMs <= this.#clock.monotonicMs()) this.#history.delete(key);
     for (const [key, { retryAtMs }] of this.#rejected)
       if (retryAtMs <= this.#clock.monotonicMs()) this.#rejected.delete(key);
   }

@@ -2,12 +2,13 @@
 // read again when its file changes. A rejected token is read again once a call, so a new one needs no
 // restart.
 
+import { utf8Text } from "#lib/base/bytes.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
-import { numberOf } from "#lib/client/json-text.ts";
-import { type Login, RejectedLogins } from "#lib/client/rejected-logins.ts";
+import { numberOf, objectOf, parseJson } from "#lib/client/json-text.ts";
+import { type Login, RejectedLoginError, RejectedLogins } from "#lib/client/rejected-logins.ts";
 import { ApiError } from "#lib/client/response.ts";
 import { tlsFiles } from "#lib/client/tls-settings.ts";
 import { TransportError } from "#lib/client/transport.ts";
@@ -57,6 +58,8 @@ export class PeerSession {
   readonly #closing = new AbortController();
   readonly #looking: Promise<void>;
   readonly #rejected: RejectedLogins;
+  /** The peer's cluster ID when a login was last rejected. */
+  #rejectedBy: string | undefined;
   #settings: TransitSettings;
   #files: FileFingerprints;
   #nodes: PeerNodes;
@@ -68,7 +71,7 @@ export class PeerSession {
   constructor(settings: TransitSettings, dependencies: PeerDependencies) {
     this.#settings = settings;
     this.#dependencies = dependencies;
-    this.#rejected = new RejectedLogins(dependencies.clock);
+    this.#rejected = new RejectedLogins(dependencies.clock, "after-missing-mount");
     this.#nodes = new PeerNodes(settings);
     this.#files = new FileFingerprints(filesOf(settings));
     this.#looking = this.#check();
@@ -169,12 +172,23 @@ export class PeerSession {
   async #sendLogin(login: Login): Promise<Envelope | undefined> {
     const send = () => this.#nodes.call((client) => client.write(login.path, login.body));
     try {
-      return await this.#rejected.attempt(login, send);
+      const response = await this.#rejected.attempt(login, send);
+      this.#rejectedBy = undefined;
+      return response;
     } catch (error) {
+      if (error instanceof RejectedLoginError) await this.#endWaitIfRestored();
       // As an ApiError, a login's 400 would be mistaken for a wrong key.
       if (!(error instanceof ApiError) || error.isTemporary) throw error;
       throw new CredentialError(`login failed: ${describePeerFailure(error)}`);
     }
+  }
+
+  /** A restore changes the peer's cluster ID, and reading that does not count toward a lockout. */
+  async #endWaitIfRestored(): Promise<void> {
+    const id = await this.#nodes.call(clusterIdOf).catch(() => undefined);
+    if (id === undefined) return;
+    if (id !== (this.#rejectedBy ?? id)) this.#rejected.clear();
+    this.#rejectedBy = id;
   }
 
   async #check(): Promise<void> {
@@ -276,6 +290,12 @@ export class PeerSession {
     const seconds = this.tokenTtlSeconds;
     return seconds === undefined ? undefined : Math.round(seconds);
   }
+}
+
+async function clusterIdOf(client: VaultClient): Promise<string | undefined> {
+  const { bytes } = await client.with({ namespace: "" }).call({ method: "GET", path: "sys/seal-status" });
+  const id = objectOf(parseJson(utf8Text(bytes) ?? "")).cluster_id;
+  return typeof id === "string" ? id : undefined;
 }
 
 function isRejection(error: unknown): boolean {

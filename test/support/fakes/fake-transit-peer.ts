@@ -44,6 +44,7 @@ export class FakeTransitPeer implements AsyncDisposable {
   /** How often it has sent a little more of a response without end. */
   trickles = 0;
   logins = 0;
+  clusterId = "first";
   renewals = 0;
   /** Every plaintext it was given or gave. */
   readonly seen: string[] = [];
@@ -76,6 +77,7 @@ export class FakeTransitPeer implements AsyncDisposable {
     const broken = this.#broken(request);
     if (broken !== "works") return broken;
     const path = request.url.replace(/^\/v1\//, "");
+    if (path === "sys/seal-status") return { json: { cluster_id: this.clusterId } };
     const body = request.body === "" ? {} : JSON.parse(request.body);
     const login = /^auth\/([\w/]+)\/login(?:\/(\w+))?$/.exec(path);
     if (login) return this.#logIn(login[2] ?? body.role_id, body.password ?? body.secret_id);

@@ -30,7 +30,7 @@ test("three clients that start minutes apart keep retrying for hours without a l
   };
   const clients: RejectedLogins[] = [];
   for (let minute = 0; minute < 180; minute++) {
-    if ([0, 7, 13].includes(minute)) clients.push(new RejectedLogins(clock));
+    if ([0, 7, 13].includes(minute)) clients.push(new RejectedLogins(clock, "after-missing-mount"));
     for (const client of clients) await assert.rejects(client.attempt(LOGIN, send), /invalid role/);
     clock.advanceSeconds(60);
   }
@@ -44,3 +44,18 @@ test("failures that do not count toward a lockout delay no retry", async () => {
   await assert.rejects(logins.attempt(LOGIN, () => reject("permission denied", 403)));
   assert.equal(await logins.attempt(LOGIN, async () => "token"), "token");
 });
+
+for (const earlyRetry of ["always", "after-missing-mount"] as const) {
+  test(`a rejection gets exactly one early retry: ${earlyRetry}`, async (t) => {
+    const clock = new TestClock();
+    const logins = new RejectedLogins(clock, earlyRetry);
+    if (earlyRetry !== "always")
+      await assert.rejects(logins.attempt(LOGIN, () => reject("permission denied", 403)));
+    const send = t.mock.fn(() => reject());
+    for (const sent of [1, 2, 2, 2]) {
+      await assert.rejects(logins.attempt(LOGIN, send));
+      assert.equal(send.mock.callCount(), sent);
+      clock.advanceSeconds(15);
+    }
+  });
+}

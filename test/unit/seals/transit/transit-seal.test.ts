@@ -192,3 +192,16 @@ test("a rejected login is no wrong key, and is repeated at no address before a r
   seal.reload(settings);
   assert.equal((await seal.unwrap(made.blob, "root-key")).kind, "unwrapped");
 });
+
+test("a rejected login is repeated as soon as the peer is restored", async (t) => {
+  await using emptied = await FakeTransitPeer.start();
+  const password = { kind: "value", secret: Secret.ofText("secret") } as const;
+  const login = { method: "userpass", mountPath: "userpass", username: "seal", password } as const;
+  const seal = openSeal(emptied.address, { login });
+  t.after(() => seal.close());
+  assert.equal((await seal.checkHealth()).healthy, false);
+  emptied.accounts.set("seal", { secret: "secret", token: { ttl: 60, renewable: true } });
+  emptied.clusterId = "restored";
+  await seal.checkHealth();
+  assert.deepEqual(await seal.checkHealth(), { healthy: true });
+});
