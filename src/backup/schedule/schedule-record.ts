@@ -118,6 +118,8 @@ export interface ScheduleStatus {
   readonly loadingError?: string;
   /** Identifies the last seal key replacement before the latest attempt, by its wall time. */
   readonly sealReplacedMs?: number | undefined;
+  /** The root key as the seal had wrapped it at the latest attempt, in base64. */
+  readonly wrappedRootKey?: string | undefined;
   readonly dueMs: number;
 }
 

@@ -34,6 +34,7 @@ import {
   statusRecord,
   storedSchedules,
 } from "./schedule-record.ts";
+import { SealChanges } from "./seal-changes.ts";
 import type { SnapshotStorage } from "./snapshot-storage.ts";
 import { StorageAccess } from "./storage-access.ts";
 import { type TakeOptions, takeSnapshot } from "./take-snapshot.ts";
@@ -86,9 +87,11 @@ export class SnapshotSchedules {
   readonly metricsTask: PeriodicLeaderTask;
   readonly #options: SchedulesOptions;
   readonly #access: StorageAccess;
+  readonly #sealChanges: SealChanges;
 
   constructor(options: SchedulesOptions) {
     this.#options = options;
+    this.#sealChanges = new SealChanges(options.thread.store, options.probeSeal);
     this.#access = new StorageAccess({ ...options, timeout: (ms) => this.#timeout(ms) });
     this.task = new PeriodicLeaderTask({
       ...options,
@@ -138,7 +141,8 @@ export class SnapshotSchedules {
       if (signal.aborted) return;
       if (!one) continue;
       const hasNewSealKey = replacedMs !== undefined && replacedMs !== one.status.sealReplacedMs;
-      if (one.status.dueMs <= this.#options.thread.logTimeMs() || this.#beginsSeries(one) || hasNewSealKey)
+      const isDue = one.status.dueMs <= this.#options.thread.logTimeMs() || this.#beginsSeries(one);
+      if (isDue || hasNewSealKey || ((await this.#sealChanges.needsSnapshot(one)) && !signal.aborted))
         await this.#run(one, signal, replacedMs);
     }
   }
@@ -210,8 +214,9 @@ export class SnapshotSchedules {
     }
     const limitMs = Math.min(Math.max(schedule.interval * 1000, RUN_LIMITS_MS.least), RUN_LIMITS_MS.most);
     const signal = AbortSignal.any([leading, this.#timeout(limitMs)]);
+    const seal = { sealReplacedMs, wrappedRootKey: this.#sealChanges.wrappedRootKey };
     const progress: RunProgress = {
-      status: { ...status, startedMs: thread.logTimeMs(), url: "", error: "", failures: 0, sealReplacedMs },
+      status: { ...status, startedMs: thread.logTimeMs(), url: "", error: "", failures: 0, ...seal },
     };
     try {
       await this.#access.use(schedule, signal, (storage) => this.#take(one, { storage, signal }, progress));

@@ -84,3 +84,8 @@ async function retire(transaction: Transaction, store: KvReader, probe: SealProb
     transaction.putPlain(key, value);
   }
 }
+
+/** Identifies the seals of a wrapped root key, regardless of their key versions. */
+export function sealsOf(wrappedRootKey: Uint8Array): string {
+  return JSON.stringify(copiesIn(wrappedRootKey).map(({ name, type }) => [name, type]));
+}
