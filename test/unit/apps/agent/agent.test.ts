@@ -105,11 +105,12 @@ test("a token that events were followed with, and that has ended, is replaced at
   place.secrets.secrets.set("a", { url: "one" });
   const agent = place.agent(place.template("a", URL_OF("a")));
   const ended = agent.run();
+  await place.holds("a", "one");
   await until("it listens", () => place.secrets.isListenedTo || undefined);
   place.secrets.token = "another";
   place.secrets.change("of somebody else", {});
   await place.holds("token", "token-2");
-  assert.ok(!place.log.lines.some(({ message }) => /polling for changed secrets instead/.test(message)));
+  await until("it listens with the new token", () => place.secrets.isListenedTo);
   await agent.stop("SIGTERM");
   await ended;
 });

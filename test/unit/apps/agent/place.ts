@@ -14,6 +14,7 @@ export class Place implements AsyncDisposable {
   readonly secrets: FakeSecrets;
   readonly log = recordingLogger();
   readonly vault: FakeVault;
+  readonly #agents: Agent[] = [];
   /** After which secrets are read again. */
   interval = "1s";
 
@@ -45,7 +46,9 @@ export class Place implements AsyncDisposable {
   }
 
   agent(more: string, login = ""): Agent {
-    return new Agent(this.settings(more, login), this.log);
+    const agent = new Agent(this.settings(more, login), this.log);
+    this.#agents.push(agent);
+    return agent;
   }
 
   template(name: string, contents: string, script?: string): string {
@@ -64,6 +67,8 @@ export class Place implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    // After a failed assertion, a running agent would keep the process alive.
+    await Promise.allSettled(this.#agents.map((agent) => agent.stop("SIGTERM")));
     await this.vault[Symbol.asyncDispose]();
     rmSync(this.folder, { recursive: true });
   }
