@@ -40,7 +40,7 @@ export class LoginQueue {
     const rules = { priority: "login", maxWaitMs: MAX_WAIT_MS, inOrderMs: MAX_WAIT_MS, onRejected } as const;
     const maxRunning = (): number =>
       pendingWrites() < LAGGING.writes ? RUNNING_PER_MOUNT : LAGGING.runningPerMount;
-    this.#toRun = new AdmissionQueue(host, { ...rules, perTurn: 16, maxRunning });
+    this.#toRun = new AdmissionQueue(host, { ...rules, perTurn: 8, maxRunning });
     this.#toForward = new AdmissionQueue(host, { ...rules, perTurn: 64, maxRunning: () => MAX_FORWARDED });
   }
 

@@ -24,8 +24,8 @@ const V8_SETTINGS = [
   "--heap-growing-percent=25",
   // Otherwise V8 treats request objects as long-lived, which costs a quarter of a read's time.
   "--no-allocation-site-pretenuring",
-  // Full speed after 15,000 requests instead of 50,000, and less compilation competing with requests.
-  "--invocation-count-for-turbofan=800",
+  // Only the hottest code gets the top compiler, which would take a third of the CPU time of a cold cluster.
+  "--invocation-count-for-turbofan=20000",
   "--concurrent-turbofan-max-threads=1",
   // When idle, V8 would drop compiled code, and the next 20,000 requests would cost up to a fifth more.
   "--no-flush-bytecode",

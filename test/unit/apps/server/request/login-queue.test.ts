@@ -39,11 +39,11 @@ function aQueue(budgetMib = 384) {
   return { host, state, send, finish };
 }
 
-test("a burst starts 16 logins per turn, until 128 are running", () => {
+test("a burst starts 8 logins per turn, until 128 are running", () => {
   const { host, state, send } = aQueue();
   send(200);
   host.turns(1);
-  assert.equal(state.started.length, 16);
+  assert.equal(state.started.length, 8);
   host.turns(100);
   assert.equal(state.started.length, 128);
 });
@@ -53,7 +53,7 @@ test("3,000 logins at one node all start in order, although that takes 48 s", as
   send(3000);
   for (let seconds = 0; seconds < 48; seconds += 2) {
     host.advanceMs(2000);
-    host.turns(10);
+    host.turns(20);
     await finish();
   }
   assert.deepEqual(state.started, [...Array(3000).keys()]);
@@ -62,7 +62,7 @@ test("3,000 logins at one node all start in order, although that takes 48 s", as
 test("logins beyond the memory budget are rejected immediately and counted, until memory is free", async () => {
   const { host, state, send, finish } = aQueue(10);
   send(100);
-  host.turns(10);
+  host.turns(20);
   await finish();
   assert.match(state.errors[0] ?? "", /limit of 8 MiB/);
   send(96);
@@ -126,7 +126,7 @@ test("while clients give up, the newest login goes first", () => {
 test("a login that a lasting queue could not start in time is rejected immediately", async () => {
   const { host, state, send, finish } = aQueue();
   send(1000);
-  host.turns(10);
+  host.turns(20);
   host.advanceMs(15_000);
   send(1);
   await finish();
