@@ -2,8 +2,8 @@
 import type { QueueHost } from "./admission-queue.ts";
 import { MemoryBudget } from "./memory-budget.ts";
 
-/** About 20 ms. */
-const MAX_ACCEPTS_IN_A_ROW = 128;
+/** About 100 ms. */
+const MAX_ACCEPTS_IN_A_ROW = 1024;
 const MAX_MONITORS = 1024;
 /** Longer than the usual intervals of probes and scrapes. */
 const MONITOR_MS = 120_000;

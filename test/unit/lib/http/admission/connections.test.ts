@@ -80,7 +80,7 @@ test("new monitors displace only those that have stopped checking", () => {
   assert.ok(admission.isMonitor("prometheus"));
 });
 
-test("work yields to arriving connections, but to no more than 128 in a row", async () => {
+test("work yields to arriving connections, but to no more than 1,024 in a row", async () => {
   const admission = new ThreadAdmission();
   let [turns, hasRun] = [0, false];
   admission.nextTurn(() => {
@@ -90,5 +90,5 @@ test("work yields to arriving connections, but to no more than 128 in a row", as
     admission.noteAccepted();
     await setImmediate();
   }
-  assert.equal(turns, 129);
+  assert.equal(turns, 1025);
 });
