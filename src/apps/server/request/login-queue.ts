@@ -23,6 +23,8 @@ export interface LoginQueueOptions {
   /** The number of this thread's writes that are waiting to be committed. */
   pendingWrites(): number;
   onRejected(): void;
+  /** Called as each login leaves the queue for its handler or the leader. */
+  onStarted?(): void;
 }
 
 export interface Login {
@@ -36,8 +38,13 @@ export class LoginQueue {
   readonly #toRun: AdmissionQueue;
   readonly #toForward: AdmissionQueue;
 
-  constructor({ host, pendingWrites, onRejected }: LoginQueueOptions) {
-    const rules = { priority: "login", maxWaitMs: MAX_WAIT_MS, inOrderMs: MAX_WAIT_MS, onRejected } as const;
+  constructor({ host, pendingWrites, ...observers }: LoginQueueOptions) {
+    const rules = {
+      priority: "login",
+      maxWaitMs: MAX_WAIT_MS,
+      inOrderMs: MAX_WAIT_MS,
+      ...observers,
+    } as const;
     const maxRunning = (): number =>
       pendingWrites() < LAGGING.writes ? RUNNING_PER_MOUNT : LAGGING.runningPerMount;
     this.#toRun = new AdmissionQueue(host, { ...rules, perTurn: 8, maxRunning });

@@ -1,4 +1,5 @@
 // Passes requests of clients and other members to this thread's core, and runs the node's tasks.
+import { setFlagsFromString } from "node:v8";
 import type { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -19,6 +20,7 @@ import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
 import type { AuditSettings } from "../main/node-settings.ts";
+import { CompilerPace } from "../threads/compiler-pace.ts";
 import { AuditWatch } from "./audit.ts";
 import { ConfigClients } from "./config-clients/config-clients.ts";
 import { EventDelivery } from "./events/event-delivery.ts";
@@ -51,11 +53,19 @@ export function loadMountedEngines(
   return end;
 }
 
-function loginQueueOf({ thread, telemetry }: ThreadCore, host: ThreadAdmission): LoginQueue {
+function loginQueueOf(
+  { thread, telemetry }: ThreadCore,
+  host: ThreadAdmission,
+  threadIndex: number,
+): LoginQueue {
   const rejected = telemetry.instruments.meter.counter("coffer.logins_rejected");
+  // The flag is global, so one thread decides.
+  const pace =
+    threadIndex === 0 ? new CompilerPace({ setFlag: setFlagsFromString, after: host.after }) : undefined;
   return new LoginQueue({
     pendingWrites: () => thread.proposer.pending,
     host,
+    onStarted: () => pace?.noteLogin(),
     onRejected: () => rejected.add(),
   });
 }
@@ -82,7 +92,7 @@ export class RequestServer {
     const configClients = new ConfigClients(thread, () => verifier.addresses ?? [], data.facts);
     const serving = { data, thread, parts, forwarding, confirmed, snapshots, events, configClients };
     this.admission = new ThreadAdmission(new MemoryBudget(data.requestBudgetBytes, data.memory.requests));
-    const life = new RequestHandler({ ...serving, logins: loginQueueOf(core, this.admission) });
+    const life = new RequestHandler({ ...serving, logins: loginQueueOf(core, this.admission, data.index) });
     const largeBodies = largeBodiesOf({ data, thread, parts, forwarding });
     this.ofMembers = serveMembers({ ...core, largeBodies, life });
     const askAsNode = requestsOfNode(life, thread, data.addresses);

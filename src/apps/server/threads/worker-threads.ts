@@ -6,6 +6,7 @@ import { setFlagsFromString } from "node:v8";
 import { type MessagePort, type ResourceLimits, Worker } from "node:worker_threads";
 import { shareDirectorySlots } from "#storage/disk/directory-slots.ts";
 import { shareTurns } from "#storage/disk/in-turn.ts";
+import { COMPILE_EARLY } from "./compiler-pace.ts";
 
 /**
  * V8 fills the whole young generation (three semi-spaces) before it collects. With 4 MiB semi-spaces a
@@ -24,8 +25,7 @@ const V8_SETTINGS = [
   "--heap-growing-percent=25",
   // Otherwise V8 treats request objects as long-lived, which costs a quarter of a read's time.
   "--no-allocation-site-pretenuring",
-  // Only the hottest code gets the top compiler, which would take a third of the CPU time of a cold cluster.
-  "--invocation-count-for-turbofan=20000",
+  COMPILE_EARLY,
   "--concurrent-turbofan-max-threads=1",
   // When idle, V8 would drop compiled code, and the next 20,000 requests would cost up to a fifth more.
   "--no-flush-bytecode",

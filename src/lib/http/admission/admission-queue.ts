@@ -11,6 +11,7 @@ export interface QueueRules extends LineRules {
   readonly perTurn: number;
   /** For each line. */
   maxRunning(): number;
+  onStarted?(): void;
   onRejected?(): void;
 }
 
@@ -71,6 +72,7 @@ export class AdmissionQueue {
   }
 
   async #perform<T>(line: WaitingLine, work: () => MaybePromise<T>): Promise<T> {
+    this.#rules.onStarted?.();
     line.running++;
     try {
       return await work();
