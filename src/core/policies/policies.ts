@@ -8,6 +8,7 @@ import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { Check } from "#storage/consensus.ts";
 import type { Acl } from "../model/acl.ts";
 import type { TemplateContext } from "../model/caller-identity.ts";
+import type { MountLayout } from "../model/mount-layout.ts";
 import { canWaitForPolicies, PoliciesLoading } from "../model/policies-loading.ts";
 import type { PolicySubject } from "../model/policy-subject.ts";
 import type { StateCache } from "../state/state-cache.ts";
@@ -234,11 +235,11 @@ export class Policies {
     namespace: string,
     added: readonly string[],
     held: readonly string[],
-    hasChildNamespaces: boolean,
+    layout: MountLayout,
   ): Promise<boolean> {
     const denying = await this.#rulesNamed(namespace, added);
     const granting = await this.#rulesNamed(namespace, held);
-    return !denying || !granting || (await mayDeny(denying, granting, hasChildNamespaces));
+    return !denying || !granting || (await mayDeny(denying, granting, layout));
   }
 
   /** `undefined`: a policy cannot be parsed, so it denies everything. */

@@ -7,6 +7,7 @@ import type { Check } from "#storage/consensus.ts";
 import type { Acl } from "../model/acl.ts";
 import type { TemplateContext } from "../model/caller-identity.ts";
 import type { AuthMounts } from "../model/login-records.ts";
+import type { MountLayout } from "../model/mount-layout.ts";
 import type { PolicySubject } from "../model/policy-subject.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -28,7 +29,7 @@ export interface PolicyService {
     namespace: string,
     added: readonly string[],
     held: readonly string[],
-    hasChildNamespaces: boolean,
+    layout: MountLayout,
   ): Promise<boolean>;
 }
 

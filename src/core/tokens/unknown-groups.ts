@@ -3,7 +3,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { IdentityService } from "../model/caller-identity.ts";
-import { findNamespace } from "../model/other-namespaces.ts";
+import { mountLayout } from "../model/mount-layout.ts";
 import type { LoginOrigin } from "../model/services.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { PolicyService } from "./services.ts";
@@ -35,9 +35,8 @@ export function unknownGroupsCheck(
     const avoided = denying.filter((name) => !own.includes(name));
     if (avoided.length === 0) return [];
     const hasGrant = grants.some(({ untilMs }) => untilMs > transaction.nowMs);
-    // The origin has no namespace path, so any other namespace counts as a child.
-    const child = await findNamespace(transaction, origin, (one) => one !== namespace);
-    if (hasGrant || (await policies.mayDeny(namespace, avoided, [...own, ...ofEntity], child !== undefined)))
+    const layout = await mountLayout(transaction, { namespace, namespacePath: mount.namespacePath ?? "" });
+    if (hasGrant || (await policies.mayDeny(namespace, avoided, [...own, ...ofEntity], layout)))
       throwInvalid(unknownGroupsError);
     return [WARNING];
   };

@@ -15,6 +15,8 @@ const MAX_COMPARED = 2_000_000;
 export type RuleOrigin = "literal" | "template" | "unresolved" | "control-group" | "templated-control-group";
 export const ANY_PATH = { text: "", isPrefix: true } as const;
 
+export type Paths = Pick<WildcardRule, "text" | "isPrefix">;
+
 interface Rules {
   readonly exact: ReadonlyMap<string, Grant>;
   readonly wildcards: readonly WildcardRule[];
@@ -28,7 +30,7 @@ interface Rules {
 export function restrictingPolicies(
   { exact, wildcards }: Rules,
   subset: readonly string[],
-  policiesWith: (rule: Pick<WildcardRule, "text" | "isPrefix">, origin?: RuleOrigin) => readonly string[],
+  policiesWith: (rule: Paths, origin?: RuleOrigin) => readonly string[],
   scope?: DenyScope,
 ): string[] {
   const subsetNames = new Set(subset);
@@ -88,7 +90,7 @@ function overrides(rule: WildcardRule, wide: WildcardRule): boolean {
 }
 
 /** Whether some path matches both rules. */
-export function overlap(a: WildcardRule, b: WildcardRule): boolean {
+export function overlap(a: Paths, b: Paths): boolean {
   const left = a.text.split("/");
   const right = b.text.split("/");
   if (left.length > right.length) return overlap(b, a);

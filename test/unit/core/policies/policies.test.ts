@@ -379,7 +379,13 @@ for (const [denied, granted, expected, hasChildNamespaces = false] of [
     harness.put("own", policyText({ [granted]: "list" }));
     harness.cache.refresh();
     assert.equal(
-      await harness.policies.mayDeny(ROOT_NAMESPACE, ["group"], ["own"], hasChildNamespaces),
+      await harness.policies.mayDeny(ROOT_NAMESPACE, ["group"], ["own"], {
+        namespaces: hasChildNamespaces ? ["", "team/"] : [""],
+        mounts: [
+          { path: "secret/", type: "kv" },
+          ...["kv", "pki", "config"].map((type) => ({ path: `${type}/`, type })),
+        ],
+      }),
       expected,
     );
   });

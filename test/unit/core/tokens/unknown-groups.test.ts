@@ -20,7 +20,7 @@ async function aGroupWith(policies: string) {
     users.ann = user;
     return core.post("auth/open/login/ann", {}, null);
   };
-  return { core, logIn };
+  return { core, logIn, setPolicy };
 }
 
 for (const [ofGroup, policies, status, warns] of [
@@ -51,3 +51,15 @@ test("a login with unknown groups does not lift a deny rule from an earlier toke
   assert.equal((await logIn(UNKNOWN)).status, 400);
   assert.equal((await core.get(SECRET, auth.client_token)).status, 403);
 });
+
+for (const [denied, status] of [
+  ["secret/ops/*", 200],
+  ["sys/audit", 200],
+  ["absent/*", 200],
+  ["team/*", 400],
+] as const)
+  test(`with the stored mounts and namespaces, avoiding a deny rule on ${denied} gives ${status}`, async () => {
+    const { logIn, setPolicy } = await aGroupWith("rule");
+    await setPolicy("rule", `path "${denied}" { capabilities = ["deny"] }`);
+    assert.equal((await logIn({ ...UNKNOWN, policies: ["finance"] })).status, status);
+  });
