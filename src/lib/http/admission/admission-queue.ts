@@ -47,8 +47,7 @@ export class AdmissionQueue {
     const { priority, perTurn } = this.#rules;
     // A line that has used up the memory of its priority must not lock out the short ones.
     const isShort = (line?.length ?? 0) < perTurn;
-    const reason =
-      this.#host.budget.shortage(isShort ? "probe" : priority) ?? line?.lateness(this.#host.monotonicMs());
+    const reason = this.#host.budget.shortage(isShort ? "probe" : priority) ?? line?.lateness;
     if (reason !== undefined) throw this.#rejection(reason);
   }
 

@@ -16,8 +16,8 @@ export interface LineRules {
 
 export const SWEEP_MS = 250;
 const RATE_WINDOW_MS = 5000;
-/** The first seconds of a burst go to handshakes and compilation, so their rate predicts nothing. */
-const PREDICTABLE_AFTER_MS = 15_000;
+/** A burst begins slowly, with handshakes and compilation, so a lower rate predicts nothing. */
+const MIN_STARTS_PER_MS = 0.08;
 /** Single callers leave for other reasons than the length of the line. */
 const MANY_LEAVERS = 4;
 
@@ -40,10 +40,9 @@ export class WaitingLine {
   }
 
   /** Why a further waiter would not start in time. */
-  lateness(nowMs: number): string | undefined {
+  get lateness(): string | undefined {
     const { maxWaitMs } = this.#rules;
-    if (this.#ageMs(nowMs) < PREDICTABLE_AFTER_MS || this.length < this.#startsPerMs * maxWaitMs)
-      return undefined;
+    if (this.length < this.#startsPerMs * maxWaitMs) return undefined;
     return `the ${this.length} requests ahead would take more than ${maxWaitMs / 1000} s`;
   }
 
@@ -73,7 +72,11 @@ export class WaitingLine {
     this.#order = isTooLong ? "newest-first" : "oldest-first";
     const { sinceMs, started } = this.#window;
     if (nowMs - sinceMs < RATE_WINDOW_MS) return;
-    this.#startsPerMs = started / (nowMs - sinceMs);
+    // Without a backlog, the rate shows the demand instead of the capacity.
+    const isBacklogged = this.#ageMs(nowMs) >= 2 * RATE_WINDOW_MS;
+    this.#startsPerMs = isBacklogged
+      ? Math.max(MIN_STARTS_PER_MS, started / (nowMs - sinceMs))
+      : Number.POSITIVE_INFINITY;
     this.#window = { sinceMs: nowMs, started: 0 };
   }
 

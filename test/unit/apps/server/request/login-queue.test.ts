@@ -124,13 +124,13 @@ test("while clients give up, the newest login goes first", () => {
 });
 
 test("a login that a lasting queue could not start in time is rejected immediately", async () => {
-  const { host, state, send, finish } = aQueue();
-  send(1000);
+  const { host, state, send, finish } = aQueue(1024);
+  send(4127);
   host.turns(20);
   host.advanceMs(15_000);
-  send(1);
+  send(2);
   await finish();
-  assert.match(state.errors.join(), /the 872 requests ahead would take more than 50 s/);
+  assert.match(state.errors.join(), /^[^,]*the 4000 requests ahead would take more than 50 s/);
 });
 
 test("an empty queue schedules nothing", async () => {
