@@ -32,6 +32,8 @@ interface History {
   readonly endsMs: number;
 }
 
+type Send<T> = (body: JsonObject) => Promise<T>;
+
 type LoginClock = Pick<Clock, "wallMs" | "monotonicMs">;
 
 const SYSTEM_CLOCK: LoginClock = { wallMs: () => Date.now(), monotonicMs: () => performance.now() };
@@ -64,16 +66,17 @@ export class RejectedLogins {
   }
 
   /** Calls `send`, unless the same login was rejected recently. @throws RejectedLoginError, or as `send` */
-  async attempt<T>({ path, body }: Login, send: () => Promise<T>): Promise<T> {
-    if (!GUESSABLE_FIELDS.some((field) => field in body)) return await send();
+  async attempt<T>({ path, body }: Login, send: Send<T>): Promise<T> {
+    if (!GUESSABLE_FIELDS.some((field) => field in body)) return await send(body);
     const key = JSON.stringify([path, body]);
     // Concurrent attempts would all count, so they take turns and share a failure.
     while (this.#pending.has(key)) await this.#pending.get(key);
     this.#expire();
     const rejected = this.#rejected.get(key);
     if (rejected) throw rejected;
-    const sent = send()
-      .catch((error: unknown) => {
+    const sent = send(body)
+      .catch(async (error: unknown) => {
+        if (isAppRoleRejection(error) && (await isUnknownRole(body, send))) throw error;
         throw this.#note(key, error);
       })
       .finally(() => this.#pending.delete(key));
@@ -117,4 +120,16 @@ export class RejectedLogins {
     for (const [key, { retryAtMs }] of this.#rejected)
       if (retryAtMs <= this.#clock.monotonicMs()) this.#rejected.delete(key);
   }
+}
+
+function isAppRoleRejection(error: unknown): boolean {
+  return error instanceof ApiError && error.errors.includes("invalid role or secret ID");
+}
+
+/**
+ * Vault does not count an unknown role ID, and rejects it even without a secret ID. For a known role, and
+ * always in Coffer, that login fails with "missing secret_id", which does not count either.
+ */
+async function isUnknownRole({ role_id }: JsonObject, send: Send<unknown>): Promise<boolean> {
+  return role_id !== undefined && (await send({ role_id }).then(() => false, isAppRoleRejection));
 }

@@ -170,7 +170,7 @@ export class PeerSession {
   }
 
   async #sendLogin(login: Login): Promise<Envelope | undefined> {
-    const send = () => this.#nodes.call((client) => client.write(login.path, login.body));
+    const send = (body: Login["body"]) => this.#nodes.call((client) => client.write(login.path, body));
     try {
       const response = await this.#rejected.attempt(login, send);
       this.#rejectedBy = undefined;

@@ -307,10 +307,10 @@ export class TokenRenewer {
     signal.throwIfAborted();
     if (credentials.kind === "token") return await this.#lookUp(credentials.token);
     const { wrapMs } = this.#options.settings;
-    const request = { method: "PUT", path: credentials.path, json: credentials.body };
+    const request = { method: "PUT", path: credentials.path };
     const headers = wrapMs === undefined ? [] : wrappingHeaders(wrapMs);
-    const response = await this.#rejected.attempt(credentials, () =>
-      this.#client.envelope({ ...request, headers }),
+    const response = await this.#rejected.attempt(credentials, (json) =>
+      this.#client.envelope({ ...request, json, headers }),
     );
     // The agent never sees this token. The program that unwraps it must renew it.
     if (wrapMs !== undefined) return { token: wrappingText(response), ttlMs: 0, isRenewable: false };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { LoginFailures } from "#core/lockout/login-failures.ts";
-import { RejectedLogins } from "#lib/client/rejected-logins.ts";
+import { type Login, RejectedLogins } from "#lib/client/rejected-logins.ts";
 import { ApiError } from "#lib/client/response.ts";
 import { TestClock } from "#test/core-harness/test-clock.ts";
 
@@ -57,5 +57,27 @@ for (const earlyRetry of ["always", "after-missing-mount"] as const) {
       assert.equal(send.mock.callCount(), sent);
       clock.advanceSeconds(15);
     }
+  });
+}
+
+for (const { name, withoutSecret, attempts } of [
+  {
+    name: "a role that Vault does not know is retried",
+    withoutSecret: "invalid role or secret ID",
+    attempts: 7,
+  },
+  { name: "a role that may be locked out is not retried", withoutSecret: "missing secret_id", attempts: 1 },
+]) {
+  test(name, async () => {
+    const logins = new RejectedLogins(new TestClock());
+    const login = { ...LOGIN, body: { ...LOGIN.body, role_id: "role" } };
+    let sent = 0;
+    const send = (body: Login["body"]) => {
+      if (!("secret_id" in body)) return reject(withoutSecret);
+      sent++;
+      return reject();
+    };
+    for (let count = 0; count < 7; count++) await assert.rejects(logins.attempt(login, send), /invalid role/);
+    assert.equal(sent, attempts);
   });
 }

@@ -49,8 +49,8 @@ export function loginWith(path: string, body: () => Promise<JsonObject>): Server
   return async (client, guard) => {
     const full = `auth/${authMountOf(path)}`;
     const login = { path: `${client.origin}/${guard?.namespace ?? ""}/${full}`, body: await body() };
-    const send = () => client.post(full, login.body as Json);
-    return tokenIn(await (guard ? guard.rejected.attempt(login, send) : send()), full);
+    const send = (fields: JsonObject) => client.post(full, fields as Json);
+    return tokenIn(await (guard ? guard.rejected.attempt(login, send) : send(login.body)), full);
   };
 }
 
