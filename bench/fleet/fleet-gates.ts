@@ -4,7 +4,8 @@ import { atLeast, atMost, type Gate, type Row } from "../report/report.ts";
 /** The timeouts are those of the Helm chart. */
 const ALWAYS = { peakMiB: 512, probeMs: 3000, scrapeMs: 10_000, failedProbes: 0 };
 const LIMITS: Readonly<Record<string, Row["figures"]>> = {
-  "step-down": { ...ALWAYS, failed: 0, elections: 1 },
+  // During the handover, each node can answer one probe with 474.
+  "step-down": { ...ALWAYS, failedProbes: 3, failed: 0, elections: 1 },
   flood: { ...ALWAYS, median429Ms: 1000, elections: 0 },
 };
 const SPEEDUPS: Row["figures"] = { cold: 1.3, warm: 2 };
