@@ -77,6 +77,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   const settings = nodeSettings(config, await thisMachine(), directory.path);
   const ended = Promise.withResolvers<number>();
   const memory = createSharedMemory();
+  const failure = failedStart(directory);
   let log: RunningLog;
   let server: RunningServer;
   let removePidFile: () => void;
@@ -85,16 +86,15 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
     report(log.logger, loaded, dev !== undefined);
     server = await startServer({
       settings,
-      config,
-      configuration: sanitizedConfig(config, loaded),
       memory,
-      openSeals: (logger) => openSeals(config, logger),
+      ...configuredParts({ config, loaded }),
       fail: (reason, abandon) => endFailed(directory, reason, abandon),
       logger: log.logger,
+      reportFailure: failure.report,
     });
     removePidFile = writePidFile(config.node.pidFile);
   } catch (error) {
-    return endFailedStart(directory, error);
+    return failure.end(error);
   }
   const { logger } = log;
   const { kubernetes, consul } = beginRegistrations(server, config, logger.named("registration"));
@@ -126,11 +126,34 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   return code;
 }
 
-function endFailedStart(directory: DataDirectory, error: unknown): number {
-  directory.remove();
-  // Parts that have already started, such as the seal's health check, would keep the process alive.
-  setTimeout(() => exitNow(1), ABANDON_MS).unref();
-  return reject(`Error starting the server: ${startFailure(error, directory.path)}`);
+function configuredParts({
+  config,
+  loaded,
+}: Pick<Started, "config" | "loaded">): Pick<
+  Parameters<typeof startServer>[0],
+  "config" | "configuration" | "openSeals"
+> {
+  return {
+    config,
+    configuration: sanitizedConfig(config, loaded),
+    openSeals: (logger) => openSeals(config, logger),
+  };
+}
+
+/** Both functions print the cause unless it has been printed, and return the exit code. */
+function failedStart(directory: DataDirectory): Record<"report" | "end", (error: unknown) => number> {
+  let code: number | undefined;
+  const print = (error: unknown): number => {
+    code ??= reject(`Error starting the server: ${startFailure(error, directory.path)}`);
+    return code;
+  };
+  const end = (error: unknown): number => {
+    directory.remove();
+    // Parts that have already started, such as the seal's health check, would keep the process alive.
+    setTimeout(() => exitNow(1), ABANDON_MS).unref();
+    return print(error);
+  };
+  return { report: print, end };
 }
 
 function endFailed(directory: DataDirectory, reason: string, abandon: () => Promise<void>): void {

@@ -54,7 +54,9 @@ export interface StartOptions extends Omit<RequestThreadInput, "identity" | "sta
 }
 
 /** Starts all threads and listens. @throws when a port is in use or the data cannot be opened */
-export async function startServer(options: StartOptions): Promise<RunningServer> {
+export async function startServer(
+  options: StartOptions & { reportFailure(error: unknown): void },
+): Promise<RunningServer> {
   const { config, settings, memory, logger } = options;
   const { dataDirectory } = settings;
   const targets = retryTargets(config.storage);
@@ -105,6 +107,8 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
     }
     return server;
   } catch (error) {
+    // First, because Node can abort while it terminates a thread that is reading HTTP/2 frames.
+    options.reportFailure(error);
     await abandonStart(threads);
     throw error;
   }
