@@ -5,7 +5,7 @@ type Request = Pick<WireRequest, "method" | "target" | "headers">;
 
 /** Paths that need `sudo` in addition to the operation's capability. A test compares them with the routes. */
 const SUDO_PATHS = [
-  /^sys\/(auth\/.*|remount|audit(\/.*)?|raw(\/.*)?|rotate(\/(keyring|root))?|seal|step-down)$/,
+  /^sys\/(auth\/.*|remount|audit(\/.*)?|raw(\/.*)?|rotate(\/(keyring|root))?|seal(-replaced-keys)?|step-down)$/,
   /^sys\/config\/(cors|auditing\/.*|ui\/headers(\/.*)?)$/,
   /^sys\/plugins\/(catalog\/.*|(pins|runtimes\/catalog)(\/.*)?)$/,
   /^sys\/(leases(\/(release|lookup\/.*))?|(leases\/)?revoke-(prefix|force)\/.*)$/,

@@ -136,7 +136,7 @@ test("a login that a lasting queue could not start in time is rejected immediate
 test("an empty queue schedules nothing", async () => {
   const { host, send, finish } = aQueue();
   send(10);
-  host.turns(1);
+  host.turns(2);
   await finish();
   host.advanceMs(250);
   assert.ok(host.isIdle);
