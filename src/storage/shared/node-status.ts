@@ -7,6 +7,9 @@ export type Role = "follower" | "candidate" | "leader";
 /** Only the nodes of the `main` (DR primary) site vote. */
 export type SiteRole = "alone" | "main" | "following";
 export const SITE_ROLES: readonly SiteRole[] = ["alone", "main", "following"];
+/** `pending`: this node's site is about to fail over. `replaced`: another site has. */
+export type FailoverHalt = "none" | "pending" | "replaced";
+const HALTS: readonly FailoverHalt[] = ["none", "pending", "replaced"];
 const ROLES: readonly Role[] = ["follower", "candidate", "leader"];
 
 /** Eight-byte cells, in order. */
@@ -62,7 +65,7 @@ const CELLS = [
   "siteRole",
   /** 1: members have sites, so a DR failover may lose the newest entries. */
   "otherSites",
-  /** 1: halted because its site is about to fail over. 2: because another site has. 0: not halted. */
+  /** Why a DR failover has halted this node, as an index into `HALTS`. */
   "halted",
   /** 1: another site has failed over, and this node has not saved the list of its lost writes yet. */
   "lostWritesPending",
@@ -109,6 +112,30 @@ export class NodeStatus {
 
   get siteRole(): SiteRole {
     return SITE_ROLES[this.get("siteRole")] ?? "alone";
+  }
+
+  setHalt(halt: FailoverHalt): void {
+    this.set("halted", HALTS.indexOf(halt));
+  }
+
+  /** A DR failover has halted this node. */
+  get isHalted(): boolean {
+    return HALTS[this.get("halted")] !== "none";
+  }
+
+  /** Halted because its site is about to fail over. */
+  get isFailoverPending(): boolean {
+    return HALTS[this.get("halted")] === "pending";
+  }
+
+  /** Halted because another site has failed over. */
+  get isReplaced(): boolean {
+    return HALTS[this.get("halted")] === "replaced";
+  }
+
+  /** The node serves nothing until it has fetched the state of another member. */
+  get isRepairing(): boolean {
+    return this.get("repairsState") === 1;
   }
 
   /** How often role, leader or seal were written. Read it before reading them. */
