@@ -33,7 +33,7 @@ export const BEGINNING = { index: 1, term: 1 };
 /** @throws StateDamageError when log and state store contradict each other; OutdatedDataError */
 export function planRecovery({ log, applied, stateMark }: Found): RecoveryPlan {
   const mark = log.mark;
-  if (stateMark !== undefined && (mark === undefined || stateMark.index > mark.index)) {
+  if (stateMark !== undefined && isMissingFrom(log, stateMark)) {
     if (stateMark.index !== applied.index) {
       throw new LogBehindStateError(`it was at entry ${applied.index}, but the log that led there is gone`);
     }
@@ -59,6 +59,11 @@ export function planRecovery({ log, applied, stateMark }: Found): RecoveryPlan {
   const { membership, isClean } = decodeNodeMark(mark.data);
   const isVerified = isClean && applied.index === mark.index;
   return { kind: "go-on", replayFrom: mark.index, membership, isVerified };
+}
+
+/** An interrupted repair may have moved the checkpoint back, behind a snapshot that the log contains. */
+function isMissingFrom(log: Found["log"], { index, term }: LogMark): boolean {
+  return log.mark === undefined || (index > log.mark.index && log.term(index) !== term);
 }
 
 /**

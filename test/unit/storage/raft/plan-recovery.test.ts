@@ -89,6 +89,13 @@ test("a repair keeps the log if the peer's state is within it", () => {
   }
 });
 
+test("a state from an earlier repair keeps the log after another has moved the checkpoint back", () => {
+  for (const index of [14, 16]) {
+    const plan = planRecovery({ ...found({ applied: { index, term: 2 } }), stateMark: markAt(14) });
+    assert.deepEqual(plan, { kind: "go-on", replayFrom: 10, membership, isVerified: false });
+  }
+});
+
 test("a repair keeps the term and the vote if the peer's state replaces the log", () => {
   for (const index of [15, 25]) {
     const plan = planAfterRepair({ index, term: 3 });
