@@ -9,8 +9,12 @@ spec:
   failurePolicy: Ignore
   paramKind: { apiVersion: apps/v1, kind: StatefulSet }
   matchConstraints:
+    # The API server's defaults, without which Argo CD reports a difference.
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
-      - { apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods] }
+      - { apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods], scope: "*" }
   matchConditions:
     - name: by-the-controller
       expression: >-
@@ -47,6 +51,8 @@ spec:
   validationActions: [Deny]
   paramRef: { name: vault, parameterNotFoundAction: Allow }
   matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     objectSelector:
       matchLabels: { app.kubernetes.io/name: vault, app.kubernetes.io/instance: vault }
 ---
@@ -59,5 +65,7 @@ spec:
   validationActions: [Deny]
   paramRef: { name: vault-peer, parameterNotFoundAction: Allow }
   matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     objectSelector:
       matchLabels: { app.kubernetes.io/name: vault, app.kubernetes.io/instance: vault-peer }

@@ -50,6 +50,12 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: *labels
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: *labels
       containers:
         - name: vault
           image: coffer:0.3.0
@@ -67,6 +73,11 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
             - name: VAULT_RAFT_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: VAULT_RAFT_HOST
+              valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+            # Kubernetes 1.35 and later copy the node's zone to the pod. Otherwise this is empty.
+            - name: VAULT_RAFT_ZONE
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
             - name: VAULT_API_ADDR
               value: https://$(VAULT_K8S_POD_NAME).vault-internal:8200
             - name: VAULT_CLUSTER_ADDR

@@ -218,6 +218,39 @@ describe("the Helm chart", { skip }, () => {
     assert.equal(podIn({}), undefined);
   });
 
+  test("`helm template` omits the test, which `kubectl apply` would run", () => {
+    const manifests = manifestsWith({ server: { test: { tokenSecret: "token", deleteLeader: true } } }, []);
+    assert.deepEqual(
+      manifests.filter(({ metadata }) => metadata.name === "vault-test"),
+      [],
+    );
+  });
+
+  test("every namespaced object names its namespace", () => {
+    const unplaced = manifestsWith(VALUES["with everything"] ?? {}).filter(
+      ({ kind, metadata }) => /^(Cluster|Custom|Mutating|Validating)/.test(kind) === "namespace" in metadata,
+    );
+    assert.deepEqual(unplaced, []);
+  });
+
+  test("the hook Job opts out of sidecars, unless its annotations say otherwise", () => {
+    const generateSecrets = { annotations: { "linkerd.io/inject": "enabled", team: "a" } };
+    const podWith = (server: object): Manifest =>
+      manifestsWith({ server }).find(({ kind }) => kind === "Job").spec.template.metadata;
+    const { labels, annotations } = podWith({});
+    assert.deepEqual(
+      [labels["sidecar.istio.io/inject"], annotations["linkerd.io/inject"]],
+      ["false", "disabled"],
+    );
+    assert.deepEqual(podWith({ generateSecrets }).annotations, generateSecrets.annotations);
+  });
+
+  test("a strict spread is rejected if other values would replace its rules", () => {
+    const affinity = { nodeAffinity: {} };
+    assert.throws(() => manifestsWith({ server: { spread: "hosts", affinity } }), /server.affinity replaces/);
+    assert.throws(() => manifestsWith({ server: { spread: "zone" } }), /server.spread must be/);
+  });
+
   test("a server elsewhere leaves none here, and its address goes everywhere", () => {
     const manifests = manifestsWith(VALUES["for a server elsewhere"] ?? {});
     assert.ok(!manifests.some(({ kind }) => kind === "StatefulSet"));

@@ -21,8 +21,9 @@ export function run(words: readonly string[], values: object): string {
   });
 }
 
-export function manifestsWith(values: object): Manifest[] {
-  const text = run(["template", "vault", "--namespace", "vault"], values);
+/** @param flags by default, the chart renders as it does for `helm install` */
+export function manifestsWith(values: object, flags = ["--api-versions=v1/Pod"]): Manifest[] {
+  const text = run(["template", "vault", "--namespace", "vault", ...flags], values);
   const documents = parseAllDocuments(text, { merge: true });
   assert.deepEqual(
     documents.flatMap(({ errors }) => errors),

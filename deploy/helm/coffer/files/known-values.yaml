@@ -134,7 +134,9 @@ server:
   volumeMounts: []
   annotations: {}
   extraLabels: {}
-  # If empty, pods prefer different nodes.
+  # preferred: pods use different hosts and zones if they can. hosts: each needs its own host. zones: they also need three zones.
+  spread: preferred
+  # These replace the rules of `spread` for hosts and for zones.
   affinity: {}
   topologySpreadConstraints: []
   tolerations: []
@@ -148,6 +150,9 @@ server:
     deleteLeader: false
     # Such as [-fault=step-down, -max-outage=2s]
     extraArgs: []
+    annotations: {}
+  # The pod of the hook Job that generates Secrets. It opts out of Istio's and Linkerd's sidecars.
+  generateSecrets: { annotations: {} }
 
 # A dedicated Service for the web UI.
 ui:

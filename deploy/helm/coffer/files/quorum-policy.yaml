@@ -2,8 +2,12 @@
 failurePolicy: Ignore
 paramKind: { apiVersion: apps/v1, kind: StatefulSet }
 matchConstraints:
+  # The API server's defaults, without which Argo CD reports a difference.
+  matchPolicy: Equivalent
+  namespaceSelector: {}
+  objectSelector: {}
   resourceRules:
-    - { apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods] }
+    - { apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods], scope: "*" }
 matchConditions:
   - name: by-the-controller
     expression: >-

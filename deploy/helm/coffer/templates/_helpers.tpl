@@ -133,7 +133,8 @@ job=~"coffer|{{ include "coffer.name" . }}-internal"
 {{- $context := first . -}}
 {{- $text := last . -}}
 {{- if $context.Values.serverTelemetry.serviceMonitor.enabled -}}
-{{- $text = regexReplaceAll `\b((?:vault|coffer)_[a-z_]+)\b(\{?)` $text `${1}{job="coffer"}${2}` | replace `"coffer"}{` `"coffer",` -}}
+{{- $text = $text | replace `{job="vault"}` `{job="coffer"}` -}}
+{{- $text = regexReplaceAll `\b((?:vault|coffer|process)_[a-z_]+)\b(\{?)` $text `${1}{job="coffer"}${2}` | replace `"coffer"}{` `"coffer",` -}}
 {{- end -}}
 {{- $text | replace `job="coffer"` (include "coffer.job" $context) -}}
 {{- end }}
@@ -223,9 +224,15 @@ password: {{ include "coffer.name" . }}-unseal
 {{- end }}
 {{- end }}
 
+{{/* Whether `helm template` renders the chart. It knows API versions, but only a cluster reports their kinds. */}}
+{{- define "coffer.isRendered" -}}
+{{- if not (.Capabilities.APIVersions.Has "v1/Pod") }}true{{ end -}}
+{{- end }}
+
 {{/* Takes a list of the context and the weight of the hook. */}}
 {{- define "coffer.hookMetadata" -}}
 name: {{ include "coffer.name" (first .) }}-generate-secrets
+namespace: {{ (first .).Release.Namespace | quote }}
 labels: {{- include "coffer.labels" (list (first .) "generate-secrets") | nindent 2 }}
 annotations:
   helm.sh/hook: pre-install,pre-upgrade

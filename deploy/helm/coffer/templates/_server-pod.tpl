@@ -9,6 +9,11 @@
   valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
 - name: VAULT_RAFT_NODE_ID
   valueFrom: { fieldRef: { fieldPath: metadata.name } }
+- name: VAULT_RAFT_HOST
+  valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+# Kubernetes 1.35 and later copy the node's zone to the pod. Otherwise this is empty.
+- name: VAULT_RAFT_ZONE
+  valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
 - { name: VAULT_API_ADDR, value: {{ include "coffer.apiAddress" . | quote }} }
 - { name: VAULT_CLUSTER_ADDR, value: "https://$(VAULT_K8S_POD_NAME).{{ $name }}-internal:8201" }
 - { name: VAULT_LOG_LEVEL, value: {{ $server.logLevel | quote }} }
@@ -48,21 +53,7 @@ spec:
     fsGroup: 1000
     {{- end }}
     fsGroupChangePolicy: OnRootMismatch
-  {{- if $server.affinity }}
-  affinity: {{- include "coffer.yaml" (list . $server.affinity) | nindent 4 }}
-  {{- else }}
-  affinity:
-    podAntiAffinity:
-      preferredDuringSchedulingIgnoredDuringExecution:
-        - weight: 100
-          podAffinityTerm:
-            topologyKey: kubernetes.io/hostname
-            labelSelector:
-              matchLabels: {{- include "coffer.selector" (list . "server") | nindent 16 }}
-  {{- end }}
-  {{- with $server.topologySpreadConstraints }}
-  topologySpreadConstraints: {{- include "coffer.yaml" (list $ .) | nindent 4 }}
-  {{- end }}
+  {{- include "coffer.spread" . | trim | nindent 2 }}
   {{- include "coffer.placement" (list . $server) | nindent 2 }}
   containers:
     - name: vault

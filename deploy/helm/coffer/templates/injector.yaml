@@ -6,6 +6,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "webhook") | nindent 4 }}
 ---
 # The injector generates its certificate and adds it to the webhook configuration.
@@ -32,6 +33,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-svc
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "webhook") | nindent 4 }}
 spec:
   selector: {{- include "coffer.selector" (list . "webhook") | nindent 4 }}
@@ -62,6 +64,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "webhook") | nindent 4 }}
 spec:
   replicas: {{ $injector.replicas }}

@@ -6,6 +6,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "coffer.labels" (list . "server") | nindent 4 }}
     {{- with $telemetry.serviceMonitor.selectors }}{{ toYaml . | nindent 4 }}{{ end }}
@@ -33,6 +34,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "coffer.labels" (list . "server") | nindent 4 }}
     {{- with $telemetry.prometheusRules.selectors }}{{ toYaml . | nindent 4 }}{{ end }}
@@ -44,6 +46,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}-alerts
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "coffer.labels" (list . "server") | nindent 4 }}
     {{- with $telemetry.alerts.labels }}{{ toYaml . | nindent 4 }}{{ end }}
@@ -66,6 +69,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}-dashboard
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "coffer.labels" (list . "server") | nindent 4 }}
     {{- with $telemetry.dashboard.labels }}{{ toYaml . | nindent 4 }}{{ end }}

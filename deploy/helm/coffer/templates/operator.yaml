@@ -7,6 +7,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "operator") | nindent 4 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -67,6 +68,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "operator") | nindent 4 }}
 rules:
   # Replicas elect a leader with a Lease.
@@ -94,6 +96,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "operator") | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
 subjects: {{ $subjects }}
@@ -102,6 +105,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "operator") | nindent 4 }}
 spec:
   replicas: {{ $operator.replicas }}

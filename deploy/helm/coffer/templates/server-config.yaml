@@ -19,6 +19,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}-config
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 data:
   coffer.hcl: |
@@ -140,6 +141,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}-recovery
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list $ "server") | nindent 4 }}
 data:
   {{- range $at, $key := . }}

@@ -36,11 +36,14 @@ kind: Job
 metadata: {{- include "coffer.hookMetadata" (list . 0) | nindent 2 }}
 spec:
   backoffLimit: 3
-  # For `kubectl apply`, which does not delete hooks.
-  ttlSecondsAfterFinished: 600
+  # `kubectl apply` does not delete hooks, and cannot change a Job's image.
+  ttlSecondsAfterFinished: {{ if include "coffer.isRendered" . }}15{{ else }}600{{ end }}
   template:
     metadata:
-      labels: {{- include "coffer.labels" (list . "generate-secrets") | nindent 8 }}
+      # A mesh's sidecar would keep the Job from completing.
+      labels: {{- include "coffer.labels" (list . "generate-secrets" (dict "sidecar.istio.io/inject" "false")) | nindent 8 }}
+      {{- $given := include "coffer.yaml" (list . (dig "generateSecrets" "annotations" dict .Values.server)) | fromYaml }}
+      annotations: {{- include "coffer.texts" (list . (merge $given (dict "linkerd.io/inject" "disabled"))) | nindent 8 }}
     spec:
       restartPolicy: Never
       serviceAccountName: {{ $job }}

@@ -6,6 +6,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-internal
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
     vault-internal: "true"
 spec:
@@ -23,6 +24,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}{{ $suffix }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list $ "server") | nindent 4 }}
   {{- with $.Values.server.service.annotations }}
   annotations: {{- include "coffer.texts" (list $ .) | nindent 4 }}
@@ -51,6 +53,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-ui
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
   {{- with $ui.annotations }}
   annotations: {{- include "coffer.texts" (list $ .) | nindent 4 }}
@@ -81,6 +84,7 @@ apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server" $ingress.labels) | nindent 4 }}
   {{- with $ingress.annotations }}
   annotations: {{- include "coffer.texts" (list $ .) | nindent 4 }}
@@ -112,6 +116,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 spec:
   maxUnavailable: {{ .Values.server.ha.disruptionBudget.maxUnavailable }}
@@ -124,6 +129,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 spec:
   podSelector:

@@ -24,6 +24,8 @@ spec:
   validationActions: [Deny]
   paramRef: { name: {{ $name }}, namespace: {{ .Release.Namespace | quote }}, parameterNotFoundAction: Allow }
   matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     objectSelector:
       matchLabels: {{- include "coffer.selector" (list . "server") | nindent 8 }}
 {{- end }}

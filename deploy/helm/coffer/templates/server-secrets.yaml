@@ -10,6 +10,7 @@ apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
   name: {{ $name }}-self-signed
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 spec: { selfSigned: {} }
 ---
@@ -17,6 +18,7 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: {{ $name }}-ca
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 spec:
   isCA: true
@@ -31,6 +33,7 @@ apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
   name: {{ $name }}-ca
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 spec: { ca: { secretName: {{ $name }}-ca } }
 ---
@@ -39,6 +42,7 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: {{ include "coffer.tlsSecret" . }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 spec:
   secretName: {{ include "coffer.tlsSecret" . }}
@@ -57,6 +61,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: {{ $secret }}
+  namespace: {{ $.Release.Namespace | quote }}
   {{- if eq $kind "seal-key" }}
   annotations: { helm.sh/resource-policy: keep }
   {{- end }}

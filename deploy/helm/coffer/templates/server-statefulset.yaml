@@ -12,6 +12,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
   annotations:
     coffer/pod-template: {{ $checksum | quote }}

@@ -1,6 +1,7 @@
 {{- $test := .Values.server.test | default dict }}
 {{- if and $test.deleteLeader (not $test.tokenSecret) }}{{ fail "server.test.deleteLeader requires server.test.tokenSecret" }}{{ end }}
-{{- if and (include "coffer.hasServer" .) $test.tokenSecret }}
+{{- /* `kubectl apply` ignores hook annotations, and would run a rendered test immediately. */}}
+{{- if and (include "coffer.hasServer" .) $test.tokenSecret (not (include "coffer.isRendered" .)) }}
 {{- $name := include "coffer.name" . }}
 {{- $scheme := include "coffer.scheme" . }}
 {{- $addresses := list }}
@@ -15,12 +16,14 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ $name }}-test
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "test") | nindent 4 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $name }}-test
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "test") | nindent 4 }}
 # An empty list of names would allow all pods.
 rules: [{ apiGroups: [""], resources: [pods], resourceNames: {{ $pods | default (list (printf "%s-0" $name)) | toJson }}, verbs: [get, delete] }]
@@ -29,6 +32,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $name }}-test
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "test") | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-test }
 subjects: [{ kind: ServiceAccount, name: {{ $name }}-test, namespace: {{ .Release.Namespace }} }]
@@ -38,11 +42,13 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: {{ $name }}-test
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "test") | nindent 4 }}
   annotations:
     helm.sh/hook: test
     # The pod is kept for `helm test --logs`.
     helm.sh/hook-delete-policy: before-hook-creation
+    {{- with $test.annotations }}{{ include "coffer.texts" (list $ .) | nindent 4 }}{{ end }}
 spec:
   restartPolicy: Never
   {{- if $test.deleteLeader }}

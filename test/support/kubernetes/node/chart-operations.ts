@@ -8,13 +8,15 @@ import { checkMonitoring } from "./chart-monitoring.ts";
 import { loseAndRestorePeer } from "./chart-peer.ts";
 import { ChartRelease, run } from "./chart-release.ts";
 import { replaceLeader, rollOutWithPodDown, scale } from "./chart-rollouts.ts";
+import { readWithoutQuorum } from "./chart-stale-reads.ts";
 import { runTutorial } from "./chart-tutorial.ts";
 import { upgradeReleased } from "./chart-upgrade.ts";
+import { spreadOverZones } from "./chart-zones.ts";
 import { checkQuorumPolicy } from "./quorum-policy.ts";
 
 const [directory = "", ...selected] = process.argv.slice(2);
 const release = new ChartRelease("vault");
-/** All but `policy` and `upgrade` use the tutorial's release, which `alerts` stops. */
+/** Those before `policy` use the tutorial's release, which `alerts` stops. */
 const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   tutorial: () => runTutorial(directory),
   quorum: () => rollOutWithPodDown(release),
@@ -25,6 +27,8 @@ const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   peer: () => loseAndRestorePeer(release, directory),
   alerts: async () => checkMonitoring(run, await release.logIn(), directory),
   policy: checkQuorumPolicy,
+  outage: readWithoutQuorum,
+  zones: spreadOverZones,
   upgrade: () => upgradeReleased(join(directory, "released")),
 };
 
