@@ -3,12 +3,20 @@ groups:
   - name: coffer
     rules:
       - alert: CofferNodeDown
-        expr: up{job="coffer"} == 0
+        # Vault's dashboards need the job name "vault", which counts only if Coffer has reported under it.
+        expr: >-
+          up{job="coffer"} == 0
+          or (up{job="vault"} == 0 and on (job, namespace) max_over_time(coffer_raft_voters[1d]))
         for: 2m
         annotations:
           summary: "{{ $labels.instance }} is unreachable"
+      - alert: CofferMemberMissing
+        expr: max by (job, namespace, node_id) (coffer_member_connected) == 0
+        for: 2m
+        annotations:
+          summary: "No node is connected to the member {{ $labels.node_id }}"
       - alert: CofferNoNodes
-        expr: absent(up{job="coffer"} == 1)
+        expr: absent(up{job="coffer"} == 1) unless on () coffer_raft_voters{job="vault"}
         for: 2m
         annotations:
           summary: "Prometheus cannot scrape any node of the cluster"
@@ -31,6 +39,11 @@ groups:
         for: 10m
         annotations:
           summary: "The cluster will lose quorum if one more voter fails"
+      - alert: CofferQuorumAtRisk
+        expr: max by (job, namespace, kind, name) (coffer_quorum_risk_voters) > 0
+        for: 15m
+        annotations:
+          summary: "Losing {{ $labels.kind }} {{ $labels.name }} would end the quorum, because it holds {{ $value }} voters"
       - alert: CofferSealUnusable
         expr: coffer_seal_healthy == 0
         for: 5m

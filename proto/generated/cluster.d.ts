@@ -497,6 +497,12 @@ export namespace coffer {
                 /** Facts isFailoverPending. */
                 isFailoverPending: boolean;
 
+                /** Facts host. */
+                host: string;
+
+                /** Facts zone. */
+                zone: string;
+
                 /**
                  * Creates a new Facts instance using the specified properties.
                  * @param [properties] Properties to set
@@ -564,6 +570,12 @@ export namespace coffer {
 
                     /** Facts isFailoverPending */
                     isFailoverPending?: boolean;
+
+                    /** Facts host */
+                    host?: string;
+
+                    /** Facts zone */
+                    zone?: string;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

@@ -706,6 +706,10 @@ export const coffer = $root.coffer = (() => {
 
                 Facts.prototype.isFailoverPending = false;
 
+                Facts.prototype.host = "";
+
+                Facts.prototype.zone = "";
+
                 Facts.create = function(properties) {
                     return new Facts(properties);
                 };
@@ -742,6 +746,10 @@ export const coffer = $root.coffer = (() => {
                         writer.uint32(/* id 11, wireType 2 =*/90).string(message.site);
                     if (message.isFailoverPending != null && $Object.hasOwnProperty.call(message, "isFailoverPending") && message.isFailoverPending !== false)
                         writer.uint32(/* id 12, wireType 0 =*/96).bool(message.isFailoverPending);
+                    if (message.host != null && $Object.hasOwnProperty.call(message, "host") && message.host !== "")
+                        writer.uint32(/* id 13, wireType 2 =*/106).string(message.host);
+                    if (message.zone != null && $Object.hasOwnProperty.call(message, "zone") && message.zone !== "")
+                        writer.uint32(/* id 14, wireType 2 =*/114).string(message.zone);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -877,6 +885,24 @@ export const coffer = $root.coffer = (() => {
                                     message.isFailoverPending = value;
                                 else
                                     delete message.isFailoverPending;
+                                continue;
+                            }
+                        case 13: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.host = value;
+                                else
+                                    delete message.host;
+                                continue;
+                            }
+                        case 14: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.zone = value;
+                                else
+                                    delete message.zone;
                                 continue;
                             }
                         }

@@ -28,6 +28,8 @@ export function readNode(root: Stanza<TopLevelKey>) {
     allowsAuditLogPrefix: root.flag("allow_audit_log_prefixing") ?? false,
     readsOnStandbys: !disabling.includes(true),
     staleReadsMs: root.durationMs("stale_reads", { min: 0, max: MAX_STALE_MS }) ?? 0,
+    /** `undefined`: only in a cluster without DR sites. */
+    staleReadsWithoutQuorum: root.flag("stale_reads_without_quorum"),
     kmipNamespacePorts: readKmipNamespacePorts(root),
     isInspectable: root.flag("introspection_endpoint") ?? false,
   };

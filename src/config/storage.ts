@@ -1,7 +1,9 @@
 // storage (or backend): where a node keeps its log and state. `raft`, `file` and `inmem` use the same engine;
 // the last two are single-node clusters. All other types keep the log in a store that the nodes share.
+import { toText } from "#lib/base/hcl/convert-hcl.ts";
 import { emptyBlock, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
 import {
+  filledBy,
   ignored,
   type KeyTable,
   overriddenBy,
@@ -53,6 +55,9 @@ export interface ClusterOptions {
   readonly nodeId: string | undefined;
   /** The node's DR site; `undefined`: the cluster has a single site, which may span nearby zones. */
   readonly site: string | undefined;
+  /** The configured names of the machine and zone that the node runs in. */
+  readonly host?: string | undefined;
+  readonly zone?: string | undefined;
   readonly autopilotUpdateIntervalMs: number;
   /** The time after which a node renews its certificate for connections to other members. */
   readonly nodeCertificateLifetimeMs: number;
@@ -75,6 +80,14 @@ export const RAFT_STORAGE = {
       "Disaster recovery site of this node, such as a region. Only nodes in the primary site vote.",
       overriddenBy("RAFT_SITE"),
     ),
+    autopilot_redundancy_zone: used(
+      "Zone of this node, for warnings about the quorum. It does not change which nodes vote.",
+      filledBy("RAFT_ZONE"),
+    ),
+    host: used("Machine that this node runs on, for warnings about the quorum.", {
+      defaultValue: "the host name",
+      ...filledBy("RAFT_HOST"),
+    }),
     retry_join: used("Block: how to find and join the cluster. Repeatable."),
     retry_join_as_non_voter: used("Join as a non-voter.", {
       defaultValue: "false",
@@ -103,7 +116,6 @@ export const RAFT_STORAGE = {
     max_transaction_size: ignored("max_entry_size limits every write"),
     max_mount_and_namespace_table_entry_size: ignored("mounts are stored individually"),
     autopilot_upgrade_version: ignored(ENTERPRISE),
-    autopilot_redundancy_zone: ignored(ENTERPRISE),
     raft_wal: ignored(NO_RAFT_WAL),
     raft_log_verifier_enabled: ignored(NO_RAFT_WAL),
     raft_log_verification_interval: ignored(NO_RAFT_WAL),
@@ -120,6 +132,8 @@ const CERTIFICATE_LIFETIMES = { min: 4000, max: 5 * 365 * DAY_MS };
 const NODE_ID = /^[\w.:@+/-]{1,256}$/;
 /** Site names appear in commands, paths and metric labels. */
 const SITE = /^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$/;
+/** As long as a DNS name, which Kubernetes allows for a node. */
+const PLACE = /^\P{Cc}{0,253}$/u;
 
 function readRaftStorage(stanza: Stanza<RaftKey>): StorageOptions | undefined {
   const path = stanza.word("path");
@@ -128,6 +142,8 @@ function readRaftStorage(stanza: Stanza<RaftKey>): StorageOptions | undefined {
   const cluster = {
     nodeId: readNodeId(stanza),
     site: readSite(stanza),
+    host: readPlace(stanza, "host"),
+    zone: readPlace(stanza, "autopilot_redundancy_zone"),
     autopilotUpdateIntervalMs:
       stanza.durationMs("autopilot_update_interval", { min: 100, max: 3_600_000, isZeroUnset: true }) ?? 2000,
     nodeCertificateLifetimeMs:
@@ -149,6 +165,17 @@ function readNodeId(stanza: Stanza<RaftKey>): string | undefined {
     stanza.error("node_id", "must be at most 256 letters, digits and . _ : @ + / -");
   }
   return nodeId;
+}
+
+/** Earlier releases ignored these keys, so an unusable value only warns. */
+function readPlace(stanza: Stanza<RaftKey>, key: RaftKey): string | undefined {
+  return stanza.value(key, (value) => {
+    const isText = value.kind === "string" || value.kind === "number";
+    const name = isText ? toText(value).trim() : undefined;
+    if (name !== undefined && PLACE.test(name)) return name || undefined;
+    stanza.warn(key, "is ignored: it must be a name of at most 253 characters");
+    return undefined;
+  });
 }
 
 function readSite(stanza: Stanza<RaftKey>): string | undefined {

@@ -21,6 +21,12 @@ export const TELEMETRY = {
     disable_hostname: ignored("metric names never contain the host name; use enable_hostname_label"),
     enable_hostname_label: used("Add the host name as a label.", { defaultValue: "false" }),
     metrics_prefix: used("Prefix of all metric names.", { defaultValue: '"vault"' }),
+    vault_units: used(
+      "Report vault_seal_unreachable_time in milliseconds, as Vault does, instead of seconds.",
+      {
+        defaultValue: "false",
+      },
+    ),
     usage_gauge_period: used('Usage gauge refresh interval; "none" disables them.', {
       defaultValue: '"10m"',
     }),
@@ -76,6 +82,7 @@ function readOptions(stanza: Stanza<TelemetryKey>) {
       stanza.durationMs("prometheus_retention_time", { max: MAX_MS, isCapped: true }) ?? 86_400_000,
     labelsHost: stanza.flag("enable_hostname_label") ?? false,
     prefix: readPrefix(stanza),
+    usesVaultUnits: stanza.flag("vault_units") ?? false,
     /** `undefined`: usage gauges are off. */
     usageGaugePeriodMs: readUsageGaugePeriod(stanza),
     maximumGaugeCardinality:

@@ -88,9 +88,12 @@ const NODE_KEYS = {
   }),
   disable_performance_standby: used("Alias of disable_standby_reads.", { defaultValue: "false" }),
   stale_reads: used(
-    "How long a DR secondary serves reads after losing contact with the primary. Revoked tokens can read for that long.",
+    "How long a node serves reads after losing the quorum, or a DR secondary after losing the primary. Revoked tokens can read for that long.",
     { defaultValue: '"0"' },
   ),
+  stale_reads_without_quorum: used("Whether stale_reads also applies outside a DR secondary.", {
+    defaultValue: "true, unless a member has a site",
+  }),
   kmip_namespace_ports: used(
     'Ports that KMIP mounts outside the root namespace may listen on, such as ["5700-5799"]. [] allows none.',
     { defaultValue: '["1-65535"]' },

@@ -1,12 +1,6 @@
-import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { mkdtempDisposableSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { test } from "node:test";
-import { foreignTool } from "../compatibility/foreign-tool.ts";
+import { assertAlerts, skip } from "./alert-rules.ts";
 
-const { skip } = foreignTool("promtool", ["--version"]);
 const DAY = 86_400;
 
 test("CofferSecretExpiring fires once per mount, from 7 days before expiry", { skip }, () => {
@@ -17,20 +11,9 @@ test("CofferSecretExpiring fires once per mount, from 7 days before expiry", { s
         values: `${seconds}x30`,
       })),
   );
-  const exp_alerts = ["past/", "soon/"].map((mount_point) => ({
-    exp_labels: { job: "coffer", mount_point },
-    exp_annotations: {
-      summary: `A secret in ${mount_point} has expired or expires within 7 days: rotate it and update its expires_at`,
-    },
+  const expected = ["past/", "soon/"].map((mount_point) => ({
+    labels: { job: "coffer", mount_point },
+    summary: `A secret in ${mount_point} has expired or expires within 7 days: rotate it and update its expires_at`,
   }));
-  const alert_rule_test = [{ eval_time: "20m", alertname: "CofferSecretExpiring", exp_alerts }];
-  using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-alerts-"));
-  const file = join(folder.path, "test.json");
-  const rule_files = [join(import.meta.dirname, "../../docs/monitoring/alerts.yml")];
-  writeFileSync(
-    file,
-    JSON.stringify({ rule_files, tests: [{ interval: "1m", input_series, alert_rule_test }] }),
-  );
-  const { status, stdout, stderr } = spawnSync("promtool", ["test", "rules", file]);
-  assert.equal(status, 0, `${stdout}${stderr}`);
+  assertAlerts(input_series, "CofferSecretExpiring", expected);
 });

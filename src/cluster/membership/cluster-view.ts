@@ -1,11 +1,12 @@
 // The members of the cluster as this node sees them. The consensus thread collects it for the other threads.
+import type { Placement } from "#core/verification/quorum-risks.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { MemberContact } from "#raft/grpc/peer-protocol.ts";
 import type { MemberRoute } from "./network/member-dialer.ts";
 import type { ClusterIds } from "./node-file.ts";
 
 /** A member: its record, and what it reported to this node. */
-export interface MemberView extends MemberContact {
+export interface MemberView extends MemberContact, Placement {
   readonly nodeId: string;
   readonly site?: string | undefined;
   /** Set if it has no cluster port. */

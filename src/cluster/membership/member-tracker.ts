@@ -37,6 +37,7 @@ export interface MemberTrackerOptions
   readonly record: NodeRecord;
   readonly dataDirectory: string;
   readonly addresses: ClusterAddresses;
+  readonly placement?: Pick<PeerDescription, "host" | "zone">;
   /**
    * Each start creates a new member. The previous one may still be recorded at this address and is skipped.
    */
@@ -291,6 +292,7 @@ export class MemberTracker {
       clusterAddr,
       forwardingAddr,
       hostname: hostname(),
+      ...this.#options.placement,
       version: COFFER_BUILD,
       isSealed: isSealed(),
       featureLevel: FEATURE_LEVEL,
@@ -323,6 +325,8 @@ export class MemberTracker {
       },
       apiAddr: facts?.apiAddr ?? member.redirectAddr ?? "",
       hostname: facts?.hostname ?? "",
+      host: facts?.host,
+      zone: facts?.zone,
       version: facts?.version ?? "",
       isSealed: facts?.isSealed ?? false,
       featureLevel: facts?.featureLevel ?? this.#recordedLevel(member),

@@ -122,7 +122,7 @@ export class MembershipOperations {
         version: member.version.split("+")[0] ?? "",
         // Includes the commit, since nothing else distinguishes builds of one version during an upgrade.
         upgrade_version: member.version,
-        redundancy_zone: member.site ?? "",
+        redundancy_zone: member.site ?? member.zone ?? "",
         replication_primary_canary_age_ms: 0,
       };
     });

@@ -2,7 +2,7 @@
 // metrics or in-flight requests without one.
 import type { LogFormat } from "#lib/base/log-line.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
-import { text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
@@ -10,7 +10,10 @@ import { loggerPaths, logLevelOf } from "./log-paths.ts";
 import { profilePaths } from "./profile-paths.ts";
 import type { TelemetryService } from "./telemetry-service.ts";
 
-const METRICS = { format: text('"prometheus" or "openmetrics". Default: Vault\'s JSON format.') };
+const METRICS = {
+  format: text('"prometheus" or "openmetrics". Default: Vault\'s JSON format.'),
+  nodes: boolean("Return the request counts and disk use of every member instead."),
+};
 const HERE = { access: "token", runsOn: "asked" } as const;
 
 export function nodeTelemetryPaths(telemetry: TelemetryService): AnyPath<unknown>[] {
@@ -23,8 +26,10 @@ export function nodeTelemetryPaths(telemetry: TelemetryService): AnyPath<unknown
       pattern: "metrics",
       summary: "Metrics of this node.",
       operations: {
-        read: systemReads(({ fields, request }) =>
-          telemetry.metrics({ format: fields.format, accept: request.headers.get("accept") }),
+        read: systemReads(async ({ fields, request }) =>
+          fields.nodes
+            ? { data: { nodes: await telemetry.nodeFigures() } }
+            : telemetry.metrics({ format: fields.format, accept: request.headers.get("accept") }),
         ),
       },
     }),

@@ -23,6 +23,8 @@ export type ProfileKind = "cpu" | "heap" | "allocs";
 
 export interface TelemetryService {
   metrics(request: MetricsRequest): Promise<Response>;
+  /** The load and disk use of each member, by node ID. */
+  nodeFigures(): Promise<JsonObject>;
   /** Requests that any thread is serving, by id. */
   inFlight(): Promise<JsonObject>;
   hostInfo(): Promise<JsonObject>;

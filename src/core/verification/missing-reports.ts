@@ -1,10 +1,12 @@
 // Members that have not reported on a check: which may still report, and why the others will not.
 import type { Check } from "#lib/base/check.ts";
 import { KNOWS_SITES } from "#lib/base/feature-levels.ts";
+import type { Placement } from "./quorum-risks.ts";
 import type { Verification } from "./verification-record.ts";
 
 /** As the leader sees it. */
-export interface CheckedMember {
+export interface CheckedMember extends Placement {
+  readonly isVoter?: boolean;
   /** As last reported, so outdated while it is not connected. */
   readonly isSealed: boolean;
   readonly site?: string | undefined;

@@ -10,6 +10,9 @@ export interface PeerDescription {
   /** The address that clients are sent to. */
   readonly apiAddr: string;
   readonly hostname: string;
+  /** The machine that it runs on, which differs from `hostname` in a container. Absent: unknown. */
+  readonly host?: string;
+  readonly zone?: string;
   readonly version: string;
   readonly isSealed: boolean;
   /** The highest format of entries and messages that it reads. */

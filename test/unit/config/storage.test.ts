@@ -18,6 +18,8 @@ test("a node that says nothing has Vault's standard values", () => {
   assert.deepEqual(raft(""), {
     nodeId: undefined,
     site: undefined,
+    host: undefined,
+    zone: undefined,
     autopilotUpdateIntervalMs: 2000,
     nodeCertificateLifetimeMs: 2_592_000_000,
     retryJoin: [],

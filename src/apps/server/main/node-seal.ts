@@ -20,7 +20,7 @@ import { SealSet } from "#seals/seal-set.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
-import { MeteredSeal } from "../observability/metrics/seal.ts";
+import { MeteredSeal, sealMeters } from "../observability/metrics/seal.ts";
 import { pause, systemClock } from "../system-clock.ts";
 import type { SharedMemory } from "../threads/shared-memory.ts";
 import { type OpenedSeal, type OpenedSeals, openSeal } from "./open-seals.ts";
@@ -33,6 +33,7 @@ export interface NodeSealOptions extends OpenedSeals {
   readonly site: string | undefined;
   readonly writeSiteRootKey: (made: SiteRootKey) => Promise<void>;
   readonly meter: Meter;
+  readonly usesVaultUnits?: boolean;
   readonly logger: Logger;
 }
 
@@ -62,6 +63,7 @@ export class NodeSeal {
     this.#options = options;
     this.#members = seals.map((opened) => this.#memberOf(opened));
     if (seals.length > 0) this.seal = new SealSet(this.#members, pause);
+    else sealMeters(options.meter, SHARES.name);
     if (formerSeals.length > 0) this.#previous = new SealSet(formerSeals, pause);
     const status = new NodeStatus(memory.status);
     this.migration = new SealMigration({
@@ -108,7 +110,7 @@ export class NodeSeal {
     const isAlone = this.#members.length === 1;
     const unreachableSeconds = Math.max(0, ...this.#members.map(({ seal }) => seal.unreachableSeconds));
     return [
-      gauge("seal.unreachable.time", unreachableSeconds),
+      gauge("seal.unreachable.time", unreachableSeconds * (this.#options.usesVaultUnits ? 1000 : 1)),
       ...this.#members.flatMap((member) => member.gauges(isAlone ? {} : { seal: member.name })),
     ];
   }
@@ -261,6 +263,7 @@ class NodeSealMember implements SealMember {
     this.name = opened.name;
     this.opened = opened;
     this.seal = new MeteredSeal(opened.seal, {
+      name: opened.name,
       meter,
       clock: systemClock,
       onHealth: (health) => {

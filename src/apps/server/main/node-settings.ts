@@ -6,6 +6,7 @@ import { clusterListener } from "#config/listener.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import { declaredDevice, readDeviceSettings, unknownOptions } from "#core/audit/device-settings.ts";
 import { declaredFileProblem } from "#core/audit/devices/declared-file.ts";
+import { isLoopbackHost } from "#lib/address/host-port.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { BUILD_DATE, COFFER_VERSION, VAULT_VERSION } from "#lib/base/version.ts";
@@ -38,6 +39,7 @@ export function nodeSettings(config: ServerConfig, machine: Machine, dataDirecto
     nodeId: nodeIdOf(config),
     /** `undefined`: the cluster has one site. */
     site: cluster?.site,
+    placement: placementOf(config),
     dataDirectory,
     addresses: clusterAddresses(config),
     /** How often autopilot checks the members. */
@@ -74,6 +76,14 @@ function nodeIdOf({ storage, addresses }: ServerConfig): string | undefined {
   const { cluster, path, sharedStore } = storage;
   if (sharedStore !== undefined) return `${hostname()}:${addresses.clusterAddr.port}`;
   return cluster?.nodeId ?? (path === undefined ? hostname() : undefined);
+}
+
+/** A cluster on loopback addresses is on one machine by design, and many machines are named localhost. */
+function placementOf({ storage, addresses }: ServerConfig): { host?: string; zone?: string } {
+  if (storage.cluster === undefined || storage.sharedStore !== undefined) return {};
+  const isNamed = !isLoopbackHost(addresses.clusterAddr.host) && !/^localhost(\.|$)/.test(hostname());
+  const { host = isNamed ? hostname() : undefined, zone } = storage.cluster;
+  return { ...(host !== undefined && { host }), ...(zone !== undefined && { zone }) };
 }
 
 function clusterAddresses({ storage, listeners, addresses }: ServerConfig): ClusterAddresses {

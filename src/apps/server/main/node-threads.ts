@@ -215,6 +215,7 @@ export class NodeThreads {
       dataDirectory: settings.dataDirectory,
       record: identity.record,
       addresses: settings.addresses,
+      placement: settings.placement,
       log: settings.log,
       maxMounts: config.telemetry.maximumGaugeCardinality,
       sharedStore: storeSettings(config.storage.sharedStore),

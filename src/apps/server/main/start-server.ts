@@ -137,6 +137,7 @@ function createParts(
 ): Pick<ServerParts, "seal" | "quorum" | "sealManager" | "cluster" | "joining" | "firstRecords"> {
   const commit = (proposal: SealedProposal) => threads.commitSealed(proposal);
   const { site } = settings;
+  const { meter } = observability;
   const seal = new NodeSeal({
     ...seals,
     store,
@@ -144,7 +145,8 @@ function createParts(
     commit,
     site,
     writeSiteRootKey: (made) => threads.storeSiteRootKey(made),
-    meter: observability.meter,
+    meter,
+    usesVaultUnits: config.telemetry.usesVaultUnits,
     logger: logger.named("core"),
   });
   const quorum = createQuorum({ memory, store, seal: seal.seal, commit });
@@ -154,10 +156,7 @@ function createParts(
     return threads.forgetKeys();
   };
   const guarding = { store, keys, status, seal: seal.seal, site, migration: seal.migration, quiesce };
-  const sealManager = new MeteredSealManager(
-    { ...guarding, logger: logger.named("core") },
-    observability.meter,
-  );
+  const sealManager = new MeteredSealManager({ ...guarding, logger: logger.named("core") }, meter);
   const cluster = new NodeCluster({
     settings,
     identity,

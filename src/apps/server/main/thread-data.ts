@@ -32,6 +32,7 @@ export interface ConsensusThreadData {
   dataDirectory: string;
   record: NodeRecord;
   addresses: ClusterAddresses;
+  placement?: NodeSettings["placement"];
   log: ThreadLogOptions;
   maxMounts: number;
   sharedStore?: SharedStoreSettings | undefined;
@@ -91,8 +92,9 @@ export function requestThreadData(
     requestsLevel: config.log.requestsLevel,
     /** Standbys serve reads themselves. */
     readsOnStandbys: config.node.readsOnStandbys,
-    /** Maximum age of reads at a disconnected DR secondary; 0: no stale reads. */
+    /** Maximum age of reads at a node without a leader; 0: no stale reads. */
     staleReadsMs: config.node.staleReadsMs,
+    staleReadsWithoutQuorum: config.node.staleReadsWithoutQuorum,
     kmipNamespacePorts: config.node.kmipNamespacePorts,
     storageType: config.storage.type,
     telemetry: config.telemetry,

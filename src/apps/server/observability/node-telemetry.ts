@@ -85,6 +85,7 @@ export interface NodeTelemetryOptions {
   clusterName(): string;
   /** As of the start or the last SIGHUP. */
   configuration(): JsonObject;
+  nodeFigures(): Promise<JsonObject>;
 }
 
 export class NodeTelemetry implements TelemetryService {
@@ -107,6 +108,10 @@ export class NodeTelemetry implements TelemetryService {
     if (rejection) return rejection;
     const { readings } = await main.call("collectReadings");
     return metricsResponse({ request, readings, cluster: clusterName() }, responses, clock);
+  }
+
+  nodeFigures(): Promise<JsonObject> {
+    return this.#options.nodeFigures();
   }
 
   async inFlight(): Promise<JsonObject> {

@@ -58,7 +58,7 @@ export class ListenerAccess {
     if (metrics === "only" && (!isMetrics || isMetricsPath !== (metricsPath !== undefined)))
       return rejected(request, 404, ONLY_METRICS);
     if (!isOpened(path, this.#openings)) return undefined;
-    if (path?.opening === "metrics") return request.operation === "read" ? this.#metrics(request) : undefined;
+    if (path?.opening === "metrics") return asksForOwnMetrics(request) ? this.#metrics(request) : undefined;
     if (path?.opening === "in-flight requests")
       return request.operation === "read" ? this.#inFlight(request) : undefined;
     request.isFromNode = true;
@@ -86,6 +86,11 @@ function openingsOf(access: OpenAccess): ReadonlySet<ListenerOpening> {
   if (access.rekeyWithoutToken) openings.add("rekey");
   if (access.generateRootWithoutToken) openings.add("generate-root");
   return openings;
+}
+
+/** The figures of other members always need a token. */
+function asksForOwnMetrics({ operation, parameters }: Request): boolean {
+  return operation === "read" && parameters.get("nodes") !== "true";
 }
 
 function formatOf({ parameters, headers }: Request): MetricsRequest {

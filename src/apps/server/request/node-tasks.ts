@@ -12,6 +12,7 @@ import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts"
 import { ListenerCertificates } from "../listener-certificates/listener-certificates.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
+import { memberGauges } from "../observability/metrics/members.ts";
 import { snapshotMeter } from "../observability/metrics/snapshots.ts";
 import { sizeReader } from "../registration/stateful-set.ts";
 import { DeclaredRequests } from "../self-init/declared-requests.ts";
@@ -49,6 +50,7 @@ export class NodeTasks {
     const { changes } = membership;
     const admission = admissionOptions(thread, { data, peers }, { changes, verifier });
     if (data.sharesStore) this.#application = new StoreApplication(admission);
+    else telemetry.instruments.meter.gauges(() => memberGauges(peers.members.members));
     const isHeld = (): boolean => parts.effectServices.effectsOwner.copyReason() !== undefined;
     const isMember = (nodeId: string): boolean => peers.members.named(nodeId) !== undefined;
     const schedules = createSchedules(data, core);

@@ -37,6 +37,7 @@ import { ActivitySearch } from "./activity-search.ts";
 import { assemble } from "./assemble.ts";
 import { createAuditBroker } from "./audit.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
+import { ClusterFigures } from "./cluster-figures.ts";
 import { confirmedStateOf } from "./forwarding/confirmed-state.ts";
 import { SiteSteps } from "./forwarding/failover-steps.ts";
 import { RequestForwarding } from "./forwarding/request-forwarding.ts";
@@ -134,7 +135,8 @@ export function createThreadCore(options: ThreadCoreOptions) {
   /** Changed by SIGHUP. */
   const auditRules = { ...data.audit };
   const activity = new ActivitySearch({ data, thread, peers, forwarding, audit, keyThreads });
-  const telemetry = new RequestTelemetry({ data, main, thread, instruments, audit, verifier });
+  const figures = new ClusterFigures({ thread, main, peers, forwarding });
+  const telemetry = new RequestTelemetry({ data, main, thread, instruments, audit, verifier, figures });
   const lastUses = new LastUses(thread);
 
   const plugins = new PluginLink(data);
@@ -154,7 +156,18 @@ export function createThreadCore(options: ThreadCoreOptions) {
     plugins,
   };
   const { parts, loaded } = withArchives(data, { snapshots, peers }, { data, ...own });
-  return { ...own, parts, loaded, keyThreads, verifier, forwarding, confirmed, siteSteps, snapshots };
+  return {
+    ...own,
+    parts,
+    loaded,
+    keyThreads,
+    verifier,
+    forwarding,
+    confirmed,
+    siteSteps,
+    figures,
+    snapshots,
+  };
 }
 
 /** Adds the archive paths. Imports and loaded snapshots get separate cores. */

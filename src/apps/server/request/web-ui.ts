@@ -38,7 +38,10 @@ export class UiNodes {
    */
   get response(): Uint8Array {
     const members = this.#options.members();
-    return utf8(JSON.stringify({ nodes: this.all, ...(members && { members: this.#others(members) }) }));
+    const self = originOf(this.#options.apiAddress);
+    return utf8(
+      JSON.stringify({ nodes: this.all, ...(members && { members: this.#others(members), self }) }),
+    );
   }
 
   #others(addresses: readonly string[]): readonly string[] {

@@ -1,7 +1,7 @@
 // The nodes that the web UI can use: the one that served it, and those that it reports. All requests go to
 // one node until it fails. The token is sent only to members reported by an unsealed node.
 import { Store } from "../state/store.ts";
-import { isObject, type JsonObject, parseJson, textsOf } from "./json.ts";
+import { isObject, type JsonObject, parseJson, textOf, textsOf } from "./json.ts";
 import { nextAddress } from "./next-address.ts";
 
 /** The node or load balancer that served the web UI. */
@@ -93,7 +93,8 @@ function take(response: JsonObject, asked: string): void {
   if (response.members !== undefined) members = others(response.members);
   nodes = others([...textsOf(response.nodes), ...members]);
   if (!memberAddresses().includes(current)) current = HOME;
-  reachable ??= [...nodes, ...members];
+  // Behind a load balancer, the next response may come from a node that lists this one.
+  reachable ??= [...nodes, ...members, textOf(response.self)];
   const later = members.filter((address) => !reachable?.includes(address));
   if (later.join() !== joinedLater.value.join()) joinedLater.set(later);
 }

@@ -1,4 +1,5 @@
-// sys/storage/raft/autopilot/state: the members' health, in Vault's fields, `api_address` and `connected`.
+// sys/storage/raft/autopilot/state: the members' health, in Vault's fields and a few of Coffer's.
+import { quorumRisks } from "#core/verification/quorum-risks.ts";
 import { formatDuration } from "#lib/base/duration.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
@@ -29,6 +30,7 @@ export function autopilotState({ status, members, config, wallMs }: AutopilotSta
     return member ? [[member.nodeId, serverBody(health, member, { status, wallMs })] as const] : [];
   });
   const nonVoters = names(false);
+  const risks = quorumRisks(new Map(members.map((member) => [member.nodeId, member])));
   return {
     failure_tolerance: failureTolerance(seen),
     healthy: seen.every(({ isHealthy }) => isHealthy),
@@ -37,12 +39,13 @@ export function autopilotState({ status, members, config, wallMs }: AutopilotSta
     servers: Object.fromEntries(servers),
     voters: names(true),
     ...(nonVoters.length > 0 && { non_voters: nonVoters }),
+    ...(risks.length > 0 && { quorum_risks: risks.map((risk) => ({ ...risk, voters: [...risk.voters] })) }),
   };
 }
 
 function serverBody(
   health: MemberHealth,
-  { nodeId, site, apiAddr, clusterAddr, version, featureLevel }: MemberView,
+  { nodeId, site, host, zone, apiAddr, clusterAddr, version, featureLevel }: MemberView,
   { status, wallMs }: Pick<AutopilotStateOptions, "status" | "wallMs">,
 ): JsonObject {
   const { isLeader, isVoter, isHealthy, isDead, heardMsAgo, connectedForMs, match } = health;
@@ -65,7 +68,9 @@ function serverBody(
     // The highest format that it reads.
     ...(featureLevel !== undefined && { feature_level: featureLevel }),
     node_type: isVoter ? "voter" : "non-voter",
-    // Vault's term for a group of members of which only some vote.
+    ...(host !== undefined && { host }),
+    ...(zone !== undefined && { zone, redundancy_zone: zone }),
+    // Clients of earlier releases find the DR site in Vault's field, so it takes precedence there.
     ...(site !== undefined && {
       redundancy_zone: site,
       round_trip_ms: Math.round(connection?.roundTripMs ?? 0),

@@ -155,6 +155,8 @@ function factsOf(facts: coffer.cluster.v1.Facts.$Properties): PeerDescription {
     forwardingAddr: checkedText(facts.forwardingAddr ?? ""),
     pins: checkedPins(facts.pins ?? []),
     members: facts.members ? membersOf(facts.members) : undefined,
+    ...(facts.host && { host: checkedText(facts.host) }),
+    ...(facts.zone && { zone: checkedText(facts.zone) }),
     ...(facts.isFailoverPending && { isFailoverPending: true }),
   };
 }

@@ -384,33 +384,25 @@ test("in a policy, what is offered fits to the place of the cursor", () => {
 });
 
 test("requests per second and their time come from the server's own counters", () => {
-  const text = (count: number, sum: number): string => `# TYPE vault_core_handle_request summary
-vault_core_handle_request{quantile="0.5"} 7
-vault_core_handle_request_sum ${sum}
-vault_core_handle_request_count ${count}
-vault_core_handle_login_request_count 5
-vault_ha_rpc_client_forward_count ${count / 10}
-coffer_storage_bytes{kind="log"} 10
-coffer_storage_bytes{kind="state"} 20
-`;
-  const [before, after] = [readFigures(text(100, 500), 1000), readFigures(text(140, 700), 3000)];
-  assert.equal(before.storedBytes, 30);
+  const figures = (requests: number, request_ms: number, atMs: number) =>
+    readFigures({ a: { requests, request_ms, forwarded: requests / 10 } }, atMs).get("a");
+  const [before, after] = [figures(100, 500, 1000), figures(140, 700, 3000)];
   assert.deepEqual(ratesBetween(before, after), {
     requestsPerSecond: 20,
     forwardsPerSecond: 2,
     latencyMs: 5,
   });
   assert.equal(ratesBetween(after, before), undefined);
-  assert.deepEqual(readFigures(text(7, 1).replaceAll("vault_", "my_own_"), 0), readFigures(text(7, 1), 0));
+  assert.equal(readFigures({ sealed: { sealed: true }, silent: {} }, 0).size, 0);
 });
 
 test("a chart has a gap where nothing was measured", () => {
   let history: Parameters<typeof withReading>[0] = { times: [], nodes: new Map() };
   for (const [at, second] of [0, 2, 4, 544, 546].entries()) {
-    const figures = readFigures(`vault_core_handle_request_count ${at * 10}`, second * 1000);
-    history = withReading(history, new Map([["", figures]]), second * 1000);
+    const figures = readFigures({ a: { requests: at * 10 } }, second * 1000);
+    history = withReading(history, figures, second * 1000);
   }
-  const rates = history.nodes.get("")?.paces.map((pace) => pace?.requestsPerSecond);
+  const rates = history.nodes.get("a")?.paces.map((pace) => pace?.requestsPerSecond);
   assert.deepEqual(rates, [undefined, 5, 5, undefined, 5]);
 });
 

@@ -36,6 +36,7 @@ function stateMembers(state: JsonObject): JsonObject {
     RedundancyZones: state.redundancy_zones ?? null,
     Upgrade: state.upgrade_info ?? null,
     OptimisticFailureTolerance: state.optimistic_failure_tolerance ?? 0,
+    ...(state.quorum_risks !== undefined && { QuorumRisks: state.quorum_risks }),
   };
 }
 
@@ -66,11 +67,19 @@ function stateText(state: JsonObject): string {
     `Leader:                          ${plainText(state.leader ?? "")}`,
     ...namesUnder("Voters", state.voters),
     ...namesUnder("Non Voters", state.non_voters),
+    ...namesUnder("Quorum Depends On", riskNames(state.quorum_risks)),
     "Servers:",
   ];
   const servers = objectOf(state.servers);
   for (const id of Object.keys(servers).sort()) lines.push(`   ${id}`, ...serverLines(servers[id]));
   return `${lines.map(escapeControls).join("\n")}\n\n`;
+}
+
+function riskNames(risks: Json | undefined): string[] {
+  return (Array.isArray(risks) ? risks : []).map(objectOf).map(({ kind = "", name = "", voters }) => {
+    const names = Array.isArray(voters) ? voters.map(plainText).join(", ") : "";
+    return `${plainText(kind)} ${plainText(name)} (${names})`;
+  });
 }
 
 function namesUnder(title: string, names: Json | undefined): string[] {
@@ -92,6 +101,7 @@ function serverLines(server: Json | undefined): string[] {
     ["Version", server.version],
     ["Upgrade Version", server.upgrade_version],
     ["Redundancy Zone", server.redundancy_zone],
+    ["Host", server.host],
     ["Node Type", server.node_type],
   ];
   const present = rows.filter(([, value]) => value !== undefined && value !== "");

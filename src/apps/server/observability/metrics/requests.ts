@@ -72,9 +72,10 @@ const POLICY: TimersOfPath = {
   delete: ["policy.delete_policy"],
   list: ["policy.list_policies"],
 };
-const REVOKE: TimersOfPath = { update: ["token.revoke", "token.revoke-tree"] };
+const REVOKE: TimersOfPath = { update: ["token.revoke", "token.revoke-tree", "expire.revoke-by-token"] };
 const RENEW: TimersOfPath = { update: ["expire.renew-token"] };
-const LOOKUP: TimersOfPath = { read: ["token.lookup"], update: ["token.lookup"] };
+const LOOKUP_TIMERS: readonly TimerName[] = ["token.lookup", "expire.fetch-lease-times-by-token"];
+const LOOKUP: TimersOfPath = { read: LOOKUP_TIMERS, update: LOOKUP_TIMERS };
 
 /** Vault's timers for single paths: by type of the engine, declared path and operation. */
 const TIMED: Readonly<Record<string, Readonly<Record<string, TimersOfPath>>>> = {
@@ -85,6 +86,7 @@ const TIMED: Readonly<Record<string, Readonly<Record<string, TimersOfPath>>>> = 
     "policy/:name*": POLICY,
     seal: { update: ["core.seal_with_request"] },
     "step-down": { update: ["core.step_down"] },
+    "leases/lookup": { update: ["expire.fetch-lease-times"] },
     "leases/renew": { update: ["expire.renew"] },
     "leases/renew/:url_lease_id*": { update: ["expire.renew"] },
     "leases/revoke-prefix/:prefix*": { update: ["expire.revoke-prefix"] },
@@ -100,7 +102,7 @@ const TIMED: Readonly<Record<string, Readonly<Record<string, TimersOfPath>>>> = 
     revoke: REVOKE,
     "revoke-self": REVOKE,
     "revoke-accessor": REVOKE,
-    "revoke-orphan": { update: ["token.revoke"] },
+    "revoke-orphan": { update: ["token.revoke", "expire.revoke-by-token"] },
   },
 };
 

@@ -8,22 +8,24 @@ import type { Timer } from "#lib/metrics/timer.ts";
 import type { Seal, SealHealth, SealPurpose, UnwrapOutcome, WrapOutcome } from "#seals/seal.ts";
 
 /** Created at the start, so that a node with Shamir's seal reports them as 0. */
-export function sealMeters(meter: Meter) {
+export function sealMeters(meter: Meter, name: string) {
+  const labels = { seal_wrapper_name: name };
   return {
     encrypt: {
-      count: meter.counter("seal.encrypt"),
-      errors: meter.counter("seal.encrypt.error"),
-      timer: meter.timer("seal.encrypt.time"),
+      count: meter.counter("seal.encrypt", labels),
+      errors: meter.counter("seal.encrypt.error", labels),
+      timer: meter.timer("seal.encrypt.time", labels),
     },
     decrypt: {
-      count: meter.counter("seal.decrypt"),
-      errors: meter.counter("seal.decrypt.error"),
-      timer: meter.timer("seal.decrypt.time"),
+      count: meter.counter("seal.decrypt", labels),
+      errors: meter.counter("seal.decrypt.error", labels),
+      timer: meter.timer("seal.decrypt.time", labels),
     },
   };
 }
 
 export interface MeteredSealOptions {
+  readonly name: string;
   readonly meter: Meter;
   readonly clock: Clock;
   /** Called when a health check finds another state than the one before. */
@@ -45,13 +47,13 @@ export class MeteredSeal implements Seal {
   /** Since when the seal has been unable to decrypt. */
   #foreignSinceMs: number | undefined;
 
-  constructor(seal: Seal, { meter, clock, onHealth = () => {} }: MeteredSealOptions) {
+  constructor(seal: Seal, { name, meter, clock, onHealth = () => {} }: MeteredSealOptions) {
     this.#seal = seal;
     this.#onHealth = onHealth;
     this.#clock = clock;
     this.type = seal.type;
     this.unsealsBy = seal.unsealsBy;
-    const meters = sealMeters(meter);
+    const meters = sealMeters(meter, name);
     this.#encrypt = meters.encrypt;
     this.#decrypt = meters.decrypt;
   }

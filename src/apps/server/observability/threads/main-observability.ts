@@ -7,7 +7,6 @@ import { NodeStatus } from "#storage/shared/node-status.ts";
 import type { SharedMemory } from "../../threads/shared-memory.ts";
 import { nodeGauges } from "../metrics/node.ts";
 import { meterProcess } from "../metrics/process.ts";
-import { sealMeters } from "../metrics/seal.ts";
 import { meterEncryptions, StorageGauges } from "../metrics/storage.ts";
 import type { NamedProfile } from "../profiling/pprof.ts";
 import { ProfileQueue } from "../profiling/profile-queue.ts";
@@ -113,7 +112,6 @@ export class MainObservability {
     const late = this.meter.counter("coffer.metrics_late_readings");
     this.meter.tallies(() => late.setTotal(this.#collector.lateReadings));
     meterEncryptions(this.meter, memory);
-    sealMeters(this.meter);
   }
 
   async #refreshStorage(): Promise<void> {

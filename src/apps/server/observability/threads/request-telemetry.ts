@@ -113,6 +113,7 @@ export interface RequestTelemetryOptions {
   instruments: RequestInstruments;
   audit: Pick<AuditBroker, "deviceCount" | "logs">;
   verifier: { readonly forgeries: number };
+  figures: { everywhere(): Promise<JsonObject> };
 }
 
 interface NodeFigures {
@@ -269,6 +270,7 @@ export class RequestTelemetry {
       dataDirectory: data.dataDirectory,
       clusterName: () => cluster.current,
       configuration: () => this.#configuration,
+      nodeFigures: () => this.#options.figures.everywhere(),
       responses: {
         prefix: telemetry.prefix,
         host: telemetry.labelsHost ? data.hostName : undefined,

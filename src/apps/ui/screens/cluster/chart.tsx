@@ -3,12 +3,10 @@
 import type { TargetedKeyboardEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type UPlot from "uplot";
-import { shownAddress } from "../../api/nodes.ts";
 import { useIsDark } from "../../state/theme.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { clockText, numberText, t } from "../../texts/texts.ts";
 import type { History, Pace } from "./figures.ts";
-import type { ClusterNode } from "./watch-cluster.ts";
 
 interface ChartProps {
   title: string;
@@ -165,16 +163,13 @@ function resolvedColour(within: HTMLElement, name: string): string {
 
 interface ChartsProps {
   history: History;
-  nodes: readonly ClusterNode[];
 }
 
-export function Charts({ history: { times, nodes: figures, isRejected }, nodes }: ChartsProps) {
+export function Charts({ history: { times, nodes: figures, isRejected } }: ChartsProps) {
   const reached = [...figures].filter(([, { paces }]) => paces.some((pace) => pace !== undefined));
   // The charts reserve their space immediately and have lines after the second reading.
   if (reached.length === 0 && (isRejected || times.length > 2)) return null;
-  const nameOf = (address: string): string =>
-    nodes.find(({ from }) => from === address)?.id ?? new URL(shownAddress(address)).host;
-  const named = reached.map(([address, { paces }]) => ({ name: nameOf(address), paces }));
+  const named = reached.map(([name, { paces }]) => ({ name, paces }));
   named.sort((a, b) => a.name.localeCompare(b.name));
   const linesOf = (value: (pace: Pace) => number | undefined) =>
     named.map(({ paces }) => paces.map((pace) => pace && value(pace)));

@@ -24,6 +24,7 @@ import { Expiring } from "./expiring.tsx";
 import { Failover } from "./failover.tsx";
 import { Health } from "./health.tsx";
 import { NodeTable } from "./node-table.tsx";
+import { QuorumRisks } from "./quorum-risks.tsx";
 import { ReplacedSealKey } from "./replaced-seal-key.tsx";
 import { Snapshots } from "./snapshots.tsx";
 import { hasSuccessor } from "./tolerance.ts";
@@ -79,11 +80,12 @@ function Overview() {
       {/* A denial needs no explanation if the user can use other pages here. */}
       {mayNotSee && !isOffered && <Notice kind="plain">{messageOf(cluster?.error)}</Notice>}
       {!cluster && <Waiting />}
+      <QuorumRisks risks={cluster?.risks ?? []} />
       <ReplacedSealKey />
       <Failover />
       <SealedOthers />
       <NodeTable nodes={nodes} history={history} run={run} />
-      <Charts history={history} nodes={nodes} />
+      <Charts history={history} />
       <Snapshots />
       <Cards of={OF_CLUSTER} />
     </>

@@ -1,4 +1,5 @@
-// Parses `sys/metrics` in Prometheus' format, and calculates the rates of the last minutes.
+// Reads the nodes' figures from `sys/metrics`, and calculates the rates of the last minutes.
+import { type JsonObject, numberOf, objectOf } from "../../api/json.ts";
 
 export interface Figures {
   readonly atMs: number;
@@ -11,25 +12,22 @@ export interface Figures {
   readonly storedBytes: number;
 }
 
-/** The prefix of metric names can be configured and may not be "vault". */
-const SERIES =
-  /^(?:\w+?_)??(core_handle_(?:login_)?request_(?:count|sum)|ha_rpc_client_forward_count|coffer_storage(?:_free)?_bytes)(?:\{.*\})? (\S+)$/gm;
-
-/** Adds up the series with one of these names, whatever their labels are. */
-export function readFigures(text: string, atMs: number): Figures {
-  const sums = new Map<string, number>();
-  for (const [, name = "", value] of text.matchAll(SERIES))
-    sums.set(name, (sums.get(name) ?? 0) + Number(value));
-  const sumOf = (...names: readonly string[]): number =>
-    names.reduce((sum, name) => sum + (sums.get(name) ?? 0), 0);
-  return {
-    atMs,
-    requests: sumOf("core_handle_request_count", "core_handle_login_request_count"),
-    requestMs: sumOf("core_handle_request_sum", "core_handle_login_request_sum"),
-    forwarded: sumOf("ha_rpc_client_forward_count"),
-    freeBytes: sumOf("coffer_storage_free_bytes"),
-    storedBytes: sumOf("coffer_storage_bytes"),
-  };
+/** @param nodes by node ID; one that is sealed or did not respond has no figures */
+export function readFigures(nodes: JsonObject, atMs: number): ReadonlyMap<string, Figures> {
+  const figures = new Map<string, Figures>();
+  for (const [id, value] of Object.entries(nodes)) {
+    const node = objectOf(value);
+    if (node.requests === undefined) continue;
+    figures.set(id, {
+      atMs,
+      requests: numberOf(node.requests),
+      requestMs: numberOf(node.request_ms),
+      forwarded: numberOf(node.forwarded),
+      freeBytes: numberOf(node.free_bytes),
+      storedBytes: numberOf(node.stored_bytes),
+    });
+  }
+  return figures;
 }
 
 export interface Pace {
@@ -65,7 +63,7 @@ export interface History {
   /** Times of the readings, in seconds since 1970. */
   readonly times: readonly number[];
   readonly nodes: ReadonlyMap<string, NodeFigures>;
-  /** Addresses of sealed nodes, which return no metrics. */
+  /** IDs of sealed nodes, which return no metrics. */
   readonly sealed: readonly string[];
   /** Whether the session is denied access to metrics. */
   readonly isRejected: boolean;
@@ -83,12 +81,12 @@ export function withReading(
   nowMs: number,
 ): Pick<History, "times" | "nodes"> {
   const next = new Map<string, NodeFigures>();
-  for (const address of new Set([...nodes.keys(), ...figures.keys()])) {
-    const { known, paces } = nodes.get(address) ?? { known: undefined, paces: times.map(() => undefined) };
-    const latest = figures.get(address);
+  for (const id of new Set([...nodes.keys(), ...figures.keys()])) {
+    const { known, paces } = nodes.get(id) ?? { known: undefined, paces: times.map(() => undefined) };
+    const latest = figures.get(id);
     const isNext = latest && known && latest.atMs - known.atMs <= MAX_PAUSE_MS;
     const pace = isNext ? ratesBetween(known, latest) : undefined;
-    next.set(address, { latest, known: latest ?? known, paces: [...paces, pace].slice(-MAX_SAMPLES) });
+    next.set(id, { latest, known: latest ?? known, paces: [...paces, pace].slice(-MAX_SAMPLES) });
   }
   return { times: [...times, nowMs / 1000].slice(-MAX_SAMPLES), nodes: next };
 }

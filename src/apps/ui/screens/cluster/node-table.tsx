@@ -42,8 +42,8 @@ export function NodeTable({ nodes, history, run }: NodeTableProps) {
               <NodeRow
                 key={node.id}
                 node={node}
-                figures={history.nodes.get(node.from)}
-                isSealed={history.sealed.includes(node.from)}
+                figures={history.nodes.get(node.id)}
+                isSealed={history.sealed.includes(node.id)}
                 takesKeys={takesKeys}
                 onRemove={() => run(() => remove(node, nodes))}
               />
@@ -53,7 +53,7 @@ export function NodeTable({ nodes, history, run }: NodeTableProps) {
       </div>
       {!takesKeys &&
         nodes
-          .filter(({ from }) => history.sealed.includes(from))
+          .filter(({ id }) => history.sealed.includes(id))
           .map(({ id }) => (
             <p key={id}>
               <strong>{id}</strong>: {t.sealUntilRestart}
@@ -87,6 +87,7 @@ function NodeRow({ node, figures, isSealed, takesKeys, onRemove }: NodeRowProps)
           <StateTag node={node} />
           {isSealed && <span class="tag bad">{t.isSealed}</span>}
           {!node.isVoter && <span class="tag">{t.noVote}</span>}
+          {node.place !== "" && <span class="tag">{node.place}</span>}
           {node.site !== "" && <span class="tag">{siteText(node)}</span>}
         </span>
       </td>

@@ -1,7 +1,7 @@
 // The members of the cluster, as seen by the leader and by this browser: a broken connection shows a node's
 // failure before the leader notices it.
 import { useState } from "preact/hooks";
-import { numberOf, objectOf, textOf } from "../../api/json.ts";
+import { listOf, numberOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { addressOfNode, contacts, expectNodes, withoutContactMs } from "../../api/nodes.ts";
 import { hasStatus } from "../../api/read.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
@@ -17,13 +17,23 @@ export interface ClusterNode extends Member {
   readonly isLeader: boolean;
   /** Empty without DR sites. */
   readonly site: string;
+  /** Its zone and host, as far as they are known. */
+  readonly place: string;
   readonly roundTripMs: number;
   /** Log entries that it has not received yet. */
   readonly lag: number;
   readonly version: string;
 }
 
+/** A host or zone whose loss would end the quorum. */
+export interface QuorumRisk {
+  readonly kind: string;
+  readonly name: string;
+  readonly voters: readonly string[];
+}
+
 interface ClusterView {
+  readonly risks: readonly QuorumRisk[];
   readonly nodes: readonly ClusterNode[];
   readonly error: unknown;
 }
@@ -46,7 +56,7 @@ export function useCluster(): ClusterView | undefined {
     try {
       setView(await readCluster());
     } catch (error) {
-      setView((before) => ({ nodes: before?.nodes ?? [], error }));
+      setView((before) => ({ nodes: before?.nodes ?? [], risks: before?.risks ?? [], error }));
       // Retrying a forbidden request would fill the audit log.
       return !hasStatus(error, 403);
     }
@@ -83,7 +93,9 @@ export async function readCluster(): Promise<ClusterView> {
       isLeader: server.status === "leader",
       isVoter: server.node_type === "voter",
       isHealthy: server.healthy === true,
-      site: textOf(server.redundancy_zone),
+      // Only members of a DR site have a round trip time. For others, the field names their zone.
+      site: server.round_trip_ms === undefined ? "" : textOf(server.redundancy_zone),
+      place: [textOf(server.zone), textOf(server.host)].filter(Boolean).join(" · "),
       roundTripMs: numberOf(server.round_trip_ms),
       withoutContactMs: server.connected === false || lastContactMs > SILENT_MS ? lastContactMs : undefined,
       lag: last - numberOf(server.last_index),
@@ -92,7 +104,10 @@ export async function readCluster(): Promise<ClusterView> {
   });
   nodes.sort((a, b) => a.id.localeCompare(b.id));
   expectNodes(nodes.map(({ from }) => from).filter((from) => from !== UNKNOWN));
-  return { nodes, error: undefined };
+  const risks = listOf(data.quorum_risks)
+    .map(objectOf)
+    .map(({ kind, name, voters }) => ({ kind: textOf(kind), name: textOf(name), voters: textsOf(voters) }));
+  return { nodes, risks, error: undefined };
 }
 
 const UNITS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1, µs: 0.001, ns: 0 };

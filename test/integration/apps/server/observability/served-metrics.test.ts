@@ -105,7 +105,7 @@ test("no name is described that a node with all of this never shows", async () =
   const shown = await scrapedUntil(isCounted);
   // Of other sites, of followers, of forwarding to a leader, of a seal that is far away, and of listeners with TLS: this node has none of them.
   const ofOthers =
-    /^(autosnapshots\.|replication\.rpc\.|raft_storage\.follower\.|raft\.replication\.|ha\.rpc\.|coffer\.(seal|snapshot|forward|peer|listener_certificate)_)/;
+    /^(autosnapshots\.|replication\.rpc\.|raft_storage\.follower\.|raft\.replication\.|ha\.rpc\.|coffer\.(seal|snapshot|forward|peer|quorum_risk|listener_certificate)_)/;
   const names = new Set(shown.names);
   const missing = METRICS.map(({ name }) => name)
     .filter((name) => !ofOthers.test(name))

@@ -13,7 +13,7 @@ test("the page may ask other nodes, and gives tokens to members alone; a sealed 
   });
   const respond = () => JSON.parse(new TextDecoder().decode(nodes.response));
   const both = ["https://b:8200", "http://10.0.0.9:8200"];
-  assert.deepEqual(respond(), { nodes: both, members: ["https://b:8200"] });
+  assert.deepEqual(respond(), { nodes: both, members: ["https://b:8200"], self: "https://a:8200" });
   members = undefined;
   assert.deepEqual(respond(), { nodes: both });
 });
@@ -31,6 +31,9 @@ test("a listener that tells strangers no addresses names no nodes to the page", 
     const policy = String(response?.headers?.["Content-Security-Policy"]);
     return [new TextDecoder().decode(response?.body as Uint8Array), policy.includes("10.0.0.9")];
   };
-  assert.deepEqual(await told(false), ['{"nodes":["http://10.0.0.9:8200"],"members":[]}', true]);
+  assert.deepEqual(await told(false), [
+    '{"nodes":["http://10.0.0.9:8200"],"members":[],"self":"http://127.0.0.1:8200"}',
+    true,
+  ]);
   assert.deepEqual(await told(true), ["{}", false]);
 });

@@ -5,6 +5,7 @@ pid_file                             = "/run/coffer.pid"
 snapshot_folder                      = "/var/backups/coffer"
 kmip_namespace_ports = ["5696", "5700-5799"]
 stale_reads                          = "10m"
+stale_reads_without_quorum           = true
 plugin_directory                     = "/usr/lib/coffer/plugins"
 plugin_user                          = "61000-61009"
 plugin_file_uid                      = 1001
@@ -89,6 +90,8 @@ storage "raft" {
   path                         = "/var/lib/coffer"
   node_id                      = "node1"
   site                         = "north"
+  autopilot_redundancy_zone    = "north-a"
+  host                         = "rack4"
   retry_join_as_non_voter      = true
   max_entry_size               = 2000000
   disk_reserve                 = "64MiB"
@@ -128,6 +131,7 @@ telemetry {
   prometheus_retention_time          = "1h"
   enable_hostname_label              = true
   metrics_prefix                     = "coffer"
+  vault_units                        = true
   usage_gauge_period                 = "5m"
   maximum_gauge_cardinality          = 100
   lease_metrics_epsilon              = "2h"

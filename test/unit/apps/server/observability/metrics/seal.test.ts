@@ -9,7 +9,7 @@ import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
 
 function meteredSeal(peer = new FakePeer()) {
   const clock = new TestClock();
-  const seal = new MeteredSeal(new FakeRemoteSeal(peer), { meter: new Meter(), clock });
+  const seal = new MeteredSeal(new FakeRemoteSeal(peer), { name: "transit", meter: new Meter(), clock });
   return { peer, clock, seal };
 }
 

@@ -1,13 +1,14 @@
-// For how long a site that is cut off may answer reads.
+// For how long a node without a leader may serve reads.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ConfirmedState } from "#apps/server/request/forwarding/confirmed-state.ts";
+import { ConfirmedState, staleStanding } from "#apps/server/request/forwarding/confirmed-state.ts";
+import { NODE_STATUS_BYTES, NodeStatus, SITE_ROLES } from "#storage/shared/node-status.ts";
 
 function aState(limitMs: number) {
-  const world = { nowMs: 0, isLinked: true, isFollowing: true };
+  const world = { nowMs: 0, isLinked: true, standing: "cut-off" };
   const state = new ConfirmedState({
     limitMs,
-    isFollowing: () => world.isFollowing,
+    standing: () => world.standing,
     gate: () => world.isLinked,
     nowMs: () => world.nowMs,
   });
@@ -31,18 +32,45 @@ test("stale reads begin after an election timeout without a leader, and stop at 
   assert.equal(state.staleMs, undefined);
 });
 
-test("there are none after a restart at a site that is cut off, at the main site, and without the setting", async () => {
+test("there are none after a restart that finds no leader, with a leader, and without the setting", async () => {
   const restarted = aState(600_000);
   Object.assign(restarted.world, { isLinked: false, nowMs: 60_000 });
   await restarted.state.ask();
   assert.equal(restarted.state.staleMs, undefined);
-  for (const [limitMs, isFollowing] of [
-    [600_000, false],
-    [0, true],
+  for (const [limitMs, standing] of [
+    [600_000, "none"],
+    [600_000, "led"],
+    [0, "cut-off"],
   ] as const) {
     const { world, state } = aState(limitMs);
     await state.ask();
-    Object.assign(world, { nowMs: 60_000, isFollowing });
+    Object.assign(world, { nowMs: 60_000, standing });
     assert.equal(state.staleMs, undefined);
   }
 });
+
+test("a node is healthy from the loss of its leader until the limit", async () => {
+  const { world, state } = aState(600_000);
+  await state.ask();
+  const served = [1000, 5001, 600_001].map(
+    (nowMs) => Object.assign(world, { nowMs }) && state.servesWithoutLeader,
+  );
+  assert.deepEqual(served, [true, true, false]);
+});
+
+for (const [name, cells, settings, expected] of [
+  ["a voter without a leader", {}, {}, "cut-off"],
+  ["a voter that hears its leader", { leader: 2, leaderHeardAtMs: 59_000 }, {}, "led"],
+  ["a voter that opted out", {}, { staleReadsWithoutQuorum: false }, "none"],
+  ["a DR primary", { otherSites: 1 }, {}, "none"],
+  ["a DR primary that opted in", { otherSites: 1 }, { staleReadsWithoutQuorum: true }, "cut-off"],
+  ["a DR secondary", { otherSites: 1, siteRole: SITE_ROLES.indexOf("following") }, {}, "cut-off"],
+  ["a damaged node", { stateDamaged: 1 }, {}, "none"],
+  ["a removed node", { removed: 1 }, {}, "none"],
+  ["a node with external storage", {}, { sharesStore: true }, "none"],
+])
+  test(`the standing of ${name} is ${expected}`, () => {
+    const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
+    for (const [cell, value] of Object.entries(cells)) status.set(cell, value);
+    assert.equal(staleStanding({ status, clock: { monotonicMs: () => 60_000 } }, settings), expected);
+  });
