@@ -2,9 +2,11 @@
 import { execFileSync } from "node:child_process";
 import { copyFileSync, globSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { installBinding } from "../build/leveldb/compile-binding.ts";
 import { npmPack } from "../build/npm-pack.ts";
 import { type Architecture, copyRuntimePackages } from "../build/runtime-packages.ts";
 import { dropUnloaded } from "./drop-unloaded.ts";
+import { releaseToolchain } from "./release-toolchain.ts";
 import { stripBinary } from "./strip-binary.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -29,6 +31,7 @@ export async function layOutProgram(
   execFileSync("tar", ["-xzf", source.npmArchive, "-C", folder, "--strip-components=1", "--no-same-owner"]);
   copyRuntimePackages(folder, architecture);
   await dropUnloaded(folder);
+  await installBinding(folder, releaseToolchain(architecture));
   stripBinary(join(folder, `node_modules/node-linux-${architecture}/bin/node`));
   // The one library that Node needs and bare systems lack: scripts/node looks for it there.
   const library = globSync("usr/lib/*/libatomic.so.1", { cwd: source.debian })[0] ?? "";

@@ -21,6 +21,12 @@ const ADVICE =
 /** Advice for a node whose state is a copy of a shared store. */
 export const READ_AGAIN = "restart this node, and it reads the state from the shared storage again";
 
+/** The warning of an installation without the patched LevelDB binding, and its remedy. */
+export const UNVERIFIED_READS =
+  "reads are not verified, so a damaged disk can cause wrong responses and data loss";
+export const VERIFY_READS =
+  "In production, use Coffer's packages or image. In a checkout on Linux, install g++ and patch, and run `npm run build:leveldb`.";
+
 /** The state store lacks records that it must hold: this node must not serve from it. */
 export class StateDamageError extends Error {
   readonly reason: string;

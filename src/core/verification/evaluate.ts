@@ -2,6 +2,7 @@
 import type { Check, CheckStatus } from "#lib/base/check.ts";
 import { formatDurationShort } from "#lib/base/duration.ts";
 import { isOutsideKeyring } from "#storage/key-areas.ts";
+import { UNVERIFIED_READS, VERIFY_READS } from "#storage/storage-errors.ts";
 import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
 import type { CheckedMember } from "./missing-reports.ts";
 import type { NodeReport, Verification } from "./verification-record.ts";
@@ -71,10 +72,15 @@ export function evaluate(verification: Verification, facts: ClusterFacts): reado
 }
 
 /** Warnings that affect neither the status nor the metrics, so that an upgrade fails no script or alert. */
-export function recommendations({ lacksRecoveryKeys }: ClusterFacts): readonly Check[] {
-  if (!lacksRecoveryKeys) return [];
+export function recommendations({ reports }: Verification, facts: ClusterFacts): readonly Check[] {
+  const checks = Object.entries(reports).flatMap(([node, { whyReadsAreUnverified: reason }]) => {
+    if (reason === undefined || !facts.members.has(node)) return [];
+    return [found("warn", node, `${UNVERIFIED_READS}: ${reason}`, VERIFY_READS)];
+  });
+  if (!facts.lacksRecoveryKeys) return checks;
   const message = "there are no recovery keys, so losing the administrator login would be permanent";
-  return [found("warn", "seal", message, "Create them: coffer operator rekey -target=recovery -init")];
+  const advice = "Create them: coffer operator rekey -target=recovery -init";
+  return [...checks, found("warn", "seal", message, advice)];
 }
 
 /** Version 0.1.0 tries to decrypt the site keys with the keyring, which does not encrypt them. */

@@ -125,12 +125,14 @@ function describe(last: Verification, facts: ClusterFacts): JsonObject {
       ...(last.accounts === null ? ["accounts in external systems"] : []),
     ],
     status,
-    findings: [...children, ...recommendations(facts)].map(({ name, message = "", advice = "", ...one }) => ({
-      status: one.status,
-      concerns: name,
-      message,
-      advice,
-    })),
+    findings: [...children, ...recommendations(last, facts)].map(
+      ({ name, message = "", advice = "", ...one }) => ({
+        status: one.status,
+        concerns: name,
+        message,
+        advice,
+      }),
+    ),
     nodes: Object.fromEntries(
       Object.entries(last.reports).map(([node, { records, bytes }]) => [node, { records, bytes }]),
     ),

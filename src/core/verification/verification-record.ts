@@ -8,6 +8,8 @@ export interface NodeReport {
   readonly records: number;
   /** A missing or corrupt file that prevents a restart, relative to the data directory. */
   readonly restartObstacle?: string;
+  /** Why the node's installation does not verify the checksums of what it reads. */
+  readonly whyReadsAreUnverified?: string | undefined;
   /** When the node last replaced a damaged state, in Unix milliseconds, while it keeps the copy. */
   readonly repairedAtMs?: number | undefined;
   /** The stored size of all records. */

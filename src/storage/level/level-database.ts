@@ -4,6 +4,7 @@
 // 1. A snapshot is open only inside `iterator`, and is counted in memory that all threads share.
 // 2. Batches and flushes take turns, and a turn starts only while no snapshot is open.
 // 3. LevelDB moves a batch from its memtable to a table only in a later turn.
+import "./read-protection.ts";
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
@@ -12,7 +13,7 @@ import { Level } from "level";
 import { MAX_KEY_BYTES } from "../kv-store.ts";
 import type { RawRecord, StateWrite } from "../state/applied-state.ts";
 import { StateDamageError } from "../storage-errors.ts";
-import { requireBindingVersion } from "./binding-version.ts";
+import { requireBindingVersion } from "./native-binding.ts";
 
 /** The type of Level in Node; the browser's has no compactRange, so the package's type omits it. */
 type Binding = Level<string, Uint8Array> & { compactRange(start: string, end: string): Promise<void> };
@@ -31,13 +32,15 @@ export interface DatabaseOptions {
   tableBytes?: number;
   /** Never create a database: other threads open the one that the writer created. */
   mustExist: boolean;
+  /** Reads corrupt blocks as they are, so that a salvage finds their intact records. */
+  isSalvage?: true;
 }
 
 export interface Walk {
   readonly from: string;
   /** The first key after the range; `undefined`: there is none. */
   readonly before?: string | undefined;
-  /** The caller needs no more records. The binding reports a corrupt block only at the end of the range. */
+  /** The caller needs no more records. The stock binding reports errors only at the end of a range. */
   readonly limit?: number;
   /** The values of the records are then meaningless. */
   readonly isKeysOnly?: boolean;
@@ -93,6 +96,8 @@ export class LevelDatabase implements IteratorSource {
       blockSize: options.blockBytes ?? BLOCK_BYTES,
       writeBufferSize: options.tableBytes ?? WRITE_BUFFER_BYTES,
       maxFileSize: options.tableBytes ?? TABLE_BYTES,
+      // The stock binding ignores this option.
+      ...{ verifyTables: !options.isSalvage },
     }) as Binding;
     await binding.open().catch((error: unknown) => {
       throw openError(options.directory, error);

@@ -1,6 +1,6 @@
 // Applied state in LevelDB. One thread writes; every thread reads its own handle of the same database,
-// synchronously, since the tables are mapped into memory. Damage that LevelDB does not report is found by the
-// set hash, not here.
+// synchronously, since the tables are normally in the page cache. Damage that LevelDB does not report is
+// found by the set hash, not here.
 import { DiskError } from "../disk/disk.ts";
 import { freeBytesAt } from "../disk/free-bytes.ts";
 import type { ChildRange, EntryRange, KeyRange, KvSnapshot, KvStore, StoredValue } from "../kv-store.ts";

@@ -45,3 +45,11 @@ export class LogFormatError extends Error {
     );
   }
 }
+
+/** Damage that a running node has found in its log. */
+export interface LogDamage {
+  /** The file, the offset and what is wrong there. */
+  readonly reason: string;
+  /** The node has deleted the damaged segment, so it can restart. */
+  readonly isDiscarded: boolean;
+}

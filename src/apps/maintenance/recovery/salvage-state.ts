@@ -26,7 +26,12 @@ export interface Salvage {
 export async function salvageState(dataDirectory: string, log: ReaderLogPort): Promise<Salvage> {
   const directory = newStateDirectory(dataDirectory);
   const salvage = async (): Promise<Salvage> => {
-    await using damaged = await LevelStore.open({ directory, cacheBytes: 1 << 20, mustExist: true });
+    await using damaged = await LevelStore.open({
+      directory,
+      cacheBytes: 1 << 20,
+      mustExist: true,
+      isSalvage: true,
+    });
     return await writeSecondState(newStateDirectory(dataDirectory), (target) =>
       rebuild(damaged, log, target),
     );

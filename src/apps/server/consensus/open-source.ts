@@ -1,8 +1,10 @@
 // Opens the source of the log that the configuration selects.
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
 import { randomBelow } from "#lib/crypto/secure-random.ts";
+import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";
 import { logTimeNow } from "#storage/shared/log-time.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
+import { UNVERIFIED_READS, VERIFY_READS } from "#storage/storage-errors.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
 import { type ConsensusTelemetry, raftReports } from "../observability/threads/consensus-telemetry.ts";
 import { systemClock } from "../system-clock.ts";
@@ -19,6 +21,8 @@ interface SourceOptions extends SourceContext, Pick<RaftSourceOptions, "isWhole"
 export async function openSource(options: SourceOptions): Promise<LogSource> {
   const { data, telemetry, status, isWhole, threads, ...context } = options;
   const { cluster, logger } = context;
+  if (WHY_READS_ARE_UNVERIFIED !== undefined)
+    logger.warn(`${UNVERIFIED_READS}. ${VERIFY_READS}`, { reason: WHY_READS_ARE_UNVERIFIED });
   const onCluster = (ids: ClusterIds): void => {
     cluster().belongTo(ids);
     threads.clusterChanged(cluster().view);

@@ -27,7 +27,8 @@ import { StateMachine } from "#storage/state/state-machine.ts";
 import { READ_AGAIN, StateDamageError } from "#storage/storage-errors.ts";
 import type { TableSteps } from "./level-state-port.ts";
 
-const CACHE_BYTES = 64 * 1024 * 1024;
+/** Verified blocks. It is small, because the request threads cache the records that are read often. */
+const CACHE_BYTES = 2 * 1024 * 1024;
 const DISK = new NodeDisk();
 /** About 0.1 s. Further tables are checked while the node already votes. */
 const TABLES_BEFORE_OPENING = 64;

@@ -23,6 +23,7 @@ import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { damagedStateDirectory } from "#storage/disk/state-directory.ts";
 import { isCorruption } from "#storage/level/level-database.ts";
 import type { PageSize } from "#storage/level/level-ranges.ts";
+import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";
 import { hasNewSplitKey } from "#storage/level/split-keys.ts";
 import { findRestartObstacle, hasCorruptTable } from "#storage/level/table-damage.ts";
 import { APPLIED_STATE_KEY, decodeAppliedState } from "#storage/state/applied-state.ts";
@@ -210,6 +211,7 @@ export class NodeVerification {
     return {
       ...state,
       repairedAtMs: statSync(damagedStateDirectory(data.dataDirectory), { throwIfNoEntry: false })?.mtimeMs,
+      whyReadsAreUnverified: WHY_READS_ARE_UNVERIFIED,
       stateHashes: hashesOf(mark ? [...marks, mark] : marks),
       clockMs: thread.clock.wallMs() - thread.logTimeMs(),
       freeBytes: await freeBytesAt(data.dataDirectory),

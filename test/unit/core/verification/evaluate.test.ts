@@ -1,7 +1,7 @@
 // What an operator is told after the nodes have checked themselves.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ClusterFacts, evaluate } from "#core/verification/evaluate.ts";
+import { type ClusterFacts, evaluate, recommendations } from "#core/verification/evaluate.ts";
 import { awaitedMembers, type CheckedMember, silentMembers } from "#core/verification/missing-reports.ts";
 import type { NodeReport } from "#core/verification/verification-record.ts";
 
@@ -245,4 +245,15 @@ test("a schedule whose first snapshot is overdue causes a warning", () => {
 test("the age of an overdue snapshot is shown to the second", () => {
   const snapshots = [{ ...DAILY, intervalMs: 60_000, ageMs: 150_400 }];
   assert.deepEqual(judged({}, { ...facts, snapshots }), ["fail snapshots daily: the newest is 2m30s old"]);
+});
+
+test("a node that does not verify its reads gets a recommendation, which changes no status", () => {
+  const reports = { one: HEALTHY, two: { ...HEALTHY, whyReadsAreUnverified: "no binding" } };
+  const shown = recommendations({ id: "1", startedAtMs: NOW_MS, reports }, facts);
+  assert.deepEqual(
+    shown.map(({ status, name }) => [status, name]),
+    [["warn", "two"]],
+  );
+  assert.match(shown[0]?.message ?? "", /^reads are not verified.*: no binding$/);
+  assert.deepEqual(judged({ two: reports.two }), []);
 });

@@ -117,7 +117,13 @@ test("tables are compared beside a store that replaces them: damage does not hid
   assert.equal(areWhole(TableCheck.begin(disk, directory)), true);
   flip(first, 20);
   const check = TableCheck.begin(disk, directory);
-  await using store = await LevelStore.open({ directory, cacheBytes: 1 << 20, mustExist: true });
+  // Like the stock binding, a salvage verifies nothing.
+  await using store = await LevelStore.open({
+    directory,
+    cacheBytes: 1 << 20,
+    mustExist: true,
+    isSalvage: true,
+  });
   await fill(store);
   await store.compact();
   assert.ok(!tables(directory).includes(first), "the store has replaced the damaged table");

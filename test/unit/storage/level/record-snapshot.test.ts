@@ -16,7 +16,8 @@ const VALUE_BYTES = 10_000;
 
 async function aDatabase(t: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), "coffer-record-snapshot-"));
-  const open = () => LevelStore.open({ directory: folder, cacheBytes: 1 << 20, mustExist: false });
+  const open = (options: { isSalvage?: true } = {}) =>
+    LevelStore.open({ directory: folder, cacheBytes: 1 << 20, mustExist: false, ...options });
   let database = await open();
   t.after(() => database.close().then(() => rmSync(folder, { recursive: true })));
   const fill = (byte: number) =>
@@ -35,12 +36,12 @@ async function aDatabase(t: TestContext) {
     return Math.round(bytes / (KEYS.length * VALUE_BYTES));
   }
   /** Overwrites the middle of the only table, which holds keys of `b/`. */
-  async function corrupt() {
+  async function corrupt(options: { isSalvage?: true } = {}) {
     await database.compact();
     await database.close();
     const table = join(folder, readdirSync(folder).find((name) => name.endsWith(".ldb")) ?? "");
     writeFileSync(table, readFileSync(table).fill(0xff, 28 * VALUE_BYTES, 33 * VALUE_BYTES));
-    database = await open();
+    database = await open(options);
     return database;
   }
   return { database, overwriteAndCompact, corrupt };
@@ -130,7 +131,7 @@ for (const [name, read] of Object.entries(READS))
 
 test("salvaging a corrupt table returns the records before and after the damage", async (t) => {
   const { corrupt } = await aDatabase(t);
-  const database = await corrupt();
+  const database = await corrupt({ isSalvage: true });
   await using view = database.freeze();
   const isIntact = (key: string) => !key.startsWith("b/");
   for (const _pass of ["size", "content"])

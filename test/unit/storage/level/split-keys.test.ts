@@ -1,3 +1,4 @@
+import "#storage/level/read-protection.ts";
 import assert from "node:assert/strict";
 import { globSync, mkdtempSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,4 @@
+import "#storage/level/read-protection.ts";
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";

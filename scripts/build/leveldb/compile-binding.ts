@@ -1,0 +1,115 @@
+// Compiles LevelDB's binding from the installed classic-level's sources and verify-tables.patch. It needs
+// `patch` and g++, and downloads nothing: the Node package that npm installs contains the headers.
+import { execFile, spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { copyFileSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, renameSync } from "node:fs";
+import { mkdtempDisposable } from "node:fs/promises";
+import { availableParallelism, homedir, tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { patchedBindingPath, requireBindingVersion } from "#storage/level/native-binding.ts";
+import type { Architecture } from "../runtime-packages.ts";
+
+const run = promisify(execFile);
+const MODULES = join(import.meta.dirname, "../../../node_modules");
+const PATCH = join(import.meta.dirname, "verify-tables.patch");
+const LEVELDB = "deps/leveldb/leveldb-1.20";
+const CRC_SOURCE = `${LEVELDB}/port/port_posix_sse.cc`;
+
+const FLAGS = [
+  ...[
+    "-std=gnu++17",
+    "-O2",
+    "-fPIC",
+    "-pthread",
+    "-fno-exceptions",
+    "-fno-rtti",
+    "-fvisibility=hidden",
+    "-w",
+  ],
+  ...["-fstack-protector-strong", "-DNODE_GYP_MODULE_NAME=classic_level", "-DLEVELDB_PLATFORM_POSIX"],
+  ...["-DOS_LINUX", "-DSNAPPY", "-DHAVE_CONFIG_H", "-Ideps/snappy/linux", "-Ideps/snappy/snappy"],
+  ...[`-I${LEVELDB}`, `-I${LEVELDB}/include`, `-I${MODULES}/napi-macros`],
+  // Node-API's headers are the same for all architectures.
+  `-I${MODULES}/node-linux-${process.arch}/include/node`,
+];
+/** Only for the file that checks at run time whether the processor has the CRC instruction. */
+const SSE_FLAGS = ["-msse4.2", "-DLEVELDB_PLATFORM_POSIX_SSE"];
+
+export interface Toolchain {
+  /** The architecture that it compiles for. */
+  readonly architecture: Architecture;
+  readonly compiler: string;
+  readonly linkFlags: readonly string[];
+}
+
+export const HOST_TOOLCHAIN: Toolchain = {
+  architecture: process.arch as Architecture,
+  compiler: "g++",
+  linkFlags: [],
+};
+
+/** Shared by all checkouts of a user. */
+export const BUILD_CACHE = join(homedir(), ".cache/coffer-build");
+
+/**
+ * Puts the binding where the program in `root` looks for it.
+ * @throws Error if the compiler is missing or fails
+ */
+export async function installBinding(root: string, toolchain: Toolchain): Promise<void> {
+  requireBindingVersion();
+  const { error, stdout: version } = spawnSync(toolchain.compiler, ["--version"]);
+  if (error) throw new Error(`${toolchain.compiler} is not installed`);
+  const inputs = [
+    JSON.stringify(toolchain),
+    version,
+    readFileSync(PATCH),
+    FLAGS.join(" ").replaceAll(MODULES, ""),
+  ];
+  const hash = inputs.reduce((all, input) => all.update(input), createHash("sha256")).digest("hex");
+  const cached = join(BUILD_CACHE, `${hash.slice(0, 32)}.node`);
+  if (!existsSync(cached)) await compile(toolchain, cached);
+  publish(cached, patchedBindingPath(root, toolchain.architecture));
+}
+
+async function compile({ compiler, architecture, linkFlags }: Toolchain, target: string): Promise<void> {
+  await using work = await mkdtempDisposable(join(tmpdir(), "coffer-binding-"));
+  const cwd = work.path;
+  for (const part of ["binding.cc", "deps"])
+    cpSync(join(MODULES, "classic-level", part), join(cwd, part), { recursive: true });
+  await run("patch", ["--strip=1", `--input=${PATCH}`], { cwd });
+  const sources = sourcesIn(cwd);
+  const waiting = sources.values();
+  const compileWaiting = async (): Promise<void> => {
+    for (const source of waiting) {
+      const extra = source === CRC_SOURCE && architecture === "x64" ? SSE_FLAGS : [];
+      await run(compiler, [...FLAGS, ...extra, "-c", source, "-o", `${source}.o`], { cwd });
+    }
+  };
+  await Promise.all(Array.from({ length: availableParallelism() }, compileWaiting));
+  const objects = sources.map((source) => `${source}.o`);
+  await run(compiler, ["-shared", "-pthread", "-s", ...linkFlags, ...objects, "-o", "binding.node"], { cwd });
+  publish(join(cwd, "binding.node"), target);
+}
+
+/** Sorted, so that builds are reproducible. */
+function sourcesIn(cwd: string): string[] {
+  const patterns = [
+    "binding.cc",
+    `${LEVELDB}/{db,table,util}/*.cc`,
+    `${LEVELDB}/port/port_posix*.cc`,
+    "deps/snappy/snappy/snappy{,-sinksource,-stubs-internal}.cc",
+  ];
+  const unused = /(_test|\/(c|db_bench|dumpfile|histogram|leveldbutil|testharness|testutil))\.cc$/;
+  return globSync(patterns, { cwd })
+    .filter((source) => !unused.test(source))
+    .sort();
+}
+
+/** Renames a copy into place, because a running node may have the previous file mapped. */
+function publish(from: string, to: string): void {
+  const draft = `${to}.${process.pid}`;
+  mkdirSync(dirname(to), { recursive: true });
+  copyFileSync(from, draft);
+  renameSync(draft, to);
+}

@@ -1,0 +1,12 @@
+// `npm run build:leveldb`: builds the binding that verifies checksums for this checkout. `npm ci` passes
+// `--optional`, because Coffer also runs without it.
+import { join } from "node:path";
+import { HOST_TOOLCHAIN, installBinding } from "./compile-binding.ts";
+
+try {
+  if (process.platform !== "linux") throw new Error("it requires Linux");
+  await installBinding(join(import.meta.dirname, "../../.."), HOST_TOOLCHAIN);
+} catch (error) {
+  console.error(`cannot build the LevelDB binding that verifies checksums: ${(error as Error).message}`);
+  if (!process.argv.includes("--optional")) process.exitCode = 1;
+}

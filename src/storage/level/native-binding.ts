@@ -1,0 +1,40 @@
+// Selects LevelDB's native library: Coffer's patched build, which verifies checksums, or else the one that
+// classic-level ships (docs/decisions/leveldb.md). The bundle contains classic-level's JavaScript, and Coffer
+// relies on undocumented behavior of both parts (docs/decisions/dependencies.md).
+import { existsSync } from "node:fs";
+import { createRequire, findPackageJSON } from "node:module";
+import { dirname, join } from "node:path";
+
+const REQUIRED = "3.0.0";
+const load = createRequire(import.meta.url);
+
+/** @throws Error if the installation has overridden the pinned version */
+export function requireBindingVersion(): void {
+  const { version } = load("classic-level/package.json") as { version: string };
+  if (version === REQUIRED) return;
+  throw new Error(
+    `classic-level ${version} is installed, which could corrupt the state: reinstall Coffer with classic-level ${REQUIRED}`,
+  );
+}
+
+export function patchedBindingPath(root: string, architecture: string): string {
+  return join(root, "native", `classic-level-${REQUIRED}-${architecture}.node`);
+}
+
+/**
+ * Must run before `level` is loaded in this thread.
+ * @returns why reads are not verified, or `undefined` if they are
+ */
+export function selectBinding(): string | undefined {
+  const loader = load.resolve("classic-level/binding.js");
+  const path = patchedBindingPath(dirname(findPackageJSON(import.meta.url) ?? "."), process.arch);
+  if (!existsSync(path)) return "the patched LevelDB binding is not installed";
+  try {
+    load(path);
+  } catch (error) {
+    // Coffer also runs on systems whose C library is older than that of the build.
+    return `the patched LevelDB binding cannot be loaded (${(error as Error).message})`;
+  }
+  load.cache[loader] ??= load.cache[path];
+  return load(loader).verifiesTables === true ? undefined : "another LevelDB binding is loaded";
+}
