@@ -16,7 +16,7 @@ const options = readOptions({
   workers: 2,
 });
 const kept = new KeptResults(process.cwd(), ".cache/mutants.jsonl", [
-  "src/{raft,storage}/**/*.ts",
+  "src/{raft,storage,cluster/repair}/**/*.ts",
   "test/support/{log-thread,mutants,simulated-disk,simulation}/**/*.ts",
   "scripts/test/sim.ts",
 ]);

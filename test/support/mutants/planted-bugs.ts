@@ -2,6 +2,7 @@
 import { ELECTION_BUGS } from "./planted/election-bugs.ts";
 import { LOG_BUGS } from "./planted/log-bugs.ts";
 import { MEMBERSHIP_BUGS } from "./planted/membership-bugs.ts";
+import { REPAIR_BUGS } from "./planted/repair-bugs.ts";
 import { STATE_BUGS } from "./planted/state-bugs.ts";
 import type { PlantedBug } from "./planted-bug.ts";
 
@@ -10,4 +11,5 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...LOG_BUGS,
   ...MEMBERSHIP_BUGS,
   ...STATE_BUGS,
+  ...REPAIR_BUGS,
 ];

@@ -3,6 +3,7 @@
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
+import { isQuorum } from "./checkers/quorums.ts";
 import { ACTIONS, type Plan } from "./plan/draw-plan.ts";
 import { Operator } from "./plan/operator.ts";
 import { Cluster } from "./world/cluster.ts";
@@ -80,6 +81,7 @@ class Simulation {
     if (healMs > quietAtMs) for (const client of cluster.clients) client.thinkMs = 4000;
     await cluster.run(healMs);
     this.#heal();
+    await this.#expectQuorum();
     await this.#expectLeader();
     await this.#expectWrite();
     await this.#expectAgreement();
@@ -116,6 +118,15 @@ class Simulation {
       cluster.start(machine);
     }
     for (const client of cluster.clients) client.stop();
+  }
+
+  /** Liveness: a damaged majority repairs itself without a leader. */
+  async #expectQuorum(): Promise<void> {
+    const { machines, world } = this.#cluster;
+    const isIntact = (id: number): boolean => machines.get(id)?.isStateDamaged !== true;
+    const hasQuorum = (): boolean => isQuorum(world.history.reference.membership, isIntact);
+    await this.#cluster.run(world.time.nowMs + CALM_MS, hasQuorum);
+    if (!hasQuorum()) throw new Violation("liveness", `no repair after healing: ${this.#situation()}`);
   }
 
   /** Liveness: a healed cluster has an open leader soon. */

@@ -5,13 +5,14 @@ import { siteRoleOf } from "#cluster/membership/main-site.ts";
 import { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import { openCredentials } from "#cluster/membership/network/node-credentials.ts";
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
+import { StateRepair } from "#cluster/repair/state-repair.ts";
 import { Barrier } from "#core/barrier/barrier.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { randomBelow } from "#lib/crypto/secure-random.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
-import { stateDirectory } from "#storage/disk/state-directory.ts";
+import { damagedStateDirectory, stateDirectory } from "#storage/disk/state-directory.ts";
 import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import type { StatePort } from "#storage/replicated/state/state-port.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
@@ -20,7 +21,7 @@ import { NodeStatus, SITE_ROLES } from "#storage/shared/node-status.ts";
 import { type ProposalMessage, ProposalResponses } from "../links/proposal-channel.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
 import { type ConsensusTelemetry, nodeReports } from "../observability/threads/consensus-telemetry.ts";
-import { systemClock } from "../system-clock.ts";
+import { pause, systemClock } from "../system-clock.ts";
 import { LivenessWatch, requestFault } from "../threads/thread-liveness.ts";
 import { ClusterRpc, clusterMethods } from "./cluster-rpc.ts";
 import { diskView, LevelStatePort } from "./level-state-port.ts";
@@ -28,9 +29,9 @@ import { finishReplacement, LineageChanges, type LineageChangesOptions } from ".
 import type { LogSource, RunningNode } from "./log-source.ts";
 import { openSource } from "./open-source.ts";
 import { RaftSource } from "./raft-source.ts";
+import { StoredPeers } from "./repair-peers.ts";
 import { RoomForRestore } from "./room-for-restore.ts";
 import { StateHolder } from "./state-holder.ts";
-import { StateRepair } from "./state-repair.ts";
 import { Ticker } from "./ticker.ts";
 
 export interface ConsensusServerOptions {
@@ -64,6 +65,7 @@ export class ConsensusServer {
   readonly #changes: ChangeRingWriter;
   #lineages: LineageChanges | undefined;
   #repair: StateRepair | undefined;
+  #peers: StoredPeers | undefined;
   #isHalted: boolean;
   #isClosing = false;
 
@@ -152,7 +154,7 @@ export class ConsensusServer {
       changed: (view) => {
         this.#status.set("siteRole", SITE_ROLES.indexOf(siteRoleOf(view.members, record.incarnation)));
         this.#threads.clusterChanged(view);
-        this.#repair?.rememberPeers();
+        this.#peers?.remember();
       },
       removed: () => this.#threads.removed(),
       duplicate: (reason) => this.#threads.duplicate(reason),
@@ -181,9 +183,9 @@ export class ConsensusServer {
 
   #makeRepair(parts: Pick<LineageChangesOptions, "source" | "state" | "cluster">): StateRepair {
     const { data, fail, logger, telemetry } = this.#options;
+    this.#peers = new StoredPeers({ ...data, ...parts, logger });
     return new StateRepair({
-      ...data,
-      ...parts,
+      ...{ peers: this.#peers, log: parts.source, state: parts.state, clock: systemClock, pause },
       status: this.#status,
       node: () => this.#running(),
       isHalted: () => this.#lineages?.isHalted === true,
@@ -194,7 +196,11 @@ export class ConsensusServer {
         await Promise.all([this.#halt(), this.#statePort?.abandon()]);
       },
       run: () => this.#runAgain(),
-      repaired: () => telemetry.meters.stateRepaired(),
+      repaired: () => {
+        telemetry.meters.stateRepaired();
+        const copy = damagedStateDirectory(data.dataDirectory);
+        logger.warn("repaired the state: check this node's disk", { copy });
+      },
       fail,
       logger,
     });
@@ -243,7 +249,7 @@ export class ConsensusServer {
     const node = this.#makeNode(start);
     this.#node = node;
     this.#membersChanged(node.log.applied, start.membership);
-    this.#repair?.rememberPeers();
+    this.#peers?.remember();
     this.#isHalted = isHalted;
     if (!isHalted) node.start();
     return start.isVerified;

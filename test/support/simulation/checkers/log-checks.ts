@@ -1,4 +1,5 @@
 // Invariants of each log, and of the promises that nodes make about theirs (Raft paper figures 2 and 3).
+import type { LogPlace } from "#raft/core/entry.ts";
 import type { HardState } from "#raft/core/log-storage.ts";
 import type { Message } from "#raft/core/message.ts";
 import type { LogWork } from "#raft/node/ports.ts";
@@ -48,6 +49,7 @@ export class LogChecks {
       throw new Violation("leader append-only", `node ${id} rewrites entry ${first.index}`);
     }
     if (leads) this.#checkChanges(id, log.issued, work);
+    if (work.install !== undefined && !log.isOutdated) checkInstall(id, log.issued, work.install);
     let previous = first === undefined ? undefined : log.issued.term(first.index - 1);
     if (work.install !== undefined) previous = work.install.term;
     for (const entry of work.entries ?? []) {
@@ -207,6 +209,15 @@ export function checkSilence(id: number, message: Message): void {
     ((message.kind === "append-response" || message.kind === "vote-response") && !message.rejected);
   if (isPromise || message.kind === "append" || message.kind === "heartbeat")
     throw new Violation("older data take no part", `node ${id} sends ${JSON.stringify(message)}`);
+}
+
+/** Entries after a state that the log contains may have been acknowledged (Raft paper, figure 13). */
+function checkInstall(id: number, log: LogShadow, { index, term }: LogPlace): void {
+  if (log.term(index) !== term || log.lastIndex === index) return;
+  throw new Violation(
+    "acknowledged entries stay",
+    `node ${id} drops entries ${index + 1} to ${log.lastIndex}`,
+  );
 }
 
 /** Whether something that was being written may have taken the entry's place, or its log's. */

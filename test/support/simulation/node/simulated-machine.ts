@@ -4,7 +4,6 @@
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { LostEntriesError } from "#raft/core/raft-log.ts";
 import { LogDamageError, LogFailure } from "#storage/log/log-errors.ts";
-import { StateDamageError } from "#storage/storage-errors.ts";
 import {
   type CrashPolicy,
   keepAll,
@@ -57,6 +56,12 @@ export class SimulatedMachine {
   isOutdated = false;
   /** As in the node's record (cluster/membership/node-file.ts). */
   leadsFrom = 0;
+  /** The other members, as `repair-peers.json` lists them. */
+  peers: readonly number[] = [];
+  /** No entry after this one has left its log. */
+  compactedThrough = 0;
+  /** Runs once, when a repair has prepared the log and has not switched to the new state yet. */
+  beforeAdopting: (() => void) | undefined;
   /** Another one when the machine goes over to another lineage of its cluster, while it is down. */
   world: World;
   readonly #onEnd: (machine: SimulatedMachine) => void;
@@ -77,9 +82,17 @@ export class SimulatedMachine {
     return this.state === "up";
   }
 
-  /** Its data is gone, or will be refused. */
+  /** Its data is gone, will be refused, or needs a repair. */
   get isDoomed(): boolean {
-    return this.state === "lost" || this.isLogDamaged || this.isStateDamaged || this.isOutdated;
+    const needsRepair = this.isStateDamaged || this.process?.isRepairing === true;
+    return this.state === "lost" || this.isLogDamaged || needsRepair || this.isOutdated;
+  }
+
+  /** A read fails its checksum. After a transient fault, the state is intact. */
+  damageState(kind: "lasting" | "transient"): void {
+    this.world.faults[`state: ${kind} read failure`]++;
+    this.isStateDamaged = true;
+    if (kind === "lasting") this.store.isUnreadable = true;
   }
 
   /** Starts a process, if the machine is there and down. */
@@ -91,13 +104,14 @@ export class SimulatedMachine {
     );
     this.process = process;
     if (this.hasLog) this.world.faults.restart++;
-    await this.#guard(process, async () => {
-      await process.start();
-      this.state = "up";
-      // The damage was where nothing lies any more.
-      this.isLogDamaged = false;
-      process.note("is up");
-    });
+    await this.#guard(process, () =>
+      process.start(() => {
+        this.state = "up";
+        // The damage was where nothing lies any more.
+        this.isLogDamaged = false;
+        process.note("is up");
+      }),
+    );
   }
 
   /** kill -9: what was written but not synced stays in the system's memory. */
@@ -198,6 +212,7 @@ export class SimulatedMachine {
       if (process === this.process) throw error;
       return;
     }
+    if (process.interrupted(error)) return;
     const wasStarting = this.state === "starting";
     process.note(`fails: ${error instanceof Error ? error.message : String(error)}`);
     if (error instanceof SimulatedCrash) {
@@ -210,8 +225,6 @@ export class SimulatedMachine {
       this.#rejected();
     } else if (error instanceof LostEntriesError && this.isOutdated) {
       this.world.faults["older data put back"]++;
-      this.#rejected();
-    } else if (error instanceof StateDamageError && this.isStateDamaged) {
       this.#rejected();
     } else {
       throw new Violation(

@@ -1,15 +1,20 @@
 // One life of a node's process: the production node over simulated threads, disk, state store and network.
 
+import { setImmediate as settled } from "node:timers/promises";
+import { StateRepair } from "#cluster/repair/state-repair.ts";
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
+import { allMembers, type Membership } from "#raft/core/confchange/membership.ts";
 import type { Acknowledgement } from "#raft/node/acknowledged-logs.ts";
 import type { PeerBatch, PeerNote } from "#raft/node/ports.ts";
 import { makeRaftNode, type RaftReplicatedNode } from "#storage/raft/raft-replicated-node.ts";
 import { ReaderLogPort } from "#storage/raft/reader-log-port.ts";
 import { openState } from "#storage/raft/recovery/open-state.ts";
 import { decodeNodeMark } from "#storage/raft/recovery/recovery-marks.ts";
+import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
+import { StateDamageError } from "#storage/storage-errors.ts";
 import { checkBounds } from "../checkers/bounds-checks.ts";
 import { checkSilence } from "../checkers/log-checks.ts";
 import type { NodeProgress } from "../checkers/node-checks.ts";
@@ -20,6 +25,7 @@ import { CheckedLogPort } from "./checked-log-port.ts";
 import { ProcessThreads } from "./process-threads.ts";
 import { SimulatedLogThread } from "./simulated-log-thread.ts";
 import type { SimulatedMachine } from "./simulated-machine.ts";
+import { repairPorts } from "./simulated-repair.ts";
 import { SimulatedStatePort, storeOf } from "./simulated-state-port.ts";
 
 const RING_BYTES = 8 + 64 * 1024;
@@ -36,6 +42,9 @@ export class SimulatedProcess {
   readonly #random: SeededRandom;
   #logThread: SimulatedLogThread | undefined;
   #node: RaftReplicatedNode | undefined;
+  #repair: StateRepair | undefined;
+  /** The node has left Raft for a repair. */
+  #isAbandoned = false;
   #progress: NodeProgress | undefined;
   #ticking: { readonly tickMs: number } | undefined;
   #isTurnDue = false;
@@ -49,12 +58,26 @@ export class SimulatedProcess {
     this.machine = machine;
     this.#world = world;
     this.#random = machine.random;
-    this.threads = new ProcessThreads(world.time, guard);
+    // A start or a repair continues in promise callbacks, which must run before the world's next event.
+    this.threads = new ProcessThreads(world.time, (run) => {
+      const running = guard(run);
+      if (this.node !== undefined && !this.isRepairing) return running;
+      return Promise.resolve(running).then(() => settled());
+    });
   }
 
-  /** `undefined` while it starts. */
+  /** `undefined` while it starts, and after it has left Raft for a repair. */
   get node(): RaftReplicatedNode | undefined {
-    return this.#node;
+    return this.#isAbandoned ? undefined : this.#node;
+  }
+
+  get isRepairing(): boolean {
+    return this.#repair?.isActive === true;
+  }
+
+  /** Its state is durable up to this entry. */
+  get checkpoint(): number {
+    return this.#log?.mark?.index ?? 0;
   }
 
   /** Everything durable is noted as such. */
@@ -76,30 +99,106 @@ export class SimulatedProcess {
     return this.#node !== undefined && !this.threads.isDead;
   }
 
-  /** Opens log and state and begins to work. @throws what production code throws when it cannot */
-  async start(): Promise<void> {
-    const { id, clock, isSealed, leadsFrom } = this.machine;
-    const { settings, snapshots } = this.#world;
-    const { limits } = settings;
+  /** Opens log and state. Returns when the node is up, or has begun a repair after which it will be. */
+  async start(onUp: () => void): Promise<void> {
     const log = await this.#openLog();
     this.#log = log;
-    const opening = openState({
-      log,
-      store: storeOf(this.machine.store),
-      beginWith: this.machine.isFounder ? this.#world.founders : undefined,
-      recentIds: settings.recentIds,
+    this.#repair = this.#makeRepair(log);
+    this.#repair.atStart(() => this.#run(log)).then(onUp, (error) => this.#fail(error));
+    await settled();
+  }
+
+  /** A request thread reports damage, or a read on the consensus thread fails. */
+  findDamage(how: "reported" | "interrupted"): void {
+    this.input(() => {
+      this.machine.isStateDamaged = true;
+      if (how === "interrupted") throw new StateDamageError("a read failed");
+      this.#repair?.reported("a read failed");
     });
-    const thread = this.#logThread;
-    const start = await (thread === undefined ? opening : Promise.race([opening, thread.startFailure]));
-    if (thread !== undefined) thread.isImmediate = false;
+  }
+
+  /** @returns whether a repair handles the error */
+  interrupted(error: unknown): boolean {
+    return this.#node !== undefined && this.#repair?.interrupted(error) === true;
+  }
+
+  /** Resolves on the consensus thread, and never if the process ends first. */
+  pause(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.threads.later("consensus", this.machine.clock.worldMs(ms), () => {
+        resolve();
+        return settled();
+      });
+    });
+  }
+
+  #makeRepair(log: CheckedLogPort): StateRepair {
+    return new StateRepair({
+      ...repairPorts(this, log),
+      status: this.status,
+      node: () => this.#node as RaftReplicatedNode,
+      isHalted: () => false,
+      abandon: async () => this.#abandon(),
+      run: async () => {
+        while (this.#node?.proposals.figures.uncertain) await this.pause(20);
+        await this.#run(log);
+      },
+      repaired: () => {
+        this.#world.faults["state repaired"]++;
+        this.note("has repaired its state");
+      },
+      fail: (error) => this.#fail(error),
+    });
+  }
+
+  #abandon(): void {
+    this.#node?.abandon();
+    this.#isAbandoned = true;
+    this.#world.snapshots.portOf(this).cancel();
+    this.status.set("openTerm", 0);
+    this.status.setRole("follower");
+    this.status.set("leader", 0);
+  }
+
+  /** Ends the process with an error that a promise has caught. */
+  #fail(error: unknown): void {
+    this.#repair?.close();
+    this.threads.later("consensus", 0, () => {
+      throw error;
+    });
+  }
+
+  async #openState(log: CheckedLogPort): Promise<NodeStart> {
+    const { store, isFounder } = this.machine;
+    const thread = this.#logThread as SimulatedLogThread;
+    try {
+      if (store.isUnreadable || (store.wasFoundDamaged && store.isRotten))
+        throw new StateDamageError("a table is corrupt");
+      const beginWith = isFounder ? this.#world.founders : undefined;
+      const { recentIds } = this.#world.settings;
+      const opening = openState({ log, store: storeOf(store), beginWith, recentIds });
+      return await Promise.race([opening, thread.startFailure]);
+    } finally {
+      thread.isImmediate = false;
+    }
+  }
+
+  /** @throws what production code throws when it cannot start */
+  async #run(log: CheckedLogPort): Promise<void> {
+    const start = await this.#openState(log);
+    const { id, clock, isSealed, leadsFrom } = this.machine;
+    const { snapshots } = this.#world;
+    const { limits } = this.#world.settings;
+    if (start.isVerified) this.#verified();
+    this.#rememberPeers(start.membership);
     this.status.set("unsealed", isSealed ? 0 : 1);
     this.status.set("sealEpoch", this.machine.sealEpoch);
-    const node = makeRaftNode({
+    const node: RaftReplicatedNode = makeRaftNode({
       id,
       random: (bound) => (this.#world.hasEqualTimeouts() && bound < 1000 ? 0 : this.#below(bound)),
       clock,
       log,
-      state: this.#statePort(),
+      state: this.#statePort(() => node === this.node),
       transport: { send: (peer, batch) => this.#send(peer, batch) },
       snapshots: snapshots.portOf(this),
       status: this.status,
@@ -113,15 +212,26 @@ export class SimulatedProcess {
       onAlarm: ({ kind, detail }) => {
         throw new Error(`alarm about ${kind}: ${detail}`);
       },
-      onVerified: () => {
-        this.machine.isStateDamaged = false;
-      },
+      onVerified: () => this.#verified(),
+      onMembers: (_index, membership) => this.#rememberPeers(membership),
     });
     this.#node = node;
+    this.#isAbandoned = false;
     this.#progress = this.#world.nodeChecks.progressOf(node);
     node.start();
     this.#checked();
     this.#tickLater();
+  }
+
+  #verified(): void {
+    const { machine } = this;
+    if (!this.isRepairing) machine.isStateDamaged = machine.store.isUnreadable;
+  }
+
+  #rememberPeers(membership: Membership): void {
+    const { machine } = this;
+    const members = allMembers(membership);
+    if (members.length > 0) machine.peers = members.filter((id) => id !== machine.id);
   }
 
   /** Something for the consensus thread; what follows from it is carried out at the end of a turn. */
@@ -144,7 +254,10 @@ export class SimulatedProcess {
 
   /** Stops cleanly. `done` when the process may end. */
   close(done: () => void): void {
-    this.#node?.close(() => this.threads.later("consensus", 0, done));
+    const end = (): void => this.threads.later("consensus", 0, done);
+    this.#repair?.close();
+    if (this.node) this.node.close(end);
+    else end();
     this.#turnLater();
   }
 
@@ -185,13 +298,16 @@ export class SimulatedProcess {
       port,
       (work) => {
         if (work.compactTo !== undefined) this.#world.snapshots.compacted(machine.id);
-        logChecks.write(machine.id, work, this.#node?.log.role.role === "leader");
+        const through = (work.install ?? work.compactTo)?.index ?? 0;
+        machine.compactedThrough = Math.max(machine.compactedThrough, through);
+        logChecks.write(machine.id, work, this.node?.log.role.role === "leader");
       },
       (work) => logChecks.written(machine.id, work),
     );
   }
 
-  #statePort(): SimulatedStatePort {
+  /** @param isInUse no callback follows once the node is abandoned */
+  #statePort(isInUse: () => boolean): SimulatedStatePort {
     const { machine } = this;
     return new SimulatedStatePort({
       store: () => machine.store,
@@ -202,6 +318,7 @@ export class SimulatedProcess {
       slowFactor: () => machine.diskFaults.slowFactor,
       later: (ms, run) =>
         this.threads.later("consensus", ms, () => {
+          if (!isInUse()) return;
           const promise = run();
           return promise === undefined ? this.#turn() : promise.then(() => this.#turn());
         }),
@@ -242,8 +359,9 @@ export class SimulatedProcess {
     }
     const { machine } = this;
     this.status.set("unsealed", machine.isSealed ? 0 : 1);
-    this.#node?.log.setRequestsStalled(machine.requestsStalled);
-    this.#node?.tick();
+    this.node?.log.setRequestsStalled(machine.requestsStalled);
+    if (this.node) this.node.tick();
+    else this.#node?.proposals.tick();
     this.#checked();
     this.#tickLater();
   }
@@ -267,7 +385,7 @@ export class SimulatedProcess {
   #checked(): void {
     if (this.#node === undefined || this.#progress === undefined) return;
     const { nodeChecks, settings, events, trace } = this.#world;
-    if (nodeChecks.afterTurn(this.machine.id, this.#node, this.#progress)) events.elections++;
+    if (this.node && nodeChecks.afterTurn(this.machine.id, this.node, this.#progress)) events.elections++;
     checkBounds(this.machine.id, this.#node, settings);
     trace.number(this.#progress.committed);
     const responses = this.#responsesDue;

@@ -2,8 +2,9 @@
 // offered to the node that asked.
 
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
+import { allMembers } from "#raft/core/confchange/membership.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
-import type { SnapshotPort, StagedSnapshot } from "#raft/node/ports.ts";
+import type { SnapshotPort } from "#raft/node/ports.ts";
 import { encodeNodeMark, stateMarkWrite } from "#storage/raft/recovery/recovery-marks.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
 import { storedElement } from "#storage/state/stored-value.ts";
@@ -14,7 +15,7 @@ import type { SimulatedMachine } from "./simulated-machine.ts";
 import type { SimulatedProcess } from "./simulated-process.ts";
 import type { SimulatedStaged } from "./simulated-state-port.ts";
 
-type Done = (staged: StagedSnapshot | undefined) => void;
+type Done = (staged: SimulatedStaged | undefined) => void;
 
 interface Transfer {
   readonly source: SimulatedProcess;
@@ -54,11 +55,24 @@ export class SimulatedSnapshots {
 
   portOf(puller: SimulatedProcess): SnapshotPort {
     return {
-      pull: (from, atLeast, done) => this.#pull(puller, { from, atLeast }, done),
+      pull: (from, atLeast, done) =>
+        this.#pull(puller, { from, atLeast }, (staged) => puller.input(() => done(staged))),
       cancel: () => {
         for (const transfer of this.#transfers) if (transfer.puller === puller) transfer.isCancelled = true;
       },
     };
+  }
+
+  /** For a repair. Only a current member sends its state, and only to a node that it knows as one. */
+  async fetch(puller: SimulatedProcess, from: number, atLeast: number): Promise<SimulatedStaged | undefined> {
+    const membership = this.#machine(from)?.process?.node?.log.membership;
+    const members = membership ? allMembers(membership) : [];
+    await puller.pause(1);
+    if (!members.includes(from) || !members.includes(puller.machine.id)) return undefined;
+    return new Promise((resolve) => {
+      const done: Done = (staged) => puller.threads.later("consensus", 0, () => resolve(staged));
+      this.#pull(puller, { from, atLeast }, done);
+    });
   }
 
   /** A node's log lets go of entries. */
@@ -72,6 +86,7 @@ export class SimulatedSnapshots {
   contentOf(source: SimulatedProcess | undefined, atLeast = 0) {
     const node = source?.node;
     if (source === undefined || node === undefined || source.threads.isDead) return undefined;
+    if (source.isRepairing || source.machine.store.isUnreadable) return undefined;
     const { index, term, setHash } = node.machine.applied;
     if (!node.isWhole || index < atLeast || index !== node.log.applied) return undefined;
     const snapshot = { index, term, membership: node.log.membership };
@@ -84,7 +99,7 @@ export class SimulatedSnapshots {
 
   #pull(puller: SimulatedProcess, { from, atLeast }: { from: number; atLeast: number }, done: Done): void {
     const fail = (): void => {
-      this.#world().time.after(GIVE_UP_MS, () => puller.input(() => done(undefined)));
+      this.#world().time.after(GIVE_UP_MS, () => done(undefined));
     };
     const delayMs = this.#world().network.delayMs(puller.machine.id, from);
     if (delayMs === undefined) {
@@ -173,7 +188,7 @@ export class SimulatedSnapshots {
 
   #end(transfer: Transfer, staged: SimulatedStaged | undefined): void {
     this.#transfers.delete(transfer);
-    transfer.puller.input(() => transfer.done(staged));
+    transfer.done(staged);
   }
 }
 

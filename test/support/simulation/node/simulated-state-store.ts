@@ -14,6 +14,10 @@ export class SimulatedStateStore {
   #unflushed: (readonly StateWrite[])[] = [];
   /** Its tables no longer match their checksums. */
   isRotten = false;
+  /** A table cannot be read: the store does not open, and its content cannot be sent. */
+  isUnreadable = false;
+  /** The node has recorded damage, so the next start verifies the tables first. */
+  wasFoundDamaged = false;
   /** The value of each key before its last write: the source of stale reads. */
   readonly #before = new Map<string, Uint8Array>();
 

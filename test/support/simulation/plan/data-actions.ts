@@ -53,7 +53,7 @@ export const dataActions = {
 
   "state rot": (context) => {
     const machine = anyUp(context);
-    if (machine === undefined || !context.operator.mayLose(machine)) return;
+    if (machine === undefined || machine.isOutdated || !context.operator.mayLose(machine)) return;
     const { random, cluster } = context;
     machine.losePower();
     const kind = random.pick<StateRot>(["state: bit flipped", "state: key vanished", "state: key stale"]);
@@ -77,6 +77,7 @@ export const dataActions = {
     const machine = anyUp(context);
     const copied = machine?.process?.node?.log.status();
     if (machine === undefined || copied === undefined || cluster.world.settings.hasOldVersions) return;
+    if (machine.isDoomed) return;
     const putBack = machine.copyData();
     const isKnownTo = (id: number): boolean => {
       const known = cluster.machines.get(id)?.process?.storedAcknowledgements ?? [];

@@ -5,12 +5,10 @@ import type { Action, PlannedAction } from "./action.ts";
 import { dataActions } from "./data-actions.ts";
 import { networkActions } from "./network-actions.ts";
 import { processActions } from "./process-actions.ts";
+import { repairActions } from "./repair-actions.ts";
 
-export const ACTIONS: Readonly<Record<string, Action>> = {
-  ...networkActions,
-  ...processActions,
-  ...dataActions,
-};
+const COMMON_ACTIONS = { ...networkActions, ...processActions, ...dataActions };
+export const ACTIONS: Readonly<Record<string, Action>> = { ...COMMON_ACTIONS, ...repairActions };
 
 export interface Plan {
   readonly seed: number;
@@ -33,11 +31,14 @@ const ALWAYS = [
   "kill",
 ];
 
+/** A damaged node counts against the faults that a cluster tolerates, so other runs go without. */
+const REPAIR_SHARE = 0.35;
+
 export function drawPlan(seed: number, nodes: number | undefined): Plan {
   const random = new SeededRandom(seed);
   const settings = drawSettings(random, nodes ?? random.pick([3, 3, 3, 5, 5, 7]));
   const stormsMs = random.between(4000, 7000);
-  const names = Object.keys(ACTIONS);
+  const names = Object.keys(COMMON_ACTIONS);
   const wanted = [...ALWAYS];
   // A run leans to some kinds of trouble: all kinds at once would hide what few do together.
   const favourites = Array.from(
@@ -61,6 +62,16 @@ export function drawPlan(seed: number, nodes: number | undefined): Plan {
     }
     actions.push({ atMs: quietAtMs + random.below(settings.quietMs), name: "pause", seed: random.next() });
   }
+  if (random.chance(REPAIR_SHARE)) actions.push(...drawRepairs(random, stormsMs));
   actions.sort((a, b) => a.atMs - b.atMs);
   return { seed, settings, actions, quietAtMs, healMs };
+}
+
+/** Many in one run, since a repair also meets what the one before has left in the log and the state. */
+function drawRepairs(random: SeededRandom, stormsMs: number): PlannedAction[] {
+  const names = Object.keys(repairActions);
+  return Array.from({ length: random.between(6, 16) }, () => {
+    const name = names[random.below(names.length)] ?? "state damage";
+    return { atMs: random.between(400, stormsMs), name, seed: random.next() };
+  });
 }

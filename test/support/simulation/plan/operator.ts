@@ -86,6 +86,7 @@ export class Operator {
     const raft = leader?.process?.node?.log;
     this.#settleDoubts();
     this.#retireFormerMembers();
+    this.#giveUpStranded();
     if (leader === undefined || raft === undefined) return;
     // Mostly it waits until the leader knows all that is committed; the leader must be safe against those who do not.
     if (leader.process?.node?.proposals.isOpen !== true && !this.#random.chance(0.3)) return;
@@ -219,6 +220,15 @@ export class Operator {
   #lost(membership: Membership): number[] {
     const { machines } = this.#cluster;
     return allMembers(membership).filter((id) => (machines.get(id)?.state ?? "lost") === "lost");
+  }
+
+  /** A repair asks only the members that the node knew. If none of them is left, it must join again. */
+  #giveUpStranded(): void {
+    const members = allMembers(this.#cluster.world.history.reference.membership);
+    for (const machine of this.#cluster.machines.values()) {
+      if (!machine.process?.isRepairing) continue;
+      if (!machine.peers.some((id) => members.includes(id) && !this.#isDoomed(id))) machine.loseDisk();
+    }
   }
 
   #retireFormerMembers(): void {
