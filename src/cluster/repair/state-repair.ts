@@ -4,10 +4,10 @@
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
-import type { OrderedLog } from "#storage/ordered-log.ts";
-import type { ReplicatedNode } from "#storage/replicated/replicated-node.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { LogBehindStateError, StateDamageError, WITHOUT_SOURCE } from "#storage/storage-errors.ts";
+import type { NodeLifecycle } from "./node-lifecycle.ts";
+import type { NodeRunner } from "./node-runner.ts";
 
 /** A peer's state that is verified and durable, but not in use yet. */
 export interface FetchedState {
@@ -27,8 +27,6 @@ export interface RepairPeers {
   sources(): readonly RepairSource[];
   /** On a leader: the last entry of each connected member. */
   matches(): readonly number[];
-  /** Aborts a running fetch. */
-  cancel(): void;
   /** Makes the peers greet this node again. */
   reconnect(): void;
 }
@@ -51,13 +49,8 @@ export interface StateRepairOptions {
     noteDamage(): void;
   };
   readonly status: NodeStatus;
-  readonly node: () => ReplicatedNode<OrderedLog>;
-  /** During a DR failover, the peers' state may belong to another cluster epoch. */
-  readonly isHalted: () => boolean;
-  /** Stops the node without using its state again. Resolves when no write to the state is in progress. */
-  readonly abandon: () => Promise<void>;
-  /** Rejoins Raft with the current log and state. */
-  readonly run: () => Promise<void>;
+  readonly lifecycle: NodeLifecycle;
+  readonly runner: Pick<NodeRunner, "node" | "abandon" | "rejoin">;
   readonly repaired: () => void;
   readonly fail: (error: unknown) => void;
   readonly clock: Pick<Clock, "monotonicMs">;
@@ -70,60 +63,64 @@ const POLL_MS = 5;
 const FIRST_RETRY_MS = 500;
 const MAX_RETRY_MS = 30_000;
 
+const NO_SOURCE = `the state is damaged, and no other member can repair it: ${WITHOUT_SOURCE}`;
+const AFTER_FAILOVER = "the state is damaged: this node repairs it when the DR failover has ended";
+
 export class StateRepair {
   readonly #options: StateRepairOptions;
-  #phase: "idle" | "repairing" | "closed" = "idle";
   #isReportDue = false;
 
   constructor(options: StateRepairOptions) {
     this.#options = options;
   }
 
-  get isActive(): boolean {
-    return this.#phase === "repairing";
-  }
-
   /** Runs `start` again after a repair, if it finds damage. No other thread has opened the state yet. */
-  async atStart<T>(start: () => Promise<T>): Promise<T> {
+  async atStart(start: () => Promise<void>): Promise<void> {
+    const { lifecycle, runner, state, repaired } = this.#options;
     try {
-      return await start();
+      await start();
     } catch (thrown) {
-      const error = this.#options.state.explain(thrown);
-      if (!this.#canRepair(error)) throw error;
+      const error = state.explain(thrown);
+      if (lifecycle.halt || !this.#isRepairable(error)) throw error;
       this.#announce(error.reason);
+      await runner.abandon(error.reason);
       await this.#replaceState();
-      this.#finish();
-      return start();
+      await start();
+      repaired();
     }
   }
 
   /** An error has interrupted the node in the middle of a step. @returns whether a repair handles it */
   interrupted(error: unknown): boolean {
-    if (!this.#canRepair(error)) return false;
-    void this.#options.abandon();
-    if (!this.isActive) this.#begin(error.reason, async () => {});
+    const { lifecycle, runner } = this.#options;
+    const isNew = lifecycle.is("running");
+    if (!(isNew || lifecycle.isRepairing) || !this.#isRepairable(error)) return false;
+    if (isNew) this.#announce(error.reason);
+    void runner.abandon(error.reason);
+    if (isNew) this.#begin(error.reason);
     return true;
   }
 
-  /** A check or a request has found damage. A sole voter serves what is left until a peer can help. */
+  /**
+   * A check or a request has found damage. A sole voter serves what is left until a peer can help. During a DR
+   * failover the repair waits too, since the peers' state may belong to another cluster epoch.
+   */
   reported(reason: string): void {
-    const { status, logger } = this.#options;
-    if (this.#phase !== "idle") return;
-    const mayStop = status.get("votersBeside") > 0 || this.#hasCurrentPeer();
-    if (mayStop && this.#canRepair(new StateDamageError(reason))) {
-      this.#begin(reason, () => this.#handOver());
+    const { lifecycle, status, logger } = this.#options;
+    if (lifecycle.isRepairing || lifecycle.isShuttingDown) return;
+    const isRunning = lifecycle.is("running");
+    const mayStop = isRunning && (status.get("votersBeside") > 0 || this.#hasCurrentPeer());
+    if (mayStop && this.#isRepairable(new StateDamageError(reason))) {
+      this.#announce(reason);
+      lifecycle.enter({ kind: "handing-over", reason });
+      this.#begin(reason);
       return;
     }
     if (status.get("stateDamaged") === 0) {
       status.set("stateDamaged", 1);
-      logger.error(`the state is damaged, and no other member can repair it: ${WITHOUT_SOURCE}`, { reason });
+      logger.error(isRunning ? NO_SOURCE : AFTER_FAILOVER, { reason });
     }
     if (!this.#isReportDue) this.#reportAgain(reason).catch(this.#options.fail);
-  }
-
-  close(): void {
-    this.#phase = "closed";
-    this.#options.peers.cancel();
   }
 
   async #reportAgain(reason: string): Promise<void> {
@@ -141,69 +138,59 @@ export class StateRepair {
     return peers.matches().some((match) => match >= least);
   }
 
-  #canRepair(error: unknown): error is StateDamageError {
-    const { peers, status, isHalted } = this.#options;
+  #isRepairable(error: unknown): error is StateDamageError {
+    const { peers, status } = this.#options;
     if (!(error instanceof StateDamageError) || error instanceof LogBehindStateError) return false;
-    if (this.#phase === "closed" || isHalted() || status.get("removed") === 1) return false;
-    return peers.sources().length > 0;
-  }
-
-  #begin(reason: string, beforeStopping: () => Promise<void>): void {
-    const { abandon, run, peers, fail } = this.#options;
-    this.#announce(reason);
-    const repair = async (): Promise<void> => {
-      for (const step of [beforeStopping, abandon, () => this.#replaceState(), run])
-        if (this.isActive) await step();
-      if (!this.isActive) return;
-      this.#finish();
-      // Greetings, which report a DR failover, were ignored during the repair.
-      peers.reconnect();
-    };
-    repair().catch((error: unknown) => {
-      if (this.isActive) fail(error);
-    });
+    return status.get("removed") === 0 && peers.sources().length > 0;
   }
 
   #announce(reason: string): void {
     const { state, status, logger } = this.#options;
-    this.#phase = "repairing";
     state.noteDamage();
     status.set("stateDamaged", 1);
-    status.set("repairsState", 1);
     logger.error("the state is damaged: this node stops serving until it has fetched another", { reason });
   }
 
-  #finish(): void {
-    const { status, repaired } = this.#options;
-    this.#phase = "idle";
-    status.set("repairsState", 0);
-    repaired();
+  #begin(reason: string): void {
+    const { lifecycle, runner, peers, repaired, fail } = this.#options;
+    const repair = async (): Promise<void> => {
+      if (lifecycle.is("handing-over")) await this.#handOver();
+      for (const step of [() => runner.abandon(reason), () => this.#replaceState(), () => runner.rejoin()])
+        if (!lifecycle.isShuttingDown) await step();
+      if (lifecycle.isShuttingDown) return;
+      repaired();
+      // Greetings, which report a DR failover, were ignored during the repair.
+      peers.reconnect();
+    };
+    repair().catch((error: unknown) => {
+      if (!lifecycle.isShuttingDown) fail(error);
+    });
   }
 
   /** Spares the cluster an election timeout, and lets writes in progress learn their outcome. */
   async #handOver(): Promise<void> {
-    const { clock, pause } = this.#options;
-    const node = this.#options.node();
+    const { lifecycle, runner, clock, pause } = this.#options;
+    const { node } = runner;
     node.stopServing();
     if (node.log.role.role !== "leader" || !node.log.transferLeadership()) return;
     const untilMs = clock.monotonicMs() + HANDOVER_MS;
     const isNeeded = (): boolean =>
       node.log.role.role === "leader" || node.log.role.leader === 0 || node.proposals.figures.uncertain > 0;
-    while (isNeeded() && clock.monotonicMs() < untilMs) await pause(POLL_MS);
+    while (lifecycle.is("handing-over") && isNeeded() && clock.monotonicMs() < untilMs) await pause(POLL_MS);
   }
 
   /** Changes nothing until a verified state has arrived, and keeps asking until the node stops. */
   async #replaceState(): Promise<void> {
-    const { peers, log, pause, logger } = this.#options;
+    const { lifecycle, peers, log, pause, logger } = this.#options;
     await log.settle();
-    for (let waitMs = FIRST_RETRY_MS; this.isActive; waitMs = Math.min(2 * waitMs, MAX_RETRY_MS)) {
+    for (let waitMs = FIRST_RETRY_MS; lifecycle.isRepairing; waitMs = Math.min(2 * waitMs, MAX_RETRY_MS)) {
       const failures: string[] = [];
       for (const source of peers.sources()) {
         // A peer that is behind will do, as long as this node's log has the entries that it lacks.
         const fetched = await source.fetch(log.firstIndex - 1).catch((error: Error) => {
           failures.push(`${source.nodeId}: ${error.message}`);
         });
-        if (!this.isActive) return;
+        if (!lifecycle.isRepairing) return;
         if (!fetched) continue;
         await log.continueFrom(fetched.snapshot);
         await fetched.adopt();

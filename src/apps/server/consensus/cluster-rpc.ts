@@ -4,6 +4,7 @@ import type { MessagePort } from "node:worker_threads";
 import type { ClusterStatus, ClusterView } from "#cluster/membership/cluster-view.ts";
 import type { ConsensusMethods } from "#cluster/membership/consensus-methods.ts";
 import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
+import type { NodeLifecycle } from "#cluster/repair/node-lifecycle.ts";
 import type { PulledState, SnapshotRequest } from "#cluster/state-transfer/state-pulls.ts";
 import { assert } from "#lib/base/assert.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -115,26 +116,26 @@ export class ClusterRpc {
 
 /** This node's steps toward another cluster epoch. */
 interface LineageSteps extends Pick<ConsensusMethods, "pledge" | "withdraw"> {
-  readonly isHalted: boolean;
   readonly end: LogEnd;
   lead(lineage: Lineage, changes: string): Promise<void>;
 }
 
 export interface ClusterMethodsOptions {
   readonly node: () => RunningNode;
+  readonly lifecycle: NodeLifecycle;
   readonly source: LogSource;
   readonly members: MemberTracker;
   readonly begin: ConsensusMethods["begin"];
   /** Absent with a shared store. */
   readonly lineages: LineageSteps | undefined;
   /** Absent with a shared store. */
-  readonly repair: { readonly isActive: boolean; reported(reason: string): void } | undefined;
+  readonly repair: { reported(reason: string): void } | undefined;
   /** Schedules a turn of the loop. */
   readonly wake: () => void;
 }
 
 export function clusterMethods(options: ClusterMethodsOptions): ConsensusMethods {
-  const { node, source, members, begin, wake, lineages, repair } = options;
+  const { node, lifecycle, source, members, begin, wake, lineages, repair } = options;
   return {
     clusterView: () => members.view,
     clusterStatus: () => clusterStatus(options),
@@ -148,15 +149,11 @@ export function clusterMethods(options: ClusterMethodsOptions): ConsensusMethods
     },
     membershipAt: ({ index }) => {
       const { log, isWhole } = node();
-      // A halted node's state may belong to another cluster epoch.
-      const isCurrent = isWhole && lineages?.isHalted !== true && repair?.isActive !== true;
+      const isCurrent = isWhole && lifecycle.maySendState;
       return isCurrent && log.applied >= index ? members.membershipAt(index) : undefined;
     },
     logEnd: () => requireLineages(lineages).end,
-    pledge: (halt) => {
-      if (repair?.isActive) throw new VaultError("not_executed", "this node is repairing its damaged state");
-      return requireLineages(lineages).pledge(halt);
-    },
+    pledge: (halt) => requireLineages(lineages).pledge(halt),
     stateDamaged: ({ reason }) => {
       wake();
       repair?.reported(reason);

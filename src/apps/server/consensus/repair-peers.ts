@@ -61,6 +61,7 @@ export class StoredPeers implements RepairPeers {
     return connected.map(({ match }) => match);
   }
 
+  /** Aborts a running download. */
   cancel(): void {
     this.#pulls?.cancel();
   }

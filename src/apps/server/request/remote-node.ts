@@ -175,7 +175,7 @@ export class RemoteNode implements NodePort, JoiningPort {
   }
 
   isReplaced(): boolean {
-    return this.#options.thread.status.get("halted") === 2;
+    return this.#options.thread.status.isReplaced;
   }
 
   removedFromCluster(): boolean {

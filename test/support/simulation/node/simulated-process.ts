@@ -1,16 +1,16 @@
 // One life of a node's process: the production node over simulated threads, disk, state store and network.
 
 import { setImmediate as settled } from "node:timers/promises";
+import { NodeLifecycle } from "#cluster/repair/node-lifecycle.ts";
+import { NodeRunner } from "#cluster/repair/node-runner.ts";
 import { StateRepair } from "#cluster/repair/state-repair.ts";
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { allMembers, type Membership } from "#raft/core/confchange/membership.ts";
 import type { Acknowledgement } from "#raft/node/acknowledged-logs.ts";
 import type { PeerBatch, PeerNote } from "#raft/node/ports.ts";
+import type { RaftLog } from "#storage/raft/raft-log.ts";
 import { makeRaftNode, type RaftReplicatedNode } from "#storage/raft/raft-replicated-node.ts";
-import { ReaderLogPort } from "#storage/raft/reader-log-port.ts";
-import { openState } from "#storage/raft/recovery/open-state.ts";
 import { decodeNodeMark } from "#storage/raft/recovery/recovery-marks.ts";
-import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
@@ -21,12 +21,12 @@ import type { NodeProgress } from "../checkers/node-checks.ts";
 import type { ReadChecks } from "../checkers/read-checks.ts";
 import { RequestService } from "../clients/request-service.ts";
 import type { World } from "../world/world.ts";
-import { CheckedLogPort } from "./checked-log-port.ts";
+import type { CheckedLogPort } from "./checked-log-port.ts";
 import { ProcessThreads } from "./process-threads.ts";
-import { SimulatedLogThread } from "./simulated-log-thread.ts";
 import type { SimulatedMachine } from "./simulated-machine.ts";
 import { repairPorts } from "./simulated-repair.ts";
-import { SimulatedStatePort, storeOf } from "./simulated-state-port.ts";
+import { SimulatedStatePort } from "./simulated-state-port.ts";
+import { SimulatedStorage } from "./simulated-storage.ts";
 
 const RING_BYTES = 8 + 64 * 1024;
 
@@ -36,15 +36,13 @@ export class SimulatedProcess {
   /** Small enough to overflow. */
   readonly receiptMemory = new SharedArrayBuffer(512);
   readonly requestService = new RequestService(this);
-  #log: CheckedLogPort | undefined;
   readonly status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
   readonly #world: World;
   readonly #random: SeededRandom;
-  #logThread: SimulatedLogThread | undefined;
-  #node: RaftReplicatedNode | undefined;
+  #storage: SimulatedStorage | undefined;
+  readonly #lifecycle = new NodeLifecycle(this.status, undefined);
+  readonly #runner: NodeRunner<RaftLog>;
   #repair: StateRepair | undefined;
-  /** The node has left Raft for a repair. */
-  #isAbandoned = false;
   #progress: NodeProgress | undefined;
   #ticking: { readonly tickMs: number } | undefined;
   #isTurnDue = false;
@@ -58,36 +56,44 @@ export class SimulatedProcess {
     this.machine = machine;
     this.#world = world;
     this.#random = machine.random;
-    // A start or a repair continues in promise callbacks, which must run before the world's next event.
+    this.#runner = new NodeRunner({
+      lifecycle: this.#lifecycle,
+      create: () => this.#createNode(),
+      replaced: () => {},
+      abandoned: async () => this.#world.snapshots.portOf(this).cancel(),
+      work: () => this.#turnLater(),
+      pause: (ms) => this.pause(ms),
+    });
+    // Changes of the mode continue in promise callbacks, which must run before the world's next event.
     this.threads = new ProcessThreads(world.time, (run) => {
       const running = guard(run);
-      if (this.node !== undefined && !this.isRepairing) return running;
+      if (this.#lifecycle.is("running")) return running;
       return Promise.resolve(running).then(() => settled());
     });
   }
 
-  /** `undefined` while it starts, and after it has left Raft for a repair. */
+  /** `undefined` while it takes no part in Raft. */
   get node(): RaftReplicatedNode | undefined {
-    return this.#isAbandoned ? undefined : this.#node;
+    return this.#lifecycle.isInRaft ? this.#node : undefined;
   }
 
   get isRepairing(): boolean {
-    return this.#repair?.isActive === true;
+    return this.#lifecycle.isRepairing;
   }
 
   /** Its state is durable up to this entry. */
   get checkpoint(): number {
-    return this.#log?.mark?.index ?? 0;
+    return this.#storage?.log.mark?.index ?? 0;
   }
 
   /** Everything durable is noted as such. */
   get isLogNoted(): boolean {
-    return this.#logThread?.log.needsAcknowledge === false;
+    return this.#storage?.thread.log.needsAcknowledge === false;
   }
 
   /** How far it knows each member to have come, also after its next start. */
   get storedAcknowledgements(): readonly Acknowledgement[] {
-    const mark = this.#log?.mark;
+    const mark = this.#storage?.log.mark;
     return (mark && decodeNodeMark(mark.data).acknowledged) ?? [];
   }
 
@@ -101,10 +107,18 @@ export class SimulatedProcess {
 
   /** Opens log and state. Returns when the node is up, or has begun a repair after which it will be. */
   async start(onUp: () => void): Promise<void> {
-    const log = await this.#openLog();
-    this.#log = log;
-    this.#repair = this.#makeRepair(log);
-    this.#repair.atStart(() => this.#run(log)).then(onUp, (error) => this.#fail(error));
+    this.#storage = await SimulatedStorage.open(this, (ms) => {
+      this.#node?.log.measuredSync(ms);
+      this.#turn();
+    });
+    this.#repair = this.#makeRepair(this.#storage.log);
+    const up = (): void => {
+      this.#checked();
+      this.#tickLater();
+      onUp();
+    };
+    const started = this.#repair.atStart(() => this.#runner.start(undefined));
+    started.then(up).catch((error) => this.#fail(error));
     await settled();
   }
 
@@ -136,13 +150,8 @@ export class SimulatedProcess {
     return new StateRepair({
       ...repairPorts(this, log),
       status: this.status,
-      node: () => this.#node as RaftReplicatedNode,
-      isHalted: () => false,
-      abandon: async () => this.#abandon(),
-      run: async () => {
-        while (this.#node?.proposals.figures.uncertain) await this.pause(20);
-        await this.#run(log);
-      },
+      lifecycle: this.#lifecycle,
+      runner: this.#runner,
       repaired: () => {
         this.#world.faults["state repaired"]++;
         this.note("has repaired its state");
@@ -151,41 +160,22 @@ export class SimulatedProcess {
     });
   }
 
-  #abandon(): void {
-    this.#node?.abandon();
-    this.#isAbandoned = true;
-    this.#world.snapshots.portOf(this).cancel();
-    this.status.set("openTerm", 0);
-    this.status.setRole("follower");
-    this.status.set("leader", 0);
+  get #node(): RaftReplicatedNode | undefined {
+    return this.#runner.current;
   }
 
   /** Ends the process with an error that a promise has caught. */
   #fail(error: unknown): void {
-    this.#repair?.close();
+    this.#repair = undefined;
     this.threads.later("consensus", 0, () => {
       throw error;
     });
   }
 
-  async #openState(log: CheckedLogPort): Promise<NodeStart> {
-    const { store, isFounder } = this.machine;
-    const thread = this.#logThread as SimulatedLogThread;
-    try {
-      if (store.isUnreadable || (store.wasFoundDamaged && store.isRotten))
-        throw new StateDamageError("a table is corrupt");
-      const beginWith = isFounder ? this.#world.founders : undefined;
-      const { recentIds } = this.#world.settings;
-      const opening = openState({ log, store: storeOf(store), beginWith, recentIds });
-      return await Promise.race([opening, thread.startFailure]);
-    } finally {
-      thread.isImmediate = false;
-    }
-  }
-
   /** @throws what production code throws when it cannot start */
-  async #run(log: CheckedLogPort): Promise<void> {
-    const start = await this.#openState(log);
+  async #createNode(): Promise<RaftReplicatedNode> {
+    const storage = this.#storage as SimulatedStorage;
+    const start = await storage.recover();
     const { id, clock, isSealed, leadsFrom } = this.machine;
     const { snapshots } = this.#world;
     const { limits } = this.#world.settings;
@@ -197,7 +187,7 @@ export class SimulatedProcess {
       id,
       random: (bound) => (this.#world.hasEqualTimeouts() && bound < 1000 ? 0 : this.#below(bound)),
       clock,
-      log,
+      log: storage.log,
       state: this.#statePort(() => node === this.node),
       transport: { send: (peer, batch) => this.#send(peer, batch) },
       snapshots: snapshots.portOf(this),
@@ -215,12 +205,8 @@ export class SimulatedProcess {
       onVerified: () => this.#verified(),
       onMembers: (_index, membership) => this.#rememberPeers(membership),
     });
-    this.#node = node;
-    this.#isAbandoned = false;
     this.#progress = this.#world.nodeChecks.progressOf(node);
-    node.start();
-    this.#checked();
-    this.#tickLater();
+    return node;
   }
 
   #verified(): void {
@@ -254,56 +240,9 @@ export class SimulatedProcess {
 
   /** Stops cleanly. `done` when the process may end. */
   close(done: () => void): void {
-    const end = (): void => this.threads.later("consensus", 0, done);
-    this.#repair?.close();
-    if (this.node) this.node.close(end);
-    else end();
-    this.#turnLater();
-  }
-
-  async #openLog(): Promise<CheckedLogPort> {
-    const { machine } = this;
-    const { settings, logChecks, events, trace } = this.#world;
-    const thread = new SimulatedLogThread({
-      disk: machine.disk,
-      directory: "/log",
-      limits: settings.log,
-      whenAbsent: machine.hasLog ? "refuse" : "create",
-      syncMs: () => machine.diskFaults.syncMs(this.#world.time.nowMs),
-      later: (ms, run) => this.threads.later("log", ms, run),
-      respond: (run) => this.threads.later("consensus", 0.02 + this.#below(100) / 1000, run),
-      onGroup: (writes) => {
-        events.diskOperations++;
-        trace.number(writes);
-      },
-      onFailure: (reason) => {
-        throw new Error(reason);
-      },
-      onSettled: (ms) => {
-        this.#node?.log.measuredSync(ms);
-        this.#turn();
-      },
-    });
-    this.#logThread = thread;
-    machine.hasLog = true;
-    if (machine.isOutdated) logChecks.openedOutdated(machine.id, thread.log.state);
-    else logChecks.opened(machine.id, thread.log.state);
-    const link = await thread.open();
-    const port = new ReaderLogPort({
-      reader: link.reader,
-      writer: link,
-      segmentBytes: settings.log.segmentBytes,
-    });
-    return new CheckedLogPort(
-      port,
-      (work) => {
-        if (work.compactTo !== undefined) this.#world.snapshots.compacted(machine.id);
-        const through = (work.install ?? work.compactTo)?.index ?? 0;
-        machine.compactedThrough = Math.max(machine.compactedThrough, through);
-        logChecks.write(machine.id, work, this.node?.log.role.role === "leader");
-      },
-      (work) => logChecks.written(machine.id, work),
-    );
+    if (this.#lifecycle.isShuttingDown) return;
+    const closed = this.#runner.close();
+    closed.then(() => this.threads.later("consensus", 0, done)).catch((error) => this.#fail(error));
   }
 
   /** @param isInUse no callback follows once the node is abandoned */

@@ -26,7 +26,6 @@ export function repairPorts(process: SimulatedProcess, log: LogPort): RepairPort
         const isConnected = (id: number) => id !== machine.id && !machine.world.network.isCut(machine.id, id);
         return members.filter(({ id }) => isConnected(id)).map(({ match }) => match);
       },
-      cancel: () => machine.world.snapshots.portOf(process).cancel(),
       reconnect: () => {},
     },
     log: {

@@ -1,5 +1,5 @@
 // How the machines of a simulated cluster go from one lineage to another, as the server does it: cluster/membership/lineage/failover.ts at the
-// site that takes over, apps/server/consensus/lineage-changes.ts at all others.
+// site that takes over, cluster/repair/lineage-changes.ts at all others.
 import { descendsFrom, includes, leadsFrom, relationOf } from "#cluster/membership/lineage/lineage.ts";
 import { latest, type NodeState, successorOf } from "#cluster/membership/lineage/plan-failover.ts";
 import { standingOf } from "#cluster/membership/lineage/standing.ts";

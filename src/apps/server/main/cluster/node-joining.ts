@@ -39,7 +39,7 @@ export class NodeJoining {
     const find = (search: AutoJoin) => findMembers(search, process.env);
     this.#search = new MemberSearch({
       isLost: () => isInitialized() && !membership.isRemoved && status.get("leader") === 0,
-      isFailoverPending: () => status.get("halted") === 1,
+      isFailoverPending: () => status.isFailoverPending,
       tryAddresses: (addresses) => membership.tryAddresses(addresses),
       findMembers: find,
       logger,

@@ -20,31 +20,51 @@ import {
 } from "#cluster/membership/lineage/lineage.ts";
 import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-failover.ts";
 import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
-import { type Halt, haltAfterWithdrawal } from "#cluster/membership/node-file.ts";
+import { type Halt, haltAfterWithdrawal, type NodeRecord } from "#cluster/membership/node-file.ts";
+import type { PulledState, SnapshotRequest } from "#cluster/state-transfer/state-pulls.ts";
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import type { Lineage } from "#raft/grpc/peer-protocol.ts";
+import type { LogPlace } from "#raft/core/entry.ts";
+import type { Lineage, ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
+import type { KvReader } from "#storage/kv-store.ts";
 import type { LogEnd } from "#storage/raft/recovery/other-lineage.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
-import type { ClusterRpc } from "./cluster-rpc.ts";
-import type { RaftSource } from "./raft-source.ts";
-import { keepReplacedData } from "./replaced-data.ts";
-import type { StateHolder } from "./state-holder.ts";
+import type { NodeLifecycle } from "./node-lifecycle.ts";
+import type { NodeRunner } from "./node-runner.ts";
+
+/** The log of a halted node. */
+interface LineageLog {
+  readonly end: LogEnd;
+  readonly committed: LogPlace;
+  readonly waitingBytes: number;
+  leadsFrom: number;
+  becomeSoleVoter(writes: Uint8Array): Promise<void>;
+  dropUncommitted(): Promise<void>;
+  renewLog(): Promise<void>;
+}
 
 export interface LineageChangesOptions {
-  readonly dataDirectory: string;
-  readonly source: RaftSource;
-  readonly state: StateHolder;
+  readonly lifecycle: NodeLifecycle;
+  readonly runner: Pick<NodeRunner, "haltFor" | "stop" | "rejoin">;
+  readonly source: LineageLog;
+  readonly state: {
+    readonly directory: string;
+    readonly store: Pick<KvReader, "get">;
+    adopt(directory: string): Promise<unknown>;
+  };
   readonly cluster: MemberTracker;
-  readonly threads: ClusterRpc;
+  readonly threads: {
+    /** Resolves when node.json is durable. */
+    recordLineage(record: Pick<NodeRecord, "cluster" | "halt" | "leadsFrom">): Promise<void>;
+    pullState(request: SnapshotRequest): Promise<PulledState | undefined>;
+    cancelPull(): void;
+  };
+  /** Saves the writes that the new epoch lacks. @throws VaultError sealed; errors of the disk */
+  readonly keepReplacedData: (end: ReplacedLineage) => Promise<void>;
   readonly barrier: Barrier;
   readonly status: NodeStatus;
-  /** Stops acknowledging entries. Resolves when log and state are durable. */
-  readonly halt: () => Promise<void>;
-  /** Rejoins Raft with the current log and state. */
-  readonly run: () => Promise<void>;
   readonly fail: (error: unknown) => void;
   readonly logger: Logger;
 }
@@ -64,26 +84,14 @@ const TWO_PRIMARIES =
 
 export class LineageChanges {
   readonly #options: LineageChangesOptions;
-  #halt: Halt | undefined;
-  #isFollowing = false;
-  /** The node is catching up with an epoch, and handles later ones afterward. */
-  #isChanging = false;
-  #lastTransition: Promise<void> = Promise.resolve();
+  /** A replaced node's progress. While it switches to an epoch, later ones wait for the next greeting. */
+  #following: "no" | "preparing" | "switching" = "no";
   /** This node's epoch with the predecessors that a member has reported, until it can be verified. */
   #unverifiedHistory: Lineage | undefined;
   #unverified: { readonly lineageId: string; readonly loggedAtMs: number } | undefined;
 
-  constructor(options: LineageChangesOptions, halt: Halt | undefined) {
+  constructor(options: LineageChangesOptions) {
     this.#options = options;
-    this.#halt = halt;
-  }
-
-  get isHalted(): boolean {
-    return this.#halt !== undefined;
-  }
-
-  get haltKind(): Halt["kind"] | undefined {
-    return this.#halt?.kind;
   }
 
   /** A node has recently reported a failover whose signature this node cannot verify. */
@@ -101,7 +109,6 @@ export class LineageChanges {
   begin(): void {
     const halt = this.#halt;
     if (halt === undefined) return;
-    this.#options.status.set("halted", numberOf(halt));
     if (halt.kind === "follows") this.#options.status.set("lostWritesPending", 1);
     if (halt.kind === "pledged") this.#options.logger.warn(FAILOVER_PENDING);
     if (halt.kind === "rival") this.#options.logger.error(TWO_PRIMARIES);
@@ -118,12 +125,12 @@ export class LineageChanges {
     const { cluster, threads } = this.#options;
     const theirs = { clusterId, lineageId, replaced, proof, ...(signature && { signature }) };
     const own = cluster.lineage;
-    if (own === undefined || this.#halt?.kind === "leads" || this.#isChanging) return;
+    if (own === undefined || !this.#heedsGreetings) return;
     const relation = relationOf(own, theirs);
     const isNews = relation === "same" && tellsMore(theirs, own);
     // A rival must not overwrite a halt: a pledge resolves the conflict, and `follows` is the only record of
     // which epoch the local data belongs to. The rival greets again after the halt.
-    const isRival = relation === "rival" && !this.isHalted;
+    const isRival = relation === "rival" && !this.#halt;
     if (!(isNews || isRival || relation === "replaced")) return;
     if (!this.#isAuthentic(theirs, !isNews)) {
       if (isNews) this.#unverifiedHistory = theirs;
@@ -144,15 +151,17 @@ export class LineageChanges {
    */
   tick(): void {
     const reported = this.#unverifiedHistory;
-    if (reported === undefined || this.isHalted) return;
+    if (reported === undefined || this.#halt || !this.#heedsGreetings) return;
     this.#unverifiedHistory = undefined;
     this.greeted(reported);
   }
 
   /** Prepares this site's promotion. Resolves when the log is frozen. */
   async pledge(halt: Halt): Promise<void> {
+    if (this.#options.lifecycle.isRepairing)
+      throw new VaultError("not_executed", "this node is repairing its damaged state");
     this.#requireNotReplaced();
-    this.#set(halt);
+    this.#options.runner.haltFor(halt);
     await this.#stop();
   }
 
@@ -163,21 +172,33 @@ export class LineageChanges {
     // The old Raft node may still be applying a restore, and a second one would apply it again.
     await this.#stop();
     if (this.#halt !== pledged) return;
-    this.#set(haltAfterWithdrawal(pledged));
-    if (!this.isHalted) await this.#inOrder(this.#options.run);
+    const remaining = haltAfterWithdrawal(pledged);
+    if (remaining) this.#options.runner.haltFor(remaining);
+    else await this.#rejoin();
   }
 
   /** Starts the new, already recorded epoch. @param changes base64; committed with the membership change */
   async lead(lineage: Lineage, changes: string): Promise<void> {
     // The main thread may have checked the pledge before it recorded another site's failover.
     this.#requireNotReplaced();
-    this.#set({ kind: "leads", changes });
+    this.#options.runner.haltFor({ kind: "leads", changes });
     this.#options.cluster.belongTo(lineage);
     await this.#lead(changes);
   }
 
+  get #halt(): Halt | undefined {
+    return this.#options.lifecycle.halt;
+  }
+
+  /** A repair cannot verify a failover with its damaged state, and asks for new greetings when it ends. */
+  get #heedsGreetings(): boolean {
+    const { lifecycle } = this.#options;
+    if (lifecycle.isRepairing || lifecycle.isShuttingDown) return false;
+    return this.#halt?.kind !== "leads" && this.#following !== "switching";
+  }
+
   #requireNotReplaced(): void {
-    if (this.#isFollowing || this.#halt?.kind === "follows")
+    if (this.#following !== "no" || this.#halt?.kind === "follows")
       throw new VaultError(
         "invalid_request",
         "another site has failed over, and this node is becoming its DR secondary",
@@ -185,20 +206,19 @@ export class LineageChanges {
   }
 
   async #lead(changes: string): Promise<void> {
-    const { source, threads, cluster, run } = this.#options;
+    const { source, threads, cluster } = this.#options;
     await source.becomeSoleVoter(Uint8Array.fromBase64(changes));
     source.leadsFrom = 0;
     await threads.recordLineage({ halt: undefined, leadsFrom: undefined });
-    this.#set(undefined);
-    await this.#inOrder(run);
+    await this.#rejoin();
     cluster.network.restart();
   }
 
   async #replacedBy(theirs: Lineage, own: Lineage): Promise<void> {
     const { threads, cluster, logger } = this.#options;
     const former = this.#halt?.kind === "follows" ? this.#halt.former : own;
-    if (!this.#isFollowing) this.#options.status.set("lostWritesPending", 1);
-    this.#set({ kind: "follows", former });
+    if (this.#following === "no") this.#options.status.set("lostWritesPending", 1);
+    this.#options.runner.haltFor({ kind: "follows", former });
     cluster.network.setSuperseded(true);
     logger.warn("another site has failed over: this node stops serving and becomes a DR secondary", {
       first_leader: theirs.replaced?.at(-1)?.by,
@@ -215,7 +235,7 @@ export class LineageChanges {
   async #stopFor(rival: Lineage): Promise<void> {
     const { threads, logger } = this.#options;
     const stop: Halt = { kind: "rival", rival };
-    this.#set(stop);
+    this.#options.runner.haltFor(stop);
     logger.error(TWO_PRIMARIES);
     await this.#stop();
     if (this.#halt === stop) await threads.recordLineage({ halt: stop });
@@ -225,31 +245,28 @@ export class LineageChanges {
   async #stop(): Promise<void> {
     // A halted Raft node would neither install nor delete the state that it is downloading.
     this.#options.threads.cancelPull();
-    await this.#inOrder(this.#options.halt);
+    await this.#options.runner.stop();
     while (this.#options.source.waitingBytes > 0) await delay(POLL_MS);
   }
 
-  /** A halt waits for a running restore, and a node that is closed twice notifies only the last caller. */
-  #inOrder(transition: () => Promise<void>): Promise<void> {
-    const done = this.#lastTransition.then(transition);
-    this.#lastTransition = done.catch(() => {});
-    return done;
+  /** No halt is recorded any more, so after a failure the next start runs the node, or repairs its state. */
+  #rejoin(): Promise<void> {
+    return this.#options.runner.rejoin().catch(this.#options.fail);
   }
 
   #follow(former: Lineage): void {
-    if (this.#isFollowing) return;
-    this.#isFollowing = true;
+    if (this.#following !== "no") return;
+    this.#following = "preparing";
     this.#execute(
       this.#catchUp(former).finally(() => {
-        this.#isFollowing = false;
-        this.#isChanging = false;
+        this.#following = "no";
       }),
     );
   }
 
   /** Keeps the local data if the new epoch contains all of it; otherwise pulls a member's state. */
   async #catchUp(former: Lineage): Promise<void> {
-    const { source, state, cluster, threads, run, logger } = this.#options;
+    const { source, state, cluster, threads, logger } = this.#options;
     const isReplaced = (): boolean =>
       this.#halt?.kind === "follows" && this.#halt.state === basename(state.directory);
     if (!isReplaced()) await this.#keepReplacedData(former);
@@ -259,18 +276,17 @@ export class LineageChanges {
       const { lineage } = cluster;
       const end = lineage && descendsFrom(lineage, former) && endOf(lineage, former.lineageId);
       if (end && includes(end, source.committed)) {
-        this.#isChanging = true;
+        this.#following = "switching";
         await source.dropUncommitted();
         break;
       }
       if (!(await this.#pullState(former))) await delay(AGAIN_MS);
     }
-    this.#isChanging = true;
+    this.#following = "switching";
     source.leadsFrom = cluster.lineage ? leadsFrom(cluster.lineage) : 0;
     await threads.recordLineage({ halt: undefined, leadsFrom: source.leadsFrom });
-    this.#set(undefined);
-    await this.#inOrder(run);
-    cluster.network.setSuperseded(this.haltKind === "follows");
+    await this.#rejoin();
+    cluster.network.setSuperseded(this.#halt?.kind === "follows");
     cluster.network.restart();
     logger.info("this node now replicates from the new primary");
   }
@@ -296,11 +312,11 @@ export class LineageChanges {
 
   /** The old data is not replaced until this has succeeded, so a failure is logged and retried. */
   async #keepReplacedData(former: Lineage): Promise<void> {
-    const { cluster, logger } = this.#options;
+    const { cluster, keepReplacedData, logger } = this.#options;
     for (let logged = ""; ; ) {
       const end = cluster.lineage && endFor(cluster.lineage, former);
       try {
-        if (end) await keepReplacedData(this.#options, end);
+        if (end) await keepReplacedData(end);
         return;
       } catch (error) {
         const isSealed = error instanceof VaultError && error.code === "sealed";
@@ -333,10 +349,10 @@ export class LineageChanges {
         await rm(pulled.directory, { recursive: true, force: true });
         return true;
       }
-      this.#isChanging = true;
+      this.#following = "switching";
       const halt: Halt = { kind: "follows", former, state: basename(pulled.directory) };
       await threads.recordLineage({ halt });
-      this.#set(halt);
+      this.#options.runner.haltFor(halt);
       await state.adopt(pulled.directory);
       await source.renewLog();
       return true;
@@ -367,11 +383,6 @@ export class LineageChanges {
     return false;
   }
 
-  #set(halt: Halt | undefined): void {
-    this.#halt = halt;
-    this.#options.status.set("halted", halt ? numberOf(halt) : 0);
-  }
-
   /** A failed step leaves the node halted; the next start resumes it. */
   #execute(step: Promise<unknown>): void {
     step.catch(this.#options.fail);
@@ -383,11 +394,6 @@ function tellsMore(theirs: Lineage, own: Lineage): boolean {
   return (
     (theirs.replaced?.length ?? 0) > (own.replaced?.length ?? 0) || (!!theirs.signature && !own.signature)
   );
-}
-
-/** For `status.halted`. */
-function numberOf({ kind }: Halt): number {
-  return kind === "follows" || kind === "rival" ? 2 : 1;
 }
 
 /** Runs before log and state open. @returns whether the state is of a new epoch, and needs a new log */

@@ -2,27 +2,35 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import { LineageChanges, type LineageChangesOptions } from "#apps/server/consensus/lineage-changes.ts";
 import { signed } from "#cluster/membership/lineage/failover-signature.ts";
 import { proven } from "#cluster/membership/lineage/lineage.ts";
 import type { Halt } from "#cluster/membership/node-file.ts";
+import { LineageChanges, type LineageChangesOptions } from "#cluster/repair/lineage-changes.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
+import { type StubHooks, stubRunner } from "#test/repair/stub-runner.ts";
 
 const KEY = new Uint8Array(32).fill(1);
 const FIRST: Lineage = { clusterId: "c", lineageId: "first" };
 const threads = { cancelPull: () => {} };
 const RIVAL = proven(KEY, { ...successor(FIRST, 60), lineageId: "rival" });
 
+/** @param node the dependencies that the test reaches */
+async function changesOf<Node extends object>(node: Node & StubHooks, halt?: Halt) {
+  const stub = await stubRunner(node, halt);
+  const options = { keepReplacedData: async () => {}, ...node, ...stub };
+  return { ...stub, changes: new LineageChanges(options as never as LineageChangesOptions) };
+}
+
 test("a node has pledged itself once all that it had received is in its log", async () => {
   const source = { waitingBytes: 100 };
-  const node = { source, threads, status: { set: () => {} }, halt: async () => {} };
-  const changes = new LineageChanges(node as never as LineageChangesOptions, undefined);
+  const node = { source, threads };
+  const { changes, status } = await changesOf(node);
   let hasPledged = false;
   const pledging = changes.pledge({ kind: "pledged", pledge: "p" }).then(() => {
     hasPledged = true;
   });
   await turn();
-  assert.deepEqual([changes.isHalted, hasPledged], [true, false]);
+  assert.deepEqual([status.isHalted, hasPledged], [true, false]);
   source.waitingBytes = 0;
   await pledging;
 });
@@ -32,10 +40,9 @@ test("a halt cancels a running state download", async (t) => {
   const node = {
     source: { waitingBytes: 0 },
     threads: { cancelPull },
-    status: { set: () => {} },
-    halt: turn,
+    drain: turn,
   };
-  const changes = new LineageChanges(node as never as LineageChangesOptions, undefined);
+  const { changes } = await changesOf(node);
   await changes.pledge({ kind: "pledged", pledge: "p" });
   assert.equal(cancelPull.mock.callCount(), 1);
 });
@@ -46,17 +53,16 @@ test("a canceled failover restarts Raft only after the node has stopped", async 
   const node = {
     source: { waitingBytes: 0 },
     threads,
-    status: { set: () => {} },
-    halt: () => restore.promise,
+    drain: () => restore.promise,
     run: async () => void runs++,
   };
-  const changes = new LineageChanges(node as never as LineageChangesOptions, undefined);
+  const { changes, status } = await changesOf(node);
   const steps = [changes.pledge({ kind: "pledged", pledge: "p" }), changes.withdraw()];
   await turn();
-  assert.deepEqual([changes.isHalted, runs], [true, 0]);
+  assert.deepEqual([status.isHalted, runs], [true, 0]);
   restore.resolve();
   await Promise.all(steps);
-  assert.deepEqual([changes.isHalted, runs], [false, 1]);
+  assert.deepEqual([status.isHalted, runs], [false, 1]);
 });
 
 test("a repeated pledge does not halt the node while the first halt is pending", async () => {
@@ -66,8 +72,8 @@ test("a repeated pledge does not halt the node while the first halt is pending",
     halts++;
     return restore.promise;
   };
-  const node = { source: { waitingBytes: 0 }, threads, status: { set: () => {} }, halt };
-  const changes = new LineageChanges(node as never as LineageChangesOptions, undefined);
+  const node = { source: { waitingBytes: 0 }, threads, drain: halt };
+  const { changes } = await changesOf(node);
   const pledges = ["p", "q"].map((pledge) => changes.pledge({ kind: "pledged", pledge }));
   await turn();
   assert.equal(halts, 1);
@@ -84,21 +90,16 @@ test("a replaced node that restarts replays its log before it saves its data", a
     source: {
       waitingBytes: 0,
       committed: { index: 60, term: 2 },
-      firstIndex: 1,
-      entriesBehind: () => {
-        saving.resolve(hasReplayed);
-        return [];
-      },
       dropUncommitted: () => new Promise(() => {}),
     },
     state: { directory: "/absent/own" },
-    dataDirectory: "/absent",
     threads,
-    status: { set: () => {} },
-    halt: () => replay.promise,
+    keepReplacedData: async () => saving.resolve(hasReplayed),
+    drain: () => replay.promise,
     fail: () => {},
   };
-  new LineageChanges(node as never as LineageChangesOptions, { kind: "follows", former: FIRST }).begin();
+  const { changes } = await changesOf(node, { kind: "follows", former: FIRST });
+  changes.begin();
   await turn();
   hasReplayed = true;
   replay.resolve();
@@ -121,21 +122,16 @@ async function afterDemotion(knowsSuccessors: boolean, greeting?: Lineage): Prom
     source: {
       waitingBytes: 0,
       committed: { index: 60, term: 2 },
-      firstIndex: 1,
-      entriesBehind: () => [],
       dropUncommitted: () => new Promise(() => next.resolve("resumes")),
     },
     state: { directory: "/absent/own", store: { get: () => undefined } },
     barrier: barrierWith(KEY),
-    dataDirectory: "/absent",
     threads,
-    status: { set: () => {} },
-    halt: async () => {},
     fail: (error: Error) => next.resolve(error.message),
     logger: { error: () => {}, warn: () => {} },
   };
   const halt: Halt = { kind: "follows", former: FIRST };
-  const changes = new LineageChanges(node as never as LineageChangesOptions, halt);
+  const { changes } = await changesOf(node, halt);
   changes.begin();
   if (greeting) changes.greeted(greeting);
   return await next.promise;
@@ -152,8 +148,9 @@ test("a replaced node stays halted while it cannot verify a later failover", asy
 test("a node that restarts with a pending failover replays its log", async (t) => {
   const halt = t.mock.fn(async () => {});
   const logger = { warn: () => {} };
-  const node = { source: { waitingBytes: 0 }, threads, status: { set: () => {} }, halt, logger };
-  new LineageChanges(node as never as LineageChangesOptions, { kind: "pledged", pledge: "p" }).begin();
+  const node = { source: { waitingBytes: 0 }, threads, drain: halt, logger };
+  const { changes } = await changesOf(node, { kind: "pledged", pledge: "p" });
+  changes.begin();
   await turn();
   assert.equal(halt.mock.callCount(), 1);
 });
@@ -187,15 +184,13 @@ test("a state of a lineage that was replaced during the download is not taken", 
       state.directory = directory;
     },
   };
-  const changes = new LineageChanges(
+  const { changes } = await changesOf(
     {
       cluster,
       state,
       source: {
         committed: { index: 99, term: 2 },
-        firstIndex: 1,
         waitingBytes: 0,
-        entriesBehind: () => [],
         renewLog: async () => {},
       },
       threads: {
@@ -208,13 +203,10 @@ test("a state of a lineage that was replaced during the download is not taken", 
         },
       },
       barrier: barrierWith(key),
-      dataDirectory: "/absent",
-      status: { set: () => {} },
-      halt: async () => {},
       run: async () => run(),
       fail: assert.fail,
       logger: { info: () => {}, warn: () => {} },
-    } as never as LineageChangesOptions,
+    },
     { kind: "follows", former: first },
   );
   changes.begin();
@@ -223,19 +215,18 @@ test("a state of a lineage that was replaced during the download is not taken", 
   assert.deepEqual(adopted, ["/absent/state-of-after after first"]);
 });
 
-test("a replaced node reports that its lost writes are not listed while its halt waits for disk space", () => {
-  const cells = new Map<string, number>();
+test("a replaced node reports that its lost writes are not listed while its halt waits for disk space", async () => {
   const node = {
     cluster: { lineage: FIRST, belongTo: () => {}, network: { restart: () => {}, setSuperseded: () => {} } },
     state: { store: { get: () => undefined } },
     threads,
     barrier: barrierWith(KEY),
-    status: cells,
-    halt: () => new Promise(() => {}),
+    drain: () => new Promise(() => {}),
     logger: { warn: () => {} },
   };
-  new LineageChanges(node as never as LineageChangesOptions, undefined).greeted(RIVAL);
-  assert.equal(cells.get("lostWritesPending"), 1);
+  const { changes, status } = await changesOf(node);
+  changes.greeted(RIVAL);
+  assert.equal(status.get("lostWritesPending"), 1);
 });
 
 test("a replaced node notifies its site while its halt waits for disk space", async (t) => {
@@ -245,18 +236,18 @@ test("a replaced node notifies its site while its halt waits for disk space", as
     state: { store: { get: () => undefined } },
     threads,
     barrier: barrierWith(KEY),
-    status: { set: () => {} },
-    halt: () => new Promise(() => {}),
+    drain: () => new Promise(() => {}),
     fail: assert.fail,
     logger: { warn: () => {} },
   };
-  new LineageChanges(node as never as LineageChangesOptions, undefined).greeted(RIVAL);
+  const { changes } = await changesOf(node);
+  changes.greeted(RIVAL);
   await turn();
   assert.equal(restart.mock.callCount(), 1);
 });
 
 /** A node of lineage `own` that records its halts and errors. */
-function nodeOf(own: Lineage, halt: Halt | undefined) {
+async function nodeOf(own: Lineage, halt: Halt | undefined) {
   const recorded: unknown[] = [];
   const errors: string[] = [];
   const options = {
@@ -265,56 +256,64 @@ function nodeOf(own: Lineage, halt: Halt | undefined) {
     source: { waitingBytes: 0 },
     threads: { ...threads, recordLineage: async (record: unknown) => void recorded.push(record) },
     barrier: barrierWith(KEY),
-    status: { set: () => {} },
-    halt: async () => {},
     run: async () => assert.fail("it serves again"),
     fail: assert.fail,
     logger: { error: (message: string) => errors.push(message) },
   };
-  return { changes: new LineageChanges(options as never as LineageChangesOptions, halt), recorded, errors };
+  return { ...(await changesOf(options, halt)), recorded, errors };
 }
 
 test("a rival's next greeting does not undo the pledge that resolves the conflict", async () => {
-  const { changes, recorded } = nodeOf(successor(FIRST, 70), { kind: "rival", rival: RIVAL });
+  const { changes, lifecycle, recorded } = await nodeOf(successor(FIRST, 70), {
+    kind: "rival",
+    rival: RIVAL,
+  });
   await changes.pledge({ kind: "pledged", pledge: "p", rival: RIVAL });
   changes.greeted(RIVAL);
   await turn();
-  assert.deepEqual([changes.haltKind, recorded], ["pledged", []]);
+  assert.deepEqual([lifecycle.halt?.kind, recorded], ["pledged", []]);
 });
 
 test("canceling that failover leaves the node stopped", async () => {
-  const { changes } = nodeOf(successor(FIRST, 70), { kind: "pledged", pledge: "p", rival: RIVAL });
+  const { changes, lifecycle } = await nodeOf(successor(FIRST, 70), {
+    kind: "pledged",
+    pledge: "p",
+    rival: RIVAL,
+  });
   await changes.withdraw();
-  assert.equal(changes.haltKind, "rival");
+  assert.equal(lifecycle.halt?.kind, "rival");
 });
 
 test("a rival's greeting does not erase the epoch of the data that a node has yet to replace", async () => {
-  const { changes, recorded } = nodeOf(successor(FIRST, 70), { kind: "follows", former: FIRST });
+  const { changes, lifecycle, recorded } = await nodeOf(successor(FIRST, 70), {
+    kind: "follows",
+    former: FIRST,
+  });
   changes.greeted(RIVAL);
   await turn();
-  assert.deepEqual([changes.haltKind, recorded], ["follows", []]);
+  assert.deepEqual([lifecycle.halt?.kind, recorded], ["follows", []]);
 });
 
 test("a node that has yet to replace its data rejects a failover to its site", async () => {
-  const { changes } = nodeOf(successor(FIRST, 70), { kind: "follows", former: FIRST });
+  const { changes } = await nodeOf(successor(FIRST, 70), { kind: "follows", former: FIRST });
   await assert.rejects(changes.pledge({ kind: "pledged", pledge: "p" }), /becoming its DR secondary/);
 });
 
 test("a node that was replaced after its pledge does not become the leader", async () => {
-  const { changes } = nodeOf(successor(FIRST, 70), { kind: "follows", former: FIRST });
+  const { changes } = await nodeOf(successor(FIRST, 70), { kind: "follows", former: FIRST });
   await assert.rejects(changes.lead(RIVAL, ""), /becoming its DR secondary/);
 });
 
-test("a failover that cannot be verified stops nothing, and is logged once and reported", () => {
-  const { changes, errors } = nodeOf(FIRST, undefined);
+test("a failover that cannot be verified stops nothing, and is logged once and reported", async () => {
+  const { changes, status, errors } = await nodeOf(FIRST, undefined);
   const forged = proven(new Uint8Array(32).fill(9), successor(FIRST, 70));
   changes.greeted(forged);
   changes.greeted(forged);
-  assert.deepEqual([changes.isHalted, changes.hasUnverifiedFailover, errors.length], [false, true, 1]);
+  assert.deepEqual([status.isHalted, changes.hasUnverifiedFailover, errors.length], [false, true, 1]);
 });
 
-test("a node that followed a failover on version 0.1.0 learns its signature after the upgrade", () => {
-  const { changes, recorded } = nodeOf(proven(KEY, successor(FIRST, 70)), undefined);
+test("a node that followed a failover on version 0.1.0 learns its signature after the upgrade", async () => {
+  const { changes, recorded } = await nodeOf(proven(KEY, successor(FIRST, 70)), undefined);
   const lineage = signed({ rootKey: KEY, firstKey: KEY }, successor(FIRST, 70));
   changes.greeted(lineage);
   assert.deepEqual(recorded, [{ cluster: lineage }]);
