@@ -4,6 +4,7 @@ import type { MethodCaller } from "#lib/base/method-caller.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { KnownMembers } from "#raft/grpc/peer-protocol.ts";
 import type { Outcome } from "#storage/consensus.ts";
+import type { LogDamage } from "#storage/log/log-errors.ts";
 import type { LogEnd } from "#storage/raft/recovery/other-lineage.ts";
 import type { MembershipRequest } from "#storage/replicated/membership-service.ts";
 import type { JoinRequest } from "#storage/shared-log/join-requests.ts";
@@ -24,6 +25,8 @@ export type ConsensusMethods = {
   stateMarks(): readonly StateMark[];
   /** Another thread has found damage in the state in use. */
   stateDamaged(argument: { reason: string }): void;
+  /** Verifies the Raft log on disk. @returns the last damage that this process has found there */
+  checkLog(): Promise<LogDamage | undefined>;
   /** The last entry on this node's disk. */
   logEnd(): LogEnd;
   /** Stops replicating; the halt is already recorded. Resolves when the log is durable. */

@@ -160,6 +160,7 @@ export function clusterMethods(options: ClusterMethodsOptions): ConsensusMethods
     },
     withdraw: () => requireLineages(lineages).withdraw(),
     lead: ({ ids, changes }) => requireLineages(lineages).lead(ids, changes),
+    checkLog: async () => source.checkLog?.(),
     stateMarks: () => node().machine.marks.all,
     snapshotActivity: ({ peer }) => source.snapshotActivity(peer),
     applyToJoin: async (applicant) => source.applicants?.submit(applicant),

@@ -4,6 +4,7 @@ import type { ClusterIds } from "#cluster/membership/node-file.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Status } from "#raft/core/status.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";
+import type { LogDamage } from "#storage/log/log-errors.ts";
 import type { OrderedLog } from "#storage/ordered-log.ts";
 import type { ReplicatedNode } from "#storage/replicated/replicated-node.ts";
 import type { NodeStart, ReplicatedNodeOptions } from "#storage/replicated/replicated-node-options.ts";
@@ -39,6 +40,8 @@ export interface LogSource {
   begin?(ids: ClusterIds): void;
   /** Settles when the node has all entries from before its start, if it can get them without other nodes. */
   ready?(): Promise<void>;
+  /** Verifies a log that is on this node's disk. */
+  checkLog?(): Promise<LogDamage | undefined>;
 
   receive(from: number, batch: PeerBatch): void;
   /** The peer's process has exited. */
