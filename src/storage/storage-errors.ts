@@ -18,6 +18,11 @@ const ADVICE =
   "first copy this node's data directory. If other voters of the cluster are running, remove the directory and let this node " +
   `join again. If this was the only voter, ${WITHOUT_SOURCE}`;
 
+/** Advice for damage outside the state, which `raft recover` cannot salvage. */
+export const REPLACE_DATA =
+  "first copy this node's data directory. If other voters of the cluster are running, remove the directory and let this node " +
+  "join again. If this was the only voter, restore a snapshot to a new cluster";
+
 /** Advice for a node whose state is a copy of a shared store. */
 export const READ_AGAIN = "restart this node, and it reads the state from the shared storage again";
 

@@ -2,12 +2,13 @@
 // random number generated once per data directory. Operators know it by its node ID, which a new data
 // directory may reuse. They differ so that a node that lost its data is not mistaken for the one that voted
 // before.
-import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 import type { Random } from "#lib/base/random.ts";
 import type { KnownMembers, Lineage } from "#raft/grpc/peer-protocol.ts";
 import type { Disk } from "#storage/disk/disk.ts";
+import { jsonMembers } from "#storage/disk/json-members.ts";
 import { UnknownFormatError } from "#storage/entry-payload.ts";
-import { OutdatedDataError } from "#storage/storage-errors.ts";
+import { OutdatedDataError, REPLACE_DATA } from "#storage/storage-errors.ts";
 
 const FORMAT = 2;
 /** Keeps versions that predate halts from starting a halted node. */
@@ -132,18 +133,15 @@ function readRecord(disk: Disk, path: string): NodeRecord {
   const bytes = new Uint8Array(file.size());
   file.read(bytes, 0);
   file.close();
-  const parsed: unknown = JSON.parse(utf8Text(bytes));
-  const { format, ...record } = (
-    typeof parsed === "object" && parsed !== null ? parsed : {}
-  ) as NodeRecord & {
-    format?: unknown;
-  };
+  const { format, ...members } = jsonMembers(bytes);
+  const record = members as unknown as NodeRecord;
+  const damaged = (): TypeError =>
+    new TypeError(`${path} is damaged and has no valid node identity: ${REPLACE_DATA}`);
+  if (typeof format !== "number") throw damaged();
   if (format === FORMAT_WITHOUT_CLUSTER) throw new OutdatedDataError(`${path} names no cluster`);
-  if (format !== FORMAT && format !== FORMAT_WHILE_HALTED) throw new UnknownFormatError(path, Number(format));
+  if (format !== FORMAT && format !== FORMAT_WHILE_HALTED) throw new UnknownFormatError(path, format);
   const { incarnation, nodeId } = record;
-  if (!Number.isSafeInteger(incarnation) || incarnation <= 0 || typeof nodeId !== "string") {
-    throw new TypeError(`${path} has no valid node identity`);
-  }
+  if (!Number.isSafeInteger(incarnation) || incarnation <= 0 || typeof nodeId !== "string") throw damaged();
   return record;
 }
 

@@ -7,6 +7,7 @@ import { basename, join } from "node:path";
 import { utf8 } from "#lib/base/bytes.ts";
 import { UnknownFormatError } from "#storage/entry-payload.ts";
 import { StateDamageError } from "../storage-errors.ts";
+import { jsonMembers } from "./json-members.ts";
 import { NodeDisk } from "./node-disk.ts";
 
 const FIRST = "state";
@@ -97,13 +98,19 @@ function folders(dataDirectory: string): string[] {
 function nameInUse(dataDirectory: string): string {
   const path = join(dataDirectory, POINTER);
   if (!existsSync(path)) return FIRST;
-  const { format, folder } = JSON.parse(readFileSync(path, "utf8")) as { format?: unknown; folder?: unknown };
-  if (format !== FORMAT) throw new UnknownFormatError(path, Number(format));
+  const { format, folder } = jsonMembers(readFileSync(path));
+  if (typeof format !== "number") throw damagedPointer(path);
+  if (format !== FORMAT) throw new UnknownFormatError(path, format);
   if (typeof folder === "string" && FOLDER.test(folder)) return folder;
   // Up to 0.2.0, a data directory such as `./data` or `/data/` made the name lose its first letters.
   const [name, other] = folders(dataDirectory).filter((one) => one !== FIRST && one.endsWith(String(folder)));
-  if (name === undefined || other !== undefined) throw new TypeError(`${path} does not name a state`);
+  if (name === undefined || other !== undefined) throw damagedPointer(path);
   return name;
+}
+
+function damagedPointer(path: string): TypeError {
+  const advice = `first copy this node's data directory. Then delete this file, and rename the directory ${FIRST}-<number> to ${FIRST}`;
+  return new TypeError(`${path} is damaged and does not name a state: ${advice}`);
 }
 
 function hasContent(directory: string): boolean {

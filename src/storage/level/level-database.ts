@@ -7,7 +7,6 @@
 import "./read-protection.ts";
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
-import { join } from "node:path";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 import { Level } from "level";
 import { MAX_KEY_BYTES } from "../kv-store.ts";
@@ -210,13 +209,6 @@ export class LevelDatabase implements IteratorSource {
     const names = await readdir(this.#binding.location).catch((): string[] => []);
     return Math.max(0, ...names.filter((name) => /^\d+\.log$/.test(name)).map(parseFloat));
   }
-}
-
-/** Without the file that names its manifest, LevelDB would start a new database and delete all tables. */
-export async function requireCurrent(directory: string): Promise<void> {
-  const names = await readdir(directory).catch((): string[] => []);
-  if (names.some((name) => /^\d+\.(ldb|log)$/.test(name)) && !existsSync(join(directory, "CURRENT")))
-    throw new StateDamageError(`${directory} cannot be opened: CURRENT is missing`);
 }
 
 /** Reads no data: with these options, LevelDB gives up right after locking. @throws Error if it is in use */

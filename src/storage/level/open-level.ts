@@ -1,13 +1,14 @@
-// Opens a node's own state. LevelDB reads a damaged table without an error, or crashes the process. Verifying
-// all checksums first would delay the vote of a node that was killed, so that is done only if the previous
-// process exited before it had verified its state.
+// Opens a node's own state, with the checks that plan-open.ts selects.
 
 import { join } from "node:path";
 import type { Disk } from "../disk/disk.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
 import { LogBehindStateError, StateDamageError } from "../storage-errors.ts";
-import { isCorruption, requireCurrent } from "./level-database.ts";
+import { isCorruption } from "./level-database.ts";
 import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
+import { tablesOf } from "./live-tables.ts";
+import { requireIntactManifest } from "./manifest-damage.ts";
+import type { OpenFacts, OpenPlan } from "./plan-open.ts";
 import { findSplitKeys, markUnsplit, mayHaveSplitKeys, rewriteKeys } from "./split-keys.ts";
 import { findTableDamage } from "./table-damage.ts";
 
@@ -37,22 +38,41 @@ export class StateMark {
   }
 }
 
+/** Call before opening the directory. */
+export function readMarks(disk: Disk, directory: string): Omit<OpenFacts, "hasPeers"> {
+  return {
+    wasDamaged: new StateMark(disk, directory, "DAMAGED").isSet,
+    wasUnchecked: new StateMark(disk, directory, "UNCHECKED").isSet,
+    mayHaveSplitKeys: mayHaveSplitKeys(disk, directory),
+  };
+}
+
 /**
- * The caller clears the mark UNCHECKED after verifying the state. @throws StateDamageError; Error when it is
- * in use by another process
+ * The caller clears the mark UNCHECKED after verifying the state.
+ * @throws StateDamageError; Error when it is in use by another process
  */
-export async function openChecked(disk: Disk, options: LevelStoreOptions): Promise<LevelStore> {
+export async function openChecked(
+  disk: Disk,
+  options: LevelStoreOptions,
+  plan: OpenPlan,
+): Promise<LevelStore> {
   const { directory } = options;
-  await requireCurrent(directory);
-  const mark = new StateMark(disk, directory, "UNCHECKED");
-  const damage = mark.isSet ? findTableDamage(disk, directory) : undefined;
+  await requireIntactManifest(disk, directory);
+  const damage = plan.beforeOpening === "all-tables" ? findTableDamage(disk, directory) : undefined;
   if (damage !== undefined) throw new StateDamageError(damage);
-  if (disk.exists(directory)) mark.set();
-  const splitKeys = mayHaveSplitKeys(disk, directory) ? findSplitKeys(disk, directory) : [];
-  const store = await LevelStore.open({ ...options, isNodeState: true });
+  if (disk.exists(directory)) new StateMark(disk, directory, "UNCHECKED").set();
+  const splitKeys = plan.rewritesSplitKeys ? findSplitKeys(disk, directory) : [];
+  const store = await LevelStore.open({ ...options, isNodeState: true }).catch((error: unknown) => {
+    const file = error instanceof StateDamageError && tablesOf(disk, directory).damagedFile;
+    throw file ? new StateDamageError(`${file} is missing or corrupt`) : error;
+  });
   try {
     await rewriteKeys(store, splitKeys);
     markUnsplit(disk, directory);
+    if (plan.beforeServing === "hash-at-once") {
+      await using records = store.freeze();
+      for await (const _page of records.intactPages());
+    }
     return store;
   } catch (error) {
     await store.close();

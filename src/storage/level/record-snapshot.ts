@@ -14,6 +14,7 @@ import { isIntact, storedElement } from "../state/stored-value.ts";
 import { StateDamageError } from "../storage-errors.ts";
 import { type IteratorSource, isCorruption, type RecordIterator } from "./level-database.ts";
 import type { PageSize } from "./level-ranges.ts";
+import { WHY_READS_ARE_UNVERIFIED } from "./read-protection.ts";
 
 /** For the stream to a peer. */
 const SMALL_PAGES: PageSize = { bytes: 48 * 1024, records: 512 };
@@ -35,7 +36,7 @@ export class RecordSnapshot implements AsyncDisposable {
     this.#iterator = source.iterator({ from: "", readBytes: SMALL_PAGES.bytes });
   }
 
-  /** For keys that normally exist: a miss reads all later records. */
+  /** For keys that normally exist: with the stock binding, a miss reads all later records. */
   async getRaw(key: string): Promise<Uint8Array | undefined> {
     const reader = { from: key };
     const [first] = await this.#read(reader, 1);
@@ -84,7 +85,7 @@ export class RecordSnapshot implements AsyncDisposable {
         yield page;
       }
     } catch (error) {
-      throw isCorruption(error) ? this.#damage("a table is corrupt") : error;
+      throw isCorruption(error) ? this.#damage(`a table is corrupt (${error.message})`) : error;
     }
     const applied = await this.getRaw(APPLIED_STATE_KEY);
     const { setHash } = applied ? decodeAppliedState(applied) : INITIAL_STATE;
@@ -96,7 +97,7 @@ export class RecordSnapshot implements AsyncDisposable {
     return new StateDamageError(reason, "see the log of that node");
   }
 
-  /** All records that are left of a corrupt database. */
+  /** All records that are left of a corrupt database, which must be open with `isSalvage`. */
   async *salvagedPages(): AsyncIterable<readonly RawRecord[]> {
     let reader = { from: keyAfter("") };
     // The error replaces the records of the last read, so these are read again one by one.
@@ -114,8 +115,9 @@ export class RecordSnapshot implements AsyncDisposable {
     }
   }
 
-  /** LevelDB skips a corrupt block, and the binding reports that only after the last record. */
+  /** LevelDB skips a corrupt block, and the stock binding reports that only after the last record. */
   async #throwIfCorrupt(reader: Reader): Promise<void> {
+    if (WHY_READS_ARE_UNVERIFIED === undefined) return;
     while ((await this.#read(reader, SMALL_PAGES.records)).length > 0);
   }
 

@@ -1,84 +1,100 @@
-// Verifies the checksums of all tables in a LevelDB directory. LevelDB's binding does not offer this, and a
-// damaged block makes LevelDB return wrong records or crash the process.
+// Verifies the checksums of all tables in a LevelDB directory, without LevelDB. This finds damage in records
+// that nobody reads, and protects the stock binding, which a damaged block can crash.
 
-import { relative } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Disk, DiskError, type DiskFile } from "../disk/disk.ts";
+import { type Disk, DiskError } from "../disk/disk.ts";
 import { NodeDisk } from "../disk/node-disk.ts";
-import { stateDirectory } from "../disk/state-directory.ts";
+import { StateDamageError } from "../storage-errors.ts";
 import type { LevelStore } from "./level-store.ts";
 import { contentOf, fileReader, tablesOf } from "./live-tables.ts";
+import type { OpenPlan } from "./plan-open.ts";
 import { damagedBlock } from "./table-format.ts";
 
-/** @returns where damage begins. Blocks the thread for a second per gigabyte, plus disk time. */
-export function findTableDamage(disk: Disk, directory: string): string | undefined {
+type TableCondition =
+  | { readonly kind: "intact" }
+  | { readonly kind: "corrupt"; readonly reason: string }
+  /** With ENOENT, a compaction may have deleted the table. */
+  | { readonly kind: "unreadable"; readonly error: DiskError };
+
+/** Reads one table per step, so that it works for a state of any size. */
+function* conditionsOf(
+  disk: Disk,
+  tables: readonly { readonly path: string }[],
+): Generator<TableCondition, undefined> {
   const read = fileReader();
-  for (const { path } of tablesOf(disk, directory).tables) {
-    const offset = disk.exists(path) ? damagedBlock(contentOf(disk, path, read)) : undefined;
-    if (offset !== undefined) return blockDamage(path, offset);
+  for (const { path } of tables) {
+    try {
+      const offset = damagedBlock(contentOf(disk, path, read));
+      const reason = `${path} at offset ${offset}: the block does not match its checksum`;
+      yield offset === undefined ? { kind: "intact" } : { kind: "corrupt", reason };
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      yield { kind: "unreadable", error };
+    }
+  }
+}
+
+/**
+ * Blocks the thread for a second per gigabyte, plus disk time.
+ * @returns where damage begins @throws DiskError
+ */
+export function findTableDamage(disk: Disk, directory: string): string | undefined {
+  for (const condition of conditionsOf(disk, tablesOf(disk, directory).tables)) {
+    if (condition.kind === "corrupt") return condition.reason;
+    if (condition.kind === "unreadable" && condition.error.errno !== "ENOENT") throw condition.error;
   }
   return undefined;
 }
 
-function blockDamage(path: string, offset: number): string {
-  return `${path} at offset ${offset}: the block does not match its checksum`;
+export interface TableCheckOptions extends Pick<OpenPlan, "onDamage"> {
+  /** LevelDB verifies a table that it replaces. Otherwise it may copy damage under a new checksum. */
+  readonly isCompactionVerified: boolean;
 }
 
-/** About 4 GB of state. Each table stays open until it is checked. */
-const MAX_TABLES = 2048;
-
-/**
- * The same check in steps, while LevelDB is in use. The tables are opened before LevelDB is, since a
- * compaction may soon replace them and copy their damage under new checksums.
- */
+/** The same check in steps, of the tables that exist before LevelDB opens. */
 export class TableCheck {
-  readonly #files: DiskFile[];
-  #read = fileReader();
+  readonly #conditions: Generator<TableCondition, undefined>;
+  readonly #options: TableCheckOptions;
+  #left: number;
   #isClosed = false;
 
-  private constructor(files: DiskFile[]) {
-    this.#files = files;
+  private constructor(disk: Disk, tables: readonly { readonly path: string }[], options: TableCheckOptions) {
+    this.#conditions = conditionsOf(disk, tables);
+    this.#left = tables.length;
+    this.#options = options;
   }
 
   /** `undefined`: the tables alone cannot show that the state is whole. */
-  static begin(disk: Disk, directory: string): TableCheck | undefined {
+  static begin(disk: Disk, directory: string, options: TableCheckOptions): TableCheck | undefined {
     const { tables, isComplete } = tablesOf(disk, directory);
-    if (!isComplete || tables.length > MAX_TABLES) return undefined;
-    const check = new TableCheck([]);
-    try {
-      for (const { path } of tables) check.#files.push(disk.open(path, "read"));
-      return check;
-    } catch (error) {
-      // The table is missing, which LevelDB reports, or the process is out of file descriptors.
-      check.close();
-      if (error instanceof DiskError) return undefined;
-      throw error;
-    }
+    return isComplete ? new TableCheck(disk, tables, options) : undefined;
   }
 
-  /** Checks one table. @returns `undefined` while tables remain, then whether all checksums matched */
+  /**
+   * Checks one table.
+   * @returns `undefined` while tables remain, then whether all checksums matched
+   * @throws StateDamageError for a corrupt table that a peer can repair
+   */
   step(): boolean | undefined {
-    const file = this.#files.pop();
-    if (file === undefined) return !this.#isClosed;
-    try {
-      if (damagedBlock(this.#read(file)) === undefined) return this.#files.length === 0 ? true : undefined;
-    } finally {
-      file.close();
-    }
+    const condition = this.#conditions.next().value;
+    if (condition === undefined) return !this.#isClosed;
+    const isReplaced = condition.kind === "unreadable" && condition.error.errno === "ENOENT";
+    if (condition.kind === "intact" || (isReplaced && this.#options.isCompactionVerified))
+      return --this.#left === 0 ? true : undefined;
     this.close();
+    if (condition.kind === "corrupt" && this.#options.onDamage === "repair")
+      throw new StateDamageError(condition.reason);
     return false;
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const file of this.#files.splice(0)) file.close();
-    this.#read = fileReader();
+    this.#conditions.return(undefined);
   }
 }
 
 /**
- * Call before reading the whole state of a running node, which a corrupt block would crash. Opens one table
- * at a time, so that it works for a state of any size.
+ * Checks the state of a running node, and reports damage to the store.
  * @param pause awaited between two tables
  */
 export async function hasCorruptTable(
@@ -86,42 +102,14 @@ export async function hasCorruptTable(
   pause: () => Promise<unknown> = nextTurn,
 ): Promise<boolean> {
   const disk = new NodeDisk();
-  const read = fileReader();
-  for (const { path } of tablesOf(disk, store.directory).tables) {
-    try {
-      const offset = damagedBlock(contentOf(disk, path, read));
-      if (offset !== undefined) {
-        store.onDamage?.(blockDamage(path, offset));
-        return true;
-      }
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      // A compaction may have deleted the table. EIO starts no repair: all nodes may have it at once.
-      if (error.errno === "EIO") return true;
+  for (const condition of conditionsOf(disk, tablesOf(disk, store.directory).tables)) {
+    if (condition.kind === "corrupt") {
+      store.onDamage?.(condition.reason);
+      return true;
     }
+    // EIO starts no repair: all nodes may have it at once.
+    if (condition.kind === "unreadable" && condition.error.errno === "EIO") return true;
     await pause();
   }
   return false;
-}
-
-/**
- * Returns the name of a missing or corrupt file that prevents a running node from restarting. LevelDB does
- * not notice: it reads the manifest only once, and keeps tables open.
- */
-export function findRestartObstacle(dataDirectory: string, disk: Disk = new NodeDisk()): string | undefined {
-  const directory = stateDirectory(dataDirectory);
-  const find = (): string | undefined => {
-    const { tables, log = [], damagedFile } = tablesOf(disk, directory);
-    return (
-      damagedFile ??
-      tables
-        .map(({ path }) => path)
-        .concat(log)
-        .find((path) => !disk.exists(path))
-    );
-  };
-  const path = find();
-  // A compaction deletes a file only after the manifest drops it. A restore deletes the whole directory.
-  const isConfirmed = path !== undefined && path === find() && directory === stateDirectory(dataDirectory);
-  return isConfirmed ? relative(dataDirectory, path) : undefined;
 }

@@ -1,4 +1,4 @@
-// LevelDB aborts the process when it reads a zeroed block, so checks and snapshots must find the block first.
+// The stock binding aborts the process when it reads a zeroed block, so checks and snapshots must find it first.
 import assert from "node:assert/strict";
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";

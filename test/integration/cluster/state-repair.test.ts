@@ -19,6 +19,8 @@ const root = async () => cluster.root(await cluster.leader());
 const secret = { text: "x".repeat(5000) };
 (await (await root()).put("/v1/sys/mounts/app", { type: "kv" })).expect(204);
 (await (await root()).put("/v1/app/victim", secret)).expect(204);
+// No test reads it, so no node has an intact copy in its block cache.
+(await (await root()).put("/v1/app/victim-unread", secret)).expect(204);
 
 const copyOf = (node: ClusterNode) => damagedStateDirectory(node.dataDirectory);
 
@@ -32,10 +34,10 @@ async function readsSecret(node: ClusterNode) {
 }
 
 /** Changes the secret's value in place, as a failing disk would. */
-function corrupt(node: ClusterNode) {
+function corrupt(node: ClusterNode, name = "victim") {
   for (const { path } of tablesOf(new NodeDisk(), stateDirectory(node.dataDirectory)).tables) {
     const bytes = readFileSync(path);
-    const at = bytes.indexOf("victim");
+    const at = bytes.indexOf(name);
     if (at >= 0) return writeFileSync(path, bytes.fill(0, at + 1000, at + 1016), { flag: "r+" });
   }
   assert.fail("no table has the secret");
@@ -43,7 +45,7 @@ function corrupt(node: ClusterNode) {
 
 async function expectRepair(nodes: readonly ClusterNode[], damage: (node: ClusterNode) => unknown) {
   for (const node of nodes) rmSync(copyOf(node), { recursive: true, force: true });
-  await Promise.all(nodes.map(damage));
+  await Promise.all(nodes.map((node) => damage(node)));
   await until("the repairs", () => nodes.every((node) => existsSync(copyOf(node))), WAIT_MS);
   for (const node of nodes) await readsSecret(node);
   await cluster.whole();
@@ -99,7 +101,7 @@ test("if all nodes are damaged, nothing is deleted, and the advised command reco
   (await (await root()).put("/v1/app/later", { text: "kept" })).expect(204);
   const survivor = await cluster.leader();
   const before = states();
-  for (const node of cluster.nodes) corrupt(node);
+  for (const node of cluster.nodes) corrupt(node, "victim-unread");
   const isStuck = (node: ClusterNode) =>
     readdirSync(stateDirectory(node.dataDirectory)).includes("DAMAGED") &&
     node.output.includes("raft recover -allow-damaged");
@@ -116,8 +118,8 @@ test("if all nodes are damaged, nothing is deleted, and the advised command reco
   const client = await root();
   assert.equal((await client.get("/v1/app/later")).expect(200).data.text, "kept");
   // The log restores the record, unless an earlier repair has replaced that part of it.
-  const isDropped = /Dropped an unreadable record: \S+victim/.test(stdout);
-  (await client.get("/v1/app/victim")).expect(isDropped ? 404 : 200);
+  const isDropped = /Dropped an unreadable record: \S+victim-unread/.test(stdout);
+  (await client.get("/v1/app/victim-unread")).expect(isDropped ? 404 : 200);
   (await client.get("/v1/sys/storage/raft/snapshot")).expect(200);
 });
 

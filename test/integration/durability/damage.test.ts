@@ -49,6 +49,13 @@ function flipInTable(dataDirectory: string): void {
   writeFileSync(join(folder, table), bytes.with(20, (bytes[20] ?? 0) ^ 0x10));
 }
 
+/** Removes the edit that lists the newest table. */
+function truncateManifest(dataDirectory: string): void {
+  const folder = join(dataDirectory, "state");
+  const path = join(folder, readFileSync(join(folder, "CURRENT"), "utf8").trim());
+  writeFileSync(path, readFileSync(path).subarray(0, -3));
+}
+
 function assertRejected({ kind, output }: Verdict, why: RegExp): void {
   assert.equal(kind, "refused");
   assert.match(output, why);
@@ -93,6 +100,8 @@ test("after an unclean stop a flipped bit in a table of the state is found, and 
 const salvaged: [string, (dataDirectory: string) => unknown][] = [
   ["a changed record", flipLast],
   ["a lost CURRENT file", (dataDirectory) => rmSync(join(dataDirectory, "state/CURRENT"))],
+  ["a truncated MANIFEST", truncateManifest],
+  ["a flipped bit in a table", flipInTable],
 ];
 for (const [what, damage] of salvaged)
   test(`a sole voter with ${what} is salvaged without a loss`, async () => {
@@ -115,6 +124,9 @@ const segmentDamage: [string, (log: DamageLog) => void][] = [
 for (const [what, damage] of segmentDamage) {
   test(`${what}: the node does not start, and names file and offset`, async () => {
     const verdict = await node.evaluate("killed", (dataDirectory) => damage(new DamageLog(dataDirectory)));
-    assertRejected(verdict, /the Raft log is damaged: \S+ at offset \d+: |the state store is damaged: /);
+    assertRejected(
+      verdict,
+      /the Raft log is damaged: \S+ at offset \d+: .*; first copy this node's data|the state store is damaged: /,
+    );
   });
 }

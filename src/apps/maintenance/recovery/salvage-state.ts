@@ -1,12 +1,15 @@
 // Builds a consistent state from what is left of a damaged one, when no member has a better copy.
 
 import { cp, rm } from "node:fs/promises";
+import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { newStateDirectory, stateDirectory } from "#storage/disk/state-directory.ts";
 import { clusterKey, EXPIRY_PREFIX } from "#storage/key-areas.ts";
 import { rebuildManifest } from "#storage/level/level-database.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
+import { findManifestDamage } from "#storage/level/manifest-damage.ts";
 import { writeSecondState } from "#storage/level/second-state.ts";
 import type { ReaderLogPort } from "#storage/raft/reader-log-port.ts";
+import { STATE_MARK_KEY } from "#storage/raft/recovery/recovery-marks.ts";
 import { APPLIED_STATE_KEY, encodeAppliedState, LAST_OWN_KEY } from "#storage/state/applied-state.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
@@ -38,6 +41,8 @@ export async function salvageState(dataDirectory: string, log: ReaderLogPort): P
   };
   try {
     await cp(stateDirectory(dataDirectory), directory, { recursive: true });
+    // Opening the copy would delete the tables that a truncated manifest omits.
+    if (findManifestDamage(new NodeDisk(), directory)) return await rebuildManifest(directory).then(salvage);
     return await salvage().catch(() => rebuildManifest(directory).then(salvage));
   } finally {
     await rm(directory, { recursive: true, force: true });
@@ -55,6 +60,8 @@ async function rebuild(damaged: LevelStore, log: ReaderLogPort, target: LevelSto
     unreadable.push(...lost.map(([key]) => key));
     await target.write(kept.map(([key, value]) => ({ key, value })));
   }
+  // It has no hash to verify, and only a log that lacks the state's position needs it.
+  await target.write([{ key: STATE_MARK_KEY, value: undefined }]);
   const machine = await StateMachine.open(target);
   if (log.term(machine.applied.index) !== machine.applied.term)
     throw new Error("its position in the log is lost");

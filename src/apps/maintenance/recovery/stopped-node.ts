@@ -16,6 +16,7 @@ import {
   stateDirectory,
 } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
+import { requireIntactManifest } from "#storage/level/manifest-damage.ts";
 import { StateMark } from "#storage/level/open-level.ts";
 import { requireNoRepair, takeRepairLock } from "#storage/level/repair-lock.ts";
 import { DEFAULT_LOG_LIMITS } from "#storage/log/log-limits.ts";
@@ -62,6 +63,7 @@ export class StoppedNode implements AsyncDisposable {
     const disk = new NodeDisk();
     await requireNoRepair(directory);
     requireNamedState(directory);
+    if (!allowsDamage) await requireIntactManifest(disk, stateDirectory(directory));
     // LevelDB's lock fails if the node runs, and keeps the node from starting meanwhile.
     const store = allowsDamage
       ? undefined

@@ -16,9 +16,11 @@ import {
   stateDirectory,
 } from "#storage/disk/state-directory.ts";
 import { LevelStore, type StoreMemory } from "#storage/level/level-store.ts";
-import { explainFailure, openChecked, StateMark } from "#storage/level/open-level.ts";
+import { explainFailure, openChecked, readMarks, StateMark } from "#storage/level/open-level.ts";
+import { type OpenPlan, planOpen } from "#storage/level/plan-open.ts";
+import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";
 import { requireNoRepair, takeRepairLock } from "#storage/level/repair-lock.ts";
-import { markUnsplit, mayHaveSplitKeys } from "#storage/level/split-keys.ts";
+import { markUnsplit } from "#storage/level/split-keys.ts";
 import { findTableDamage, TableCheck } from "#storage/level/table-damage.ts";
 import { SPARE_NAMES } from "#storage/log/format/layout.ts";
 import type { StagedState } from "#storage/ordered-log.ts";
@@ -72,20 +74,19 @@ export class StateHolder {
     const { dataDirectory } = options;
     const directory = stateDirectory(dataDirectory);
     await requireNoRepair(dataDirectory);
-    const hasPeers = readPeers(dataDirectory).length > 0;
-    const wasDamaged = damageMark(directory).isSet;
-    const check = wasDamaged ? undefined : TableCheck.begin(DISK, directory);
-    const tables = hasPeers && check ? strictly(check) : check;
+    const plan = planOpen({ hasPeers: readPeers(dataDirectory).length > 0, ...readMarks(DISK, directory) });
+    const tables = plan.beforeServing === "checksums" ? beginTableCheck(directory, plan) : undefined;
     try {
       requireNamedState(dataDirectory);
-      const hasUnchecked = hasPeers && tables !== undefined && !checkSome(tables);
-      const isSuspect = hasUnchecked || mayHaveSplitKeys(DISK, directory);
-      const store = await (hasPeers && wasDamaged ? openVerified : openWithRoom)(options);
+      const hasUnchecked =
+        plan.beforeOpening === "first-tables" && tables !== undefined && !checkSome(tables);
+      const store = await openWithRoom(options, plan);
       removeOtherStates(dataDirectory);
+      const isSuspect = hasUnchecked || plan.rewritesSplitKeys;
       return new StateHolder(options, { kind: "open", store, isSuspect }, tables);
     } catch (damage) {
       tables?.close();
-      if (!hasPeers || !(damage instanceof StateDamageError)) throw damage;
+      if (plan.onDamage === "exit" || !(damage instanceof StateDamageError)) throw damage;
       const lock = await takeRepairLock(dataDirectory);
       removeOtherStates(dataDirectory);
       return new StateHolder(options, { kind: "unopened", damage, lock });
@@ -184,38 +185,17 @@ async function release(held: Held): Promise<void> {
   await (held.kind === "open" ? held.store : held.lock)[Symbol.asyncDispose]();
 }
 
-/** A corrupt table becomes an error, since reading its records could crash the process. */
-function strictly(check: TableCheck): TableSteps {
-  let isClosed = false;
-  return {
-    step() {
-      const isSound = check.step();
-      if (isSound === false && !isClosed) throw new StateDamageError("a table is corrupt");
-      return isSound;
-    },
-    close() {
-      isClosed = true;
-      check.close();
-    },
-  };
+function beginTableCheck(directory: string, { onDamage }: OpenPlan): TableCheck | undefined {
+  return TableCheck.begin(DISK, directory, {
+    onDamage,
+    isCompactionVerified: WHY_READS_ARE_UNVERIFIED === undefined,
+  });
 }
 
 /** @returns whether that covered all tables */
 function checkSome(tables: TableSteps): boolean {
   for (let count = 0; count < TABLES_BEFORE_OPENING; count++) if (tables.step()) return true;
   return false;
-}
-
-/** For a state that was found damaged. If the fault has passed, the node needs no peer. */
-async function openVerified(options: StateHolderOptions): Promise<LevelStore> {
-  const damage = findTableDamage(DISK, stateDirectory(options.dataDirectory));
-  if (damage !== undefined) throw new StateDamageError(damage);
-  await using opened = new AsyncDisposableStack();
-  const store = opened.use(await openWithRoom(options));
-  await using records = store.freeze();
-  for await (const _page of records.intactPages());
-  opened.move();
-  return store;
 }
 
 function damageMark(directory: string): StateMark {
@@ -226,10 +206,13 @@ function damageMark(directory: string): StateMark {
  * LevelDB writes some files when it opens. If the disk is full, the log's empty spare segments make room. No
  * other process uses those: LevelDB takes its lock first.
  */
-async function openWithRoom({ dataDirectory, memory }: StateHolderOptions): Promise<LevelStore> {
+async function openWithRoom(
+  { dataDirectory, memory }: StateHolderOptions,
+  plan: OpenPlan,
+): Promise<LevelStore> {
   const directory = stateDirectory(dataDirectory);
   const open = (): Promise<LevelStore> =>
-    openChecked(DISK, { directory, cacheBytes: CACHE_BYTES, memory, mustExist: false });
+    openChecked(DISK, { directory, cacheBytes: CACHE_BYTES, memory, mustExist: false }, plan);
   try {
     return await open();
   } catch (error) {

@@ -1,4 +1,5 @@
 // Starts the parts of a server in the order of their dependencies.
+
 import { setTimeout as delay } from "node:timers/promises";
 import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import { RejectionLog } from "#cluster/membership/network/rejection-log.ts";
@@ -19,6 +20,7 @@ import { logTimeNow } from "#storage/shared/log-time.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 import { DiskWatch } from "../disk/disk-watch.ts";
 import { watchForEmptying } from "../disk/emptied-directory.ts";
+import { checkIdentityFiles } from "../disk/identity-files.ts";
 import { readStartTls } from "../listener-certificates/served-listener.ts";
 import { MeteredSealManager } from "../observability/metrics/seal.ts";
 import {
@@ -63,6 +65,7 @@ export async function startServer(
   const addresses = await prepareListeners(options);
   const status = new NodeStatus(memory.status);
   const disk = await watchDisk(options, status);
+  checkIdentityFiles(dataDirectory, logger);
   const identity = await OwnIdentity.open(settings);
   if (identity.isRemoved) status.set("removed", 1);
   const seals = await options.openSeals(logger);

@@ -7,22 +7,20 @@ import { type TestContext, test } from "node:test";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { UnknownFormatError } from "#storage/entry-payload.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
-import { explainFailure, openChecked, StateMark } from "#storage/level/open-level.ts";
+import { explainFailure, StateMark } from "#storage/level/open-level.ts";
 import { TableCheck } from "#storage/level/table-damage.ts";
 import { APPLIED_STATE_KEY } from "#storage/state/applied-state.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import { LogBehindStateError, StateDamageError } from "#storage/storage-errors.ts";
+import { openAsSoleNode as open } from "#test/level/open-as-sole-node.ts";
 
 const disk = new NodeDisk();
+const STOCK = { onDamage: "exit", isCompactionVerified: false } as const;
 
 function folder(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), "coffer-tables-"));
   t.after(() => rmSync(directory, { recursive: true }));
   return directory;
-}
-
-function open(directory: string): Promise<LevelStore> {
-  return openChecked(disk, { directory, cacheBytes: 1 << 20, mustExist: false });
 }
 
 /** One table a round, whose keys are so long that the manifest fills more than a block. */
@@ -96,12 +94,12 @@ test("a state that was looked through spares the next start the check; who ends 
   await assert.rejects(open(directory), StateDamageError);
 });
 
-test("a damaged manifest is damage of the state, and names the folder", async (t) => {
+test("a damaged manifest is damage of the state, and names the file", async (t) => {
   const directory = folder(t);
   await killed(directory);
   const manifest = readdirSync(directory).find((name) => name.startsWith("MANIFEST-")) ?? "";
   flip(join(directory, manifest), 20);
-  await assert.rejects(open(directory), { name: "StateDamageError", message: new RegExp(directory) });
+  await assert.rejects(open(directory), { name: "StateDamageError", message: new RegExp(manifest) });
 });
 
 function areWhole(check: TableCheck | undefined): boolean | undefined {
@@ -114,9 +112,9 @@ test("tables are compared beside a store that replaces them: damage does not hid
   const directory = folder(t);
   await killed(directory, 24);
   const [first = ""] = tables(directory);
-  assert.equal(areWhole(TableCheck.begin(disk, directory)), true);
+  assert.equal(areWhole(TableCheck.begin(disk, directory, STOCK)), true);
   flip(first, 20);
-  const check = TableCheck.begin(disk, directory);
+  const check = TableCheck.begin(disk, directory, STOCK);
   // Like the stock binding, a salvage verifies nothing.
   await using store = await LevelStore.open({
     directory,
@@ -130,13 +128,30 @@ test("tables are compared beside a store that replaces them: damage does not hid
   assert.equal(areWhole(check), false);
 });
 
+test("a table that a verified compaction has replaced needs no check", async (t) => {
+  const directory = folder(t);
+  await killed(directory, 2);
+  const check = TableCheck.begin(disk, directory, { ...STOCK, isCompactionVerified: true });
+  rmSync(tables(directory)[0] ?? "");
+  assert.equal(areWhole(check), true);
+});
+
+test("a corrupt table is an error that names it if a peer can repair it", async (t) => {
+  const directory = folder(t);
+  await killed(directory);
+  const [table = ""] = tables(directory);
+  flip(table, 20);
+  const check = TableCheck.begin(disk, directory, { ...STOCK, onDamage: "repair" });
+  assert.throws(() => check?.step(), { name: "StateDamageError", message: new RegExp(table) });
+});
+
 test("a manifest that is cut off vouches for nothing", async (t) => {
   const directory = folder(t);
   await killed(directory);
   const name = readdirSync(directory).find((each) => each.startsWith("MANIFEST-")) ?? "";
   const manifest = readFileSync(join(directory, name));
   writeFileSync(join(directory, name), manifest.subarray(0, -3));
-  assert.equal(TableCheck.begin(disk, directory), undefined);
+  assert.equal(TableCheck.begin(disk, directory, STOCK), undefined);
 });
 
 test("a record that cannot be read is named with its folder, or with the damaged table where there is one", async (t) => {

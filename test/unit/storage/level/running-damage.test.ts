@@ -8,7 +8,8 @@ import { type TestContext, test } from "node:test";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
-import { findRestartObstacle, hasCorruptTable } from "#storage/level/table-damage.ts";
+import { findRestartObstacle } from "#storage/level/manifest-damage.ts";
+import { hasCorruptTable } from "#storage/level/table-damage.ts";
 
 /** A data directory with two tables. File names are relative to it. */
 async function aState(t: TestContext) {

@@ -6,12 +6,11 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { Level } from "level";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
-import { openChecked } from "#storage/level/open-level.ts";
 import { findSplitKeys, hasNewSplitKey, mayHaveSplitKeys } from "#storage/level/split-keys.ts";
+import { openAsSoleNode as open } from "#test/level/open-as-sole-node.ts";
 
 const disk = new NodeDisk();
 const KEY = "kü";
-const open = (directory: string) => openChecked(disk, { directory, cacheBytes: 1 << 20, mustExist: false });
 
 function aDirectory(t: TestContext) {
   const directory = mkdtempSync(join(tmpdir(), "coffer-split-keys-"));
