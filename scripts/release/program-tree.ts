@@ -1,6 +1,6 @@
 // The program with everything it needs on one architecture: what npm packs, and beside it the packages and Node that npm would install.
 import { execFileSync } from "node:child_process";
-import { copyFileSync, globSync, mkdirSync } from "node:fs";
+import { copyFileSync, globSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { installBinding } from "../build/leveldb/compile-binding.ts";
 import { npmPack } from "../build/npm-pack.ts";
@@ -31,6 +31,8 @@ export async function layOutProgram(
   execFileSync("tar", ["-xzf", source.npmArchive, "-C", folder, "--strip-components=1", "--no-same-owner"]);
   copyRuntimePackages(folder, architecture);
   await dropUnloaded(folder);
+  // The archive has the build for this machine, if there is one.
+  rmSync(join(folder, "native"), { recursive: true, force: true });
   await installBinding(folder, releaseToolchain(architecture));
   stripBinary(join(folder, `node_modules/node-linux-${architecture}/bin/node`));
   // The one library that Node needs and bare systems lack: scripts/node looks for it there.
