@@ -1,5 +1,6 @@
 // Vault's HTTP API on one listener: an exchange becomes a Request, and its outcome an HTTP response.
 import type { Http2ServerRequest } from "node:http2";
+import { awaitRoom } from "#core/model/await-room.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { overloaded } from "#lib/http/admission/memory-budget.ts";
@@ -75,14 +76,14 @@ export class VaultApi {
       request.remainingMs = this.#remainingTimeOf(exchange, request);
       this.#options.requestLog?.read(exchange.incoming, request);
       this.#requireRoom(request);
-      const outcome = handle(request);
-      // Most outcomes are synchronous and need no deadline. Uploads have no time limit.
-      if (!isPromise(outcome)) return writeOutcome(outcome, exchange.incoming.url);
-      this.#admission.budget.hold(outcome, heldBytes(exchange));
-      const inTime = request.rawBody
-        ? outcome
-        : this.#deadlines.within(outcome, () => this.#timedOut(request));
-      return inTime.then((given) => writeOutcome(given, exchange.incoming.url));
+      const { url = "/" } = exchange.incoming;
+      const response = this.#admission.largeResponses.build(request, url, () =>
+        andThen(handle(request), (outcome) => writeInTurn(request, outcome, url)),
+      );
+      // Most responses are synchronous and need no deadline. Uploads have no time limit.
+      if (!isPromise(response)) return response;
+      this.#admission.budget.hold(response, heldBytes(exchange));
+      return request.rawBody ? response : this.#deadlines.within(response, () => this.#timedOut(request));
     });
   }
 
@@ -114,6 +115,14 @@ export class VaultApi {
     if (isReadOperation(operation)) return new VaultError("timed_out", reason);
     return new VaultError("outcome_unknown", `write outcome unknown: ${reason}`);
   }
+}
+
+/** Encodes an outcome once there is memory for it. @throws VaultError too_many_requests */
+function writeInTurn(request: Request, outcome: Outcome, target?: string): MaybePromise<HttpResponse> {
+  const granted = "requestId" in outcome ? awaitRoom(request, outcome) : undefined;
+  return isPromise(granted)
+    ? granted.then(() => writeOutcome(outcome, target))
+    : writeOutcome(outcome, target);
 }
 
 /** Large bodies have their own budget. */

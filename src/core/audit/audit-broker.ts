@@ -1,9 +1,11 @@
 // Writes every request and response to all enabled audit devices, and fails requests that no device has
 // recorded. Each request thread has its own broker; all of them append to the same files.
+
 import { EMPTY_BYTES, utf8 } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { AuditLog, AuditOutcome, AuditSubject } from "../model/audit-log.ts";
+import { awaitRoom } from "../model/await-room.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { ActiveDevice, entryOf, hashedValuesOf } from "./active-device.ts";
 import { AuditBatch, auditFailed, isAnyRecorded } from "./audit-batch.ts";
@@ -159,6 +161,12 @@ export class AuditBroker implements AuditLog {
   }
 
   async #recordLarge(kind: EntryKind, subject: AuditSubject, outcome: AuditOutcome): Promise<void> {
+    try {
+      if (outcome.response) await awaitRoom(subject.request, outcome.response);
+    } catch (error) {
+      await this.#record(kind, subject, { error });
+      throw error;
+    }
     const pause = timeSlices();
     let length = 0;
     for (const { entry } of this.#set.devices) {

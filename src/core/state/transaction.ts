@@ -72,6 +72,8 @@ export class Transaction {
   needsConsistentLists = false;
   /** Called before each page of a listing. It may throw to abandon the work. */
   onListing: (() => void) | undefined;
+  /** Awaited after each page, with the number of keys that all listings have returned so far. */
+  onListed: ((keys: number) => unknown) | undefined;
   #store: KvReader;
   readonly #barrier: Barrier;
   readonly #versions = new Map<string, number>();
@@ -84,6 +86,7 @@ export class Transaction {
   #hasEventGap = false;
   #reads = 0;
   #listings = 0;
+  #listedKeys = 0;
   #writtenBytes = 0;
   /** The record that was read last, because an existence check and its handler read the same one. */
   #lastKey: string | undefined;
@@ -263,9 +266,15 @@ export class Transaction {
     this.onListing?.();
   }
 
+  async #listed<T>(page: T[]): Promise<T[]> {
+    this.#listedKeys += page.length;
+    await this.onListed?.(this.#listedKeys);
+    return page;
+  }
+
   async keys(prefix: string, limit: number, after?: string): Promise<string[]> {
     this.#beginListing();
-    return await this.#store.keys({ prefix, limit, after });
+    return await this.#listed(await this.#store.keys({ prefix, limit, after }));
   }
 
   allKeys(prefix: string, start?: string): AsyncIterable<readonly string[]> {
@@ -275,7 +284,7 @@ export class Transaction {
   /** Keys with their decoded records, without checks. Cheaper than `keys` and a `peek` for each. */
   async records<T>(kind: RecordKind<T>, range: KeyRange): Promise<[string, T][]> {
     this.#beginListing();
-    return this.#decoded(kind, await this.#store.entries(range));
+    return this.#listed(this.#decoded(kind, await this.#store.entries(range)));
   }
 
   /** Unlike `records`, also for records that can be large. */
@@ -283,7 +292,7 @@ export class Transaction {
     this.#beginListing();
     for await (const { entries } of entryPages(this.#store, { prefix, limit: PAGE })) {
       this.onListing?.();
-      yield this.#decoded(kind, entries);
+      yield this.#listed(this.#decoded(kind, entries));
     }
   }
 
@@ -294,7 +303,7 @@ export class Transaction {
   /** Names below a prefix in applied state, without this transaction's own writes. */
   async children(prefix: string, options: { after?: string | undefined; limit: number }): Promise<string[]> {
     this.#beginListing();
-    return await this.#store.children({ prefix, ...options });
+    return await this.#listed(await this.#store.children({ prefix, ...options }));
   }
 
   allChildren(prefix: string): AsyncIterable<readonly string[]> {

@@ -18,6 +18,7 @@ import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { getRequestListener } from "@hono/node-server";
 import { canSharePorts } from "#lib/process/platform.ts";
+import { countClients } from "./admission/count-clients.ts";
 import { queueHandshakes } from "./admission/queue-handshakes.ts";
 import { ThreadAdmission } from "./admission/thread-admission.ts";
 import type { App } from "./app.ts";
@@ -55,7 +56,7 @@ export interface ListenerOptions {
   proxyProtocol?: ProxyProtocolRules | undefined;
   /** Called once if a client sends a PROXY header although the protocol is off. */
   onProxyHeader?: () => void;
-  /** Absent: the listener shares nothing with others. */
+  /** Absent: the listener shares nothing with others, and never closes a connection to free memory. */
   admission?: ThreadAdmission;
   /** Instead of host and port. */
   socketPath?: string;
@@ -104,14 +105,16 @@ export class Listener {
     if (options.tls?.requireClientCertificate)
       acceptLongChains(this.#server as Http2SecureServer, () => this.#clientCa);
     const { admission = new ThreadAdmission() } = options;
+    if (options.webSockets) handleUpgrades(this.#server as Server, options.webSockets);
+    if (options.admission) countClients(this.#server, admission, options.tls !== undefined);
     this.#attend(app, admission);
     this.#watchSessions();
     this.#endHalfClosed();
-    if (options.webSockets) handleUpgrades(this.#server as Server, options.webSockets);
     (this.#server as Server).maxConnections = MAX_CONNECTIONS;
     acceptListMethod(this.#server as Server, MAX_HEADER_BYTES);
     const { proxyProtocol, readHeaderTimeoutMs, onProxyHeader } = options;
-    if (options.tls) queueHandshakes(this.#server, admission, readHeaderTimeoutMs);
+    const handshakes = { timeoutMs: readHeaderTimeoutMs, isProxied: proxyProtocol !== undefined };
+    if (options.tls) queueHandshakes(this.#server, admission, handshakes);
     if (proxyProtocol) readProxyHeaders(this.#server, proxyProtocol, readHeaderTimeoutMs);
     else if (onProxyHeader && options.tls)
       noticeProxyHeaderBeforeTls(this.#server, onProxyHeader, readHeaderTimeoutMs);

@@ -1,7 +1,7 @@
 // Undocumented members of Node's HTTP classes. Review them when updating Node. `proveListMethod` checks the
 // parser's at every start, and this directory's tests check the rest.
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
-import type { Socket } from "node:net";
+import type { Server as NetServer, Socket } from "node:net";
 import type { TLSSocket, Server as TlsServer } from "node:tls";
 
 type Incoming = (request: IncomingMessage, keepAlive: boolean) => unknown;
@@ -70,6 +70,14 @@ function connectionsOf(server: Server): unknown {
 /** A client that half-closes after its request, as `nc -N` and socat do, still gets the response. */
 export function respondToHalfClosed(server: Server): void {
   Object.assign(server, { httpAllowHalfOpen: true });
+}
+
+/** Node closes the connections that `refuses` names before it creates their sockets, at a fraction of the cost. */
+export function refuseConnections(
+  server: NetServer,
+  refuses: ((address: string) => boolean) | undefined,
+): void {
+  Object.assign(server, { blockList: refuses && { check: refuses } });
 }
 
 /** The server's listener for a connection's errors. */

@@ -1,4 +1,4 @@
-// Responses that leave in fewer packets and system calls than Node's own.
+// Responses that leave in fewer packets and system calls than Node's own, and report their progress.
 import { ServerResponse } from "node:http";
 import { type Http2ServerRequest, Http2ServerResponse, type ServerHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
@@ -7,6 +7,41 @@ import { TurnQueue } from "./turn-queue.ts";
 
 /** For longer responses the copy takes more time than it saves. */
 const MAX_JOINED_BYTES = 16_384;
+
+/** Longer bodies are written in parts: TLS would encrypt a copy of the whole, and hide the client's progress. */
+const PART_BYTES = 128 * 1024;
+
+/** Observes a body that is complete in memory. Streams apply backpressure instead. */
+export interface Delivery {
+  begin(bytes: number): void;
+  /** The client has taken a part. */
+  progress(): void;
+}
+
+export type WatchedResponse = ServerResponse & { delivery: Delivery | undefined };
+
+interface PartWriter {
+  readonly delivery: Delivery | undefined;
+  write(part: Uint8Array, done: (error?: Error | null) => void): unknown;
+  end(): unknown;
+}
+
+/** @returns whether it has taken over writing the body and ending the response */
+function deliver(response: PartWriter, body: unknown): boolean {
+  if (!(body instanceof Uint8Array)) return false;
+  response.delivery?.begin(body.length);
+  if (body.length <= PART_BYTES) return false;
+  const writeFrom = (at: number): void => {
+    response.write(body.subarray(at, at + PART_BYTES), (error) => {
+      if (error) return;
+      response.delivery?.progress();
+      if (at + PART_BYTES < body.length) writeFrom(at + PART_BYTES);
+      else response.end();
+    });
+  };
+  writeFrom(0);
+  return true;
+}
 
 /** Responses of one event loop turn are written together (turn-queue.ts). */
 const leaving = new TurnQueue<() => void>({ schedule: process.nextTick, take: (leave) => leave() });
@@ -17,6 +52,7 @@ const leaving = new TurnQueue<() => void>({ schedule: process.nextTick, take: (l
  * slower.
  */
 export class JoinedResponse extends ServerResponse {
+  delivery: Delivery | undefined;
   #isEnding = false;
   #begin: (() => void) | undefined;
 
@@ -36,6 +72,7 @@ export class JoinedResponse extends ServerResponse {
   }
 
   override end(...given: unknown[]): this {
+    if (deliver(this, given[0])) return this;
     // The parser may close the connection before this turn is over.
     if (!this.shouldKeepAlive) return super.end(...(given as []));
     leaving.add(() => {
@@ -72,9 +109,15 @@ export class JoinedResponse extends ServerResponse {
 export class Http2Response<
   Request extends Http2ServerRequest = Http2ServerRequest,
 > extends Http2ServerResponse<Request> {
+  delivery: Delivery | undefined;
+
   constructor(stream: ServerHttp2Stream) {
     super(stream);
     const respond = stream.respond.bind(stream);
     stream.respond = (headers, options) => respond(headers, { ...options, waitForTrailers: false });
+  }
+
+  override end(...given: unknown[]): this {
+    return deliver(this, given[0]) ? this : super.end(...(given as []));
   }
 }

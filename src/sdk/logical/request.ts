@@ -1,6 +1,8 @@
 // A request as the core and the engines see it, without HTTP.
+
 import type { Connection } from "#lib/base/connection.ts";
 import type { RawJson } from "#lib/base/json/raw-json.ts";
+import type { ResponseRoom } from "#lib/base/response-room.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import type { ApprovalCheck } from "./control-group.ts";
 import type { Operation } from "./operation.ts";
@@ -84,6 +86,8 @@ export interface Request {
   depth?: number;
   /** Milliseconds that the client still waits. 0: it has disconnected, or was told of a timeout. */
   remainingMs?(): number;
+  /** Absent: the response is built without waiting for memory, as for a sub-request. */
+  responseRoom?: ResponseRoom;
 }
 
 /** The query of a write is not among its parameters, so a copy of the request needs its `target`. */

@@ -14,9 +14,9 @@ const LAGGING = { writes: 512, runningPerMount: 8 };
 /** The rest of a standby's stream to the leader is reserved for other requests. */
 const MAX_FORWARDED = MAX_FORWARDED_CALLS - 1024;
 
-/** The memory of a waiting login, by its sender. A client's login usually has its own HTTP/2 connection. */
-const HELD_BYTES = { client: 80 * 1024, member: 12 * 1024 };
-export type Sender = keyof typeof HELD_BYTES;
+/** The memory of a waiting login, without its content and connection. */
+const HELD_BYTES = 12 * 1024;
+export type Sender = "client" | "member";
 
 export interface LoginQueueOptions {
   readonly host: QueueHost;
@@ -72,7 +72,7 @@ function applicantOf({ request, mount, sender }: Login): Applicant {
   // The listener has counted the content of a client's request.
   return {
     line: mount,
-    bytes: HELD_BYTES[sender] + (sender === "member" ? contentBytes(request) : 0),
+    bytes: HELD_BYTES + (sender === "member" ? contentBytes(request) : 0),
     remainingMs,
   };
 }

@@ -10,7 +10,7 @@ export interface QueueRules extends LineRules {
   /** Starts per event loop turn, for all lines together. */
   readonly perTurn: number;
   /** For each line. */
-  maxRunning(): number;
+  maxRunning(line: string): number;
   onStarted?(): void;
   onRejected?(): void;
 }
@@ -39,6 +39,10 @@ export class AdmissionQueue {
   constructor(host: QueueHost, rules: QueueRules) {
     this.#host = host;
     this.#rules = rules;
+  }
+
+  lengthOf(name: string): number {
+    return this.#lines.get(name)?.length ?? 0;
   }
 
   /** @throws VaultError too_many_requests */
@@ -77,7 +81,7 @@ export class AdmissionQueue {
       return await work();
     } finally {
       line.running--;
-      if (line.length > 0) this.#scheduleTurn();
+      if (line.length > 0 || this.#lines.size > 1) this.#scheduleTurn();
     }
   }
 
@@ -92,7 +96,7 @@ export class AdmissionQueue {
     let left = this.#rules.perTurn;
     // A served line moves to the end, where this loop finds it again.
     for (const [name, line] of this.#lines) {
-      if (line.length === 0 || line.running >= this.#rules.maxRunning()) continue;
+      if (line.length === 0 || line.running >= this.#rules.maxRunning(name)) continue;
       if (left-- === 0) {
         this.#scheduleTurn();
         return;

@@ -1,6 +1,7 @@
 // Makes TLS handshakes wait in an admission queue. A waiting socket costs a tenth of an HTTP/2 connection.
 import type { Server, Socket } from "node:net";
 import { plainAddress } from "#lib/address/cidr.ts";
+import { refuseConnections } from "../node-internals.ts";
 import { clientOf, takeConnections } from "../proxy-protocol.ts";
 import { AdmissionQueue } from "./admission-queue.ts";
 import type { ThreadAdmission } from "./thread-admission.ts";
@@ -9,16 +10,29 @@ const SOCKET_BYTES = 8 * 1024;
 const PER_TURN = 16;
 /** Well below the timeout of a probe, for one whose address is new or shared with clients. */
 const IN_ORDER_MS = 500;
+/** Several seconds of a core. Further clients would time out, and delay the others meanwhile. */
+const MAX_WAITING = 4096;
+/** The line of all clients but monitors. */
+const SHARED = "";
 
-/** @param timeoutMs for the client's first bytes, and again for the wait */
-export function queueHandshakes(server: Server, admission: ThreadAdmission, timeoutMs: number): void {
+export interface HandshakeRules {
+  /** For the client's first bytes, and again for the wait. */
+  readonly timeoutMs: number;
+  /** A load balancer names the client, so the peer's address does not identify a monitor. */
+  readonly isProxied: boolean;
+}
+
+export function queueHandshakes(server: Server, admission: ThreadAdmission, rules: HandshakeRules): void {
+  const { timeoutMs } = rules;
   const beginTls = takeConnections(server);
-  const queue = new AdmissionQueue(admission, {
+  const queue: AdmissionQueue = new AdmissionQueue(admission, {
     priority: "handshake",
     perTurn: PER_TURN,
     maxRunning: () => Number.POSITIVE_INFINITY,
     maxWaitMs: timeoutMs,
     inOrderMs: IN_ORDER_MS,
+    maxLength: MAX_WAITING,
+    onRejected: () => rules.isProxied || refuseWhileFull(server, admission, queue),
   });
   server.on("connection", (socket: Socket) => {
     const chunks: Buffer[] = [];
@@ -34,7 +48,7 @@ export function queueHandshakes(server: Server, admission: ThreadAdmission, time
     const enqueue = (): void => {
       stopTimer();
       const address = plainAddress(clientOf(socket).address);
-      const line = admission.isMonitor(address) ? address : "";
+      const line = admission.isMonitor(address) ? address : SHARED;
       const remainingMs = (): number => (socket.destroyed ? 0 : Number.POSITIVE_INFINITY);
       queue.run({ line, bytes: SOCKET_BYTES + length, remainingMs }, start).catch(close);
     };
@@ -50,5 +64,15 @@ export function queueHandshakes(server: Server, admission: ThreadAdmission, time
     socket.on("readable", read).on("end", close).on("error", close).on("close", stopTimer);
     // Bytes may have arrived together with a PROXY header.
     read();
+  });
+}
+
+/** Empties the kernel's backlog quickly, where a probe cannot overtake the clients ahead of it. */
+function refuseWhileFull(server: Server, admission: ThreadAdmission, queue: AdmissionQueue): void {
+  refuseConnections(server, (address) => {
+    admission.noteAccepted();
+    if (queue.lengthOf(SHARED) >= MAX_WAITING) return !admission.isMonitor(plainAddress(address));
+    refuseConnections(server, undefined);
+    return false;
   });
 }

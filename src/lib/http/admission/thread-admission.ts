@@ -1,5 +1,7 @@
 // What the listeners and queues of one thread share to decide when work starts (docs/decisions/overload.md).
 import type { QueueHost } from "./admission-queue.ts";
+import { ClientMemory } from "./client-memory.ts";
+import { LargeResponses } from "./large-responses.ts";
 import { MemoryBudget } from "./memory-budget.ts";
 
 /** About 100 ms. */
@@ -10,6 +12,8 @@ const MONITOR_MS = 120_000;
 
 export class ThreadAdmission implements QueueHost {
   readonly budget: MemoryBudget;
+  readonly clients = new ClientMemory(this);
+  readonly largeResponses = new LargeResponses(this);
   /** When each address last checked this node, oldest first. */
   readonly #monitors = new Map<string, number>();
   #due: (() => void)[] = [];

@@ -12,6 +12,8 @@ export interface LineRules {
   readonly maxWaitMs: number;
   /** Once the oldest has waited this long, the newest goes first. */
   readonly inOrderMs: number;
+  /** Absent: only memory and time limit the line. */
+  readonly maxLength?: number;
 }
 
 export const SWEEP_MS = 250;
@@ -41,9 +43,13 @@ export class WaitingLine {
 
   /** Why a further waiter would not start in time. */
   get lateness(): string | undefined {
-    const { maxWaitMs } = this.#rules;
-    if (this.length < this.#startsPerMs * maxWaitMs) return undefined;
-    return `the ${this.length} requests ahead would take more than ${maxWaitMs / 1000} s`;
+    if (this.length < this.#capacity) return undefined;
+    return `the ${this.length} requests ahead would take more than ${this.#rules.maxWaitMs / 1000} s`;
+  }
+
+  get #capacity(): number {
+    const { maxWaitMs, maxLength = Number.POSITIVE_INFINITY } = this.#rules;
+    return Math.min(maxLength, Math.ceil(this.#startsPerMs * maxWaitMs));
   }
 
   add(waiter: Waiter): void {
@@ -78,6 +84,10 @@ export class WaitingLine {
       ? Math.max(MIN_STARTS_PER_MS, started / (nowMs - sinceMs))
       : Number.POSITIVE_INFINITY;
     this.#window = { sinceMs: nowMs, started: 0 };
+    // Those that joined before the rate was known need not wait for their timeout either.
+    const reason = this.lateness;
+    if (reason !== undefined)
+      for (const waiter of this.#waiters.splice(this.#capacity)) waiter.reject(reason);
   }
 
   #ageMs(nowMs: number): number {

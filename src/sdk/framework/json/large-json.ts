@@ -20,6 +20,11 @@ export function isLarge(values: Iterable<JsonValue | undefined>, bytes = SLICE_B
   return false;
 }
 
+/** The approximate size of a value. It stops measuring soon after `maxBytes`. */
+export function sizeUpTo(value: JsonValue | undefined, maxBytes: number): number {
+  return maxBytes - remainingAfter(value, maxBytes);
+}
+
 function remainingAfter(value: JsonValue | undefined, bytes: number): number {
   let left = bytes - VALUE_BYTES;
   if (typeof value === "string") return left - value.length;

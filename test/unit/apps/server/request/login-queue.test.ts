@@ -7,7 +7,7 @@ import { aRequest } from "#test/forwarding/a-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
 
 /** By default, with the budget of a node of 1 GiB. */
-function aQueue(budgetMib = 384) {
+function aQueue(budgetMib = 512) {
   const host = new ManualAdmission(new MemoryBudget(budgetMib * 1024 * 1024));
   const state = { pendingWrites: 0, rejected: 0, started: [] as number[], errors: [] as string[] };
   const queue = new LoginQueue({
@@ -60,17 +60,17 @@ test("3,000 logins at one node all start in order, although that takes 48 s", as
 });
 
 test("logins beyond the memory budget are rejected immediately and counted, until memory is free", async () => {
-  const { host, state, send, finish } = aQueue(10);
+  const { host, state, send, finish } = aQueue(1.5);
   send(100);
   host.turns(20);
   await finish();
-  assert.match(state.errors[0] ?? "", /limit of 8 MiB/);
+  assert.match(state.errors[0] ?? "", /limit of 2 MiB/);
   send(96);
   assert.deepEqual([state.started.length, state.rejected], [96, 4]);
 });
 
 test("a mount whose provider hangs blocks neither other mounts nor other requests", () => {
-  const { host, state, send } = aQueue(40);
+  const { host, state, send } = aQueue(6);
   send(500, { mount: "ldap" });
   host.turns(100);
   send(1);
@@ -131,6 +131,15 @@ test("a login that a lasting queue could not start in time is rejected immediate
   send(2);
   await finish();
   assert.match(state.errors.join(), /^[^,]*the 4000 requests ahead would take more than 50 s/);
+});
+
+test("once the rate is known, the logins at the end that cannot start in time are rejected too", async () => {
+  const { host, state, send, finish } = aQueue(1024);
+  send(5000);
+  host.advanceMs(15_000);
+  host.turns(1);
+  await finish();
+  assert.deepEqual([state.errors.length, state.started[0]], [1000, 0]);
 });
 
 test("an empty queue schedules nothing", async () => {

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
-import { EventEmitter } from "node:events";
-import type { Server } from "node:net";
+import { EventEmitter, once } from "node:events";
+import { type BlockList, createConnection, createServer, type Server } from "node:net";
 import { PassThrough } from "node:stream";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { queueHandshakes } from "#lib/http/admission/queue-handshakes.ts";
 import { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
+import { listen } from "#lib/http/listen.ts";
+import { refuseConnections } from "#lib/http/node-internals.ts";
 import { aFront } from "#test/http/front.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
 import { HttpClient } from "#test/http-client/http-client.ts";
@@ -14,7 +16,7 @@ function aServer() {
   const admission = new ManualAdmission();
   const hellos: string[] = [];
   const server = new EventEmitter().on("connection", (socket) => hellos.push(String(socket.read())));
-  queueHandshakes(server as Server, admission, 10_000);
+  queueHandshakes(server as Server, admission, { timeoutMs: 10_000, isProxied: false });
   function connect(hello: string, remoteAddress = "192.0.2.1") {
     const socket = Object.assign(new PassThrough(), { remoteAddress });
     socket.write(hello);
@@ -22,7 +24,7 @@ function aServer() {
     return socket;
   }
   const burst = () => Array.from({ length: 100 }, () => connect("pod"));
-  return { admission, hellos, connect, burst };
+  return { server, admission, hellos, connect, burst };
 }
 
 test("the handshake of a known monitor does not wait for the burst around it", () => {
@@ -58,6 +60,30 @@ test("a connection that has waited for the whole timeout is closed", async () =>
   admission.advanceMs(10_000);
   await setImmediate();
   assert.ok(socket.destroyed);
+});
+
+test("beyond 4,096 waiting handshakes, only monitors are accepted, until the line moves", async () => {
+  const { server, admission, connect } = aServer();
+  admission.noteMonitor("192.0.2.9");
+  const sockets = Array.from({ length: 4097 }, () => connect("pod"));
+  await setImmediate();
+  assert.deepEqual(
+    sockets.filter(({ destroyed }) => destroyed),
+    sockets.slice(-1),
+  );
+  const { blockList } = server as unknown as { blockList: BlockList };
+  assert.deepEqual([blockList.check("192.0.2.1"), blockList.check("::ffff:192.0.2.9")], [true, false]);
+  admission.turns(1);
+  assert.equal(blockList.check("192.0.2.1"), false);
+  admission.advanceMs(10_000);
+  await setImmediate();
+});
+
+test("Node closes a refused connection without announcing it", async () => {
+  await using server = createServer(() => assert.fail("it was accepted"));
+  refuseConnections(server, (address) => address === "127.0.0.1");
+  const port = await listen(server, { host: "127.0.0.1", port: 0 });
+  await once(createConnection(port, "127.0.0.1"), "close");
 });
 
 test("a health check makes its address a monitor, and other requests do not", async () => {

@@ -1,0 +1,21 @@
+// Makes a large response wait for memory before it is audited or encoded.
+import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { HUGE_BYTES } from "#lib/base/response-room.ts";
+import { sizeUpTo } from "#sdk/framework/json/large-json.ts";
+import { isReadOperation } from "#sdk/logical/operation.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import type { CoreResponse } from "./core-response.ts";
+
+/** The response waits with its data. @throws VaultError too_many_requests, only for a read that issued nothing */
+export function awaitRoom({ responseRoom, operation }: Request, result: CoreResponse): MaybePromise<unknown> {
+  if (!responseRoom || result.newLease || result.auth) return undefined;
+  const granted = responseRoom.grow(sizeOf(result.response));
+  // A client would repeat its write after 429.
+  return isPromise(granted) && !isReadOperation(operation) ? granted.catch(() => {}) : granted;
+}
+
+function sizeOf(response: Response | undefined): number {
+  const body = response?.raw?.body;
+  return body instanceof Uint8Array ? body.length : sizeUpTo(response?.rawData ?? response?.data, HUGE_BYTES);
+}
