@@ -48,7 +48,10 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
     file: "accounts.ts",
     says: "accounts of a PostgreSQL, one after the other: how many kv writes each costs",
   },
-  scale: { file: "scale.ts", says: "large lists, idle CPU time with many namespaces, memory after a load" },
+  scale: {
+    file: "scale.ts",
+    says: "large data and stalled clients within 1 GiB, idle costs, expiring tokens",
+  },
   overload: { file: "overload.ts", says: "three nodes under a login storm: what other clients see" },
   bodies: { file: "bodies.ts", says: "many large bodies at once: memory, and reads beside them" },
   idle: { file: "idle.ts", says: "three nodes of which nobody wants anything: processor time by thread" },

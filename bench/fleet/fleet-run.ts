@@ -94,6 +94,7 @@ async function measure(cluster: VaultCluster, generate: PodGenerator, wave: Wave
     ...failures,
     retries: result.retries,
     ...(result.rejectionMs.length > 0 && { median429Ms: median(result.rejectionMs) }),
+    ...(result.failureMs.length > 0 && { medianFailureMs: median(result.failureMs) }),
     serverCpuMs: (processMicros(cluster.pids) - microsBefore) / 1000 / wave.pods,
     generatorCpuMs: result.cpuMs / wave.pods,
     peakMiB: memory.mib,

@@ -22,6 +22,8 @@ export interface WaveResult {
   readonly outcomes: Readonly<Record<string, number>>;
   readonly retries: number;
   readonly rejectionMs: readonly number[];
+  /** How long each failed pod tried, including its retries. */
+  readonly failureMs: readonly number[];
   readonly seconds: number;
   readonly cpuMs: number;
 }
@@ -54,6 +56,7 @@ function joined(a: WaveResult, b: WaveResult): WaveResult {
     outcomes,
     retries: a.retries + b.retries,
     rejectionMs: [...a.rejectionMs, ...b.rejectionMs],
+    failureMs: [...a.failureMs, ...b.failureMs],
     seconds: Math.max(a.seconds, b.seconds),
     cpuMs: a.cpuMs + b.cpuMs,
   };

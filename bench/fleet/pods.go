@@ -46,13 +46,14 @@ type Result struct {
 	Outcomes    map[string]int `json:"outcomes"`
 	Retries     int            `json:"retries"`
 	RejectionMs []int64        `json:"rejectionMs"` // from each request to its 429
+	FailureMs   []int64        `json:"failureMs"`   // from the start of each failed pod to its end
 	Seconds     float64        `json:"seconds"`
 	CPUMs       int64          `json:"cpuMs"`
 }
 
 var (
 	wave   Wave
-	result = Result{Outcomes: map[string]int{}, RejectionMs: []int64{}}
+	result = Result{Outcomes: map[string]int{}, RejectionMs: []int64{}, FailureMs: []int64{}}
 	lock   sync.Mutex
 )
 
@@ -156,8 +157,14 @@ func main() {
 		go func() {
 			defer workers.Done()
 			for next := int(started.Add(1)); next <= wave.Pods; next = int(started.Add(1)) {
+				startedAt := time.Now()
 				outcome := runPod(wave.First + next - 1)
-				record(func() { result.Outcomes[outcome]++ })
+				record(func() {
+					result.Outcomes[outcome]++
+					if outcome != "served" {
+						result.FailureMs = append(result.FailureMs, time.Since(startedAt).Milliseconds())
+					}
+				})
 			}
 		}()
 	}
