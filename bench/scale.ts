@@ -6,9 +6,10 @@
 // [--tokens 100000] [--namespaces 2300] [--seconds 180] [--logins 200000] [--directory D]
 // [--through leader,standby,forwarded] [--scale 1] [--cgroup FOLDER]`
 //
-// The jobs `entities`, `openapi`, `readers`, `connections`, `revoke` and `disable` each get three nodes that
-// audit to standard output, under an enforced limit of 1 GiB per node. A killed node fails the run. The limit
-// needs root with cgroup v1, or a delegated `--cgroup`; `--quick` runs without it. `--scale` multiplies sizes.
+// The jobs `entities`, `openapi`, `readers`, `connections`, `connection-cost`, `revoke` and `disable` each get
+// three nodes that audit to standard output, under an enforced limit of 1 GiB per node. A killed node fails
+// the run. The limit needs root with cgroup v1, or a delegated `--cgroup`; `--quick` runs without it.
+// `--scale` multiplies the jobs' sizes.
 //
 // PROGRAM is `bao` or another server with namespaces. Exits with 1 if a target is missed.
 import { mkdtempSync, rmSync } from "node:fs";

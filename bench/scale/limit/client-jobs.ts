@@ -4,6 +4,10 @@ import { once } from "node:events";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { setTimeout as delay } from "node:timers/promises";
 import { createSecureContext } from "node:tls";
+import { Http1Client } from "../../load/http1-client.ts";
+import { HEALTH } from "../../load/probe.ts";
+import { requestBytes } from "../../load/request-parts.ts";
+import { rssAnonMiB } from "../../process/usage.ts";
 import { type JobRun, routeOf, watchJob } from "./watch-job.ts";
 
 const SECRET = "/v1/v1/keystore";
@@ -66,5 +70,26 @@ export async function idleConnections(run: JobRun): Promise<void> {
     const tenth = Math.ceil(1000 * scale);
     const small = await open(tenth);
     record(`${10 * tenth} idle HTTP/2 connections, ${way}`, await open(10 * tenth), small);
+  }
+}
+
+/** Each protocol gets its own standby, and a first round that grows the heap and compiles the code. */
+export async function connectionCosts({ cluster, scale, record }: JobRun): Promise<void> {
+  using owner = new DisposableStack();
+  const count = Math.ceil(1500 * scale);
+  const openHttp1 = () =>
+    Array.fromAsync({ length: count }, async () => {
+      const client = owner.adopt(await Http1Client.open(cluster.targetOf(2)), (one) => one.close());
+      // Without a request, the header timeout would close it.
+      await client.send({ parts: HEALTH, bytes: requestBytes(HEALTH) });
+    });
+  for (const [name, pid = 0, open] of [
+    ["HTTP/2", cluster.pids[1], () => openSessions(routeOf(cluster, "standby"), count, owner)],
+    ["HTTP/1.1", cluster.pids[2], openHttp1],
+  ] as const) {
+    await open();
+    const beforeMiB = rssAnonMiB(pid);
+    await open();
+    record(`an idle ${name} connection with TLS`, { kib: ((rssAnonMiB(pid) - beforeMiB) * 1024) / count });
   }
 }

@@ -1,6 +1,6 @@
 // Runs the jobs that need the most memory or time on three audited nodes, and checks their targets.
 import { atMost, type Gate, type Report } from "../../report/report.ts";
-import { idleConnections, stallReaders } from "./client-jobs.ts";
+import { connectionCosts, idleConnections, stallReaders } from "./client-jobs.ts";
 import { disableKv, listEntities, readOpenApi, revokeTokens } from "./data-jobs.ts";
 import type { Figures, JobRun } from "./watch-job.ts";
 
@@ -11,6 +11,7 @@ export const LIMIT_JOBS = {
   openapi: readOpenApi,
   readers: stallReaders,
   connections: idleConnections,
+  "connection-cost": connectionCosts,
   revoke: revokeTokens,
   disable: disableKv,
 };
