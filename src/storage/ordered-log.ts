@@ -74,6 +74,8 @@ export interface LogCheckpoints {
   readonly last: number;
   /** Little room is left for the log. */
   readonly isShortOfSpace: boolean;
+  /** A checkpoint would now remove a damaged part of the log. */
+  readonly canDiscardDamage?: boolean;
 
   /** The applied end of the log as it is now; `undefined` while there is nothing to record. */
   position(): LogPosition | undefined;

@@ -62,6 +62,7 @@ export function evaluate(verification: Verification, facts: ClusterFacts): reado
   const repair = hasIntactCopy ? REPLACE_NODE : KEEP_NODE;
   return [
     ...reports.flatMap(([node, report]) => ofNode(node, report, facts.nowMs, repair)),
+    ...reports.flatMap(([node, report]) => ofLog(node, report, repair)),
     ...ofDifferences(reports, facts.members),
     ...reports.flatMap(([, report]) => ofMissingSnapshots(report)),
     ...ofSecrets(reports, facts.nowMs),
@@ -132,6 +133,17 @@ function ofNode(node: string, report: NodeReport, nowMs: number, repair: string)
     );
   }
   return checks;
+}
+
+function ofLog(node: string, { logDamage }: NodeReport, repair: string): readonly Check[] {
+  if (logDamage === undefined) return [];
+  if (logDamage.isDiscarded) {
+    const message = `it has discarded a damaged part of its Raft log: ${logDamage.reason}`;
+    return [found("warn", node, message, "Check its disk. This warning ends when the node restarts.")];
+  }
+  const message = `its Raft log is damaged, so it cannot restart: ${logDamage.reason}`;
+  const advice = `Keep it running, and free some disk space if needed. If this persists, save a snapshot. ${repair}`;
+  return [found("fail", node, message, advice)];
 }
 
 type Reports = readonly (readonly [node: string, report: NodeReport])[];

@@ -1,6 +1,7 @@
 // The results of the last integrity check: one record, which a new check replaces.
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
+import type { LogDamage } from "#storage/log/log-errors.ts";
 import type { ComparedAccounts } from "../state/compared-accounts.ts";
 
 export interface NodeReport {
@@ -8,6 +9,8 @@ export interface NodeReport {
   readonly records: number;
   /** A missing or corrupt file that prevents a restart, relative to the data directory. */
   readonly restartObstacle?: string;
+  /** The last damage that the node has found in its Raft log since it started. */
+  readonly logDamage?: LogDamage | undefined;
   /** Why the node's installation does not verify the checksums of what it reads. */
   readonly whyReadsAreUnverified?: string | undefined;
   /** When the node last replaced a damaged state, in Unix milliseconds, while it keeps the copy. */

@@ -37,6 +37,8 @@ export interface LogPort {
   readonly mark: LogMark | undefined;
   /** Bytes asked for and not yet durable. */
   readonly pendingBytes: number;
+  /** The log is damaged on disk until it is compacted through this entry. */
+  readonly damagedThrough?: number | undefined;
 
   /** `undefined` when the entry is compacted (but for the last compacted one) or beyond the end. */
   term(index: number): number | undefined;

@@ -1,14 +1,20 @@
+import { REPLACE_DATA } from "../storage-errors.ts";
+
 /**
- * Acknowledged data of the log is damaged or missing, so this node must not vote. The log is never repaired
- * in place; the node rejoins under a new Raft ID (docs/internals/log-format.md).
+ * Acknowledged data of the log is damaged or missing. A node that starts with such a log must not vote, and
+ * rejoins under a new Raft ID (docs/internals/log-format.md).
  */
 export class LogDamageError extends Error {
   readonly file: string;
   /** Start of the damaged or missing part, in bytes from the file's start. */
   readonly offset: number;
+  /** The file, the offset and what is wrong there. */
+  readonly finding: string;
 
   constructor(file: string, offset: number, reason: string) {
-    super(`the Raft log is damaged: ${file} at offset ${offset}: ${reason}`);
+    const finding = `${file} at offset ${offset}: ${reason}`;
+    super(`the Raft log is damaged: ${finding}; ${REPLACE_DATA}`);
+    this.finding = finding;
     this.name = "LogDamageError";
     this.file = file;
     this.offset = offset;

@@ -95,6 +95,8 @@ export class LogReader {
   readonly #files = new Map<number, DiskFile>();
   /** Entries up to here may be deleted at any moment. */
   #givenUp = 0;
+  /** The segment of the last record that was learned. */
+  #newestSegment = 0;
 
   constructor(disk: Disk, directory: string, state: LogState) {
     this.#disk = disk;
@@ -139,9 +141,23 @@ export class LogReader {
     return index >= this.state.firstIndex && index > this.#givenUp;
   }
 
+  /** The segments that a start would read, as far as this reader knows them; 0: none. */
+  get segments(): { readonly oldest: number; readonly newest: number } {
+    const last = this.state.locate(this.state.lastIndex)?.recordPosition ?? 0;
+    const newest = Math.max(this.#newestSegment, segmentAt(last));
+    return { oldest: this.state.oldestSegment(newest), newest };
+  }
+
+  /** Whether the writer may have deleted or reused a segment. */
+  isReleased(segment: number): boolean {
+    const kept = this.state.locate(Math.max(this.state.firstIndex, this.#givenUp + 1));
+    return segment < (kept === undefined ? this.segments.newest : segmentAt(kept.recordPosition));
+  }
+
   /** Adds a record that the writer made durable at `position`. */
   learn(record: Uint8Array, position: number): void {
     this.state.apply(record, position);
+    this.#newestSegment = segmentAt(position);
     this.releaseBefore(this.state.oldestSegment(segmentAt(position)));
   }
 

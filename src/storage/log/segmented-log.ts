@@ -122,6 +122,23 @@ export class SegmentedLog {
     });
   }
 
+  /**
+   * Starts a new segment if `segment` is the current one, so that compaction can delete it. On a full disk it
+   * does nothing.
+   */
+  leave(segment: number): void {
+    if (segment !== this.#current.segment) return;
+    this.#changing(() => {
+      try {
+        while (this.#spare.progress < 1) this.#spare.prepareSlice();
+      } catch (error) {
+        if (isNoSpace(error)) return;
+        throw error;
+      }
+      this.#roll();
+    });
+  }
+
   get needsAcknowledge(): boolean {
     return !this.#isNoted;
   }
@@ -234,7 +251,7 @@ export class SegmentedLog {
     let isUnlinked = false;
     for (; this.#oldestSegment < oldest; this.#oldestSegment++) {
       const path = `${this.#directory}/${segmentName(this.#oldestSegment)}`;
-      if (this.#spare.recycle(path)) continue;
+      if (!this.#disk.exists(path) || this.#spare.recycle(path)) continue;
       this.#disk.unlink(path);
       isUnlinked = true;
     }

@@ -45,6 +45,11 @@ export class LogCompaction implements LogCheckpoints {
     return this.#options.isShort();
   }
 
+  get canDiscardDamage(): boolean {
+    const { damagedThrough } = this.#options.log;
+    return damagedThrough !== undefined && damagedThrough <= this.#options.applied().index;
+  }
+
   /** Also `undefined` if a snapshot has replaced the state but not yet the log; startup completes that. */
   position(): LogPosition | undefined {
     const { log, applied } = this.#options;
@@ -79,7 +84,8 @@ export class LogCompaction implements LogCheckpoints {
     let limit = Math.min(checkpoint, transfer);
     if (slowest < limit && log.bytesAfter(slowest) <= this.#kept.laggingBytes) limit = slowest;
     if (far < limit && log.bytesAfter(far) <= this.#kept.farBytes) limit = far;
-    const index = this.#largestWithTrailing(limit);
+    // Damaged entries go even if a member needs them. It then pulls the state.
+    const index = Math.max(this.#largestWithTrailing(limit), Math.min(checkpoint, log.damagedThrough ?? 0));
     const term = log.term(index);
     return index < log.firstIndex || term === undefined ? {} : { compactTo: { index, term } };
   }

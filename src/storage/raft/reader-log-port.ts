@@ -12,12 +12,18 @@ export interface LogWriter {
   flush(): void;
 }
 
+export interface ReaderLogPortOptions {
+  readonly reader: LogReader;
+  readonly writer: LogWriter;
+  readonly segmentBytes: number;
+}
+
 export class ReaderLogPort implements LogPort {
   readonly #reader: LogReader;
   readonly #writer: LogWriter;
   readonly #segmentBytes: number;
 
-  constructor(options: { reader: LogReader; writer: LogWriter; segmentBytes: number }) {
+  constructor(options: ReaderLogPortOptions) {
     this.#reader = options.reader;
     this.#writer = options.writer;
     this.#segmentBytes = options.segmentBytes;

@@ -121,7 +121,7 @@ export class ReplicatedNode<L extends OrderedLog> {
 
   /** Whether requests may be served: the state's checksums or hash are verified, and no replay is running. */
   get isWhole(): boolean {
-    return this.#applier.isWhole;
+    return this.#applier.canServe;
   }
 
   start(): void {
@@ -196,9 +196,9 @@ export class ReplicatedNode<L extends OrderedLog> {
   close(done: () => void): void {
     this.stopServing();
     this.#phase = "closed";
-    const { isWhole, isVerified } = this.#applier;
+    const { canServe, isVerified } = this.#applier;
     const finish = (): void => this.checkpoints.begin(this.#options.clock.monotonicMs(), done, isVerified);
-    if (isWhole) this.#applier.stop(finish);
+    if (canServe) this.#applier.stop(finish);
     else this.#applier.stop(done);
   }
 
@@ -219,7 +219,7 @@ export class ReplicatedNode<L extends OrderedLog> {
     const { meter } = this.#options;
     return {
       get isWhole() {
-        return applier.isWhole;
+        return applier.canServe;
       },
       roleChanged: (role) => this.#roleChanged(role),
       committed: (index) => {

@@ -12,14 +12,15 @@ import type { LogSource, SourceContext } from "./log-source.ts";
 import { openStore } from "./open-store.ts";
 import { RaftSource, type RaftSourceOptions } from "./raft-source.ts";
 
-interface SourceOptions extends SourceContext, Pick<RaftSourceOptions, "isWhole" | "threads"> {
+interface SourceOptions extends SourceContext, Pick<RaftSourceOptions, "threads"> {
+  readonly isWhole: RaftSourceOptions["mustHaveLog"];
   readonly data: ConsensusThreadData;
   readonly telemetry: ConsensusTelemetry;
   readonly status: NodeStatus;
 }
 
 export async function openSource(options: SourceOptions): Promise<LogSource> {
-  const { data, telemetry, status, isWhole, threads, ...context } = options;
+  const { data, telemetry, status, isWhole: mustHaveLog, threads, ...context } = options;
   const { cluster, logger } = context;
   if (WHY_READS_ARE_UNVERIFIED !== undefined)
     logger.warn(`${UNVERIFIED_READS}. ${VERIFY_READS}`, { reason: WHY_READS_ARE_UNVERIFIED });
@@ -42,7 +43,7 @@ export async function openSource(options: SourceOptions): Promise<LogSource> {
   }
   return RaftSource.open({
     ...context,
-    isWhole,
+    mustHaveLog,
     threads,
     meters: telemetry.meters,
     reports: raftReports(logger, telemetry.meters),

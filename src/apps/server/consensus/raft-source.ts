@@ -14,18 +14,20 @@ import type { ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
 import type { PeerBatch, SnapshotPort, StagedSnapshot } from "#raft/node/ports.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { stampLogTime } from "#storage/entry-payload.ts";
+import type { LogDamage } from "#storage/log/log-errors.ts";
 import { DEFAULT_LOG_LIMITS } from "#storage/log/log-limits.ts";
 import type { LogWrite } from "#storage/log/log-write.ts";
 import { LogThreadLink } from "#storage/log/thread/log-thread-link.ts";
 import type { GroupTiming } from "#storage/log/thread/log-thread-message.ts";
 import { WakeSignal } from "#storage/log/thread/wake-signal.ts";
+import { GuardedLogPort, LogGuard } from "#storage/raft/log-guard.ts";
 import {
   DEFAULT_RAFT_LIMITS,
   makeRaftNode,
   type RaftReplicatedNode,
   type RaftReplicatedNodeOptions,
 } from "#storage/raft/raft-replicated-node.ts";
-import { ReaderLogPort } from "#storage/raft/reader-log-port.ts";
+import { ReaderLogPort, type ReaderLogPortOptions } from "#storage/raft/reader-log-port.ts";
 import { openState } from "#storage/raft/recovery/open-state.ts";
 import {
   committedPlace,
@@ -37,6 +39,7 @@ import {
 import { workToContinueFrom } from "#storage/raft/recovery/plan-recovery.ts";
 import { membershipAtEnd, workToSoleVoter } from "#storage/raft/recovery/sole-voter.ts";
 import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
+import { checkLog, scrubLog } from "../disk/log-scrub.ts";
 import type { LogThreadData } from "../main/thread-data.ts";
 import type { ConsensusMeters } from "../observability/metrics/raft.ts";
 import { threadFile, YOUNG_MEMORY } from "../threads/worker-threads.ts";
@@ -104,7 +107,7 @@ function staged({ directory, snapshot }: PulledState): SnapshotDirectory {
 export interface RaftSourceOptions extends SourceContext {
   readonly record: Pick<NodeRecord, "incarnation" | "leadsFrom">;
   /** The node already had a log and a state, so it must not start without its log. */
-  readonly isWhole: boolean;
+  readonly mustHaveLog: boolean;
   readonly threads: ClusterRpc;
   readonly meters: ConsensusMeters;
   readonly reports: Pick<RaftReplicatedNodeOptions, "onAlarm" | "onStuck">;
@@ -127,7 +130,7 @@ export class RaftSource implements LogSource {
     this.#options = options;
     this.#worker = worker;
     this.leadsFrom = options.record.leadsFrom ?? 0;
-    this.#log = portOf(worker);
+    this.#log = new ReaderLogPort(portOptions(worker));
   }
 
   static async open(options: RaftSourceOptions): Promise<RaftSource> {
@@ -194,8 +197,8 @@ export class RaftSource implements LogSource {
   async renewLog(): Promise<void> {
     await this.#worker.close();
     await rm(join(this.#options.dataDirectory, "log"), { recursive: true, force: true });
-    this.#worker = await openLog({ ...this.#options, isWhole: false }, (timing) => this.#synced(timing));
-    this.#log = portOf(this.#worker);
+    this.#worker = await openLog({ ...this.#options, mustHaveLog: false }, (timing) => this.#synced(timing));
+    this.#log = new ReaderLogPort(portOptions(this.#worker));
   }
 
   /** Commits all of the log of a halted node. @param writes take effect with the change of the members */
@@ -220,7 +223,11 @@ export class RaftSource implements LogSource {
       ...parts,
       ...reports,
       random,
-      log: this.#log,
+      log: new GuardedLogPort({
+        ...portOptions(this.#worker),
+        guard: this.#worker.guard,
+        applied: () => this.#running.log.applied,
+      }),
       transport: cluster().network,
       snapshots: new RemoteSnapshots({
         request: (from, atLeast) => cluster().snapshotRequest(from, atLeast),
@@ -267,6 +274,10 @@ export class RaftSource implements LogSource {
     return this.#log.pendingBytes;
   }
 
+  checkLog(): Promise<LogDamage | undefined> {
+    return checkLog(this.#worker.guard);
+  }
+
   close(): Promise<void> {
     return this.#worker.close();
   }
@@ -293,19 +304,20 @@ export class RaftSource implements LogSource {
 
 interface LogWorker {
   readonly link: LogThreadLink;
+  readonly guard: LogGuard;
   /** Resolves once all entries are durable and the thread has exited. */
   close(): Promise<void>;
 }
 
 /** Opens the log; errors go to `fail`. @param onGroup called after a group's waiters are notified */
 async function openLog(
-  { dataDirectory, isWhole, fail }: RaftSourceOptions,
+  { dataDirectory, mustHaveLog, fail, logger }: RaftSourceOptions,
   onGroup: (timing: GroupTiming) => void,
 ): Promise<LogWorker> {
   const { port1, port2 } = new MessageChannel();
   const doorbell = new WakeSignal();
   const directory = join(dataDirectory, "log");
-  const whenAbsent = isWhole ? "refuse" : "create";
+  const whenAbsent = mustHaveLog ? "refuse" : "create";
   const workerData: LogThreadData = { port: port1, bell: doorbell.memory, directory, whenAbsent };
   const worker = new Worker(threadFile("log"), {
     workerData,
@@ -324,17 +336,26 @@ async function openLog(
     onGroup,
     onFailure: (reason) => fail(new Error(reason)),
   });
+  const guard = new LogGuard({
+    directory,
+    reader: link.reader,
+    leave: (segment) => link.leave(segment),
+    onDamage: (reason) =>
+      logger.error(
+        "the Raft log is damaged: this node discards that part once it is applied; check its disk",
+        { reason },
+      ),
+  });
+  const closing = new AbortController();
+  void scrubLog(guard, closing.signal);
   const close = async (): Promise<void> => {
+    closing.abort();
     await link.close();
     await exited;
   };
-  return { link, close };
+  return { link, guard, close };
 }
 
-function portOf({ link }: LogWorker): ReaderLogPort {
-  return new ReaderLogPort({
-    reader: link.reader,
-    writer: link,
-    segmentBytes: DEFAULT_LOG_LIMITS.segmentBytes,
-  });
+function portOptions({ link }: LogWorker): ReaderLogPortOptions {
+  return { reader: link.reader, writer: link, segmentBytes: DEFAULT_LOG_LIMITS.segmentBytes };
 }

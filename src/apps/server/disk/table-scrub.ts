@@ -1,4 +1,4 @@
-// Verifies the checksums of the state's tables over and over, because LevelDB's reads do not.
+// Verifies the checksums of the state's tables over and over, to find damage in records that nobody reads.
 import { setTimeout as delay } from "node:timers/promises";
 import { DiskError } from "#storage/disk/disk.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
@@ -6,14 +6,18 @@ import { hasCorruptTable } from "#storage/level/table-damage.ts";
 
 /** Half a percent of a core. */
 const PAUSE_FACTOR = 200;
-const MIN_ROUND_PAUSE_MS = 5000;
+export const MIN_ROUND_PAUSE_MS = 5000;
 /** A frozen process must not pause for hours afterward. */
 const MAX_PAUSE_MS = 10_000;
+
+export function scrubPauseMs(workedMs: number): number {
+  return Math.min(PAUSE_FACTOR * workedMs, MAX_PAUSE_MS);
+}
 
 export async function scrubTables(store: () => LevelStore, signal: AbortSignal): Promise<void> {
   let startedMs = performance.now();
   const pause = async (leastMs = 0): Promise<void> => {
-    const earnedMs = Math.min(PAUSE_FACTOR * (performance.now() - startedMs), MAX_PAUSE_MS);
+    const earnedMs = scrubPauseMs(performance.now() - startedMs);
     await delay(Math.max(leastMs, earnedMs), undefined, { signal, ref: false });
     startedMs = performance.now();
   };

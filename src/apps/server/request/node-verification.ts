@@ -200,6 +200,7 @@ export class NodeVerification {
     });
     if (!found) return undefined;
     const { mark, ...state } = found;
+    const logDamage = await peers.consensus.call("checkLog");
     const marks = await peers.consensus.call("stateMarks");
     const { backends } = await node.sealCondition();
     // These checks read records too.
@@ -212,6 +213,7 @@ export class NodeVerification {
     return {
       ...state,
       repairedAtMs: statSync(damagedStateDirectory(data.dataDirectory), { throwIfNoEntry: false })?.mtimeMs,
+      logDamage,
       whyReadsAreUnverified: WHY_READS_ARE_UNVERIFIED,
       stateHashes: hashesOf(mark ? [...marks, mark] : marks),
       clockMs: thread.clock.wallMs() - thread.logTimeMs(),

@@ -78,6 +78,13 @@ export function checkRecord(bytes: Uint8Array, offset: number): RecordCheck {
   return { kind: "record", length, hash: headerHash };
 }
 
+/** The length in the header that `bytes` start with, unverified; 0 if there is none. */
+export function statedLength(bytes: Uint8Array): number {
+  if (bytes.length < RECORD_HEADER_BYTES) return 0;
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  return view.getUint32(0) === MARKER ? view.getUint32(LENGTH_AT) : 0;
+}
+
 /** The reason why an intact record does not belong here; `undefined` when it does. */
 export function misplacement(record: Uint8Array, link: ChainLink): string | undefined {
   const { sequence } = recordCounts(record);

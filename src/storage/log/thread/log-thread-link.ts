@@ -98,6 +98,11 @@ export class LogThreadLink {
     this.#send({ kind: "write", records }, buffers);
   }
 
+  /** See `SegmentedLog.leave`. */
+  leave(segment: number): void {
+    if (!this.#isOver) this.#send({ kind: "leave", segment });
+  }
+
   /** Resolves once everything sent is durable and the log thread has closed the log. */
   close(): Promise<void> {
     this.flush();

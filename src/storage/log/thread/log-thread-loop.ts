@@ -124,7 +124,11 @@ class LogThread {
       const next = this.#waiting[0];
       if (next?.kind === "close") break;
       if (next === undefined) this.#rest(rings);
-      else this.#writeGroup(this.#takeGroup());
+      else if (next.kind === "write") this.#writeGroup(this.#takeGroup());
+      else {
+        this.#waiting.shift();
+        this.#log.leave(next.segment);
+      }
     }
     this.#log.close();
   }

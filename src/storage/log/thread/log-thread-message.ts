@@ -2,7 +2,10 @@ import type { LogStateDump } from "../log-state.ts";
 
 export type LogThreadRequest =
   /** Unsealed records (`draftWrites`). Their buffers are transferred. */
-  { readonly kind: "write"; readonly records: readonly Uint8Array[] } | { readonly kind: "close" };
+  | { readonly kind: "write"; readonly records: readonly Uint8Array[] }
+  /** See `SegmentedLog.leave`. It gets no response. */
+  | { readonly kind: "leave"; readonly segment: number }
+  | { readonly kind: "close" };
 
 /** Duration and size of one group, for metrics and for election timeouts that adapt to the disk. */
 export interface GroupTiming {

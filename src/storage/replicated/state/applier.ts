@@ -128,7 +128,7 @@ export class Applier {
    * Whether requests may be served: the checksums match, as after a clean stop, and no replay is running. The
    * hash scan, which also finds faults of LevelDB and of Coffer, may still be running.
    */
-  get isWhole(): boolean {
+  get canServe(): boolean {
     return (this.#isVerified || this.#isChecked === true) && !this.#machine.isReplaying;
   }
 
@@ -283,7 +283,7 @@ export class Applier {
     this.#isVerifying = true;
     const machine = this.#machine;
     new StateVerification({
-      scan: this.#options.port.scan(() => !this.isWhole),
+      scan: this.#options.port.scan(() => !this.canServe),
       setHash: machine.applied.setHash,
       isRequested: () => machine === this.#machine && this.#onStopped === undefined,
       onVerified: (records) => {

@@ -16,6 +16,8 @@ export interface CheckpointLimits {
 }
 
 const MIB = 1024 * 1024;
+/** One checkpoint may not suffice, for example on a full disk. */
+const DISCARD_AGAIN_MS = 1000;
 
 export const DEFAULT_CHECKPOINT_LIMITS: CheckpointLimits = {
   // LevelDB writes its memtable out twice as often anyway, and the cluster waits while a killed node replays.
@@ -102,6 +104,7 @@ export class Checkpoints {
 
   #isDue(nowMs: number): boolean {
     const { log, limits, applied } = this.#options;
+    if (log.canDiscardDamage && nowMs - this.#lastAtMs >= DISCARD_AGAIN_MS) return true;
     if (applied() <= this.#last) return false;
     if (nowMs - this.#lastAtMs >= limits.checkpointMs) return true;
     return log.bytesAfter(this.#last) >= limits.checkpointBytes;

@@ -63,19 +63,19 @@ async function killed() {
 
 test("a state with the right checksums is served while its hash is computed without haste", async () => {
   const { applier, calls, told } = await killed();
-  assert.deepEqual([applier.isWhole, applier.isVerified, calls.page], [false, false, undefined]);
+  assert.deepEqual([applier.canServe, applier.isVerified, calls.page], [false, false, undefined]);
   calls.check?.(true);
-  assert.deepEqual([applier.isWhole, applier.isVerified, calls.isUrgent?.()], [true, false, false]);
+  assert.deepEqual([applier.canServe, applier.isVerified, calls.isUrgent?.()], [true, false, false]);
   calls.page?.([]);
-  assert.deepEqual([applier.isWhole, applier.isVerified, told], [true, true, ["sound", "verified"]]);
+  assert.deepEqual([applier.canServe, applier.isVerified, told], [true, true, ["sound", "verified"]]);
 });
 
 test("where the checksums cannot vouch for it, it is served once it has its hash", async () => {
   const { applier, calls, told } = await killed();
   calls.check?.(false);
-  assert.deepEqual([applier.isWhole, applier.isVerified, calls.isUrgent?.()], [false, false, true]);
+  assert.deepEqual([applier.canServe, applier.isVerified, calls.isUrgent?.()], [false, false, true]);
   calls.page?.([]);
-  assert.deepEqual([applier.isWhole, applier.isVerified, told], [true, true, ["verified"]]);
+  assert.deepEqual([applier.canServe, applier.isVerified, told], [true, true, ["verified"]]);
 });
 
 test("the state is scanned once, and never before its checksums were checked", async () => {
@@ -212,9 +212,9 @@ test("a state is neither served nor scanned until the replay has restored its lo
   store.write([{ key: "logical/30", value: undefined }]);
   applier.start();
   applier.apply(writes(29, 1), () => {});
-  assert.deepEqual([await settle(), applier.isWhole], [["29"], false]);
+  assert.deepEqual([await settle(), applier.canServe], [["29"], false]);
   applier.apply(writes(30, 1), () => {});
-  assert.deepEqual([await settle(), applier.isWhole], [["29", "30", "verified 30"], true]);
+  assert.deepEqual([await settle(), applier.canServe], [["29", "30", "verified 30"], true]);
 });
 
 test("the scan waits for the batch that is being written", async () => {

@@ -57,7 +57,7 @@ async function checksBuckets({
     data: { dataDirectory, record: { nodeId: "n1" } },
     peers: {
       state: store,
-      consensus: { call: async () => [] },
+      consensus: { call: async (method: string) => (method === "stateMarks" ? [] : undefined) },
       members: { members: [], onChange: () => {} },
     },
     node: { sealCondition: async () => ({ backends: [] }) },
