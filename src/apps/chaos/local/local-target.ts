@@ -1,5 +1,6 @@
 // `-local`: starts a temporary cluster, and selects the faults that this machine allows.
 import { existsSync } from "node:fs";
+import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";
 import { ChaosError, UsageError } from "../chaos-error.ts";
 import type { SkippedFault } from "../report/report.ts";
 import type { Target } from "../target.ts";
@@ -99,8 +100,9 @@ function canPartition(): boolean {
 function obstacleTo({ needs }: Fault, cluster: LocalCluster, options: LocalOptions): string | undefined {
   if (needs === "proxies" && !canPartition()) return "needs Linux";
   if (needs === "previous release" && options.previousRelease === undefined) return "needs -previous-release";
-  if (needs !== "small disks" && needs !== "raft storage") return undefined;
+  if (needs !== "small disks" && needs !== "raft storage" && needs !== "verified reads") return undefined;
   if (options.dependencies.storage !== undefined) return "the nodes have no disks";
   if (needs === "raft storage") return undefined;
+  if (needs === "verified reads") return WHY_READS_ARE_UNVERIFIED;
   return cluster.disks.areMounted || canLimitFileSize() ? undefined : "needs Linux, and root or prlimit";
 }

@@ -1,13 +1,15 @@
 // Flips bytes in the live LevelDB tables of a node, in place, so that a running node sees them too.
 import { closeSync, openSync, readFileSync, writeSync } from "node:fs";
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
+import { DiskError } from "#storage/disk/disk.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { tablesOf } from "#storage/level/live-tables.ts";
+import { findTableDamage } from "#storage/level/table-damage.ts";
 import { damagedBlock, recordsIn } from "#storage/level/table-format.ts";
 import { STORED_HEADER_BYTES } from "#storage/state/stored-value.ts";
 
-/** A running LevelDB verifies no checksum, so it survives only damage to the values of records. */
+/** The stock binding verifies no checksum, so it survives only damage to the values of records. */
 export type Region = "anywhere" | "values";
 
 const FLIPS_PER_TABLE = 8;
@@ -16,6 +18,16 @@ const FLIPS_PER_TABLE = 8;
 export function corruptTables(dataDirectory: string, region: Region, random: SeededRandom): string[] {
   const { tables } = tablesOf(new NodeDisk(), stateDirectory(dataDirectory));
   return tables.map(({ path }) => path).filter((path) => corruptTable(path, region, random));
+}
+
+export function hasCorruptTables(dataDirectory: string): boolean {
+  try {
+    return findTableDamage(new NodeDisk(), stateDirectory(dataDirectory)) !== undefined;
+  } catch (error) {
+    // The node is replacing the directory.
+    if (error instanceof DiskError && error.errno === "ENOENT") return true;
+    throw error;
+  }
 }
 
 function corruptTable(path: string, region: Region, random: SeededRandom): boolean {

@@ -23,7 +23,7 @@ export interface Fault {
   readonly isAlone?: boolean;
   /** What it acts on, if that exists only once. Two such faults never overlap. */
   readonly target?: string;
-  readonly needs?: "proxies" | "small disks" | "raft storage" | "previous release";
+  readonly needs?: "proxies" | "small disks" | "raft storage" | "verified reads" | "previous release";
   /** All nodes stay up and connected, so every request must get a response. */
   readonly keepsNodesUp?: boolean;
   readonly run: (context: FaultContext) => Promise<void>;

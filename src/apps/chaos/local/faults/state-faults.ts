@@ -1,11 +1,15 @@
-// Corrupts the LevelDB tables of one node at a time, and waits until it has repaired itself.
+// Corrupts the LevelDB tables or the Raft log of one node at a time, and waits until it has repaired itself.
 import { existsSync, readFileSync } from "node:fs";
 import { ChaosError } from "../../chaos-error.ts";
-import { corruptTables, type Region } from "./corrupt-tables.ts";
+import { corruptLog, isSegmentDamaged } from "./corrupt-log.ts";
+import { corruptTables, hasCorruptTables, type Region } from "./corrupt-tables.ts";
 import type { FaultContext, Faults } from "./fault.ts";
 
 const REPAIR_MS = 120_000;
 const POLL_MS = 200;
+/** Meanwhile only requests and the scrub can find the damage. */
+const MAX_UNCHECKED_MS = 2000;
+const RESTART_CHANCE = 0.25;
 const DETECTED = "the state is damaged";
 const REPAIRS = /^coffer_state_repairs_total(?:\{.*\})? (\d+)/m;
 
@@ -50,6 +54,37 @@ async function corrupt(context: FaultContext, condition: "stopped" | "running"):
   );
 }
 
+/** Any byte of a running node's tables, of its log, or of both. */
+async function flipBytes(given: FaultContext): Promise<void> {
+  const { cluster, random, say, wait } = given;
+  const victim =
+    [given.victim, ...cluster.nodes].find((node) => !cluster.runsPreviousRelease(node)) ?? given.victim;
+  const directory = cluster.dataDirectory(victim);
+  const target = (["tables", "tables", "log", "both"] as const)[random.below(4)];
+  // A new node has no table before its first checkpoint.
+  const hitsTables = target !== "log" && corruptTables(directory, "anywhere", random).length > 0;
+  const segment = hitsTables && target === "tables" ? undefined : corruptLog(directory, random);
+  const parts = [...(hitsTables ? ["tables"] : []), ...(segment === undefined ? [] : ["log"])];
+  const restarts = random.chance(RESTART_CHANCE);
+  say(
+    `bytes flip in the ${parts.join(" and ")} of ${victim.name}${restarts ? ", which is killed after its repair" : ""}`,
+  );
+  await wait(random.below(MAX_UNCHECKED_MS));
+  // The scrub finds the damage too, only later.
+  await cluster
+    .root(victim)
+    .write("sys/verification")
+    .catch(() => {});
+  await waitUntil({ ...given, victim }, "repair its files", async () => {
+    return (
+      !hasCorruptTables(directory) && !(segment !== undefined && (await isSegmentDamaged(directory, segment)))
+    );
+  });
+  if (!restarts || given.interrupted.aborted) return;
+  await victim.kill("SIGKILL");
+  await cluster.start(victim);
+}
+
 /** @returns `undefined` while the node does not serve */
 async function repairsOf({ cluster, victim }: FaultContext): Promise<number | undefined> {
   const request = { method: "GET", path: "sys/metrics", query: [["format", "prometheus"]] } as const;
@@ -78,4 +113,5 @@ async function waitUntil(
 
 export const stateFaults = {
   "corrupt-state": { run: corruptInTurn, isAlone: true, needs: "raft storage" },
+  "flip-bytes": { run: flipBytes, isAlone: true, needs: "verified reads" },
 } satisfies Faults;
