@@ -37,6 +37,7 @@ export function identityEngine(options: IdentityEngineOptions): Engine {
     type: "identity",
     kind: "secret",
     isBuiltIn: true,
+    isTransactional: true,
     paths: [
       ...entityPaths(identity),
       ...aliasPaths(identity),

@@ -41,6 +41,11 @@ export interface Request {
   admits?: "update" | "patch";
   /** From the standby that forwarded the request. */
   ticket?: Ticket | undefined;
+  /**
+   * A previous leader has consumed a use of the token for this request, which is not charged again. The
+   * token's record after that use.
+   */
+  consumedUse?: Uint8Array | undefined;
   /** A JSON query from another node to this one (apps/server/request/forwarding/member-request.ts). */
   question?: string;
   /** The path and query as the client sent them, for signatures and the query of a write. */
