@@ -64,6 +64,9 @@ const FIRST_RETRY_MS = 500;
 const MAX_RETRY_MS = 30_000;
 
 const NO_SOURCE = `the state is damaged, and no other member can repair it: ${WITHOUT_SOURCE}`;
+const CANNOT_FETCH =
+  "cannot fetch a state; retrying. If the cluster has failed over or replaced the members that this node knows, " +
+  `copy its data directory and restart it with an empty one. If no healthy member will return, ${WITHOUT_SOURCE}`;
 const AFTER_FAILOVER = "the state is damaged: this node repairs it when the DR failover has ended";
 
 export class StateRepair {
@@ -196,8 +199,7 @@ export class StateRepair {
         await fetched.adopt();
         return;
       }
-      const advice = `If no healthy member will return, ${WITHOUT_SOURCE}`;
-      logger.error(`cannot fetch a state; retrying. ${advice}`, { reasons: failures.join("; ") });
+      logger.error(CANNOT_FETCH, { reasons: failures.join("; ") });
       await pause(waitMs);
     }
   }
