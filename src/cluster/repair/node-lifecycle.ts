@@ -1,5 +1,5 @@
-// The one owner of whether a node takes part in its cluster. A repair and a DR failover both take the node out
-// of Raft and change its data, so the table of transitions keeps them apart.
+// The one owner of whether a node takes part in its cluster. A repair and a DR failover both take the node
+// out of Raft and change its data, so the table of transitions keeps them apart.
 import type { Halt } from "#cluster/membership/node-file.ts";
 import { assert } from "#lib/base/assert.ts";
 import type { FailoverHalt, NodeStatus } from "#storage/shared/node-status.ts";
@@ -83,8 +83,8 @@ export class NodeLifecycle {
   }
 
   /**
-   * In other modes, the state may be damaged or belong to another cluster epoch. A pledge changes neither, and
-   * the failover cannot continue before a damaged node of the site has fetched a state.
+   * In other modes, the state may be damaged or belong to another cluster epoch. A pledge changes neither,
+   * and the failover cannot continue before a damaged node of the site has fetched a state.
    */
   get maySendState(): boolean {
     return this.is("running") || this.halt?.kind === "pledged";

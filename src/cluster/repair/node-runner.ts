@@ -64,15 +64,15 @@ export class NodeRunner<Log extends OrderedLog = OrderedLog> {
     });
   }
 
-  /** From now on the node ignores its peers. `stop` must follow, unless it has stopped for an earlier halt. */
+  /** From now on the node ignores its peers. `stop` must follow, unless it has already stopped. */
   haltFor(halt: Halt): void {
     const { lifecycle } = this.#options;
     if (!lifecycle.isShuttingDown) lifecycle.enter({ kind: lifecycle.isInRaft ? "halting" : "halted", halt });
   }
 
   /**
-   * Resolves when a halted node has applied all committed entries. A replaced node saves its state and deletes
-   * its log, but after a power loss only the log has the last writes.
+   * Resolves when a halted node has applied all committed entries. A replaced node saves its state and
+   * deletes its log, but after a power loss only the log has the last writes.
    */
   stop(): Promise<void> {
     const { lifecycle, pause } = this.#options;

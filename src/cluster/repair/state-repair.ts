@@ -31,7 +31,7 @@ export interface RepairPeers {
   reconnect(): void;
 }
 
-export interface RepairLog {
+interface RepairLog {
   readonly firstIndex: number;
   /** Resolves when the writes of a stopped node are durable. */
   settle(): Promise<void>;
@@ -105,8 +105,8 @@ export class StateRepair {
   }
 
   /**
-   * A check or a request has found damage. A sole voter serves what is left until a peer can help. During a DR
-   * failover the repair waits too, since the peers' state may belong to another cluster epoch.
+   * A check or a request has found damage. A sole voter serves what is left until a peer can help. During a
+   * DR failover the repair waits too, since the peers' state may belong to another cluster epoch.
    */
   reported(reason: string): void {
     const { lifecycle, status, logger } = this.#options;
