@@ -117,7 +117,7 @@ export class ConsensusServer {
     const { dataDirectory, record } = data;
     const credentials = await openCredentials(dataDirectory, record.nodeId);
     const hadLog = record.isSettled === true && !(await finishReplacement(dataDirectory, record.halt));
-    const isWhole = hadLog && new NodeDisk().exists(stateDirectory(dataDirectory));
+    const mustHaveLog = hadLog && new NodeDisk().exists(stateDirectory(dataDirectory));
     // LevelDB's lock keeps a second process out of the whole data directory: the log has no lock of its own.
     const state = await StateHolder.open({
       dataDirectory,
@@ -130,7 +130,7 @@ export class ConsensusServer {
     const source = await openSource({
       ...context,
       dataDirectory,
-      isWhole,
+      mustHaveLog,
       cluster: () => this.#parts.cluster,
     });
     const cluster = this.#trackMembers(source, state, credentials);

@@ -12,15 +12,14 @@ import type { LogSource, SourceContext } from "./log-source.ts";
 import { openStore } from "./open-store.ts";
 import { RaftSource, type RaftSourceOptions } from "./raft-source.ts";
 
-interface SourceOptions extends SourceContext, Pick<RaftSourceOptions, "threads"> {
-  readonly isWhole: RaftSourceOptions["mustHaveLog"];
+interface SourceOptions extends SourceContext, Pick<RaftSourceOptions, "mustHaveLog" | "threads"> {
   readonly data: ConsensusThreadData;
   readonly telemetry: ConsensusTelemetry;
   readonly status: NodeStatus;
 }
 
 export async function openSource(options: SourceOptions): Promise<LogSource> {
-  const { data, telemetry, status, isWhole: mustHaveLog, threads, ...context } = options;
+  const { data, telemetry, status, mustHaveLog, threads, ...context } = options;
   const { cluster, logger } = context;
   if (WHY_READS_ARE_UNVERIFIED !== undefined)
     logger.warn(`${UNVERIFIED_READS}. ${VERIFY_READS}`, { reason: WHY_READS_ARE_UNVERIFIED });
