@@ -2,7 +2,6 @@
 
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { MessageChannel, Worker } from "node:worker_threads";
 import { includes } from "#cluster/membership/lineage/lineage.ts";
 import type { NodeRecord } from "#cluster/membership/node-file.ts";
@@ -115,8 +114,6 @@ export interface RaftSourceOptions extends SourceContext {
   readonly logTimeMs: () => number;
 }
 
-const DRAIN_POLL_MS = 5;
-
 export class RaftSource implements LogSource {
   readonly #options: RaftSourceOptions;
   #worker: LogWorker;
@@ -165,16 +162,6 @@ export class RaftSource implements LogSource {
   unappliedEntries(): Iterable<readonly Entry[]> {
     const applied = this.#running.machine.applied.index;
     return entriesBehind(this.#log, ({ index }) => index <= applied);
-  }
-
-  /**
-   * Stops serving and applies all committed entries. A replaced node saves its state and deletes its log, but
-   * after a power loss only the log has the last writes.
-   */
-  async drain(): Promise<void> {
-    const node = this.#running;
-    node.stopServing();
-    while (node.applyCommitted()) await delay(DRAIN_POLL_MS);
   }
 
   /** Entries of another epoch may replace the uncommitted ones. */
