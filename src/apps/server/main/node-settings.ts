@@ -113,9 +113,10 @@ export function requestThreadsFor({ processors, memoryBytes }: Machine, hasPeers
   return Math.max(1, Math.min(processors - (hasPeers ? 1 : 0), byMemory, 16));
 }
 
-/** Even with plenty of memory, a thread holds no more work than it can finish while the clients wait. */
+/** Half of the memory, unless the node itself needs more. A thread's connections use at most 1.5 GiB. */
 function requestBudgetFor({ memoryBytes }: Machine, requestThreads: number): number {
-  return Math.max(96 * MIB, Math.min((memoryBytes * 3) / 8, requestThreads * 384 * MIB));
+  const spare = Math.min(memoryBytes / 2, memoryBytes - 2 * THREAD_BYTES);
+  return Math.max(96 * MIB, Math.min(spare, requestThreads * 1536 * MIB));
 }
 
 function cacheBytesFor({ memoryBytes }: Machine): number {
