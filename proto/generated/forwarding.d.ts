@@ -129,6 +129,9 @@ export namespace coffer {
                 /** Opening writesReceipts. */
                 writesReceipts: boolean;
 
+                /** Opening resumesUses. */
+                resumesUses: boolean;
+
                 /**
                  * Creates a new Opening instance using the specified properties.
                  * @param [properties] Properties to set
@@ -172,6 +175,9 @@ export namespace coffer {
 
                     /** Opening writesReceipts */
                     writesReceipts?: boolean;
+
+                    /** Opening resumesUses */
+                    resumesUses?: boolean;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -346,6 +352,9 @@ export namespace coffer {
                 /** Request ticket. */
                 ticket: coffer.forwarding.v1.Ticket;
 
+                /** Request consumedUse. */
+                consumedUse: Uint8Array;
+
                 /**
                  * Creates a new Request instance using the specified properties.
                  * @param [properties] Properties to set
@@ -435,6 +444,9 @@ export namespace coffer {
                     /** Request ticket */
                     ticket?: coffer.forwarding.v1.Ticket.$Properties;
 
+                    /** Request consumedUse */
+                    consumedUse?: Uint8Array;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
@@ -460,6 +472,7 @@ export namespace coffer {
                   target?: string;
                   siteStep?: string;
                   ticket?: coffer.forwarding.v1.Ticket.$Shape;
+                  consumedUse?: Uint8Array;
                   $unknowns?: Uint8Array[];
                 };
             }

@@ -174,6 +174,8 @@ export const coffer = $root.coffer = (() => {
 
                 Opening.prototype.writesReceipts = false;
 
+                Opening.prototype.resumesUses = false;
+
                 Opening.create = function(properties) {
                     return new Opening(properties);
                 };
@@ -193,6 +195,8 @@ export const coffer = $root.coffer = (() => {
                         writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.proof);
                     if (message.writesReceipts != null && $Object.hasOwnProperty.call(message, "writesReceipts") && message.writesReceipts !== false)
                         writer.uint32(/* id 4, wireType 0 =*/32).bool(message.writesReceipts);
+                    if (message.resumesUses != null && $Object.hasOwnProperty.call(message, "resumesUses") && message.resumesUses !== false)
+                        writer.uint32(/* id 5, wireType 0 =*/40).bool(message.resumesUses);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -260,6 +264,15 @@ export const coffer = $root.coffer = (() => {
                                     message.writesReceipts = value;
                                 else
                                     delete message.writesReceipts;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.resumesUses = value;
+                                else
+                                    delete message.resumesUses;
                                 continue;
                             }
                         }
@@ -470,6 +483,8 @@ export const coffer = $root.coffer = (() => {
 
                 Request.prototype.ticket = null;
 
+                Request.prototype.consumedUse = $util.newBuffer([]);
+
                 Request.create = function(properties) {
                     return new Request(properties);
                 };
@@ -522,6 +537,8 @@ export const coffer = $root.coffer = (() => {
                         writer.uint32(/* id 18, wireType 2 =*/146).string(message.siteStep);
                     if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket"))
                         $root.coffer.forwarding.v1.Ticket.encode(message.ticket, writer.uint32(/* id 19, wireType 2 =*/154).fork(), _depth + 1).ldelim();
+                    if (message.consumedUse != null && $Object.hasOwnProperty.call(message, "consumedUse") && message.consumedUse.length)
+                        writer.uint32(/* id 20, wireType 2 =*/162).bytes(message.consumedUse);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -718,6 +735,15 @@ export const coffer = $root.coffer = (() => {
                                 if (wireType !== 2)
                                     break;
                                 message.ticket = $root.coffer.forwarding.v1.Ticket.decode(reader, reader.size(), $undefined, _depth + 1, message.ticket);
+                                continue;
+                            }
+                        case 20: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.consumedUse = value;
+                                else
+                                    delete message.consumedUse;
                                 continue;
                             }
                         }

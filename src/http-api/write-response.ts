@@ -7,7 +7,7 @@ import { quoted } from "#lib/base/json/quoted.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
+import { type ErrorCode, RETRY_RULES, VaultError } from "#lib/base/vault-error.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import { EmptySegmentError, originFormOf, withoutEmptySegments } from "#lib/http/request-target.ts";
 import { ByteChunks } from "#sdk/framework/json/byte-chunks.ts";
@@ -53,14 +53,6 @@ const NO_ERRORS = new TextEncoder().encode('{"errors":[]}\n');
 /** Statuses without a body (RFC 9110 §15). Sending one makes Node break the HTTP/2 stream. */
 const BODILESS: ReadonlySet<number> = new Set([204, 205, 304]);
 const RETRY_SOON = { "Retry-After": "1" };
-/** Nothing was executed, so a retry may succeed. Clients retry when they see the header. */
-const UNEXECUTED: ReadonlySet<ErrorCode> = new Set([
-  "not_executed",
-  "no_leader",
-  "standby",
-  "namespace_locked",
-  "too_many_requests",
-]);
 
 /** A local response, one relayed from the leader, or a redirect to the leader. */
 export type Outcome = CoreResponse | RelayedResponse | Redirection;
@@ -145,7 +137,7 @@ export function writeError(error: unknown, target = "/"): HttpResponse {
     // After 301, as in Vault, clients would turn a POST into a GET.
     return { status: 307, contentType: JSON_TYPE, body, headers: { Location: withoutEmptySegments(target) } };
   }
-  const headers = UNEXECUTED.has(rejection.code)
+  const headers = RETRY_RULES[rejection.code].retryAfter
     ? { ...RETRY_SOON, ...rejection.headers }
     : rejection.headers;
   return { status: statusOf(rejection.code), contentType: JSON_TYPE, body, headers };

@@ -44,6 +44,7 @@ const vaultImport: VaultImport = {
 export const alicloudLoginEngine = defineEngine<AliCloudLogin>({
   type: "alicloud",
   kind: "auth",
+  isTransactional: true,
   grantedLogins: [grantedRoles({ folder: "role", storedBelow: "role/", area: "storage", read: readRole })],
   paths: [loginPath, ...rolePaths],
   open: (context) => ({ context, asked: new OncePerRequest() }),

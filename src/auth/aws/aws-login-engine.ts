@@ -62,6 +62,7 @@ const loginPath = definePath<AwsLogin>()(fields, {
 export const awsLoginEngine = defineEngine<AwsLogin>({
   type: "aws",
   kind: "auth",
+  isTransactional: true,
   grantedLogins: [
     grantedRoles({
       folder: "role",

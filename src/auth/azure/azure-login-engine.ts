@@ -113,6 +113,7 @@ function losesConstraint(ids: readonly string[]): boolean {
 export const azureLoginEngine = defineEngine<AzureLogin>({
   type: "azure",
   kind: "auth",
+  isTransactional: true,
   grantedLogins: [grantedRoles({ folder: "role", storedBelow: "role/", area: "storage", read: readRole })],
   paths: [
     configPath,

@@ -30,7 +30,6 @@ const loginFields = {
 
 const loginPath = definePath<Cert>()(loginFields, {
   pattern: "login",
-  isTransactional: true,
   loginRole: { parameter: "name" },
   access: "none",
   summary: "Log in with a TLS client certificate.",
@@ -76,6 +75,7 @@ const vaultImport: VaultImport = {
 export const certEngine = defineEngine<Cert>({
   type: "cert",
   kind: "auth",
+  isTransactional: true,
   grantedLogins: [grantedRoles({ folder: "certs", storedBelow: "role/", read: readRole })],
   paths: [rolesPath, rolePath, revocationListsPath, revocationListPath, configPath, loginPath],
   vaultImport,

@@ -99,6 +99,7 @@ const vaultImport: VaultImport<{ readonly hasKnownAliases: boolean }> = {
 export const gcpLoginEngine = defineEngine<GcpLogin>({
   type: "gcp",
   kind: "auth",
+  isTransactional: true,
   grantedLogins: [grantedRoles({ folder: "role", storedBelow: "role/", area: "storage", read: readRole })],
   paths: [
     configPath,

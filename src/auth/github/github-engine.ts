@@ -135,6 +135,7 @@ const EVERYBODY = "default";
 export const githubEngine = defineEngine<Github>({
   type: "github",
   kind: "auth",
+  isTransactional: true,
   grantedLogins,
   paths: [configPath, ...policyMapPaths, loginPath],
   vaultImport,

@@ -80,6 +80,7 @@ export const jwtEngine = defineEngine<Jwt>({
   type: "jwt",
   formerType: "oidc",
   kind: "auth",
+  isTransactional: true,
   grantedLogins: [
     grantedRoles({ folder: "role", storedBelow: "role/", area: "storage", read: readRole }),
     {

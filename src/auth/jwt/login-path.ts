@@ -25,7 +25,6 @@ export const loginRole = {
 
 export const loginPath = definePath<Jwt>()(loginFields, {
   pattern: "login",
-  isTransactional: true,
   loginRole,
   access: "none",
   summary: "Log in with a JWT.",

@@ -137,6 +137,7 @@ async function renewLogin(ldap: Ldap, internal: JsonObject, call: ReadCall): Pro
 export const ldapEngine = defineEngine<Ldap>({
   type: "ldap",
   kind: "auth",
+  isTransactional: true,
   grantedLogins,
   paths: [configPath, rotateRootPath, ...policyPaths, loginPath],
   credentials: [bind],

@@ -35,6 +35,8 @@ const fields = {
 
 const loginPath = definePath<Okta>()(fields, {
   pattern: "login/:username*",
+  // Okta sends a push notification, or consumes a passcode.
+  isTransactional: false,
   caseless: ["username"],
   printable: ["username"],
   access: "none",
@@ -131,6 +133,7 @@ const grantedLogins = mappedLogins(
 export const oktaEngine = defineEngine<Okta>({
   type: "okta",
   kind: "auth",
+  isTransactional: true,
   grantedLogins,
   paths: [configPath, ...policyPaths, loginPath, verifyPath],
   vaultImport,

@@ -31,6 +31,8 @@ const fields = {
 const loginPaths = ["login", "login/:username*"].map((pattern) =>
   definePath<Radius>()(fields, {
     pattern,
+    // The password may be a passcode, which the server consumes.
+    isTransactional: false,
     printable: ["username"],
     access: "none",
     summary: "Log in with a username and a password that the RADIUS server checks.",
@@ -136,6 +138,7 @@ const mappedLogins: readonly GrantedLogins[] = [
 export const radiusEngine = defineEngine<Radius>({
   type: "radius",
   kind: "auth",
+  isTransactional: true,
   grantedLogins: mappedLogins,
   paths: [configPath, ...userPaths, ...loginPaths],
   vaultImport,

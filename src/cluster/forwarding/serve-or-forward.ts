@@ -1,12 +1,14 @@
 // Serves a request locally if this node leads or can serve the read, and otherwise forwards it to the leader.
-// Without a leader it waits briefly. A request that was certainly not executed is resent to the next leader.
+// Without a leader it waits for the election. A request that was certainly not executed is resent.
+
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import { type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
+import { resendRuleOf, VaultError } from "#lib/base/vault-error.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import { LeaderWait, type Setback } from "./leader-wait.ts";
+import { failureAfter, InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
+import { ELECTION_WAIT_MS, LeaderWait, type Setback } from "./leader-wait.ts";
 import { ForwardError, Redirection, type RelayedResponse } from "./outcome.ts";
 
 export interface Leader {
@@ -35,7 +37,7 @@ export interface ServeOrForwardOptions<Served> {
   readonly isRepeatable?: (request: Request) => boolean;
   /** Why no node can lead, for the error message. */
   readonly whyNobodyLeads?: () => string | undefined;
-  /** How long a request waits for a leader; by default `LEADER_WAIT_MS`. */
+  /** How long a request waits for a known leader to accept it; by default `LEADER_WAIT_MS`. */
   readonly leaderWaitMs?: () => number;
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly pause: Pause;
@@ -52,6 +54,8 @@ const MAX_RECHECK_MS = 250;
 export class ServeOrForward<Served> {
   readonly #options: ServeOrForwardOptions<Served>;
   #pausing = 0;
+  /** Until then, a leaderless cluster is known to be in an outage, not in an election. */
+  #outageUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ServeOrForwardOptions<Served>) {
     this.#options = options;
@@ -60,9 +64,11 @@ export class ServeOrForward<Served> {
   handle(request: Request): MaybePromise<Served | RelayedResponse | Redirection> {
     const { isLeading, serve } = this.#options;
     if (!isLeading()) return this.#elsewhere(request);
+    this.#outageUntilMs = Number.NEGATIVE_INFINITY;
     return orElse<Served | RelayedResponse | Redirection>(
       () => serve(request),
       (error) => {
+        if (error instanceof InterruptedAfterUse) return this.#resume(request, error);
         if (this.#isFinal(request, error)) throw error;
         return this.#elsewhere(request);
       },
@@ -70,8 +76,27 @@ export class ServeOrForward<Served> {
   }
 
   async #elsewhere(request: Request): Promise<Served | RelayedResponse | Redirection> {
-    const read = this.#options.readHere?.(request);
-    return (read && (await read)) ?? (await this.#atLeader(request));
+    const { leader, readHere } = this.#options;
+    if (this.#outageUntilMs > 0 && leader()) this.#outageUntilMs = Number.NEGATIVE_INFINITY;
+    const read = readHere?.(request);
+    try {
+      return (read && (await read)) ?? (await this.#atLeader(request));
+    } catch (error) {
+      if (error instanceof InterruptedAfterUse) return await this.#resume(request, error);
+      throw error;
+    }
+  }
+
+  /** The request has had an effect, so the client must not be told to repeat it, here or elsewhere. */
+  async #resume(request: Request, interruption: InterruptedAfterUse): Promise<Served | RelayedResponse> {
+    if (wantsRedirect(request)) throw interruption;
+    const outcome = await this.#atLeader({ ...request, consumedUse: interruption.use }).catch(
+      (error: unknown) => {
+        throw failureAfter("earlier-token-use", error);
+      },
+    );
+    if (outcome instanceof Redirection) throw interruption;
+    return outcome;
   }
 
   async #atLeader(request: Request): Promise<Served | RelayedResponse | Redirection> {
@@ -85,10 +110,20 @@ export class ServeOrForward<Served> {
       const response = await this.#attempt(request);
       if (!isSetback(response)) return response;
       // Redirect only if the leader did not change during the wait.
-      if (!wait.continuesAfter(response, clock.monotonicMs(), leader()?.id))
-        return this.#giveUp(wait.steadyLeader === undefined ? undefined : leader());
+      if (!wait.continuesAfter(response, clock.monotonicMs(), leader()?.id, this.#electionWaitMs(request)))
+        return await this.#giveUp(request, wait.steadyLeader === undefined ? undefined : leader());
       await this.#pause();
     }
+  }
+
+  /**
+   * In an outage, a long wait only fills this node with requests and keeps clients from the other nodes. The
+   * node's own requests are repeated anyway, and must not delay its shutdown.
+   */
+  #electionWaitMs(request: Request): number {
+    const { clock, whyNobodyLeads } = this.#options;
+    const isOutage = clock.monotonicMs() < this.#outageUntilMs || whyNobodyLeads?.() !== undefined;
+    return isOutage || request.isFromNode ? 0 : ELECTION_WAIT_MS;
   }
 
   /** The more requests wait, the less often each tries again, so that they do not slow down the election. */
@@ -101,8 +136,15 @@ export class ServeOrForward<Served> {
     }
   }
 
-  #giveUp(leader: Leader | undefined): Redirection {
-    const why = this.#options.whyNobodyLeads?.();
+  async #giveUp(request: Request, leader: Leader | undefined): Promise<Served | Redirection> {
+    const { clock, readHere, whyNobodyLeads } = this.#options;
+    if (!this.#options.leader()) {
+      if (!request.isFromNode) this.#outageUntilMs = clock.monotonicMs() + ELECTION_WAIT_MS;
+      // By now, a DR secondary may serve stale reads.
+      const read = await readHere?.(request);
+      if (read) return read;
+    }
+    const why = whyNobodyLeads?.();
     if (why !== undefined) throw new VaultError("not_executed", why);
     return redirectTo(leader);
   }
@@ -187,12 +229,10 @@ function redirectTo(leader: Leader | undefined): Redirection {
 
 function isUnexecuted(error: unknown): boolean {
   if (error instanceof ForwardError) return error.outcome === "not-executed";
-  return error instanceof VaultError && UNEXECUTED.has(error.code);
+  return resendRuleOf(error) === "always";
 }
 
 function isUnknown(error: unknown): boolean {
   if (error instanceof ForwardError) return error.outcome === "unknown" || error.outcome === "in-log";
   return error instanceof VaultError && error.code === "outcome_unknown";
 }
-
-const UNEXECUTED: ReadonlySet<string> = new Set(["not_executed", "no_leader", "standby"]);

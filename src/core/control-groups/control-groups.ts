@@ -2,7 +2,7 @@
 // token. Unwrapping runs it through the pipeline as the requester. Until then, policies deny it at every
 // entrance.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { NOT_EXECUTED, throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { saysNotExecuted, throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Factor } from "#sdk/logical/control-group.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -230,7 +230,7 @@ function requestOf(held: HeldRequest, { namespace, namespacePath = "" }: TokenEn
 
 /** A client would repeat the unwrap after these errors, but its token is gone. */
 function afterRelease(error: unknown): unknown {
-  if (!(error instanceof VaultError) || !NOT_EXECUTED.has(error.code)) return error;
+  if (!saysNotExecuted(error)) return error;
   const reason = `the approved request was not completed, and needs a new approval: ${error.message}`;
   return new VaultError("outcome_unknown", reason);
 }

@@ -33,10 +33,9 @@ export class DelegatedRequest implements StartedEffect {
     const { instance } = this.#origin.openMount;
     const received = await this.#send();
     try {
-      const result = await commit(async (call) => ({
+      return await commit(async (call) => ({
         response: await this.#effect.commitOutcome(instance, received, call),
       }));
-      return { ...result, isDelegated: true };
     } catch (error) {
       // The lease may have been committed. Then its revocation removes what was created.
       if (error instanceof VaultError && error.code === "outcome_unknown") throw error;

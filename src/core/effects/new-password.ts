@@ -82,7 +82,7 @@ export class NewPassword implements StartedEffect {
         await commit(async (call, transaction) => {
           isForgotten = this.#credentials(transaction).withdraw(kind, change.name, entry.next ?? "");
           if (isForgotten) await effect.undo?.(origin.openMount.instance, call);
-          return { response: undefined };
+          return { response: undefined, isUndo: true };
         });
     } catch (failure) {
       this.#options.logger.warn("retrying a rejected password", { kind, error: String(failure) });

@@ -54,6 +54,8 @@ export type CommitOutcome = (call: WriteCall, transaction: Transaction) => Maybe
 interface EffectOutcome {
   response: Response | undefined;
   lease?: GrantedLease;
+  /** The commit only reverts the intent, and the request then fails. */
+  isUndo?: true;
 }
 
 /** An effect whose intent has been recorded. */
@@ -79,9 +81,6 @@ export interface CoreResponse {
   headers?: Readonly<Record<string, string>> | undefined;
   mountType: string;
   dataAtTop?: boolean;
-  isCommitted?: boolean;
-  /** A plugin or external system executed the request, so it may have had an effect without a commit. */
-  isDelegated?: boolean;
   /** An effect to perform after the commit. Its result replaces this one. */
   begun?: StartedEffect | undefined;
   /** Runs after the commit and before the response is sent. Its result replaces `response`. */

@@ -1,6 +1,7 @@
 // The pipeline as handlers see it: the only way from one request to another path.
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { Parameter, Request } from "#sdk/logical/request.ts";
+import type { RequestProgress } from "#sdk/logical/request-progress.ts";
 import type { ClientCredential } from "#sdk/logical/sub-requests.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { ListRule } from "./acl.ts";
@@ -55,12 +56,14 @@ export interface Requester {
 export interface Dispatcher {
   /**
    * @param requester absent: the bearer of the request's token, which is charged a use
+   * @param parent learns of the request's effects
    * @throws VaultError
    */
   dispatch(
     request: Request,
     requester: Requester | undefined,
     restrictions?: RequestRestrictions,
+    parent?: RequestProgress,
   ): Promise<CoreResponse>;
   /** The same routing and authorization as `dispatch`, without the handler. */
   check(request: Request, principal: Principal): boolean;

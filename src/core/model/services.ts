@@ -46,6 +46,9 @@ export interface DelegationService {
   originOf(principal: Principal): readonly TokenCreator[];
 }
 
+/** Committed with a transaction's writes, and only in its term (docs/decisions/receipts.md). */
+export type Receipt = NonNullable<Transaction["receipt"]>;
+
 export interface TokenService {
   /** Whether the token that a lease is revoked with is still valid. */
   isValidOwner(transaction: Transaction, owner: LeaseOwner): boolean;
@@ -62,14 +65,16 @@ export interface TokenService {
    */
   identifyCredential(credential: ClientCredential, at: NamespaceRef, nowMs: number): Principal;
   /** Consumes one use of a limited-use token, before authorization. @throws VaultError */
-  spendUse(identified: Principal): MaybePromise<Principal>;
+  spendUse(identified: Principal, receiptOf?: (after: TokenEntry) => Receipt): MaybePromise<Principal>;
   /**
    * The current state of a principal whose request has been charged a use. Other requests may have used up
    * the token since. @throws VaultError permission_denied
    */
   refresh(charged: Principal, at: Presented, nowMs: number): Principal;
+  /** As `refresh`, for a request that a previous leader has charged. @param charged the entry after that use */
+  resume(charged: TokenEntry, at: Presented, nowMs: number): Principal;
   /** Called after the request that took the last use. */
-  retire(identified: Principal): MaybePromise<void>;
+  retire(identified: Principal, receipt?: Receipt): MaybePromise<void>;
   /** Issues a login's token in its transaction. May wait for the user to approve an MFA push. */
   issueLogin(transaction: Transaction, grant: AuthGrant, origin: LoginOrigin): MaybePromise<IssuedLogin>;
 }

@@ -27,6 +27,7 @@ import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { RequestProgress } from "#sdk/logical/request-progress.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { KvReader, KvStore } from "#storage/kv-store.ts";
 import type { ListRule } from "../model/acl.ts";
@@ -69,7 +70,7 @@ import { type AuthorizedRequest, authorizeRequest } from "./authorize-request.ts
 import { CoreCall, HandlerCall, type HandlerCallParts } from "./handler-call.ts";
 import { LoginLockout } from "./login-lockout.ts";
 import { responseOfEngine } from "./passed-headers.ts";
-import { isTransactional, receiptOf } from "./receipt.ts";
+import { receiptOf } from "./receipt.ts";
 import {
   authorizeAgain,
   callParts,
@@ -77,6 +78,7 @@ import {
   requireAuthority,
   routedAgain,
 } from "./routed-request.ts";
+import { isTransactional } from "./transactional-routes.ts";
 
 export interface AttemptDependencies extends ApplyProgress {
   cache: StateCache;
@@ -127,6 +129,7 @@ export class Attempt {
   #authorized: AuthorizedRequest | undefined;
   #listRule: ListRule | undefined;
   #givesToken = false;
+  #isUndo = false;
   #callParts: HandlerCallParts | undefined;
   #responding: MaybePromise<CoreResponse> | undefined;
 
@@ -167,12 +170,12 @@ export class Attempt {
     );
   }
 
-  /** Its writes, with the receipt of a forwarded request. */
+  /** Its writes, with the receipt of a forwarded request. Work after the commit needs one even without writes. */
   toCommit(result: CoreResponse): Try<CoreResponse> {
     const { transaction } = this;
     const { ticket } = this.#routed;
-    if (ticket && transaction.hasWrites)
-      transaction.receipt = { bytes: receiptOf(ticket, result), term: ticket.term };
+    if (ticket && (transaction.hasWrites || result.begun || result.afterCommit))
+      transaction.receipt = receiptOf(ticket, this.#isUndo ? undefined : result);
     return { transaction, result };
   }
 
@@ -213,6 +216,10 @@ export class Attempt {
 
   authorizeAgain(): void {
     authorizeAgain(this.#dependencies, this.#routed, this.operation);
+  }
+
+  get progress(): RequestProgress | undefined {
+    return this.#routed.progress;
   }
 
   /** For a login by name. All attempts of the request share it. */
@@ -366,7 +373,8 @@ export class Attempt {
   }
 
   async #commitOutcome(call: HandlerCall, commitOutcome: CommitOutcome): Promise<CoreResponse> {
-    const { response, lease } = await commitOutcome(call, this.transaction);
+    const { response, lease, isUndo = false } = await commitOutcome(call, this.transaction);
+    this.#isUndo = isUndo;
     return this.#listRule && !lease
       ? this.#list(call, false, () => response)
       : this.#complete(call, response, lease);
@@ -505,7 +513,6 @@ export class Attempt {
       headers: undefined,
       mountType: route.mount.entry.type,
       dataAtTop: path.dataAtTop === true,
-      isCommitted: false,
       begun: undefined,
       afterCommit: ofCore?.finish,
     };

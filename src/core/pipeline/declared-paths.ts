@@ -1,5 +1,6 @@
 // The declarations of paths, for the steps before routing: parsing the body, HEAD requests, and the
 // listener's rules. The paths of `sys/` are known without the mount table, which a sealed node cannot read.
+import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { AnyPath, RawBody } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
@@ -7,7 +8,7 @@ import type { Route } from "../model/route.ts";
 import { accessOf } from "../model/tokenless-access.ts";
 import { PathMatcher } from "../router/match-path.ts";
 import { SYSTEM_MOUNT } from "../state/mount-entry.ts";
-import { isTransactional } from "./receipt.ts";
+import { isTransactional, readsDespiteMethod } from "./transactional-routes.ts";
 
 export interface DeclaredPathsOptions {
   readonly system: readonly AnyPath<unknown>[];
@@ -51,6 +52,12 @@ export class DeclaredPaths {
   readHasEffects(request: RequestedPath & Pick<Request, "operation">): boolean {
     if (request.operation !== "read") return false;
     return this.of(request)?.operations.read?.writes === true;
+  }
+
+  /** Whether the handler changes nothing, whatever the request's method. */
+  onlyReads(request: Request): boolean {
+    if (isReadOperation(request.operation)) return !this.readHasEffects(request);
+    return readsDespiteMethod(this.#findRoute(request), request);
   }
 
   /** The accessor of the auth mount, if it accepts the request without a token. */

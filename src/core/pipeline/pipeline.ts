@@ -16,6 +16,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request, Ticket } from "#sdk/logical/request.ts";
+import { type RequestEffect, RequestProgress } from "#sdk/logical/request-progress.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
 import type { AuditLog } from "../model/audit-log.ts";
 import { isAuthorized, listRuleOf } from "../model/authorize.ts";
@@ -35,17 +36,18 @@ import { type LoadedSnapshots, routeInSnapshot } from "../model/snapshot-reads.t
 import { accessOf, withCallerToken } from "../model/tokenless-access.ts";
 import type { Admission, RateLimits } from "../quotas/rate-limits.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
-import type { Proposer, Try } from "../state/proposer.ts";
+import type { Committed, Proposer, Try } from "../state/proposer.ts";
 import { Transaction } from "../state/transaction.ts";
 import { Attempt, type AttemptDependencies } from "./attempt.ts";
 import { AuditTrail } from "./audit-trail.ts";
-import { effectSoFar, withoutResend } from "./failure-after-effect.ts";
 import { type CallerRecorders, callerIfValid, identifyAfterUse, identifyCaller } from "./identify-caller.ts";
-import { isTransactional } from "./receipt.ts";
+import { receiptOf } from "./receipt.ts";
 import { routeOfRecovery } from "./recover.ts";
 import { isLocked, type PlacingDependencies, resolveNamespace, withOwnToken } from "./resolve-namespace.ts";
 import { tokenAgain } from "./routed-request.ts";
 import { requireSpace, type SpaceForWrites } from "./space-for-writes.ts";
+import { TokenCharge } from "./token-charge.ts";
+import { isTransactional } from "./transactional-routes.ts";
 
 interface PipelineDependencies extends AttemptDependencies, PlacingDependencies, CallerRecorders {
   audit: AuditLog;
@@ -62,8 +64,9 @@ interface PendingRequest {
   /** Replaced after a wait for the caller's policies or token use, and once a loaded snapshot is open. */
   route: Route | undefined;
   principal: Principal | undefined;
-  /** A use of the token has been committed for this request. */
-  isCharged?: true;
+  readonly progress: RequestProgress;
+  /** Set once the request has consumed a use of its token. */
+  charge?: TokenCharge;
   /** An existence check that is still running. */
   checked?: { readonly attempt: Attempt; readonly exists: Promise<boolean> };
   /** Set if the request is already rejected, because of a rate limit or its body. It is still audited. */
@@ -82,9 +85,9 @@ export class Pipeline {
     this.#dependencies = dependencies;
     const { cache, tokens, logTimeMs, findRoute, leases } = dependencies;
     this.#dispatcher = {
-      dispatch: async (request, requester, restrictions) => {
+      dispatch: async (request, requester, restrictions, parent) => {
         dependencies.requireUnlocked?.(request.namespacePath ?? "");
-        return await this.dispatch(request, requester, restrictions);
+        return await this.dispatch(request, requester, restrictions, new RequestProgress(parent));
       },
       check(request, principal) {
         if (isLocked(dependencies, request)) return false;
@@ -114,9 +117,10 @@ export class Pipeline {
     request: Request,
     requester: Requester | undefined,
     restrictions?: RequestRestrictions,
+    progress = new RequestProgress(),
   ): Promise<CoreResponse> {
     const route = this.#dependencies.findRoute(request.namespace, request.path);
-    const pending = this.#pending(request, route);
+    const pending = this.#pending(request, route, { progress });
     return this.#handleLater({ ...pending, principal: requester?.principal, requester, restrictions });
   }
 
@@ -127,10 +131,18 @@ export class Pipeline {
   #pending(
     request: Request,
     route: Route | undefined,
-    rejection?: VaultError,
-    ticket?: Ticket,
+    given: Partial<Pick<PendingRequest, "rejection" | "ticket" | "progress">> = {},
   ): PendingRequest {
-    return { request, route, principal: undefined, rejection, dispatcher: this.#dispatcher, ticket };
+    const { rejection, ticket, progress = new RequestProgress() } = given;
+    return {
+      request,
+      route,
+      principal: undefined,
+      rejection,
+      dispatcher: this.#dispatcher,
+      ticket,
+      progress,
+    };
   }
 
   /** Counts a request toward its rate limit ahead of `handle`, which takes the result. @throws VaultError */
@@ -140,7 +152,11 @@ export class Pipeline {
     return rateLimits?.admit(request, findRoute(request.namespace, request.path));
   }
 
-  handle(incoming: Request, counted?: Admission): MaybePromise<CoreResponse> {
+  handle(
+    incoming: Request,
+    progress = new RequestProgress(),
+    counted?: Admission,
+  ): MaybePromise<CoreResponse> {
     const { isSealed, cache, findRoute, rateLimits, meter } = this.#dependencies;
     if (isSealed()) return this.respondSealed(incoming);
     requireAwaited(incoming);
@@ -151,19 +167,22 @@ export class Pipeline {
     const { ticket } = incoming;
     // The standby has another mount table, or runs another release.
     if (ticket && !isTransactional(route, request))
-      return this.#recordStart(ticket).then(() => this.handle({ ...incoming, ticket: undefined }, counted));
-    const admission = counted ?? rateLimits?.admit(request, route);
+      return this.#recordStart(ticket).then(() =>
+        this.handle({ ...incoming, ticket: undefined }, progress, counted),
+      );
+    // A resumed request has been counted.
+    const admission = counted ?? (incoming.consumedUse ? undefined : rateLimits?.admit(request, route));
     if (admission?.rejection && !admission.isAudited) throw admission.rejection;
-    const pending = this.#pending(request, route, admission?.rejection, ticket);
+    const pending = this.#pending(request, route, { rejection: admission?.rejection, ticket, progress });
     const result = meter ? meter.measure(pending, this.#handleSync) : this.#handleSync(pending);
     return admission ? withHeaders(result, admission.headers) : result;
   }
 
   /** Commits a receipt without a response, after which the standby never resends the request. */
-  async #recordStart({ id, term }: Ticket): Promise<void> {
+  async #recordStart(ticket: Ticket): Promise<void> {
     const { store, barrier, logTimeMs, proposer } = this.#dependencies;
     const transaction = new Transaction({ store, barrier, nowMs: logTimeMs() });
-    transaction.receipt = { bytes: id, term };
+    transaction.receipt = receiptOf(ticket);
     const attempt = { transaction, result: undefined };
     await proposer.commitTries(attempt, async () => attempt);
   }
@@ -234,7 +253,7 @@ export class Pipeline {
   async reject(incoming: Request, rejection: VaultError): Promise<never> {
     const request = this.place(incoming);
     const route = this.#dependencies.findRoute(request.namespace, request.path);
-    await this.#handleLater(this.#pending(request, route, rejection));
+    await this.#handleLater(this.#pending(request, route, { rejection }));
     throw rejection;
   }
 
@@ -246,6 +265,7 @@ export class Pipeline {
   /** `undefined`: an audit entry or a use of the token must be written, or large policies loaded, first. */
   #authorizeSync(pending: PendingRequest): Attempt | undefined {
     if (pending.rejection || this.#isAudited(pending) || concernsSnapshot(pending.request)) return undefined;
+    if (pending.request.consumedUse) return undefined;
     const principal = identifyCaller(this.#dependencies, pending);
     if (typeof principal === "function" || (principal && principal.entry.usesLeft !== 0)) return undefined;
     pending.principal = principal;
@@ -261,7 +281,7 @@ export class Pipeline {
 
   /** @param decided the first attempt, if it is already authorized */
   async #handleLater(pending: PendingRequest, decided?: Attempt): Promise<CoreResponse> {
-    const { tokens } = this.#dependencies;
+    const { progress } = pending;
     // Work that started unaudited must be awaited at once: an unhandled rejection stops the node.
     let trail = decided?.hasStarted || pending.checked ? undefined : this.#trailOf(pending);
     let result: CoreResponse | undefined;
@@ -277,19 +297,18 @@ export class Pipeline {
       if (attempt.onlyReads && !attempt.hasStarted && attempt.isOutdated)
         attempt = await onCurrentState(attempt);
       result = await this.#perform(attempt);
-      // The use proves leadership. If a further proof failed, the request would be resent and charged again.
-      if (pending.isCharged) result.isCommitted = true;
       await this.#recordResponse(pending, result, trail);
       this.#noteLogin(result, pending.request);
-      return result;
     } catch (error) {
+      progress.recordError(error);
       if (result) await this.#withhold(result, pending.request);
       const auditError = result ? undefined : await trail?.rejection(error).catch((cause: unknown) => cause);
-      throw withoutResend(auditError ?? error, effectSoFar(pending, result, error));
-    } finally {
-      // After its last use a token is revoked, whatever the outcome of the request.
-      if (pending.isCharged && pending.principal?.entry.isLastUse) await tokens.retire(pending.principal);
+      const interruption = pending.charge?.interruption(auditError ?? error);
+      if (!interruption) await pending.charge?.finish(undefined);
+      throw interruption ?? progress.failure(auditError ?? error);
     }
+    if (pending.charge) await pending.charge.finish(result);
+    return result;
   }
 
   #trailOf(pending: PendingRequest): AuditTrail | undefined {
@@ -313,23 +332,29 @@ export class Pipeline {
       attempt.authorizeRequest(await exists);
       return attempt;
     }
-    const { tokens, snapshots } = this.#dependencies;
-    const found = pending.requester ? undefined : identifyCaller(this.#dependencies, pending);
-    const principal = typeof found === "function" ? await found() : found;
-    const { request, route } = pending;
-    if (principal && principal.entry.usesLeft !== 0 && accessOf(route, request) !== "none") {
-      if (pending.ticket) await this.#recordStart(pending.ticket);
-      const charged = await tokens.spendUse(principal);
-      pending.principal = charged;
-      pending.isCharged = true;
-      pending.principal = await identifyAfterUse(this.#dependencies, pending, charged);
-    } else pending.principal ??= principal;
+    const { request } = pending;
+    const { snapshots } = this.#dependencies;
+    if (request.consumedUse) {
+      await this.#charge(pending, TokenCharge.resume(this.#dependencies, pending, request.consumedUse));
+    } else if (!pending.requester) {
+      const found = identifyCaller(this.#dependencies, pending);
+      const principal = typeof found === "function" ? await found() : found;
+      if (principal && principal.entry.usesLeft !== 0 && accessOf(pending.route, request) !== "none")
+        await this.#charge(pending, TokenCharge.commit(this.#dependencies, pending, principal));
+      else pending.principal ??= principal;
+    }
     if (concernsSnapshot(request))
       pending.route = await (request.operation === "recover" ? routeOfRecovery : routeInSnapshot)(
         snapshots,
         pending,
       );
     return await new Attempt(this.#dependencies, pending).authorize();
+  }
+
+  async #charge(pending: PendingRequest, charging: Promise<TokenCharge>): Promise<void> {
+    pending.charge = await charging;
+    pending.principal = pending.charge.principal;
+    pending.principal = await identifyAfterUse(this.#dependencies, pending, pending.principal);
   }
 
   /** Runs the handler and commits its writes, then performs its effect or its `afterCommit` work. */
@@ -343,11 +368,20 @@ export class Pipeline {
     return { ...result, response, warnings, afterCommit: undefined };
   }
 
+  /** Only success is recorded: a failed effect knows whether it was undone, and chooses its error by that. */
   async #performEffect(attempt: Attempt, begun: StartedEffect): Promise<CoreResponse> {
-    const result = await begun.perform((commitOutcome) => this.#commitOutcome(attempt, commitOutcome));
-    if (!result.newLease?.rejection) return result;
-    await this.#withhold(result, attempt.request);
-    throw result.newLease.rejection;
+    let effect: RequestEffect = "external-call";
+    const result = await begun.perform(async (commitOutcome) => {
+      const { result, version } = await this.#commitOutcome(attempt, commitOutcome);
+      if (version !== undefined) effect = "commit";
+      return result;
+    });
+    if (result.newLease?.rejection) {
+      await this.#withhold(result, attempt.request);
+      throw result.newLease.rejection;
+    }
+    attempt.progress?.record(effect);
+    return result;
   }
 
   /** Runs the handler again after a concurrent change of the same password has finished. */
@@ -365,18 +399,22 @@ export class Pipeline {
 
   async #runAndCommit(first: Attempt): Promise<CoreResponse> {
     const { run: attempt, result } = await first.runConsistently();
-    if (!attempt.transaction.hasWrites) return result;
     const { proposer, spaceForWrites } = this.#dependencies;
-    if (spaceForWrites) requireSpace(spaceForWrites(), attempt.isServedWhenFull);
-    return commitAttempt(proposer, attempt, result);
+    if (spaceForWrites && attempt.transaction.hasWrites)
+      requireSpace(spaceForWrites(), attempt.isServedWhenFull);
+    const proposed = attempt.toCommit(result);
+    if (!attempt.transaction.hasWrites) return result;
+    const committed = await commitAttempt(proposer, attempt, proposed);
+    if (committed.version !== undefined && !committed.result.begun) attempt.progress?.record("commit");
+    return committed.result;
   }
 
   /** Authorizes the request again, and commits the outcome of its external call. */
-  async #commitOutcome(begun: Attempt, commitOutcome: CommitOutcome): Promise<CoreResponse> {
+  async #commitOutcome(begun: Attempt, commitOutcome: CommitOutcome): Promise<Committed<CoreResponse>> {
     const { run: attempt, result } = await begun.retryCommitOutcome(commitOutcome).runConsistently();
     return attempt.transaction.hasWrites
-      ? commitAttempt(this.#dependencies.proposer, attempt, result)
-      : result;
+      ? commitAttempt(this.#dependencies.proposer, attempt, attempt.toCommit(result))
+      : { result, version: undefined };
   }
 
   /** No response is sent before an audit device has recorded it. */
@@ -461,11 +499,11 @@ async function withHeaders(
  * Commits the writes of a request. After a conflict, authorization and the handler run again.
  * @returns the response of the attempt that was committed @throws VaultError
  */
-async function commitAttempt(
+function commitAttempt(
   proposer: Proposer,
   first: Attempt,
-  firstResponse: CoreResponse,
-): Promise<CoreResponse> {
+  proposed: Try<CoreResponse>,
+): Promise<Committed<CoreResponse>> {
   const { request } = first;
   requireAwaited(request);
   let attempt = first;
@@ -475,7 +513,5 @@ async function commitAttempt(
     requireAwaited(request);
     return attempt.toCommit(result);
   };
-  const committed = await proposer.commitTries(first.toCommit(firstResponse), again);
-  committed.result.isCommitted = committed.version !== undefined;
-  return committed.result;
+  return proposer.commitTries(proposed, again);
 }

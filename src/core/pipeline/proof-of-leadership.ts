@@ -6,10 +6,10 @@ import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { RequestProgress } from "#sdk/logical/request-progress.ts";
 import type { CoreResponse } from "../model/core-response.ts";
 import { isEnginePath } from "../state/mount-entry.ts";
 import type { CoreResources } from "./core-resources.ts";
-import { effectSoFar, withoutResend } from "./failure-after-effect.ts";
 
 /** This node's knowledge of its own leadership. */
 export interface Leadership {
@@ -35,13 +35,14 @@ const OF_COMMITTING: ReadonlySet<ErrorCode> = new Set([
 export function serveWithProofOfLeadership(
   leadership: Leadership,
   request: Request,
-  serve: (request: Request) => MaybePromise<CoreResponse>,
+  serve: (request: Request, progress: RequestProgress) => MaybePromise<CoreResponse>,
 ): MaybePromise<CoreResponse> {
+  const progress = new RequestProgress();
   return isWriteOfAnEngine(request)
-    ? serveThenProve(leadership, () => serve(request))
+    ? serveThenProve(leadership, progress, () => serve(request, progress))
     : andThen(leadership.readGate(), (isOpen) => {
         requireLeading(isOpen);
-        return serve(request);
+        return serve(request, progress);
       });
 }
 
@@ -61,22 +62,22 @@ function isWriteOfAnEngine({ operation, path }: Request): boolean {
 
 function serveThenProve(
   leadership: Leadership,
+  progress: RequestProgress,
   serve: () => MaybePromise<CoreResponse>,
 ): MaybePromise<CoreResponse> {
   const term = leadership.openTerm();
   requireLeading(term !== undefined);
-  const prove = (result: CoreResponse | undefined, error?: unknown): MaybePromise<void> =>
+  const prove = (): MaybePromise<void> =>
     andThen(leadership.readGate(), (isOpen) => {
-      if (!isOpen || leadership.openTerm() !== term)
-        throw withoutResend(noLeader(), effectSoFar({}, result, error));
+      if (!isOpen || leadership.openTerm() !== term) throw progress.failure(noLeader());
     });
   const served = orElse(serve, (error) => {
     if (error instanceof VaultError && OF_COMMITTING.has(error.code)) throw error;
-    return andThen(prove(undefined, error), () => {
+    return andThen(prove(), () => {
       throw error;
     });
   });
-  return andThen(served, (result) => (result.isCommitted ? result : andThen(prove(result), () => result)));
+  return andThen(served, (result) => (progress.provesLeadership ? result : andThen(prove(), () => result)));
 }
 
 function requireLeading(isLeading: boolean): void {

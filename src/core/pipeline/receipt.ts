@@ -1,56 +1,72 @@
 // What the leader records about a forwarded request, for the standby (docs/decisions/receipts.md).
-import { utf8Text } from "#lib/base/bytes.ts";
+import { EMPTY_BYTES, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { JsonText } from "#lib/base/json/json-text.ts";
 import { pooledJson } from "#lib/base/json/pooled-json.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { OVERHEAD_BYTES, open, sealInto } from "#lib/crypto/aes-gcm.ts";
-import { isReadOperation } from "#sdk/logical/operation.ts";
-import type { Request, Ticket } from "#sdk/logical/request.ts";
-import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
+import type { Ticket } from "#sdk/logical/request.ts";
+import { TOKEN_USE_MARK } from "#storage/shared/receipts.ts";
 import type { CoreResponse } from "../model/core-response.ts";
-import type { Route } from "../model/route.ts";
+import type { Receipt } from "../model/services.ts";
 
 /** Enough for a certificate with its chain and key. */
-const MAX_RESPONSE_BYTES = 32 * 1024;
+const MAX_CONTENT_BYTES = 32 * 1024;
 const NEWLINE = 10;
 
-/** Whether the request has no effect other than its commit and a use of its token. */
-export function isTransactional(route: Route | undefined, request: Request): boolean {
-  const { operation, headers } = request;
-  // An MFA service sends a push notification, or consumes a passcode.
-  if (operation === "recover" || concernsSnapshot(request) || headers.get("x-vault-mfa") !== undefined)
-    return false;
-  if (!route?.match || operation === "help") return true;
-  const { path } = route.match;
-  const declared = path.operations[operation === "create" ? "update" : operation];
-  if (declared?.isExternal) return false;
-  if (isReadOperation(operation) && declared?.writes === false) return true;
-  return (path.isTransactional ?? route.mount.engine.isTransactional) === true;
+/**
+ * What the encrypted part holds. It is authenticated with the ticket's ID, so a standby of an earlier release,
+ * which knows only `json`, cannot misread the others.
+ */
+const CONTENTS = { json: EMPTY_BYTES, raw: Uint8Array.of(1), use: Uint8Array.of(2) };
+
+/** Without a result that is final and small enough, the receipt only says that the request has begun. */
+export function receiptOf(ticket: Ticket, result?: CoreResponse): Receipt {
+  const begun = { bytes: ticket.id, term: ticket.term };
+  if (!result || result.begun || result.afterCommit || result.newLease?.rejection) return begun;
+  const raw = result.response?.raw;
+  if (!raw) return sealed(ticket, "json", encodeResult(result));
+  if (!(raw.body instanceof Uint8Array) || raw.body.length > MAX_CONTENT_BYTES) return begun;
+  return sealed(ticket, "raw", Buffer.concat([utf8(lineOf(result)), raw.body]));
 }
 
-/** Only the ticket's ID if the response is not final, or cannot be recorded. */
-export function receiptOf({ id, key }: Ticket, result: CoreResponse): Uint8Array {
-  if (result.begun || result.afterCommit || result.response?.raw) return id;
-  const plaintext = encodeResult(result);
-  if (plaintext.length > MAX_RESPONSE_BYTES) return id;
-  const receipt = Buffer.allocUnsafe(id.length + OVERHEAD_BYTES + plaintext.length);
-  receipt.set(id);
-  sealInto(key, plaintext, id, { into: receipt, offset: id.length });
-  return receipt;
+/** @param use for `Request.consumedUse` */
+export function receiptOfUse(ticket: Ticket, use: Uint8Array): Receipt {
+  return sealed(ticket, "use", use);
 }
 
-/** @param sealed the receipt after its ID @returns undefined if it does not decrypt */
+function sealed({ id, key, term }: Ticket, content: keyof typeof CONTENTS, plaintext: Uint8Array): Receipt {
+  if (plaintext.length > MAX_CONTENT_BYTES) return { bytes: id, term };
+  const mark = content === "use" ? TOKEN_USE_MARK : EMPTY_BYTES;
+  const offset = id.length + mark.length;
+  const bytes = Buffer.allocUnsafe(offset + OVERHEAD_BYTES + plaintext.length);
+  bytes.set(id);
+  bytes.set(mark, id.length);
+  sealInto(key, plaintext, associatedData(id, content), { into: bytes, offset });
+  return { bytes, term };
+}
+
+function associatedData(id: Uint8Array, content: keyof typeof CONTENTS): Uint8Array {
+  return content === "json" ? id : Buffer.concat([id, CONTENTS[content]]);
+}
+
+/** @returns undefined if it does not decrypt */
+export function useIn(content: Uint8Array, { id, key }: Ticket): Uint8Array | undefined {
+  return open(key, content, associatedData(id, "use"));
+}
+
+/** @param content the receipt after its ID @returns undefined if it does not decrypt */
 export function responseIn(
-  sealed: Uint8Array,
+  content: Uint8Array,
   { id, key }: Ticket,
   requestId: string,
 ): CoreResponse | undefined {
-  const plaintext = open(key, sealed, id);
+  const plaintext = open(key, content, id) ?? open(key, content, associatedData(id, "raw"));
   if (!plaintext) return undefined;
   const end = plaintext.indexOf(NEWLINE);
   const result: CoreResponse = { requestId, ...JSON.parse(utf8Text(plaintext.subarray(0, end))) };
   const data = plaintext.subarray(end + 1);
-  if (result.response && data.length > 0) {
+  if (result.response?.raw) result.response.raw.body = data;
+  else if (result.response && data.length > 0) {
     if (result.response.bare || result.dataAtTop) result.response.data = JSON.parse(utf8Text(data));
     else result.response.rawData = new RawJson(data);
   }
@@ -58,7 +74,13 @@ export function responseIn(
 }
 
 /** One line of JSON, then the data, which keeps its exact bytes. */
-function encodeResult({
+function encodeResult(result: CoreResponse): Uint8Array {
+  const text = new JsonText().literal(lineOf(result));
+  const data = result.response?.rawData ?? result.response?.data;
+  return pooledJson(data ? text.value(data) : text);
+}
+
+function lineOf({
   operation,
   mountType,
   warnings,
@@ -67,8 +89,9 @@ function encodeResult({
   lease,
   dataAtTop,
   response,
-}: CoreResponse): Uint8Array {
+}: CoreResponse): string {
   const { status, bare, headers, secretsSet, leaseDurationSeconds } = response ?? {};
+  const raw = response?.raw && { contentType: response.raw.contentType };
   const line = JSON.stringify({
     operation,
     mountType,
@@ -77,9 +100,7 @@ function encodeResult({
     wrap,
     lease,
     dataAtTop: dataAtTop || undefined,
-    response: response && { status, bare, headers, secretsSet, leaseDurationSeconds },
+    response: response && { status, bare, raw, headers, secretsSet, leaseDurationSeconds },
   });
-  const text = new JsonText().literal(`${line}\n`);
-  const data = response?.rawData ?? response?.data;
-  return pooledJson(data ? text.value(data) : text);
+  return `${line}\n`;
 }

@@ -7,6 +7,7 @@ import { parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { type AnyPath, reads } from "#sdk/logical/path.ts";
 import type { Parameter, Request } from "#sdk/logical/request.ts";
+import type { RequestProgress } from "#sdk/logical/request-progress.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { SNAPSHOT_PARAMETERS, snapshotParameter } from "#sdk/logical/snapshot-requests.ts";
 import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
@@ -28,6 +29,7 @@ interface RecoverRequest {
   readonly route: Route | undefined;
   readonly principal: Principal | undefined;
   readonly dispatcher: Dispatcher;
+  readonly progress: RequestProgress;
 }
 
 interface Recovery extends RecoverRequest {
@@ -43,7 +45,7 @@ export async function routeOfRecovery(
   snapshots: LoadedSnapshots | undefined,
   pending: RecoverRequest,
 ): Promise<Route> {
-  const { request, route, principal, dispatcher } = pending;
+  const { request, route, principal, dispatcher, progress } = pending;
   authorize({ request, route, principal, operation: "recover" });
   if (request.path.endsWith("/")) throwInvalid("cannot write to a path ending in '/'");
   const snapshot = await openSnapshot(snapshots, request, SNAPSHOT_PARAMETERS.recover);
@@ -65,7 +67,7 @@ export async function routeOfRecovery(
     operations: {},
     takesAnyParameter: true,
     inNamespaces: true,
-    recover: reads(() => recover({ request, route, principal, dispatcher, snapshot, requester })),
+    recover: reads(() => recover({ request, route, principal, dispatcher, progress, snapshot, requester })),
   };
   return { ...route, match: { path, captured: new Map() } };
 }
@@ -95,12 +97,13 @@ async function recover(recovery: Recovery): Promise<Response | undefined> {
     ...wrappedLike(request, subRequest(request, { operation: "recover", path: request.path })),
     recovery: { source: { name, storage, isCopy } },
   };
-  const { dispatcher, requester, principal } = recovery;
+  const { dispatcher, requester, principal, progress } = recovery;
   // The engine copies stored bytes, so the target's parameter constraints are checked here.
   const parameters = writableParameters(route.match, found);
   authorize({ request: { ...write, parameters }, route, principal, operation: "recover" });
   const restrictions = { beforeCommit: allowAllVersions };
-  return (await dispatcher.dispatch({ ...write, isWithoutBody: true }, requester, restrictions)).response;
+  return (await dispatcher.dispatch({ ...write, isWithoutBody: true }, requester, restrictions, progress))
+    .response;
 }
 
 /** Each version had its own log entry, but they return in one. */
@@ -149,7 +152,7 @@ function isSameKind({ mount, match }: MatchedRoute, source: MatchedRoute): boole
 
 /** Sends what the snapshot returns to the path's update handler, so that all of its validation applies. */
 async function rewrite(
-  { request, route, requester, dispatcher, snapshot }: Recovery,
+  { request, route, requester, dispatcher, progress, snapshot }: Recovery,
   source: MatchedRoute,
   found: Response | undefined,
 ): Promise<Response | undefined> {
@@ -167,7 +170,8 @@ async function rewrite(
     ? {}
     : { beforeCommit: (outcome) => requireExactRecovery(mounts, outcome) };
   try {
-    return (await dispatcher.dispatch({ ...write, recovery: {} }, requester, restrictions)).response;
+    return (await dispatcher.dispatch({ ...write, recovery: {} }, requester, restrictions, progress))
+      .response;
   } catch (error) {
     if (!(error instanceof VaultError) || error.code !== "invalid_request") throw error;
     const whole = isCoreMount(mounts.live.kind, mounts.live.type) ? "" : ", or recover the whole mount";

@@ -2,6 +2,7 @@
 import { invalidToken } from "#lib/base/permission-denied.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request, Ticket } from "#sdk/logical/request.ts";
+import type { RequestProgress } from "#sdk/logical/request-progress.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
 import { authorize } from "../model/authorize.ts";
 import type { CoreResponse } from "../model/core-response.ts";
@@ -28,6 +29,8 @@ export interface RoutedRequest {
   readonly restrictions?: RequestRestrictions | undefined;
   /** The commit must carry a receipt. Sub-requests do not inherit it. */
   readonly ticket?: Ticket | undefined;
+  /** Absent: a dry run, or a sealed node. */
+  readonly progress?: RequestProgress | undefined;
 }
 
 interface Services {

@@ -5,6 +5,7 @@ import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Delegator } from "#sdk/logical/delegator.ts";
 import { isListOperation, isReadOperation } from "#sdk/logical/operation.ts";
 import type { Caller, Parameter, Request, RequestHeaders } from "#sdk/logical/request.ts";
+import type { RequestProgress } from "#sdk/logical/request-progress.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
 import type {
@@ -19,7 +20,7 @@ import type { TokenCreator } from "#sdk/logical/token-origin.ts";
 import { type Acl, firstDenied, type ListFilter, questionAt } from "../model/acl.ts";
 import type { CoreResponse } from "../model/core-response.ts";
 import type { Delegation } from "../model/delegation.ts";
-import type { Dispatcher, Requester, Requests, Target } from "../model/dispatcher.ts";
+import type { Dispatcher, Requester, RequestRestrictions, Requests, Target } from "../model/dispatcher.ts";
 import { MAX_PAGE } from "../model/list-rule.ts";
 import { withPoliciesLoaded } from "../model/policies-loading.ts";
 import type { Principal } from "../model/principal.ts";
@@ -36,6 +37,7 @@ export interface ParentRequest {
   readonly snapshot: DataSource | undefined;
   readonly attempt: Pick<Requester, "identifyAgain"> & {
     readonly isOutdated: boolean;
+    readonly progress?: RequestProgress | undefined;
     authorizeAgain(): void;
   };
 }
@@ -108,7 +110,7 @@ export class SubRequestDispatcher implements Requests, SubRequests {
   }
 
   dispatch(target: Target): Promise<CoreResponse> {
-    return this.#parent.dispatcher.dispatch(this.#request(target), {
+    return this.#send(this.#request(target), {
       ...this.#requester,
       principal: placed(this.#principal, target),
       identifyAgain: () => placed(this.#identifyAgain(), target),
@@ -226,7 +228,7 @@ export class SubRequestDispatcher implements Requests, SubRequests {
   async read(path: string, parameters = NO_PARAMETERS): Promise<Response | undefined> {
     const request = this.#request({ operation: "read", path, parameters });
     const restrictions = { beforeHandler: requireStoredValue };
-    return (await this.#parent.dispatcher.dispatch(request, this.#requester, restrictions)).response;
+    return (await this.#send(request, this.#requester, restrictions)).response;
   }
 
   mayRepeatAt(path: string, changed: Readonly<Record<string, Parameter | undefined>> = {}): boolean {
@@ -240,7 +242,7 @@ export class SubRequestDispatcher implements Requests, SubRequests {
   }
 
   async repeatAt(path: string): Promise<Response | undefined> {
-    return (await this.#parent.dispatcher.dispatch(this.#repeatedAt(path), this.#requester)).response;
+    return (await this.#send(this.#repeatedAt(path), this.#requester)).response;
   }
 
   #repeatedAt(path: string): Request {
@@ -263,7 +265,7 @@ export class SubRequestDispatcher implements Requests, SubRequests {
     const target = { operation: "update", path, parameters } as const;
     if (!this.#bearer) return (await this.dispatch(target)).response;
     const request = { ...this.#request(target), ...this.#bearer };
-    return (await this.#parent.dispatcher.dispatch(request, undefined)).response;
+    return (await this.#send(request, undefined)).response;
   }
 
   async onBehalfOf(delegator: Delegator, use: EntitlingUpdate): Promise<SubRequestDispatcher> {
@@ -294,6 +296,15 @@ export class SubRequestDispatcher implements Requests, SubRequests {
   isInChildNamespace(path: string): boolean {
     const { dispatcher, request } = this.#parent;
     return dispatcher.hasNamespace(`${request.namespacePath ?? ""}${path.split("/", 1)[0]}/`);
+  }
+
+  #send(
+    request: Request,
+    as: Requester | undefined,
+    restrictions?: RequestRestrictions,
+  ): Promise<CoreResponse> {
+    const { dispatcher, attempt } = this.#parent;
+    return dispatcher.dispatch(request, as, restrictions, attempt.progress);
   }
 
   #identifyAgain(): Principal {

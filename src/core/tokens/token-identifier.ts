@@ -126,7 +126,11 @@ export class TokenIdentifier {
   }
 
   /** A token that has since been used up and removed still serves the requests that consumed its uses. */
-  refresh({ entry }: Principal, { connection, namespacePath = "" }: Presented, nowMs: number): Principal {
+  refresh(
+    { entry }: Pick<Principal, "entry">,
+    { connection, namespacePath = "" }: Presented,
+    nowMs: number,
+  ): Principal {
     const { cache } = this.#options;
     const key = tokenKey(entry.name);
     const found = this.#knownAt(key, cache.read(tokenRecord, key));
@@ -140,6 +144,12 @@ export class TokenIdentifier {
     this.#requireUsable(knownOf({ ...latest, isLastUse: false }, undefined), connection, nowMs);
     const stored = isGone ? undefined : current.stored;
     return this.#withRules(knownOf(entry, stored)).in(namespacePath);
+  }
+
+  resume(entry: TokenEntry, at: Presented, nowMs: number): Principal {
+    if (this.#options.idHasher.nameOf(idOf(at.token)) !== entry.name)
+      throw invalidToken("the use is another token's");
+    return this.refresh({ entry }, at, nowMs);
   }
 
   #stored(id: Uint8Array) {

@@ -1,6 +1,7 @@
 // Counts the uses of tokens that have a limit. Each use is a proposal that commits only if no other use was
 // committed in between, so exactly one of many parallel requests gets the last use.
 import { invalidToken } from "#lib/base/permission-denied.ts";
+import type { Receipt } from "../model/services.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { Transactor } from "../state/transactor.ts";
@@ -37,9 +38,16 @@ export class TokenUses {
   }
 
   /** @returns the entry after this use, and its version @throws VaultError: none was left */
-  async take({ name }: TokenEntry): Promise<{ entry: TokenEntry; version: number | undefined }> {
+  async take(
+    { name }: TokenEntry,
+    receiptOf?: (after: TokenEntry) => Receipt,
+  ): Promise<{ entry: TokenEntry; version: number | undefined }> {
     const taken = await this.#queue.run(name, () =>
-      this.#transactor.run((transaction) => this.#takeOne(transaction, name)),
+      this.#transactor.run((transaction) => {
+        const after = this.#takeOne(transaction, name);
+        transaction.receipt = receiptOf?.(after);
+        return after;
+      }),
     );
     return { entry: taken.result, version: taken.version };
   }

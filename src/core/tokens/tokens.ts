@@ -20,6 +20,7 @@ import type {
   LoginOrigin,
   NamespaceRef,
   Presented,
+  Receipt,
   TokenService,
 } from "../model/services.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -149,8 +150,8 @@ export class Tokens implements TokenService {
     return this.#finder.isValidOwner(transaction, owner);
   }
 
-  async spendUse(identified: Principal): Promise<Principal> {
-    const { entry, version } = await this.#uses.take(identified.entry);
+  async spendUse(identified: Principal, receiptOf?: (after: TokenEntry) => Receipt): Promise<Principal> {
+    const { entry, version } = await this.#uses.take(identified.entry, receiptOf);
     const { stored } = identified;
     return identified.afterUse(entry, stored && version !== undefined ? { ...stored, version } : stored);
   }
@@ -164,17 +165,22 @@ export class Tokens implements TokenService {
     return this.#identifier.refresh(charged, at, nowMs);
   }
 
+  resume(charged: TokenEntry, at: Presented, nowMs: number): Principal {
+    return this.#identifier.resume(charged, at, nowMs);
+  }
+
   /** Has all permissions. Only for the staged core of an import, which no client reaches. */
   importPrincipal(at: NamespaceRef, nowMs: number): Principal {
     return this.#identifier.importPrincipal(at, nowMs);
   }
 
   /** If this fails the token stays unusable, and the expiry sweeper removes it. */
-  async retire({ entry: { name, accessor } }: Principal): Promise<void> {
+  async retire({ entry: { name, accessor } }: Principal, receipt?: Receipt): Promise<void> {
     try {
       await this.#options.transactor.run(async (transaction) => {
         const entry = this.#records.byName(transaction, name);
         if (entry?.accessor !== accessor || entry.revoking) return;
+        transaction.receipt = receipt;
         this.#records.markUsedUp(transaction, entry);
         await this.#revocation.begin(transaction, entry, { mode: "tree" });
       });

@@ -142,6 +142,7 @@ const vaultImport: VaultImport = {
 export const alicloudEngine = defineEngine<AliCloudMount>({
   type: "alicloud",
   kind: "secret",
+  isTransactional: true,
   paths: [
     configPath,
     rotateRootPath(rootCredential, { connection: ALICLOUD }),

@@ -78,6 +78,7 @@ const vaultImport: VaultImport = {
 export const awsEngine = defineEngine<AwsMount>({
   type: "aws",
   kind: "secret",
+  isTransactional: true,
   paths: [
     rootPath,
     rotateRootPath(rootCredential, { connection: AWS }),

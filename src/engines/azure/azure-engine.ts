@@ -101,6 +101,7 @@ const vaultImport: VaultImport = {
 export const azureEngine = defineEngine<AzureMount>({
   type: "azure",
   kind: "secret",
+  isTransactional: true,
   paths: [
     configPath,
     rotateRootPath(rootCredential, { connection: AZURE, pattern: "rotate-root", idMember: "" }),

@@ -33,6 +33,7 @@ function isExpired(storage: StorageView, key: string, nowMs: number): boolean {
 export const brokerEngine = defineEngine<BrokerMount>({
   type: "broker",
   kind: "secret",
+  isTransactional: true,
   paths: [
     ...usePaths,
     ...programPaths,

@@ -17,6 +17,7 @@ import { diffPath, releasePaths, rollbackPath } from "./releases/release-paths.t
 export const configEngine = defineEngine<ConfigMount>({
   type: "config",
   kind: "secret",
+  isTransactional: true,
   paths: [
     ...dataPaths,
     ...settingsPaths,

@@ -192,6 +192,7 @@ const vaultImport: VaultImport = {
 export const consulEngine = defineEngine<ConsulMount>({
   type: "consul",
   kind: "secret",
+  isTransactional: true,
   paths: [accessPath, ...rolePaths, credsPath],
   secrets: [token],
   vaultImport,

@@ -187,6 +187,7 @@ async function fillStaticRole(mount: ImportedMount, name: string, record: VaultR
 export const databaseEngine = defineEngine<DatabaseMount>({
   type: "database",
   kind: "secret",
+  isTransactional: true,
   databases: PLUGIN_NAMES,
   paths: [...configPaths, ...maintenancePaths, ...rolePaths, credsPath, ...staticRolePaths, staticCredsPath],
   secrets: [account],

@@ -151,6 +151,7 @@ interface StoredAccount {
 export const gcpEngine = defineEngine<GcpMount>({
   type: "gcp",
   kind: "secret",
+  isTransactional: true,
   paths: [
     configPath,
     rotateRootPath(rootCredential, { connection: GCP, idMember: "private_key_id" }),

@@ -16,6 +16,7 @@ import { deleteOldData, scopePaths } from "./scopes/scope-paths.ts";
 export const kmipEngine = defineEngine<KmipMount>({
   type: "kmip",
   kind: "secret",
+  isTransactional: true,
   paths: [
     configPath,
     ...caPaths,

@@ -148,6 +148,7 @@ const vaultImport: VaultImport = {
 export const kubernetesSecretsEngine = defineEngine<KubernetesMount>({
   type: "kubernetes",
   kind: "secret",
+  isTransactional: true,
   paths: [configPath, checkPath, ...rolePaths, credsPath],
   secrets: [managedAccount, token],
   vaultImport,

@@ -80,6 +80,7 @@ const vaultImport: VaultImport = {
 export const ldapSecretsEngine = defineEngine<LdapMount>({
   type: "ldap",
   kind: "secret",
+  isTransactional: true,
   formerType: "openldap",
   paths: [
     configPath,

@@ -92,6 +92,7 @@ const vaultImport: VaultImport = {
 export const nomadEngine = defineEngine<NomadMount>({
   type: "nomad",
   kind: "secret",
+  isTransactional: true,
   paths: [accessPath, leasePath(), ...rolePaths, credsPath],
   secrets: [token],
   vaultImport,

@@ -121,6 +121,7 @@ const vaultImport: VaultImport = {
 export const rabbitmqEngine = defineEngine<RabbitMqMount>({
   type: "rabbitmq",
   kind: "secret",
+  isTransactional: true,
   paths: [connectionPath, leasePath(), ...rolePaths, credsPath],
   secrets: [user],
   vaultImport,

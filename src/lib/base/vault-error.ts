@@ -71,11 +71,54 @@ export function oneError(reason: string): string {
   return `1 error occurred:\n\t* ${reason}\n\n`;
 }
 
-/** After these errors, clients send the request again. */
-export const NOT_EXECUTED: ReadonlySet<ErrorCode> = new Set([
-  "not_executed",
-  "namespace_locked",
-  "standby",
-  "no_leader",
-  "sealed",
-]);
+export interface RetryRule {
+  /**
+   * Who sends the request again. All but `never` promise that it had no effect.
+   * - `always`: the node that received it, to the next leader, and failing that the client.
+   * - `if-forwarded`: the same, but only if another node reported the error.
+   * - `by-client`: every node would respond alike, but clients retry after the status.
+   */
+  readonly resend: "always" | "if-forwarded" | "by-client" | "never";
+  /** The response has a `Retry-After` header. */
+  readonly retryAfter: boolean;
+}
+
+const FINAL: RetryRule = { resend: "never", retryAfter: false };
+
+/** The only definition of "not executed". sdk/logical/request-progress.ts keeps its promise. */
+export const RETRY_RULES: Readonly<Record<ErrorCode, RetryRule>> = {
+  not_executed: { resend: "always", retryAfter: true },
+  no_leader: { resend: "always", retryAfter: true },
+  standby: { resend: "always", retryAfter: true },
+  sealed: { resend: "if-forwarded", retryAfter: false },
+  namespace_locked: { resend: "by-client", retryAfter: true },
+  too_many_requests: { resend: "by-client", retryAfter: true },
+  missing_state: { resend: "by-client", retryAfter: false },
+  removed: { resend: "by-client", retryAfter: false },
+  invalid_request: FINAL,
+  invalid_credentials: FINAL,
+  unauthenticated: FINAL,
+  permission_denied: FINAL,
+  not_found: FINAL,
+  gone: FINAL,
+  unsupported_path: FINAL,
+  unsupported_operation: FINAL,
+  unsupported_media_type: FINAL,
+  timed_out: FINAL,
+  too_large: FINAL,
+  header_too_large: FINAL,
+  outcome_unknown: FINAL,
+  disk_full: FINAL,
+  audit_failed: FINAL,
+  upstream_failed: FINAL,
+  internal: FINAL,
+};
+
+export function resendRuleOf(error: unknown): RetryRule["resend"] {
+  return error instanceof VaultError ? RETRY_RULES[error.code].resend : "never";
+}
+
+/** Whether a node or a client sends the request again after this error. */
+export function saysNotExecuted(error: unknown): error is VaultError {
+  return resendRuleOf(error) !== "never";
+}

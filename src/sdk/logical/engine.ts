@@ -28,7 +28,7 @@ export interface Engine<E = unknown> {
   warmsUp?: true;
   /**
    * A request that does not commit has no effect, so a standby may resend it. Handlers make no sub-request
-   * that writes, and at most query external systems. Operations that declare `isExternal` are excepted.
+   * that writes, and change external systems only by returning an `Effect`.
    */
   isTransactional?: true;
   paths: readonly AnyPath<E>[];

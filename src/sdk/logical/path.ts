@@ -242,8 +242,8 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
    * instead of failing with an unknown outcome.
    */
   isRepeatable?: true;
-  /** As `Engine.isTransactional`, for this path alone. */
-  isTransactional?: true;
+  /** Overrides `Engine.isTransactional` for this path. */
+  isTransactional?: boolean;
   /** The response only admits the client to a stream, so a control group cannot hold the request. */
   opensStream?: true;
   /** A control group cannot hold the request, since it does not store the caller's token. */

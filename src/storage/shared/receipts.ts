@@ -1,37 +1,24 @@
 // Proves from a node's own log what became of a request that it forwarded (docs/decisions/receipts.md).
-// A receipt is a ticket's ID, followed by the response if the request is complete. An ID is the Raft ID of
-// the node that issued it (8 bytes) and 12 random bytes.
+// A receipt is a ticket's ID, followed by the response if the request is complete, or by the use of a token
+// that it has consumed. An ID is the Raft ID of the node that issued it (8 bytes) and 12 random bytes.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { setUint64At } from "#lib/base/bytes.ts";
+import type { IssuedTicket, Verdict } from "#lib/base/ticket-verdict.ts";
 import type { EntryEvents, EventRingReader } from "./event-ring.ts";
 import type { NodeStatus } from "./node-status.ts";
 
 const TICKET_ID_BYTES = 20;
+/** Precedes a use of a token. A response has a random nonce there. */
+export const TOKEN_USE_MARK: Uint8Array = new Uint8Array(12);
 /** The receipts of about 12,000 KV writes. */
 export const RECEIPT_RING_BYTES = 4 * 1024 * 1024;
-
-export interface IssuedTicket {
-  readonly id: Uint8Array;
-  /** The only term in which its receipts may be appended. */
-  readonly term: number;
-  /** The end of the ring when it was issued. */
-  readonly position: number;
-}
-
-export type Verdict =
-  | { readonly kind: "committed"; readonly response: Uint8Array }
-  /** It had no effect, and never will. */
-  | { readonly kind: "not-committed" }
-  /** It has begun, and its response is not recorded. */
-  | { readonly kind: "incomplete" }
-  | { readonly kind: "unknown" };
 
 interface Inquiry {
   readonly ticket: IssuedTicket;
   readonly isAwaited: () => boolean;
   readonly done: (verdict: Verdict) => void;
-  /** The part after the ID in its latest receipt. */
-  response?: Uint8Array;
+  /** What its receipts say so far. */
+  latest?: Verdict;
   /** The ring was searched up to here. */
   position: number;
 }
@@ -97,16 +84,25 @@ export class Receipts {
 
   #note({ bytes }: EntryEvents): void {
     const inquiry = this.#inquiries.get(bytes.subarray(0, TICKET_ID_BYTES).toHex());
-    if (inquiry) inquiry.response = bytes.slice(TICKET_ID_BYTES);
+    if (inquiry && inquiry.latest?.kind !== "committed")
+      inquiry.latest = meaningOf(bytes.slice(TICKET_ID_BYTES));
   }
 }
 
+function meaningOf(content: Uint8Array): Verdict {
+  if (content.length === 0) return { kind: "incomplete" };
+  const isUse = TOKEN_USE_MARK.every((byte, at) => content[at] === byte);
+  return isUse
+    ? { kind: "token-use", use: content.subarray(TOKEN_USE_MARK.length) }
+    : { kind: "committed", response: content };
+}
+
 function verdictOf(
-  { response, isAwaited }: Inquiry,
+  { latest, isAwaited }: Inquiry,
   { hasGap, isTermOver }: { hasGap: boolean; isTermOver: boolean },
 ): Verdict | undefined {
-  if (response?.length) return { kind: "committed", response };
+  if (latest?.kind === "committed") return latest;
   if (!hasGap && !isTermOver && isAwaited()) return undefined;
-  if (response) return { kind: "incomplete" };
-  return { kind: isTermOver && !hasGap ? "not-committed" : "unknown" };
+  if (isTermOver && !hasGap) return latest ?? { kind: "not-committed" };
+  return { kind: latest ? "incomplete" : "unknown" };
 }

@@ -79,6 +79,7 @@ export function accountsEngine(subject: AccountsSubject): AnyEngine {
   return defineEngine<AccountsPort>({
     type: "accounts",
     kind: "secret",
+    isTransactional: true,
     open: (context) => subject.connect(context),
     secrets: [account, note],
     credentials: [password],

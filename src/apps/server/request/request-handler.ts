@@ -7,6 +7,7 @@ import {
   LEASED_LEADER_WAIT_MS,
   ServeOrForward,
 } from "#cluster/forwarding/serve-or-forward.ts";
+import { TrackedForwarding } from "#cluster/forwarding/tracked-forwarding.ts";
 import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-failover.ts";
 import { archiveResponse, SNAPSHOT, type SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import { isEventSubscription } from "#core/events/subscribe-path.ts";
@@ -18,6 +19,7 @@ import {
   leadershipOf,
   serveWithProofOfLeadership,
 } from "#core/pipeline/proof-of-leadership.ts";
+import { responseIn, useIn } from "#core/pipeline/receipt.ts";
 import { isSelfInitPending, SELF_INIT_PENDING } from "#core/sealing/self-init-record.ts";
 import { confirmCurrentState } from "#core/state/current-state.ts";
 import type { Outcome } from "#http-api/write-response.ts";
@@ -27,9 +29,9 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { fillRandom } from "#lib/crypto/secure-random.ts";
 import { faultText } from "#lib/http/app.ts";
 import type { MessageSocket } from "#lib/http/websocket.ts";
-import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { RequestProgress } from "#sdk/logical/request-progress.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
 import type { Consensus } from "#storage/consensus.ts";
 import { EventRingReader } from "#storage/shared/event-ring.ts";
@@ -43,7 +45,6 @@ import type { ConfirmedState } from "./forwarding/confirmed-state.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import { StandbyReads } from "./forwarding/standby-reads.ts";
 import { StandbyWarmUp } from "./forwarding/standby-warm-up.ts";
-import { TrackedForwarding } from "./forwarding/tracked-forwarding.ts";
 import type { ListenerAccess } from "./listener-access.ts";
 import type { Login, LoginQueue, Sender } from "./login-queue.ts";
 import type { ServerServices } from "./server-services.ts";
@@ -65,11 +66,11 @@ const RECEIPT_POLL_MS = 5;
 export class RequestHandler {
   readonly #options: RequestHandlerOptions;
   readonly #cluster: ServeOrForward<CoreResponse>;
-  readonly #tracked: TrackedForwarding;
+  readonly #tracked: TrackedForwarding<CoreResponse>;
   readonly #warmUp: StandbyWarmUp;
   readonly #leadership: Leadership;
   /** Runs the core's pipeline. */
-  readonly #handle: (request: Request) => MaybePromise<CoreResponse>;
+  readonly #handle: (request: Request, progress?: RequestProgress) => MaybePromise<CoreResponse>;
   #isConfigured = false;
 
   constructor(options: RequestHandlerOptions) {
@@ -77,7 +78,7 @@ export class RequestHandler {
     const { pipeline, paths } = parts;
     const { status, clock, pause, barrier } = thread;
     this.#options = options;
-    this.#handle = (request) => pipeline.handle(request);
+    this.#handle = (request, progress) => pipeline.handle(request, progress);
     this.#leadership = leadershipOf(thread);
     this.#warmUp = new StandbyWarmUp({ clock, warmUp: (request) => pipeline.warmUp(request) });
     this.#tracked = this.#makeTracked();
@@ -94,9 +95,8 @@ export class RequestHandler {
       isRepeatable: (request) => paths.isRepeatable(request),
       leaderWaitMs: () => this.#leaderWaitMs,
       whyNobodyLeads: () => {
-        if (status.get("repairsState") === 1)
-          return "this node is repairing its damaged state: use another node";
-        return status.get("halted") === 1
+        if (status.isRepairing) return "this node is repairing its damaged state: use another node";
+        return status.isFailoverPending
           ? FAILOVER_PENDING
           : rejectionFor(data.storageType, status.get("storeFault"));
       },
@@ -152,9 +152,7 @@ export class RequestHandler {
   /** Even a read consumes a use of a limited-use token. */
   #hasEffects(request: Request): boolean {
     const { paths, tokens } = this.#options.parts;
-    return (
-      !isReadOperation(request.operation) || paths.readHasEffects(request) || tokens.countsUses(request.token)
-    );
+    return !paths.onlyReads(request) || request.consumedUse !== undefined || tokens.countsUses(request.token);
   }
 
   get #leaderWaitMs(): number {
@@ -191,10 +189,10 @@ export class RequestHandler {
     const { parts, logins } = this.#options;
     const admission = parts.pipeline.admit(request);
     if (!admission?.rejection) logins.requireRoom(mount);
-    const handle = (): MaybePromise<CoreResponse> => parts.pipeline.handle(request, admission);
-    return serveWithProofOfLeadership(this.#leadership, request, () =>
-      admission?.rejection ? handle() : logins.run(login, inSameTerm(this.#leadership, handle)),
-    );
+    return serveWithProofOfLeadership(this.#leadership, request, (_, progress) => {
+      const handle = (): MaybePromise<CoreResponse> => parts.pipeline.handle(request, progress, admission);
+      return admission?.rejection ? handle() : logins.run(login, inSameTerm(this.#leadership, handle));
+    });
   }
 
   #makeStandbyReads(): StandbyReads {
@@ -219,7 +217,7 @@ export class RequestHandler {
     });
   }
 
-  #makeTracked(): TrackedForwarding {
+  #makeTracked(): TrackedForwarding<CoreResponse> {
     const { data, thread, forwarding, parts } = this.#options;
     const { status, clock } = thread;
     return new TrackedForwarding({
@@ -233,9 +231,11 @@ export class RequestHandler {
       status,
       clock,
       isTransactional: (request) => parts.paths.isTransactional(request),
-      hasEffects: (request) => this.#hasEffects(request),
+      hasEffects: (request) => request.wrapTtlSeconds !== undefined || this.#hasEffects(request),
       leaderWaitMs: () => this.#leaderWaitMs,
       send: (leader, request) => forwarding.forward(leader, request),
+      responseIn,
+      useIn,
       audit: (request, response) => parts.pipeline.auditCommitted(request, response),
     });
   }

@@ -78,11 +78,26 @@ import { rotatedSecrets } from "./rotated-secrets.ts";
 import type { AssembleOptions, SystemPathServices } from "./server-services.ts";
 
 export function systemPaths(options: AssembleOptions, parts: SystemPathServices): AnyPath<unknown>[] {
-  const { thread, audit, auditRules, telemetry } = options;
-  const { mounts, tokens } = parts;
   return [
-    ...nodePaths(options, tokens),
-    ...ofAllNamespaces(namespacePathsOf(options, parts)),
+    ...nodePaths(options, parts.tokens),
+    ...ofAllNamespaces(transactional(namespacePathsOf(options, parts))),
+    ...transactional(clusterWidePaths(options, parts)),
+    lastUsesPath,
+    siteRootKeyPath(options.thread.store),
+    ...options.telemetry.systemPaths,
+  ];
+}
+
+/** Marks paths whose handlers act only through their transaction, unless a path says otherwise. */
+function transactional(paths: readonly AnyPath<unknown>[]): AnyPath<unknown>[] {
+  // A new audit device gets a test entry before the commit.
+  return paths.map((path) => ({ isTransactional: !path.enablesAudit, ...path }));
+}
+
+function clusterWidePaths(options: AssembleOptions, parts: SystemPathServices): AnyPath<unknown>[] {
+  const { thread, audit, auditRules } = options;
+  const { mounts } = parts;
+  return [
     ...auditPaths(audit, {
       random: secureRandom,
       get allowsApiCreation() {
@@ -121,9 +136,6 @@ export function systemPaths(options: AssembleOptions, parts: SystemPathServices)
     }),
     ...pluginRuntimePaths(),
     ...inspectPaths(mounts, options.node.facts.isInspectable),
-    lastUsesPath,
-    siteRootKeyPath(thread.store),
-    ...telemetry.systemPaths,
   ];
 }
 
@@ -199,7 +211,8 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
     }),
     ...wrappingPaths(parts.wrapping),
     ...controlGroupPaths(parts.controlGroups),
-    validatePath(parts.identity, tokens),
+    // An MFA service sends a push notification, or consumes a passcode.
+    { ...validatePath(parts.identity, tokens), isTransactional: false },
     ...pagePaths(),
     secretNamesPath(mounts, thread.barrier),
     folderSummaryPath(mounts),
@@ -262,7 +275,7 @@ function nodePaths(options: AssembleOptions, tokens: Tokens): AnyPath<unknown>[]
     ...sealPaths(node),
     replacedKeysPath(thread.store, (wrappedRootKey) => node.probeSeal(wrappedRootKey)),
     ...healthPaths(node),
-    ...rotationPaths({ barrier, cache, encryptions }),
+    ...transactional(rotationPaths({ barrier, cache, encryptions })),
     ...rekeyPaths(quorum),
     ...rootPaths({
       quorum,
@@ -284,7 +297,7 @@ function nodePaths(options: AssembleOptions, tokens: Tokens): AnyPath<unknown>[]
     }),
     ...replicationPaths(membership),
     ...options.archivePaths,
-    ...autopilotPaths(membership),
+    ...transactional(autopilotPaths(membership)),
   ];
 }
 

@@ -44,12 +44,17 @@ export function requestSender(
   return async (sent, addWrites) => {
     const untilMs = monotonicMs() + TIMEOUT_MS;
     const request = { ...requestOf(sent), connection, remainingMs: () => untilMs - monotonicMs() };
-    const result = await serveWithProofOfLeadership(leadership, request, () =>
-      pipeline.dispatch(pipeline.place(request), undefined, {
-        beforeCommit({ transaction, hasExternalEffect }) {
-          if (transaction.hasWrites && !hasExternalEffect) addWrites?.(transaction);
+    const result = await serveWithProofOfLeadership(leadership, request, (_, progress) =>
+      pipeline.dispatch(
+        pipeline.place(request),
+        undefined,
+        {
+          beforeCommit({ transaction, hasExternalEffect }) {
+            if (transaction.hasWrites && !hasExternalEffect) addWrites?.(transaction);
+          },
         },
-      }),
+        progress,
+      ),
     );
     const { status: code, body, contentType } = await writeOutcome(result);
     const text = body === undefined ? "" : await new Response(body).text();

@@ -58,6 +58,8 @@ const escaped = (text: string): string => text.replace(/[&<>"']/g, (letter) => E
 
 export const callbackPath = definePath<Jwt>()(callbackFields, {
   pattern: "oidc/callback",
+  // The provider consumes the authorization code.
+  isTransactional: false,
   access: "none",
   responseHeaders: PAGE_HEADERS,
   summary: "OIDC callback that receives the provider's response.",
@@ -206,6 +208,8 @@ const pollFields = {
 /** auth/<mount>/oidc/poll: a client without a browser asks whether the user has logged in elsewhere. */
 export const pollPath = definePath<Jwt>()(pollFields, {
   pattern: "oidc/poll",
+  // The provider consumes the device code.
+  isTransactional: false,
   access: "none",
   summary: "The token of a login with callback_mode=direct or device.",
   operations: { update: writes(poll, { summary: "Check whether the user has logged in." }) },

@@ -43,9 +43,11 @@ export interface OutgoingCall {
   /** A query about the member itself, served whether or not it leads. */
   readonly isQuestion?: boolean;
   readonly hasTicket?: boolean;
+  /** It has already consumed a use of its token. */
+  readonly isResumed?: boolean;
 }
 
-interface Call extends Pick<OutgoingCall, "remainingMs" | "isQuestion" | "hasTicket"> {
+interface Call extends Pick<OutgoingCall, "remainingMs" | "isQuestion" | "hasTicket" | "isResumed"> {
   /** The whole request was written to the connection, so it may be executed. */
   isSent: boolean;
   resolve(response: RelayedResponse): void;
@@ -66,6 +68,7 @@ export class LeaderLink {
   #watch: PingMonitor | undefined;
   #provedAtMs: number | undefined;
   #writesReceipts = false;
+  #resumesUses = false;
   #isClosed = false;
   /** The leader is stopping, but still responds to the requests that it has. */
   #isLeaving = false;
@@ -106,6 +109,7 @@ export class LeaderLink {
     remainingMs,
     isQuestion = false,
     hasTicket = false,
+    isResumed = false,
   }: OutgoingCall): Promise<RelayedResponse> {
     if (this.isClosed) return Promise.reject(new ForwardError("not-executed", "the connection is closed"));
     if (this.#calls.size >= this.#options.limits.maxCalls) {
@@ -113,9 +117,17 @@ export class LeaderLink {
     }
     const call = this.#next++;
     return new Promise((resolve, reject) => {
-      this.#calls.set(call, { remainingMs, isQuestion, hasTicket, isSent: false, resolve, reject });
+      this.#calls.set(call, {
+        remainingMs,
+        isQuestion,
+        hasTicket,
+        isResumed,
+        isSent: false,
+        resolve,
+        reject,
+      });
       if (this.#sender === undefined) this.#early.push([call, bytes]);
-      else this.#sender.push(call, bytes);
+      else this.#send(this.#sender, call, bytes);
     });
   }
 
@@ -174,6 +186,7 @@ export class LeaderLink {
   #received(call: GrpcCall, opening: CallerHandshake, message: ReceivedMessage | undefined): void {
     this.#receiverClock.heard(message?.clockMs ?? 0, this.#options.clock.monotonicMs());
     if (message?.opening?.writesReceipts) this.#writesReceipts = true;
+    if (message?.opening?.resumesUses) this.#resumesUses = true;
     if (message === undefined) this.#close("a message cannot be read");
     else if (this.#sender !== undefined) this.#takeAll(message);
     else this.#opened(call, message.opening && opening.respond(message.opening));
@@ -201,8 +214,16 @@ export class LeaderLink {
       onSent: (part) => this.#sent(part),
     });
     this.#sender = sender;
-    for (const [id, request] of this.#early) if (this.#calls.has(id)) sender.push(id, request);
+    for (const [id, request] of this.#early) this.#send(sender, id, request);
     this.#early = [];
+  }
+
+  #send(sender: PartSender, id: number, request: Uint8Array): void {
+    const call = this.#calls.get(id);
+    if (call?.isResumed && !this.#resumesUses) {
+      this.#calls.delete(id);
+      call.reject(new ForwardError("not-executed", "the leader would charge the token again"));
+    } else if (call) sender.push(id, request);
   }
 
   #watchFrom(nowMs: number): PingMonitor {

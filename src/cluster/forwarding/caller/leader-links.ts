@@ -105,6 +105,7 @@ export class LeaderLinks {
       remainingMs,
       isQuestion,
       hasTicket: request.ticket !== undefined,
+      isResumed: request.consumedUse !== undefined,
     };
     const link = this.#linkTo(leader);
     if (link !== undefined) return link.call(asked);

@@ -14,6 +14,8 @@ export interface Handshake {
   readonly proof: Uint8Array;
   /** Releases before 0.3.0 ignore tickets. */
   readonly writesReceipts?: boolean;
+  /** Releases before 0.4.0 ignore `Request.consumedUse`, and would charge the token again. */
+  readonly resumesUses?: boolean;
 }
 
 /** Times on the receiver's monotonic clock. 0 or absent: not known. */
@@ -36,6 +38,7 @@ export function encodeHandshake({ nonce, proof }: Partial<Handshake>, times: Mes
     opening: {
       format: FORWARDING_FORMAT,
       writesReceipts: true,
+      resumesUses: true,
       ...(nonce && { nonce }),
       ...(proof && { proof }),
     },
@@ -63,6 +66,7 @@ export function decodeMessage(bytes: Uint8Array): ReceivedMessage | undefined {
         ? {
             format: opening.format ?? 0,
             writesReceipts: opening.writesReceipts === true,
+            resumesUses: opening.resumesUses === true,
             nonce: Uint8Array.from(opening.nonce ?? []),
             proof: Uint8Array.from(opening.proof ?? []),
           }

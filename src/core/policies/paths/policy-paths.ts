@@ -62,7 +62,6 @@ function newPaths(handlers: PolicyHandlers): AnyPath<unknown>[] {
     systemPath({ pattern: "policies/acl", summary, operations: { list } }),
     systemPath(policyFields, {
       pattern: "policies/acl/:name*",
-      isTransactional: true,
       changesAccess: true,
       takesBounds: true,
       recoversAsNewVersion: true,
@@ -97,7 +96,6 @@ function oldPaths(handlers: PolicyHandlers): AnyPath<unknown>[] {
     systemPath(OLD_FIELDS, {
       dataAtTop: true,
       pattern: "policy/:name*",
-      isTransactional: true,
       changesAccess: true,
       takesBounds: true,
       recoversAsNewVersion: true,

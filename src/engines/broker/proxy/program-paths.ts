@@ -56,6 +56,8 @@ export const programPaths = [
   }),
   definePath<BrokerMount>()(fetchFields, {
     pattern: "proxy/fetch/:name",
+    // Its sub-requests commit separately.
+    isTransactional: false,
     summary: "The credential for one request of an application.",
     operations: { update: writes(fetchCredential) },
   }),

@@ -23,6 +23,8 @@ const useFields = {
 export const reportPaths = [
   definePath<BrokerMount>()(listFields, {
     pattern: "proxy/uses",
+    // Its sub-requests commit separately.
+    isTransactional: false,
     summary: "Report uses of cached credentials. Deprecated: current proxies do not call it.",
     operations: { update: writes(reportAll) },
   }),

@@ -45,6 +45,8 @@ const usableFields = { services: textList("Return only these services. Default: 
 export const usePaths = [
   definePath<BrokerMount>()(useFields, {
     pattern: "use/:name",
+    // Its sub-requests commit separately.
+    isTransactional: false,
     summary: "Whether the caller may send a request to a service.",
     description:
       "Tokens with update on this path can use the service through a proxy. A policy can restrict `method` and `path` with `allowed_parameters`.",

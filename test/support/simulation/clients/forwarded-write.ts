@@ -2,9 +2,10 @@
 // attempt is a new proposal, as on a server, so the table of recent IDs does not hide a second execution.
 import { concatBytes, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
+import type { IssuedTicket, Verdict } from "#lib/base/ticket-verdict.ts";
 import { type Outcome, type Proposal, type ProposalId, proposalName } from "#storage/consensus.ts";
 import { EventRingReader } from "#storage/shared/event-ring.ts";
-import { type IssuedTicket, Receipts, type Verdict } from "#storage/shared/receipts.ts";
+import { Receipts } from "#storage/shared/receipts.ts";
 import type { SimulatedProcess } from "../node/simulated-process.ts";
 import type { ClientOptions } from "./client.ts";
 

@@ -5,6 +5,7 @@ import { LEADER_WAIT_MS, type Leader, ServeOrForward } from "#cluster/forwarding
 import { statusOf } from "#http-api/write-response.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
 const THERE: Leader = { id: 2, apiAddress: "https://b:8200" };
@@ -20,7 +21,7 @@ class World {
   forwarded: number[] = [];
   serve: () => string = () => "here";
   forward: () => RelayedResponse = () => response;
-  changes: [number, Partial<Pick<World, "leader" | "leading">>][] = [];
+  changes: [number, Partial<Pick<World, "leader" | "leading" | "serve">>][] = [];
 
   readonly node = new ServeOrForward<string>({
     isLeading: () => this.leading,
@@ -44,7 +45,7 @@ class World {
   });
 
   handle(more: Partial<Request> = {}) {
-    return this.node.handle(aRequest(more));
+    return this.node.handle(aRequest({ isFromNode: undefined as never, ...more }));
   }
 }
 
@@ -113,14 +114,67 @@ test("it is served here when this node is elected meanwhile", async () => {
   assert.equal(await world.handle(), "here");
 });
 
-test("nobody is elected for 2 s: that is said, and nothing was executed", async () => {
+test("a request outlasts a slow election, and the new leader's first connection", async () => {
   const world = new World();
-  await assert.rejects(
-    async () => world.handle(),
-    (error) => error instanceof VaultError && error.code === "no_leader",
-  );
-  assert.ok(world.nowMs >= LEADER_WAIT_MS);
+  world.changes = [[11_500, { leader: THERE }]];
+  world.forward = () => {
+    if (world.nowMs < 11_900) throw new ForwardError("not-executed", "refused");
+    return response;
+  };
+  assert.equal(await world.handle(), response);
 });
+
+async function waitInVain(world: World, more: Partial<Request> = {}): Promise<number> {
+  const startMs = world.nowMs;
+  await assert.rejects(async () => world.handle(more), { code: "no_leader" });
+  return world.nowMs - startMs;
+}
+
+test("once a request has waited for an election in vain, the next ones fail sooner until there is a leader", async () => {
+  const world = new World();
+  const waits = [await waitInVain(world), await waitInVain(world)];
+  world.leader = THERE;
+  await world.handle();
+  world.leader = undefined;
+  assert.deepEqual([...waits, await waitInVain(world)], [12_000, LEADER_WAIT_MS, 12_000]);
+});
+
+test("a node's own request does not wait for a slow election", async () => {
+  assert.equal(await waitInVain(new World(), { isFromNode: true }), LEADER_WAIT_MS);
+});
+
+function interruptedOnce(world: World): void {
+  world.leading = true;
+  world.serve = () => {
+    world.leading = false;
+    throw new InterruptedAfterUse(Uint8Array.of(7), "this node is no longer the leader");
+  };
+}
+
+test("a request that has consumed a token use is resumed with it", async () => {
+  const world = new World();
+  interruptedOnce(world);
+  world.changes = [[100, { leading: true, serve: () => "here" }]];
+  assert.equal(await world.handle(), "here");
+  assert.deepEqual(
+    world.served.map(({ consumedUse }) => consumedUse),
+    [undefined, Uint8Array.of(7)],
+  );
+});
+
+for (const [what, leader] of [
+  ["no leader is elected", undefined],
+  ["the leader is unreachable", THERE],
+] as const)
+  test(`a client is not invited to repeat a request that has consumed a token use if ${what}`, async () => {
+    const world = new World();
+    interruptedOnce(world);
+    world.leader = leader;
+    world.forward = () => {
+      throw new ForwardError("not-executed", "refused");
+    };
+    await assert.rejects(async () => world.handle(), { code: "outcome_unknown" });
+  });
 
 test("a leader that cannot be reached for 2 s: the client is sent there", async () => {
   const world = new World();

@@ -1,24 +1,28 @@
 // When a leader proves that it still is one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DelegatedRequest } from "#core/effects/delegated-request.ts";
 import type { CoreResponse } from "#core/model/core-response.ts";
 import { serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
 import { transitEngine } from "#engines/transit/transit-engine.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { RequestProgress } from "#sdk/logical/request-progress.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { asRequest } from "#test/core-harness/test-request.ts";
 
-const COMMITTED = { isCommitted: true } as CoreResponse;
-const NOTHING_WRITTEN = { isCommitted: false } as CoreResponse;
+type Serve = (request: Request, progress: RequestProgress) => Promise<CoreResponse>;
+const NOTHING_WRITTEN: Serve = async () => ({}) as CoreResponse;
+const COMMITTED: Serve = (request, progress) => {
+  progress.record("commit");
+  return NOTHING_WRITTEN(request, progress);
+};
 
 /** A node in term 5; `becomes` is what it is once it has asked the others. */
 async function serve(
   operation: Operation,
   path: string,
-  result: CoreResponse | VaultError,
+  result: Serve | VaultError,
   becomes: { isOpen: boolean; term: number } = { isOpen: true, term: 5 },
 ) {
   const steps: string[] = [];
@@ -31,10 +35,10 @@ async function serve(
       return becomes.isOpen;
     },
   };
-  const served = async () => {
+  const served: Serve = async (request, progress) => {
     steps.push("served");
     if (result instanceof VaultError) throw result;
-    return result;
+    return await result(request, progress);
   };
   const outcome = await Promise.resolve(
     serveWithProofOfLeadership(standing, { operation, path } as Request, served),
@@ -84,7 +88,8 @@ test("a committed use of a token is proof enough, so the request is not resent a
     { method: "POST", path: "transit/encrypt/a", body: { plaintext: "YQ==" } },
     token,
   );
-  const result = await core.node.turns.during(Promise.resolve(core.thread.pipeline.handle(request)));
+  const result: Serve = (_, progress) =>
+    core.node.turns.during(Promise.resolve(core.thread.pipeline.handle(request, progress)));
   assert.equal(await serve("update", request.path, result, { isOpen: false, term: 5 }), "served, answered");
 });
 
@@ -106,18 +111,20 @@ for (const [name, path, uses, expected] of [
       },
     });
     const token = (await core.post("auth/token/create", { num_uses: uses })).auth.client_token;
-    const handled = core.thread.pipeline.handle(asRequest({ method: "POST", path, body: {} }, token));
-    const error = await core.node.turns.during(Promise.resolve(handled).catch((cause: VaultError) => cause));
+    const request = asRequest({ method: "POST", path, body: {} }, token);
+    const fails: Serve = (_, progress) =>
+      core.node.turns.during(Promise.resolve(core.thread.pipeline.handle(request, progress)));
     assert.equal(
-      await serve("update", path, error, { isOpen: false, term: 5 }),
+      await serve("update", path, fails, { isOpen: false, term: 5 }),
       `served, proved, ${expected}`,
     );
   });
 
 test("after a failed proof, a request that a plugin executed is not resent", async () => {
-  const options = { externalCalls: { run: async () => undefined } };
-  const delegated = new DelegatedRequest(options as never, {} as never, { openMount: {} } as never);
-  const result = await delegated.perform(async () => NOTHING_WRITTEN);
+  const result: Serve = (request, progress) => {
+    progress.record("external-call");
+    return NOTHING_WRITTEN(request, progress);
+  };
   assert.equal(
     await serve("update", "notes/a", result, { isOpen: false, term: 5 }),
     "served, proved, outcome_unknown",

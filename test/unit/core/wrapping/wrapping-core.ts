@@ -12,7 +12,14 @@ import { loginEngine } from "../tokens/stage/login-engine.ts";
 export async function wrappingCore(audit?: AuditLog): Promise<TestCore> {
   // The paths need services of the core, and are first read by a request.
   const paths: AnyPath<unknown>[] = [];
-  const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
+  const system = {
+    type: "system",
+    kind: "secret",
+    isBuiltIn: true,
+    isTransactional: true,
+    paths,
+    open: () => undefined,
+  } as const;
   const core = await aCore({
     engines: [system, cubbyholeEngine, kvEngine, loginEngine({ ada: { ttlSeconds: 3600 } })],
     mounts: [

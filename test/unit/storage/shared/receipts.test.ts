@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
+import type { Verdict } from "#lib/base/ticket-verdict.ts";
 import { EventRingReader, EventRingWriter } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
-import { isReceiptFor, Receipts, type Verdict } from "#storage/shared/receipts.ts";
+import { isReceiptFor, Receipts } from "#storage/shared/receipts.ts";
 
 /** Node 7 has forwarded a request in term 3, and lost the response. */
 function anInquiry() {

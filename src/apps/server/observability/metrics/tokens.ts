@@ -56,16 +56,20 @@ export class MeteredTokens implements TokenService {
     return this.#tokens.delegations;
   }
 
-  spendUse(identified: Principal): MaybePromise<Principal> {
-    return this.#tokens.spendUse(identified);
+  spendUse(...of: Parameters<TokenService["spendUse"]>): MaybePromise<Principal> {
+    return this.#tokens.spendUse(...of);
   }
 
   refresh(...of: Parameters<TokenService["refresh"]>): Principal {
     return this.#tokens.refresh(...of);
   }
 
-  retire(identified: Principal): MaybePromise<void> {
-    return this.#tokens.retire(identified);
+  resume(...of: Parameters<TokenService["resume"]>): Principal {
+    return this.#tokens.resume(...of);
+  }
+
+  retire(...of: Parameters<TokenService["retire"]>): MaybePromise<void> {
+    return this.#tokens.retire(...of);
   }
 
   issueLogin(transaction: Transaction, grant: AuthGrant, origin: LoginOrigin): MaybePromise<IssuedLogin> {

@@ -99,7 +99,7 @@ export class SiteSteps {
       lineage: members.ids ?? { clusterId: "", lineageId: "" },
       end,
       isLeading: thread.status.isOpenLeader,
-      isPledged: thread.status.get("halted") === 1,
+      isPledged: thread.status.isFailoverPending,
       leaderHeardMsAgo: thread.status.get("leader") === 0 ? undefined : heard((id) => id === leader),
       othersHeardMsAgo: heard((id) => members.member(id)?.site !== site),
     };

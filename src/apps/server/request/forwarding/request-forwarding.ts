@@ -44,7 +44,7 @@ export class RequestForwarding {
     const maxBytes = 2 * maxRequestBytes + AROUND_BYTES;
     this.limits = { maxBytes, maxTotalBytes: 4 * maxBytes, maxCalls: MAX_FORWARDED_CALLS };
     this.guess = new LeaderGuess({
-      isLost: () => status.get("leader") === 0 && status.get("halted") === 0,
+      isLost: () => status.get("leader") === 0 && !status.isHalted,
       candidates: () => this.#successors().filter(({ id }) => this.#links.responds(id)),
       nowMs: () => clock.monotonicMs(),
     });

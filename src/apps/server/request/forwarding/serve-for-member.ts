@@ -7,7 +7,7 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { writeError, writeOutcome } from "#http-api/write-response.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
+import { resendRuleOf, VaultError } from "#lib/base/vault-error.ts";
 import { faultText } from "#lib/http/app.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -29,8 +29,6 @@ interface MemberServiceParts {
 /** Only frees an abandoned stream: the caller is a member, and has a shorter timeout. */
 const OPENING_MS = 40_000;
 const ADMITTED: HttpResponse = { status: 204, contentType: undefined, body: undefined };
-/** Errors after which nothing was executed, so that another leader may serve the request. */
-const UNEXECUTED: ReadonlySet<string> = new Set(["not_executed", "no_leader", "standby", "sealed"]);
 
 export function serveMembers(parts: MemberServiceParts): ForwardingService {
   const { thread, forwarding, largeBodies } = parts;
@@ -73,7 +71,8 @@ function serveForMember(
 
 async function rejected(error: unknown): Promise<ForwardedResponse> {
   const { response } = await written(writeError(error));
-  return { response, isNotExecuted: error instanceof VaultError && UNEXECUTED.has(error.code) };
+  const resend = resendRuleOf(error);
+  return { response, isNotExecuted: resend === "always" || resend === "if-forwarded" };
 }
 
 function written({ status, contentType, headers, body }: HttpResponse): MaybePromise<ForwardedResponse> {

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rightsPatterns } from "#core/activity/permission-paths.ts";
-import { isTransactional } from "#core/pipeline/receipt.ts";
 import type { TokenLookup } from "#core/policies/paths/capability-paths.ts";
 import { policyPaths } from "#core/policies/paths/policy-paths.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -86,13 +85,4 @@ test("a blank name is rejected, and a name with a comma gets a warning", async (
 test("allowing slashes gives no warning for a policy without templates", async () => {
   const { warnings } = await write(new PolicyHarness(), "p", { allow_slashes_in_identity_templates: true });
   assert.deepEqual(warnings, []);
-});
-
-test("policy writes at both paths are transactional, so a standby can retry them after a failover", () => {
-  const paths = policyPaths(new PolicyHarness().policies, { tokens: {} as TokenLookup });
-  const request = { operation: "update", headers: new Map(), parameters: new Map() };
-  for (const pattern of ["policies/acl/:name*", "policy/:name*"]) {
-    const route = { match: { path: paths.find((path) => path.pattern === pattern) }, mount: { engine: {} } };
-    assert.equal(isTransactional(route as never, request as never), true, pattern);
-  }
 });

@@ -1,45 +1,48 @@
 // Forwards a request with a ticket. If no result comes, this node's log tells what became of the request
 // (docs/decisions/receipts.md).
 
-import { ForwardError, type RelayedResponse } from "#cluster/forwarding/outcome.ts";
-import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
-import type { CoreResponse } from "#core/model/core-response.ts";
-import { responseIn } from "#core/pipeline/receipt.ts";
 import type { Clock } from "#lib/base/clock.ts";
+import type { IssuedTicket, Verdict } from "#lib/base/ticket-verdict.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { fillRandom } from "#lib/crypto/secure-random.ts";
 import { isAwaited } from "#sdk/logical/awaited-request.ts";
-import type { Request } from "#sdk/logical/request.ts";
-import type { NodeStatus } from "#storage/shared/node-status.ts";
-import type { IssuedTicket, Receipts, Verdict } from "#storage/shared/receipts.ts";
+import type { Request, Ticket } from "#sdk/logical/request.ts";
+import { InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
+import { ELECTION_WAIT_MS } from "./leader-wait.ts";
+import { ForwardError, type RelayedResponse } from "./outcome.ts";
+import type { Leader } from "./serve-or-forward.ts";
 
-export interface TrackedForwardingOptions {
-  readonly receipts: Pick<Receipts, "issue" | "inquire">;
-  readonly status: Pick<NodeStatus, "get">;
+export interface TrackedForwardingOptions<Served> {
+  readonly receipts: {
+    issue(): IssuedTicket;
+    inquire(ticket: IssuedTicket, isAwaited: () => boolean, done: (verdict: Verdict) => void): void;
+  };
+  readonly status: { get(cell: "leader" | "term"): number };
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly isTransactional: (request: Request) => boolean;
   readonly hasEffects: (request: Request) => boolean;
   readonly leaderWaitMs: () => number;
   /** @throws ForwardError */
   readonly send: (leader: Leader, request: Request) => Promise<RelayedResponse>;
+  /** These two decrypt the content of a receipt. `undefined`: that failed. */
+  readonly responseIn: (content: Uint8Array, ticket: Ticket, requestId: string) => Served | undefined;
+  readonly useIn: (content: Uint8Array, ticket: Ticket) => Uint8Array | undefined;
   /** @throws VaultError if the response is not recorded */
-  readonly audit: (request: Request, response: CoreResponse) => Promise<void>;
+  readonly audit: (request: Request, response: Served) => Promise<void>;
 }
 
 const KEY_BYTES = 32;
-/** Well below the timeouts of clients and proxies, after which they might retry the write. */
-const ELECTION_WAIT_MS = 10_000;
 
-export class TrackedForwarding {
-  readonly #options: TrackedForwardingOptions;
+export class TrackedForwarding<Served> {
+  readonly #options: TrackedForwardingOptions<Served>;
 
-  constructor(options: TrackedForwardingOptions) {
+  constructor(options: TrackedForwardingOptions<Served>) {
     this.#options = options;
   }
 
   /** @throws ForwardError; VaultError outcome_unknown if the request is known to have had an effect */
-  async forward(leader: Leader, request: Request): Promise<RelayedResponse | CoreResponse> {
-    const { receipts, status, isTransactional, send, audit } = this.#options;
+  async forward(leader: Leader, request: Request): Promise<RelayedResponse | Served> {
+    const { receipts, status, isTransactional, send, audit, responseIn, useIn } = this.#options;
     // A node that only guesses the leader knows neither its term nor its log.
     if (status.get("leader") === 0 || !isTransactional(request)) return await send(leader, request);
     const issued = receipts.issue();
@@ -51,6 +54,8 @@ export class TrackedForwarding {
       if (!(error instanceof ForwardError) || error.outcome !== "in-log") throw error;
       const verdict = await this.#verdict(issued, request);
       if (verdict.kind === "not-committed") throw new ForwardError("not-committed", error.message);
+      const use = verdict.kind === "token-use" && useIn(verdict.use, ticket);
+      if (use) throw new InterruptedAfterUse(use, error.message);
       const response = verdict.kind === "committed" && responseIn(verdict.response, ticket, request.id);
       if (!response) return unproven(verdict, error);
       await audit(request, response).catch((cause: unknown) => {

@@ -1,38 +1,46 @@
 // A real pipeline executes each forwarded request, and its response is lost.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { TrackedForwarding } from "#apps/server/request/forwarding/tracked-forwarding.ts";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { ForwardError, RelayedResponse } from "#cluster/forwarding/outcome.ts";
+import { TrackedForwarding } from "#cluster/forwarding/tracked-forwarding.ts";
 import type { CoreResponse } from "#core/model/core-response.ts";
+import { receiptOf, receiptOfUse, responseIn, useIn } from "#core/pipeline/receipt.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { writeOutcome } from "#http-api/write-response.ts";
+import { open } from "#lib/crypto/aes-gcm.ts";
 import { fillRandom } from "#lib/crypto/secure-random.ts";
+import { InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
 import type { Proposal } from "#storage/consensus.ts";
 import { EventRingReader, EventRingWriter } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 import { Receipts } from "#storage/shared/receipts.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
+import type { TestCore } from "#test/core-harness/test-core.ts";
 import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts";
+import { accountsCore } from "#test/effects/accounts-core.ts";
+import { wrapped, wrappingCore } from "../../core/wrapping/wrapping-core.ts";
 
 const WRITE: TestRequest = { method: "POST", path: "kv/data/a", body: { data: { password: "hunter2" } } };
 
-async function aStandby() {
+async function aStandby(given?: TestCore) {
   const audited: string[] = [];
-  const core = await aCore({
-    engines: [kvEngine, cubbyholeEngine, approleEngine],
-    mounts: [
-      { path: "cubbyhole/", type: "cubbyhole" },
-      { path: "kv/", type: "kv", options: { version: "2" } },
-      { path: "auth/approle/", type: "approle" },
-    ],
-    audit: {
-      isEnabled: true,
-      request: ({ request, operation }) => void audited.push(`request ${operation} ${request.id}`),
-      response: ({ request, operation }) => void audited.push(`response ${operation} ${request.id}`),
-    },
-  });
+  const core =
+    given ??
+    (await aCore({
+      engines: [kvEngine, cubbyholeEngine, approleEngine],
+      mounts: [
+        { path: "cubbyhole/", type: "cubbyhole" },
+        { path: "kv/", type: "kv", options: { version: "2" } },
+        { path: "auth/approle/", type: "approle" },
+      ],
+      audit: {
+        isEnabled: true,
+        request: ({ request, operation }) => void audited.push(`request ${operation} ${request.id}`),
+        response: ({ request, operation }) => void audited.push(`response ${operation} ${request.id}`),
+      },
+    }));
   const memory = new SharedArrayBuffer(256 * 1024);
   const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
   for (const cell of ["leader", "term", "appliedTerm"] as const) status.set(cell, 2);
@@ -75,6 +83,8 @@ function lose(standby: Awaited<ReturnType<typeof aStandby>>, asked: TestRequest,
       afterward();
       throw new ForwardError(outcome, "the connection broke", loss.response);
     },
+    responseIn,
+    useIn,
     audit: (request, response) => core.thread.pipeline.auditCommitted(request, response),
   });
   return { seen, result: forwarding.forward({ id: 2, apiAddress: "" }, asRequest(asked, core.rootToken)) };
@@ -138,23 +148,120 @@ test("a write is bound to the ticket's term, and is not committed once that ends
   assert.equal(seen.proposals[0]?.term, 2);
 });
 
-for (const [commits, expected, usesLeft] of [
-  [0, "not-committed", 5],
-  [2, "outcome_unknown", 4],
-  [3, "response", 4],
-] as const) {
-  test(`a limited-use token is charged at most once if ${commits} steps commit`, async () => {
+/** Does what the standby does after the loss. @returns the response that the client gets */
+async function complete(standby: Awaited<ReturnType<typeof aStandby>>, asked: TestRequest, commits: number) {
+  const { core } = standby;
+  const result = await lose(standby, asked, { commits }).result.catch((error: unknown) => {
+    const consumedUse = error instanceof InterruptedAfterUse ? error.use : undefined;
+    if (!consumedUse && !(error instanceof ForwardError && error.outcome === "not-committed")) throw error;
+    const resent = { ...asRequest(asked, core.rootToken), consumedUse };
+    return core.node.turns.during(Promise.resolve(core.thread.pipeline.handle(resent)));
+  });
+  return JSON.parse(Buffer.from((await writeOutcome(result)).body as Uint8Array).toString());
+}
+
+async function aToken(core: TestCore, uses: number): Promise<string> {
+  return (await core.post("auth/token/create", { num_uses: uses })).auth.client_token;
+}
+
+for (const commits of [0, 1, 2, 3]) {
+  test(`a write with a limited-use token runs and is charged once if ${commits} steps commit`, async () => {
     const standby = await aStandby();
-    const token = (await standby.core.post("auth/token/create", { num_uses: 5 })).auth.client_token;
-    const { result } = lose(standby, { ...WRITE, token }, { commits });
-    assert.equal(
-      await result.then(
-        () => "response",
-        (error) => error.outcome ?? error.code,
-      ),
-      expected,
-    );
-    assert.equal((await standby.core.post("auth/token/lookup", { token })).data.num_uses, usesLeft);
+    const token = await aToken(standby.core, 5);
+    const { data } = await complete(standby, { ...WRITE, token }, commits);
+    const { num_uses } = (await standby.core.post("auth/token/lookup", { token })).data;
+    assert.deepEqual([data.version, num_uses], [1, 4]);
+  });
+
+  test(`the last use reads the cubbyhole and revokes the token if ${commits} steps commit`, async () => {
+    const standby = await aStandby();
+    const token = await aToken(standby.core, 2);
+    await standby.core.request({ method: "POST", path: "cubbyhole/a", body: { a: "1" }, token });
+    const read = { method: "GET", path: "cubbyhole/a", token } as const;
+    assert.deepEqual((await complete(standby, read, commits)).data, { a: "1" });
+    assert.equal((await standby.core.request(read)).status, 403);
+  });
+
+  for (const place of ["header", "body"])
+    test(`an unwrap with the token in its ${place} succeeds once if ${commits} steps commit`, async () => {
+      const standby = await aStandby(await wrappingCore());
+      const { token } = await wrapped(standby.core);
+      const given = place === "header" ? { token } : { body: { token } };
+      const unwrap = { method: "POST", path: "sys/wrapping/unwrap", ...given } as const;
+      assert.deepEqual((await complete(standby, unwrap, commits)).data, { pass: "s3cret" });
+      assert.ok((await standby.core.request(unwrap)).status >= 400);
+    });
+}
+
+/** A write that has consumed one of the token's two uses, and nothing else. */
+async function anInterruptedWrite() {
+  const standby = await aStandby();
+  const { core } = standby;
+  const token = await aToken(core, 2);
+  const { use } = await lose(standby, { ...WRITE, token }, { commits: 1 }).result.catch((error) => error);
+  const resume = async (presented = token) => {
+    const request = { ...asRequest(WRITE, presented), consumedUse: use };
+    return await core.node.turns.during(Promise.resolve(core.thread.pipeline.handle(request)));
+  };
+  return { core, token, resume };
+}
+
+test("a resumed request is served although another one has used up the token", async () => {
+  const { core, token, resume } = await anInterruptedWrite();
+  await core.request({ ...WRITE, token });
+  await resume();
+  assert.equal((await core.get("kv/metadata/a")).data.current_version, 2);
+});
+
+test("a resumed request is denied if its token was revoked", async () => {
+  const { core, token, resume } = await anInterruptedWrite();
+  await core.post("auth/token/revoke", { token });
+  await assert.rejects(resume(), { code: "permission_denied" });
+});
+
+test("a consumed use is not valid with another token", async () => {
+  const { core, resume } = await anInterruptedWrite();
+  await assert.rejects(resume(await aToken(core, 2)), { code: "permission_denied" });
+});
+
+test("a use is not resumed while the ticket's term may still commit the request", async () => {
+  const standby = await aStandby();
+  const write = { ...WRITE, token: await aToken(standby.core, 5) };
+  const error = await lose(standby, write, { commits: 1, afterward: () => {} }).result.catch(
+    (cause) => cause,
+  );
+  assert.deepEqual([error.code, error instanceof InterruptedAfterUse], ["outcome_unknown", false]);
+});
+
+test("a standby of version 0.3.0 cannot decrypt a use or a raw response, so it reports 409", () => {
+  const ticket = { id: new Uint8Array(20), key: new Uint8Array(32), term: 2 };
+  const raw = { response: { raw: { contentType: "text/plain", body: Uint8Array.of(1) } } } as CoreResponse;
+  for (const { bytes } of [receiptOfUse(ticket, Uint8Array.of(1)), receiptOf(ticket, raw)]) {
+    assert.ok(bytes.length > ticket.id.length);
+    assert.equal(open(ticket.key, bytes.subarray(ticket.id.length), ticket.id), undefined);
+  }
+});
+
+const CREDENTIALS: TestRequest = { method: "GET", path: "app/creds/a" };
+
+for (const commits of [0, 2]) {
+  test(`a request for credentials creates one account if ${commits} steps commit`, async () => {
+    const { core, server } = await accountsCore();
+    const { lease_id, data } = await complete(await aStandby(core), CREDENTIALS, commits);
+    assert.match(lease_id, /^app\/creds\/a\//);
+    assert.deepEqual([...server.accounts.values()], [data.password]);
+  });
+}
+
+for (const [name, asked] of Object.entries({
+  "a request for credentials": CREDENTIALS,
+  "a query, which writes nothing before its call,": { method: "POST", path: "app/check/a" },
+} as const)) {
+  test(`${name} is not resent once its external call may have begun`, async () => {
+    const { core } = await accountsCore();
+    await assert.rejects(lose(await aStandby(core), asked, { commits: 1 }).result, {
+      code: "outcome_unknown",
+    });
   });
 }
 
