@@ -89,7 +89,7 @@ export class Exchange {
         // The rules for retries and redirects are loaded when one is due, so that clients start fast.
         const { failureOf, waitBeforeRetry } = await import("./resend.ts");
         const attempt = { number, limit: this.#options.retries, repeatable: request.repeatable };
-        const waitMs = waitBeforeRetry(attempt, failureOf(attempted.outcome), Date.now());
+        const waitMs = waitBeforeRetry(attempt, failureOf(attempted.outcome, attempted.body), Date.now());
         if (waitMs === undefined) throw attempted.error;
         await sleep(waitMs, deadline.signal, attempted.error);
       }
@@ -109,7 +109,11 @@ export class Exchange {
       const response = await this.#sendFollowing(request);
       if (response.status < 400 || request.expected(response.status)) return response;
       const bytes = await readBody(response, this.#options.maxResponseBytes, requestLineOf(request));
-      return { outcome: response, error: apiErrorOf(requestLineOf(request), response.status, bytes) };
+      return {
+        outcome: response,
+        body: bytes,
+        error: apiErrorOf(requestLineOf(request), response.status, bytes),
+      };
     } catch (error) {
       if (!(error instanceof TransportError) || isPermanent(error)) throw error;
       return { outcome: error, error };
@@ -150,6 +154,7 @@ export class Exchange {
 
 interface FailedAttempt {
   readonly outcome: WireResponse | TransportError;
+  readonly body?: Uint8Array;
   readonly error: Error;
 }
 

@@ -1,6 +1,8 @@
 // Decides when a request is sent again: after a failure, or to where a redirect leads. A repeated write is
 // worse than an error, so a write is repeated only if it was certainly not executed: no connection was made,
-// or the status says so (412, 429 with Retry-After, 503).
+// or the server says so (412, 429 with Retry-After, 503). A gateway's own status proves nothing: Envoy
+// responds with 503 when a connection breaks, even after the request was delivered.
+import { isServerError } from "./response.ts";
 import { parseServerAddress, type ServerAddress } from "./server-address.ts";
 import { TransportError, type WireResponse } from "./transport.ts";
 
@@ -17,17 +19,31 @@ export interface Failure {
   readonly status: number | undefined;
   readonly wasNotSent: boolean;
   readonly retryAfter: string | undefined;
+  /** The response has the server's error body. */
+  readonly isFromServer: boolean;
 }
 
-/** @param outcome a response that is an error, or the reason why there is none */
-export function failureOf(outcome: Pick<WireResponse, "status" | "headers"> | TransportError): Failure {
+/**
+ * @param outcome a response that is an error, or the reason why there is none
+ * @param body of that response, if it was read
+ */
+export function failureOf(
+  outcome: Pick<WireResponse, "status" | "headers"> | TransportError,
+  body?: Uint8Array,
+): Failure {
   if (outcome instanceof TransportError)
-    return { status: undefined, wasNotSent: outcome.delivery === "not-sent", retryAfter: undefined };
+    return {
+      status: undefined,
+      wasNotSent: outcome.delivery === "not-sent",
+      retryAfter: undefined,
+      isFromServer: false,
+    };
   const retryAfter = outcome.headers["retry-after"];
   return {
     status: outcome.status,
     wasNotSent: false,
     retryAfter: typeof retryAfter === "string" ? retryAfter : undefined,
+    isFromServer: body !== undefined && isServerError(body),
   };
 }
 
@@ -43,8 +59,12 @@ export function waitBeforeRetry(attempt: Attempt, failure: Failure, nowMs: numbe
   return requested ?? Math.min(FIRST_WAIT_MS * 2 ** attempt.number, MAX_WAIT_MS);
 }
 
-function mayRepeat({ repeatable }: Attempt, { status, wasNotSent, retryAfter }: Failure): boolean {
+function mayRepeat(
+  { repeatable }: Attempt,
+  { status, wasNotSent, retryAfter, isFromServer }: Failure,
+): boolean {
   if (status === undefined) return wasNotSent || repeatable;
+  if (!repeatable && !isFromServer) return false;
   if (status === 412 || status === 503) return true;
   // Without the header, 429 is the sys/health status of a standby.
   if (status === 429) return retryAfter !== undefined;

@@ -119,6 +119,12 @@ export function apiErrorOf(request: RequestLine, status: number, bytes: Uint8Arr
   });
 }
 
+/** Whether an error's body has the server's format, unlike the pages and JSON of gateways. */
+export function isServerError(bytes: Uint8Array): boolean {
+  const { errors } = objectOf(jsonOrUndefined(new TextDecoder().decode(bytes)));
+  return Array.isArray(errors) && errors.length > 0 && errors.every((error) => typeof error === "string");
+}
+
 function jsonOrUndefined(text: string): Json | undefined {
   try {
     return parseJson(text);

@@ -231,7 +231,7 @@ export class VaultClient implements Disposable {
 
   #outgoing(request: ApiRequest): OutgoingRequest {
     return {
-      method: request.method,
+      method: methodOf(request),
       address: this.#address,
       target: requestTarget(this.#address.basePath, request.path, request.query),
       headers: [...this.#commonHeaders(), ...(request.headers ?? [])],
@@ -251,11 +251,16 @@ export class VaultClient implements Disposable {
 
   #askedFor(request: ApiRequest) {
     const target = requestTarget(this.#address.basePath, request.path, request.query);
-    return { method: request.method, url: this.origin + target };
+    return { method: methodOf(request), url: this.origin + target };
   }
 }
 
 function normalNamespace(namespace: string | undefined): string | undefined {
   const path = namespace && withoutSlashes(namespace);
   return path === undefined || path === "" ? undefined : `${path}/`;
+}
+
+/** The server treats PUT and POST alike, but proxies such as NGINX resend a PUT whose response is lost. */
+function methodOf({ method }: ApiRequest): string {
+  return method === "PUT" ? "POST" : method;
 }

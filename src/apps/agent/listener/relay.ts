@@ -44,10 +44,13 @@ export async function relayWithRetries(request: RelayedRequest, rules: RelayOpti
   const repeatable = READS.has(request.method);
   const endsAtMs = performance.now() + MAX_MS;
   for (let number = 0; ; number++) {
-    const { outcome, hasNoLeader } = await relayOnce(request, rules);
+    const { outcome, errorBody } = await relayOnce(request, rules);
     const isFailure = outcome instanceof TransportError || outcome.status >= 400;
+    const hasNoLeader = errorBody !== undefined && new TextDecoder().decode(errorBody).trim() === NO_LEADER;
     const attempt = { number, limit, repeatable: repeatable || hasNoLeader };
-    const waitMs = isFailure ? waitBeforeRetry(attempt, failureOf(outcome), Date.now()) : undefined;
+    const waitMs = isFailure
+      ? waitBeforeRetry(attempt, failureOf(outcome, errorBody), Date.now())
+      : undefined;
     const isOver = waitMs === undefined || performance.now() + waitMs > endsAtMs;
     if (isOver || !rules.isAwaited()) {
       if (outcome instanceof TransportError) throw outcome;
@@ -60,24 +63,26 @@ export async function relayWithRetries(request: RelayedRequest, rules: RelayOpti
 
 /** During an election, a Vault standby sends this with status 500, without executing the request. */
 const NO_LEADER = '{"errors":["local node not active but active cluster node not found"]}';
+/** With these statuses, the body decides whether a write may be repeated. */
+const MAYBE_NOT_EXECUTED: ReadonlySet<number> = new Set([412, 429, 500, 503]);
 
 async function relayOnce(
   request: RelayedRequest,
   { client, isAwaited, isBuffered }: RelayOptions,
-): Promise<{ outcome: WireResponse | TransportError; hasNoLeader: boolean }> {
-  let hasNoLeader = false;
+): Promise<{ outcome: WireResponse | TransportError; errorBody: Uint8Array | undefined }> {
+  let errorBody: Uint8Array | undefined;
   const read = async (response: WireResponse): Promise<WireResponse> => {
-    const isError = response.status === 500;
+    const isError = MAYBE_NOT_EXECUTED.has(response.status);
     if (!isError && !(isBuffered && response.headers["content-type"] === "application/json")) return response;
     const body = await bodyOf(request, response);
     const isWhole = body instanceof Uint8Array;
-    hasNoLeader = isError && isWhole && new TextDecoder().decode(body).trim() === NO_LEADER;
+    if (isError && isWhole) errorBody = body;
     return { ...response, body: Readable.from(isWhole ? [body] : body, { objectMode: false }) };
   };
   // After a wait, an abandoned write could overwrite a newer one.
   const wanted = { ...request, isWanted: isAwaited };
   const outcome = await client().relay(wanted, read).catch(asFailure);
-  return { outcome, hasNoLeader };
+  return { outcome, errorBody };
 }
 
 /** @throws TransportError if the body is cut off */

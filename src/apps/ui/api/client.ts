@@ -211,12 +211,13 @@ async function sendWithRetries(call: Call, token: string | undefined): Promise<A
 }
 
 /**
- * A 503 means that nothing was executed. Without a response, or after a 409 of a node that lost the leader,
- * the outcome is unknown.
+ * The server's 503 means that nothing was executed. Without a response, after a gateway's 503, or after a 409
+ * of a node that lost the leader, the outcome is unknown.
  */
 function mayRepeat(call: Call, { status, body }: ApiResponse): boolean {
   if (isNamespaceLocked(body)) return false;
-  if (status === 0) return isReading(call) || call.isRepeatable === true;
+  const isFromGateway = status === 503 && textsOf(body.errors).length === 0;
+  if (status === 0 || isFromGateway) return isReading(call) || call.isRepeatable === true;
   return status === 503 || (status === 409 && call.isRepeatable === true);
 }
 

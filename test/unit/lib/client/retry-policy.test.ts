@@ -1,11 +1,21 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { waitBeforeRetry } from "#lib/client/resend.ts";
+import { failureOf, waitBeforeRetry } from "#lib/client/resend.ts";
 
 const read = { number: 0, limit: 2, repeatable: true };
 const write = { number: 0, limit: 2, repeatable: false };
-const responded = (status: number, retryAfter?: string) => ({ status, wasNotSent: false, retryAfter });
-const noResponse = (wasNotSent: boolean) => ({ status: undefined, wasNotSent, retryAfter: undefined });
+const responded = (status: number, retryAfter?: string) => ({
+  status,
+  wasNotSent: false,
+  retryAfter,
+  isFromServer: true,
+});
+const noResponse = (wasNotSent: boolean) => ({
+  status: undefined,
+  wasNotSent,
+  retryAfter: undefined,
+  isFromServer: false,
+});
 
 test("a read is sent again after 412 and every 5xx but 501", () => {
   for (const status of [412, 500, 502, 503, 504])
@@ -43,3 +53,18 @@ test("the limit of attempts holds", () => {
   assert.equal(waitBeforeRetry({ ...read, number: 2 }, responded(503), 0), undefined);
   assert.equal(waitBeforeRetry({ ...read, limit: 0 }, responded(503), 0), undefined);
 });
+
+for (const [body, isFromServer] of [
+  ['{"errors":["Vault is sealed"]}', true],
+  ["upstream connect error or disconnect/reset before headers", false],
+  ['{"message":"name resolution failed"}', false],
+  ['{"errors":[{"code":503}]}', false],
+  ["", false],
+] as const)
+  test(`after the error body \`${body}\`, ${isFromServer ? "any request" : "only a read"} is sent again`, () => {
+    for (const status of [412, 429, 503]) {
+      const failure = failureOf({ status, headers: { "retry-after": "1" } }, new TextEncoder().encode(body));
+      const waits = [read, write].map((attempt) => waitBeforeRetry(attempt, failure, 0));
+      assert.deepEqual(waits, [1000, isFromServer ? 1000 : undefined]);
+    }
+  });
