@@ -59,6 +59,29 @@ function nameOf({ remoteAddress, remotePort }: Socket): string {
 }
 
 const SWEEP_MS = 100;
+const QUIET_SWEEPS = 10;
+/** Half of the shutdown's deadline, which leaves the last requests time to finish. */
+const MAX_LINGER_SWEEPS = 50;
+
+/**
+ * Decides when to close idle connections. Closing one fails a request that is sent at that moment, whereas a
+ * response can tell its client to close. So they stay open as long as requests keep arriving on them.
+ */
+export class Linger {
+  #sweeps = 0;
+  #quietSweeps = 0;
+  #isOver = false;
+
+  requestArrived(): void {
+    this.#quietSweeps = 0;
+  }
+
+  /** Called at each sweep. */
+  isOver(): boolean {
+    this.#isOver ||= ++this.#quietSweeps >= QUIET_SWEEPS || ++this.#sweeps >= MAX_LINGER_SWEEPS;
+    return this.#isOver;
+  }
+}
 
 /** A listener's open connections, which the caller keeps up to date. */
 interface OpenOnListener {
@@ -78,6 +101,8 @@ export async function drain(
 ): Promise<void> {
   // Runs before the request handler, because most responses are written synchronously.
   server.prependListener("request", closeAfterwards);
+  const linger = new Linger();
+  server.on("request", () => linger.requestArrived());
   await untilQuiet(server);
   const closed = new Promise<void>((resolve) => {
     NetServer.prototype.close.call(server, () => resolve());
@@ -85,10 +110,9 @@ export async function drain(
   const closeSessions = (): void => {
     for (const session of sessions) if (!session.closed) session.close();
   };
-  // Delayed, since another request may be in transit. Its response tells the client to close.
   const sweep = setInterval(() => {
     // After a stall, timers run before the requests that arrived meanwhile are read.
-    setImmediate(() => connections.endSilent());
+    setImmediate(() => linger.isOver() && connections.endSilent());
     closeSessions();
   }, SWEEP_MS);
   const deadline = setTimeout(() => closeAll({ connections, sessions }), deadlineMs);

@@ -2,9 +2,7 @@
 import type * as Ffi from "node:ffi";
 import { rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
-import { constants, setPriority } from "node:os";
 import { bindHost } from "#lib/address/host-port.ts";
-import { listProc } from "#lib/process/platform.ts";
 
 interface Address {
   readonly host: string;
@@ -50,25 +48,6 @@ export function writePidFile(path: string | undefined): () => void {
   if (path === undefined) return () => {};
   writeFileSync(path, `${process.pid}\n`, { mode: 0o644 });
   return () => rmSync(path, { force: true });
-}
-
-/**
- * Called when a node stops, so that it does not slow down other nodes on the machine. It is not the lowest
- * priority, since the process must exit in time on a busy machine too.
- */
-export function lowerPriority(): void {
-  for (const thread of threads()) {
-    try {
-      setPriority(thread, constants.priority.PRIORITY_BELOW_NORMAL);
-    } catch {
-      // The thread has exited, or the system denies it. Stopping still works.
-    }
-  }
-}
-
-/** Linux has a priority for each thread. */
-function threads(): number[] {
-  return listProc("self/task")?.map(Number) ?? [process.pid];
 }
 
 /** `process.exit` waits for all threads, so a file operation that hangs would keep the process alive. */

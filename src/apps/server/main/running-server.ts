@@ -22,7 +22,6 @@ import type { NodeJoining } from "./cluster/node-joining.ts";
 import type { NodeSeal } from "./node-seal.ts";
 import { type AuditSettings, reportAuditProblems } from "./node-settings.ts";
 import type { NodeThreads } from "./node-threads.ts";
-import { lowerPriority } from "./process.ts";
 
 export interface DevInitOptions extends Pick<FirstRecordsAdditions, "selfInit"> {
   rootTokenId: string | undefined;
@@ -113,7 +112,6 @@ export class RunningServer {
     this.#parts.selfInit?.close();
     joining.close();
     await cluster.membership.transferLeadership();
-    lowerPriority();
     await threads.drain(deadlineMs);
     await whileMember?.();
     new KeyMemory(memory.keys).zero();

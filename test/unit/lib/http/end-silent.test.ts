@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { test } from "node:test";
-import { drain, OpenConnections } from "#lib/http/open-connections.ts";
+import { drain, Linger, OpenConnections } from "#lib/http/open-connections.ts";
 
 test("a shutdown leaves a client time for its next request after a slow response", async (t) => {
   const server = createServer().listen(0, "127.0.0.1");
@@ -40,3 +40,16 @@ test("the shutdown deadline closes a WebSocket that keeps receiving events", {
   await drain(server, { connections, sessions: new Set() }, 20);
   assert.ok(channel.destroyed);
 });
+
+for (const [what, hasRequest, expected] of [
+  ["after a quiet second", () => false, 10],
+  ["a second after the last request", (sweep: number) => sweep === 8 || sweep === 16, 25],
+  ["after five seconds, even if requests keep arriving", () => true, 50],
+] as const)
+  test(`a shutdown closes idle connections ${what}`, () => {
+    const linger = new Linger();
+    let sweep = 0;
+    do if (hasRequest(++sweep)) linger.requestArrived();
+    while (!linger.isOver());
+    assert.equal(sweep, expected);
+  });
