@@ -23,15 +23,18 @@ export class SingleUseLoad implements Load {
   readonly #redemptions: Step[] = [];
   #issued = 0;
 
-  /** @param role only this load uses it */
-  constructor(context: LoadContext, role: LoginRole) {
+  /** @param role only this load uses it @param mayWrap true in a scratch namespace */
+  constructor(context: LoadContext, role: LoginRole, mayWrap: boolean) {
     this.#context = context;
     this.#role = role;
     const headers = [["X-Vault-Wrap-TTL", "5m"]] as const;
     this.#kinds = [
       {
         name: "wrapping token",
-        issue: () => ({ method: "GET", path: `${context.mount}/config`, headers }),
+        issue: () =>
+          mayWrap && this.#issued % 2 === 0
+            ? { method: "POST", path: "sys/wrapping/wrap", json: { a: 1 }, headers }
+            : { method: "GET", path: `${context.mount}/config`, headers },
         secretIn: ({ body }) => objectOf(body.wrap_info).token,
         redeem: (token) => ({ method: "POST", path: "sys/wrapping/unwrap", token }),
       },

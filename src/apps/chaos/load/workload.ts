@@ -8,11 +8,13 @@ import type { Space } from "../scratch/scratch-kind.ts";
 import { Clients } from "./clients.ts";
 import { DeleteLoad } from "./delete-load.ts";
 import { KvLoad } from "./kv-load.ts";
+import { LimitedUseLoad } from "./limited-use-load.ts";
 import { LoginRole } from "./login-role.ts";
+import { LookupLoad } from "./lookup-load.ts";
 import { PolicyLoad } from "./policy-load.ts";
 import { Probes } from "./probes.ts";
 import { rejectInterferingProxies } from "./proxy-check.ts";
-import { RoleLoad } from "./role-load.ts";
+import { ENTITIES, rolesOf, SettingLoad } from "./setting-load.ts";
 import { SingleUseLoad } from "./single-use-load.ts";
 import type { Load } from "./step.ts";
 import { Subscriber } from "./subscriber.ts";
@@ -56,11 +58,13 @@ export class Workload {
     this.#loads = [
       new KvLoad(context),
       new DeleteLoad(context),
-      new RoleLoad(context),
+      new SettingLoad(rolesOf(mount)),
       new TokenLoad(context, this.#tokenRole, isIsolated),
-      new SingleUseLoad(context, new LoginRole(mount, "single-use")),
-      // Outside a scratch namespace, the permission to write policies would equal root access.
-      ...(isIsolated ? [new PolicyLoad()] : []),
+      new SingleUseLoad(context, new LoginRole(mount, "single-use"), isIsolated),
+      // Outside a scratch namespace, the permission to write policies, entities or tokens would equal root access.
+      ...(isIsolated
+        ? [new PolicyLoad(), new SettingLoad(ENTITIES), new LimitedUseLoad(context), new LookupLoad()]
+        : []),
     ];
     this.#clients = new Clients({
       requester: limited(RATE_SHARES.clients),

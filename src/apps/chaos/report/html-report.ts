@@ -1,7 +1,7 @@
 // The report as one HTML page without scripts or external resources.
 import { type Call, seconds } from "../history/run-history.ts";
 import { type Markup, markup } from "./markup.ts";
-import type { Report } from "./report.ts";
+import { headlineOf, type Report } from "./report.ts";
 import { type Table, tablesOf } from "./report-tables.ts";
 import { timeline } from "./timeline.ts";
 
@@ -43,11 +43,11 @@ export function htmlReport(report: Report, calls: readonly Call[]): string {
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>Chaos test: ${verdict}</title>
+<title>Chaos test: ${headlineOf(report)}</title>
 <style>${STYLE}</style>
 </head>
 <body>
-<h1>Chaos test: <span class="${verdict}">${verdict}</span></h1>
+<h1>Chaos test: <span class="${verdict}">${headlineOf(report)}</span></h1>
 <p>${summary.join(" ")}</p>
 <p class="facts">${product} at ${addresses.join(", ")} &middot; ${startedAt} &middot; ${seconds(durationMs)} &middot; ${calls.length} requests</p>
 ${timeline(report, calls)}

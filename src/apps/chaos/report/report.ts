@@ -8,6 +8,7 @@ import { isUnsent, tunnelAmong } from "../history/tunnel.ts";
 import { probeIntervalMs } from "../load/workload.ts";
 import { type Outcome, summaryOf } from "../requester.ts";
 import type { Observations } from "../run-chaos.ts";
+import { counted, FAULT_DELAY_MS, warningsOf } from "./warnings.ts";
 
 export interface SkippedFault {
   readonly name: string;
@@ -36,6 +37,8 @@ export interface Report extends RunFacts {
   readonly verdict: "passed" | "failed" | "inconclusive";
   /** The verdict in sentences. */
   readonly summary: readonly string[];
+  /** Server errors and leader changes that no fault explains. They are also in the summary. */
+  readonly warnings: readonly string[];
   readonly durationMs: number;
   readonly checks: readonly CheckResult[];
   readonly outages: readonly (Outage & { readonly fault: string })[];
@@ -61,8 +64,6 @@ export const OUTCOME_MEANINGS: Readonly<Record<Outcome, string>> = {
 
 const MAX_FAILURE_KINDS = 12;
 const MAX_PROBLEMS = 10;
-/** An outage can start this long after the fault command has returned, as after a graceful pod deletion. */
-const FAULT_DELAY_MS = 10_000;
 
 export function outageResolutionMs(rate: number, addresses: number): number {
   return Math.ceil(probesPerOutage(addresses) * probeIntervalMs(rate));
@@ -82,6 +83,7 @@ export function buildReport(facts: RunFacts, observed: Observations): Report {
   const count = (outcome: Outcome): number => calls.filter((call) => call.outcome === outcome).length;
   const details = {
     ...facts,
+    warnings: warningsOf(observed, facts.isLocal),
     durationMs: endMs,
     checks: findings.results,
     outages,
@@ -99,6 +101,11 @@ export function buildReport(facts: RunFacts, observed: Observations): Report {
     failedRequests: failedRequestsOf(calls),
   };
   return { ...judge(details, observed), ...details };
+}
+
+/** The verdict for a heading. Warnings do not change the exit code. */
+export function headlineOf({ verdict, warnings }: Report): string {
+  return verdict === "passed" && warnings.length > 0 ? "passed with warnings" : verdict;
 }
 
 function wasCutOff({ addresses }: RunFacts, { leaders, probes }: Observations): boolean {
@@ -135,8 +142,9 @@ function judge(details: Details, observed: Observations): Pick<Report, "verdict"
   const notes = tunnelCaveats(details, observed);
   if (wasCutOff(details, observed)) doubts.push("The only address was lost, so availability is unknown.");
   else notes.unshift(outageSentence(details, longestMs), ...caveatsOf(details));
-  if (requests.unexpected > 0)
-    (details.isLocal ? failures : notes).push(`${counted(requests.unexpected, "response")} unexpected.`);
+  notes.unshift(...details.warnings);
+  if (details.isLocal && requests.unexpected > 0)
+    failures.push(`${counted(requests.unexpected, "response")} unexpected.`);
   if (failures.length > 0) return { verdict: "failed", summary: [...failures, ...doubts, ...notes] };
   if (doubts.length > 0) return { verdict: "inconclusive", summary: [...doubts, ...notes] };
   return {
@@ -165,10 +173,6 @@ function outageSentence(details: Details, longestMs: number): string {
   if (outages.length === 0) return `There was no outage: writes paused for at most ${seconds(boundMs)}.`;
   if (outages.length === 1) return `Writes stopped once, for ${seconds(longestMs)}.`;
   return `Writes stopped ${outages.length} times, for at most ${seconds(longestMs)}.`;
-}
-
-function counted(count: number, noun: string): string {
-  return count === 1 ? `1 ${noun} was` : `${count} ${noun}s were`;
 }
 
 function sentence(text: string): string {

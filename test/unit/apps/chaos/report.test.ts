@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { Findings } from "#apps/chaos/history/findings.ts";
 import type { Call } from "#apps/chaos/history/run-history.ts";
 import { htmlReport } from "#apps/chaos/report/html-report.ts";
-import { buildReport, type Report, type RunFacts } from "#apps/chaos/report/report.ts";
+import { buildReport, headlineOf, type Report, type RunFacts } from "#apps/chaos/report/report.ts";
 import type { Observations } from "#apps/chaos/run-chaos.ts";
 
 const END_MS = 5000;
@@ -145,3 +145,44 @@ test("text from the server stays text in the HTML report", () => {
   assert.doesNotMatch(page, /<img/);
   assert.match(page, /&#60;img src=x&#62;/);
 });
+
+const STEP_DOWN = [{ name: "step-down", description: "", startMs: 2000, endMs: 2100 }];
+const errorAt = (atMs: number, outcome: Call["outcome"], status: number): Call[] =>
+  probes(() => false).map((call) => (call.atMs === atMs ? { ...call, outcome, status, reason: "oh" } : call));
+const leadersAt = (...times: number[]) => [0, ...times].map((atMs) => ({ atMs, leader: `node${atMs}` }));
+
+for (const [what, calls, leaders, expected] of [
+  [
+    "a 503 and a leader change during a fault",
+    errorAt(2050, "not executed", 503),
+    leadersAt(2200),
+    undefined,
+  ],
+  ["a 503 before the fault", errorAt(500, "not executed", 503), leadersAt(2200), /^1 server error .*503.*oh/],
+  [
+    "a 500 during a fault",
+    errorAt(2050, "unexpected", 500),
+    leadersAt(2200),
+    /^1 response was unexpected.*500/,
+  ],
+  [
+    "a leader change before the fault",
+    probes(() => false),
+    leadersAt(900, 2200),
+    /^1 leader change .* 0.90 s/,
+  ],
+  [
+    "three leader changes after one fault",
+    probes(() => false),
+    leadersAt(2200, 3000, 4000),
+    /^2 leader changes/,
+  ],
+] as const)
+  test(`${what}: the run passes ${expected ? "with" : "without"} a warning`, () => {
+    const report = reportOf([...calls], {}, { faults: STEP_DOWN, leaders });
+    assert.deepEqual(
+      [report.verdict, headlineOf(report)],
+      ["passed", expected ? "passed with warnings" : "passed"],
+    );
+    if (expected) assert.match(report.summary[1] ?? "", expected);
+  });

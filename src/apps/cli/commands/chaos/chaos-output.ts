@@ -4,7 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { Call as RecordedCall } from "#apps/chaos/history/run-history.ts";
 import { htmlReport } from "#apps/chaos/report/html-report.ts";
-import type { Report } from "#apps/chaos/report/report.ts";
+import { headlineOf, type Report } from "#apps/chaos/report/report.ts";
 import { tablesOf } from "#apps/chaos/report/report-tables.ts";
 import { parseJson } from "#lib/client/json-text.ts";
 import { CliError } from "../../cli-error.ts";
@@ -42,8 +42,13 @@ export async function printReport(call: ChaosCall, report: Report): Promise<void
   const styleName = (text: string): string => terminal.styled(text, "heading", "out");
   for (const rows of tablesOf(report))
     terminal.out(`\n${table(rows, { width: terminal.columns, styleName })}`);
-  const { verdict, summary } = report;
-  const heading = terminal.styled(verdict.toUpperCase(), verdict === "passed" ? "heading" : "problem", "out");
+  const { summary } = report;
+  const headline = headlineOf(report);
+  const heading = terminal.styled(
+    headline.toUpperCase(),
+    headline === "passed" ? "heading" : "problem",
+    "out",
+  );
   call.say(`\n${heading}\n${escapeControls(summary.join("\n"))}`);
 }
 
