@@ -18,6 +18,8 @@ export interface Leader {
   readonly apiAddress: string;
   /** It has no cluster port, so clients are redirected to it. */
   readonly isRedirectOnly?: boolean;
+  /** No leader is known, and this voter may be it. */
+  readonly isGuess?: boolean;
 }
 
 export interface ServeOrForwardOptions<Served> {
@@ -173,7 +175,7 @@ export class ServeOrForward<Served> {
     const member = guess?.current();
     if (member === undefined || wantsRedirect(request) || whyNobodyLeads?.() !== undefined) return undefined;
     try {
-      return await forward(member, request);
+      return await forward({ ...member, isGuess: true }, request);
     } catch (error) {
       if (isUnexecuted(error)) guess?.failed(member.id);
       throw error;

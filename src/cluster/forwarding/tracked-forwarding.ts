@@ -42,9 +42,9 @@ export class TrackedForwarding<Served> {
 
   /** @throws ForwardError; VaultError outcome_unknown if the request is known to have had an effect */
   async forward(leader: Leader, request: Request): Promise<RelayedResponse | Served> {
-    const { receipts, status, isTransactional, send, audit, responseIn, useIn } = this.#options;
+    const { receipts, isTransactional, send, audit, responseIn, useIn } = this.#options;
     // A node that only guesses the leader knows neither its term nor its log.
-    if (status.get("leader") === 0 || !isTransactional(request)) return await send(leader, request);
+    if (leader.isGuess || !isTransactional(request)) return await send(leader, request);
     const issued = receipts.issue();
     const ticket = { id: issued.id, term: issued.term, key: new Uint8Array(KEY_BYTES) };
     fillRandom(ticket.key);

@@ -310,3 +310,9 @@ test("a deposed leader's 409 reaches the client only if the log proves nothing",
   await assert.rejects(resultOf({ commits: 0 }), { outcome: "not-committed" });
   assert.equal(await resultOf({ commits: 0, afterward: () => {} }), response);
 });
+
+test("a request that was queued for a leader keeps its ticket although an election has begun", async () => {
+  const standby = await aStandby();
+  standby.status.set("leader", 0);
+  assert.equal((await complete(standby, WRITE, 1)).data.version, 1);
+});
