@@ -118,7 +118,7 @@ export class VaultApi {
 }
 
 /** Encodes an outcome once there is memory for it. @throws VaultError too_many_requests */
-function writeInTurn(request: Request, outcome: Outcome, target?: string): MaybePromise<HttpResponse> {
+export function writeInTurn(request: Request, outcome: Outcome, target?: string): MaybePromise<HttpResponse> {
   const granted = "requestId" in outcome ? awaitRoom(request, outcome) : undefined;
   return isPromise(granted)
     ? granted.then(() => writeOutcome(outcome, target))

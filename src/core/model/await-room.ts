@@ -6,6 +6,7 @@ import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { CoreResponse } from "./core-response.ts";
+import { MustWait } from "./must-wait.ts";
 
 /** The response waits with its data. @throws VaultError too_many_requests, only for a read that issued nothing */
 export function awaitRoom({ responseRoom, operation }: Request, result: CoreResponse): MaybePromise<unknown> {
@@ -13,6 +14,25 @@ export function awaitRoom({ responseRoom, operation }: Request, result: CoreResp
   const granted = responseRoom.grow(sizeOf(result.response));
   // A client would repeat its write after 429.
   return isPromise(granted) && !isReadOperation(operation) ? granted.catch(() => {}) : granted;
+}
+
+/**
+ * For reads without effects. One confirmation of leadership releases thousands together, so they wait without
+ * their data and run again.
+ * @param response absent: the handler has not run yet @throws MustWait
+ */
+export function requireRoom({ responseRoom }: Request, response?: Response): void {
+  const wait = responseRoom?.turnFor(response ? sizeOf(response) : 0);
+  if (wait) throw new NoRoomYet(wait);
+}
+
+class NoRoomYet extends MustWait {
+  readonly finished: () => Promise<unknown>;
+
+  constructor(wait: () => Promise<unknown>) {
+    super("not_executed", "not executed: the response is waiting for memory");
+    this.finished = wait;
+  }
 }
 
 function sizeOf(response: Response | undefined): number {

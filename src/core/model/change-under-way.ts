@@ -1,8 +1,8 @@
 // Thrown when another request, or the leader, is changing the same password. The pipeline waits and retries.
-import { VaultError } from "#lib/base/vault-error.ts";
 import { type Patience, waitUntil } from "../state/wait-until.ts";
+import { MustWait } from "./must-wait.ts";
 
-export class ChangeUnderWay extends VaultError {
+export class ChangeUnderWay extends MustWait {
   readonly #isOver: () => boolean;
   readonly #patience: Patience;
 

@@ -32,12 +32,13 @@ import type { Response } from "#sdk/logical/response.ts";
 import type { KvReader, KvStore } from "#storage/kv-store.ts";
 import type { ListRule } from "../model/acl.ts";
 import { actingPrincipal, authorize, listRuleOf } from "../model/authorize.ts";
-import { ChangeUnderWay } from "../model/change-under-way.ts";
+import { requireRoom } from "../model/await-room.ts";
 import type { CommitOutcome, CoreResponse, GrantedLease } from "../model/core-response.ts";
 import { withoutDeniedDetails } from "../model/denied-details.ts";
 import { checkNoEscalation } from "../model/given-policies.ts";
 import { noteDeletion } from "../model/login-records.ts";
 import { codesOfHeader } from "../model/mfa-codes.ts";
+import { MustWait } from "../model/must-wait.ts";
 import type { Principal } from "../model/principal.ts";
 import { NO_PARAMETERS, readFields } from "../model/read-fields.ts";
 import {
@@ -116,6 +117,8 @@ interface PreviousAttempt {
 }
 
 const NO_WARNINGS: readonly string[] = [];
+/** About the size of a name with its details. */
+const LISTED_KEY_BYTES = 256;
 
 export class Attempt {
   readonly request: Request;
@@ -307,8 +310,8 @@ export class Attempt {
     try {
       this.#responding = this.#handle();
     } catch (error) {
-      // The pipeline waits for that change when `runConsistently` reports it.
-      if (error instanceof ChangeUnderWay) this.#responding = Promise.reject(error);
+      // The pipeline waits when `runConsistently` reports it.
+      if (error instanceof MustWait) this.#responding = Promise.reject(error);
       else if (!this.#mayBeInconsistent) throw error;
       return undefined;
     }
@@ -328,8 +331,10 @@ export class Attempt {
     const { route, path, declaration, fields, factors } = this.#authorization;
     const call = this.#callWith(route.mount, fields);
     if (factors) return this.#hold(call, factors);
-    if (isListOperation(this.operation) && !declaration.writes)
+    if (isListOperation(this.operation) && !declaration.writes) {
       this.transaction.onListing = () => this.#requireUsefulList();
+      this.transaction.onListed = (keys) => this.request.responseRoom?.grow(keys * LISTED_KEY_BYTES);
+    }
     if (this.#listRule && isPaged(path))
       return this.#list(
         call,
@@ -343,7 +348,11 @@ export class Attempt {
     if (declaration.writes) checkNoEscalation(path, route.mount.instance, call, this.#routed.principal);
     if (declaration.writes && this.operation === "delete") noteDeletion(this.transaction, route);
     if (this.#previous?.commitOutcome) return this.#commitOutcome(call, this.#previous.commitOutcome);
+    const isRead = isReadOperation(this.operation) && !declaration.writes;
+    if (isRead) requireRoom(this.request);
     const returned = declaration.run(route.mount.instance, call);
+    if (isRead && returned && !isPromise(returned) && !("intent" in returned))
+      requireRoom(this.request, returned);
     return isPromise(returned)
       ? returned.then((value) => this.#respond(call, value))
       : this.#respond(call, returned);
@@ -417,6 +426,7 @@ export class Attempt {
     created?: GrantedLease,
   ): MaybePromise<CoreResponse> {
     this.transaction.onListing = undefined;
+    this.transaction.onListed = undefined;
     this.#routed.restrictions?.beforeCommit?.({ transaction: this.transaction, hasExternalEffect: false });
     if (!returned?.data?.key_info) return this.#resultOf(call, returned, created);
     return andThen(this.#allowedDetails(call, returned), (shown) => this.#resultOf(call, shown, created));

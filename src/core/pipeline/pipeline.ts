@@ -20,7 +20,6 @@ import { type RequestEffect, RequestProgress } from "#sdk/logical/request-progre
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
 import type { AuditLog } from "../model/audit-log.ts";
 import { isAuthorized, listRuleOf } from "../model/authorize.ts";
-import { ChangeUnderWay } from "../model/change-under-way.ts";
 import {
   type CommitOutcome,
   type CoreResponse,
@@ -28,6 +27,7 @@ import {
   type StartedEffect,
 } from "../model/core-response.ts";
 import type { Dispatcher, Requester, RequestRestrictions } from "../model/dispatcher.ts";
+import { MustWait } from "../model/must-wait.ts";
 import { withPoliciesLoaded } from "../model/policies-loading.ts";
 import type { Principal } from "../model/principal.ts";
 import type { Route } from "../model/route.ts";
@@ -384,13 +384,13 @@ export class Pipeline {
     return result;
   }
 
-  /** Runs the handler again after a concurrent change of the same password has finished. */
+  /** Runs the handler again after a concurrent change of the same password, or once there is memory. */
   async #runInTurn(first: Attempt): Promise<CoreResponse> {
     for (let attempt = first; ; ) {
       try {
         return await this.#runAndCommit(attempt);
       } catch (error) {
-        if (!(error instanceof ChangeUnderWay)) throw error;
+        if (!(error instanceof MustWait)) throw error;
         await error.finished();
         attempt = await attempt.retry().authorize();
       }

@@ -94,7 +94,7 @@ export class RequestServer {
     this.admission = new ThreadAdmission(new MemoryBudget(data.requestBudgetBytes, data.memory.requests));
     const life = new RequestHandler({ ...serving, logins: loginQueueOf(core, this.admission, data.index) });
     const largeBodies = largeBodiesOf({ data, thread, parts, forwarding });
-    this.ofMembers = serveMembers({ ...core, largeBodies, life });
+    this.ofMembers = serveMembers({ ...core, largeBodies, admission: this.admission, life });
     const askAsNode = requestsOfNode(life, thread, data.addresses);
     const writeAsNode = internalWrites(askAsNode);
     lastUses.begin(lastUseWrites(thread, writeAsNode));

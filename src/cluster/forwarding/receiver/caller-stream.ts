@@ -8,12 +8,21 @@ import { RelayedResponse } from "../outcome.ts";
 import { decodeRequest } from "../wire/forwarded-request.ts";
 import { encodeResponse, type ForwardedResponse } from "../wire/forwarded-response.ts";
 import { decodeMessage, encodeGoodbye, encodeParts, type ReceivedMessage } from "../wire/message-codec.ts";
-import { type AssemblyLimits, type Part, PartAssembly, type PartOutlet, PartSender } from "../wire/parts.ts";
+import {
+  type AssemblyLimits,
+  PART_BYTES,
+  type Part,
+  PartAssembly,
+  type PartOutlet,
+  PartSender,
+} from "../wire/parts.ts";
 
 export interface CallerStreamOptions {
   readonly opening: ReceiverHandshake;
   readonly serve: (request: Request) => MaybePromise<ForwardedResponse>;
   readonly limits: AssemblyLimits & { readonly maxCalls: number };
+  /** Counts a large response until it is sent. @returns a function that ends this */
+  readonly holdUnsent?: ((bytes: number) => () => void) | undefined;
   readonly outlet: PartOutlet;
   readonly nowMs: () => number;
   readonly reject: (reason: string) => void;
@@ -24,6 +33,7 @@ export class CallerStream {
   readonly #assembly: PartAssembly;
   readonly #sender: PartSender;
   readonly #underWay = new Set<number>();
+  readonly #unsent = new Map<number, () => void>();
   /** When the caller abandons this connection unless it hears from this node. */
   #lapsesAtMs = Number.POSITIVE_INFINITY;
   #isClosed = false;
@@ -36,6 +46,7 @@ export class CallerStream {
     this.#sender = new PartSender({
       outlet,
       encode: (parts) => encodeParts(parts, { clockMs: nowMs() }),
+      onSent: ({ call, isLast }) => isLast && this.#releaseUnsent(call),
     });
   }
 
@@ -73,6 +84,12 @@ export class CallerStream {
     this.#isClosed = true;
     this.#assembly.clear();
     this.#sender.close();
+    for (const call of this.#unsent.keys()) this.#releaseUnsent(call);
+  }
+
+  #releaseUnsent(call: number): void {
+    this.#unsent.get(call)?.();
+    this.#unsent.delete(call);
   }
 
   #open(opening: Parameters<ReceiverHandshake["step"]>[0] | undefined): void {
@@ -129,7 +146,10 @@ export class CallerStream {
       release();
       // Canceled meanwhile.
       if (!this.#underWay.delete(call) || this.#isClosed) return;
-      this.#sender.push(call, encodeResponse(result));
+      const bytes = encodeResponse(result);
+      const { holdUnsent } = this.#options;
+      if (holdUnsent && bytes.length > PART_BYTES) this.#unsent.set(call, holdUnsent(bytes.length));
+      this.#sender.push(call, bytes);
     });
   }
 

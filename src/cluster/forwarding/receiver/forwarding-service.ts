@@ -11,7 +11,7 @@ import { type Prove, ReceiverHandshake } from "../handshake.ts";
 import type { ForwardedResponse } from "../wire/forwarded-response.ts";
 import { FORWARDING_PATH } from "../wire/message-codec.ts";
 import type { AssemblyLimits } from "../wire/parts.ts";
-import { CallerStream } from "./caller-stream.ts";
+import { CallerStream, type CallerStreamOptions } from "./caller-stream.ts";
 
 export interface ForwardingServiceOptions {
   /** This node's Raft ID. */
@@ -20,6 +20,7 @@ export interface ForwardingServiceOptions {
   /** Serves the request if this node leads, and never forwards it again. Does not reject. */
   readonly serve: (request: Request) => MaybePromise<ForwardedResponse>;
   readonly limits: AssemblyLimits & { readonly maxCalls: number };
+  readonly holdUnsent?: CallerStreamOptions["holdUnsent"];
   /** Timeout for the handshake. */
   readonly openingMs: number;
   readonly rejected: (caller: number, reason: string) => void;

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { systemPath, systemReads } from "#core/model/system-path.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
+import { overloaded } from "#lib/http/admission/memory-budget.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { asRequest } from "#test/core-harness/test-request.ts";
 import { declaredMounts } from "#test/declared-paths.ts";
@@ -141,4 +142,17 @@ test("a write moves a list to a snapshot without finishing the first pass", asyn
   const core = await coreWithLongList((): unknown => core.post("kv/a", { page: ++pages }));
   assert.deepEqual((await core.request({ method: "LIST", path: "sys/long" })).data.keys, ["a"]);
   assert.equal(pages, 11);
+});
+
+test("a list asks for room with each page, and stops when it gets none", async () => {
+  const core = await coreWithLongList(() => {});
+  for (const name of NAMES) await core.post(`kv/${name}`, { a: 1 });
+  const asked: number[] = [];
+  const request = asRequest({ method: "LIST", path: "kv" }, core.rootToken);
+  request.responseRoom = {
+    turnFor: () => undefined,
+    grow: (bytes) => Promise.reject(overloaded("full")).finally(() => asked.push(bytes)),
+  };
+  await assert.rejects(async () => core.thread.pipeline.handle(request), { code: "too_many_requests" });
+  assert.deepEqual(asked, [256 * NAMES.length]);
 });

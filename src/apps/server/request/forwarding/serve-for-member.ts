@@ -4,10 +4,12 @@ import { ForwardingService } from "#cluster/forwarding/receiver/forwarding-servi
 import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
 import type { SiteStep } from "#cluster/membership/lineage/failover.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
-import { writeError, writeOutcome } from "#http-api/write-response.ts";
+import { writeInTurn } from "#http-api/vault-api.ts";
+import { writeError } from "#http-api/write-response.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
 import { resendRuleOf, VaultError } from "#lib/base/vault-error.ts";
+import type { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 import { faultText } from "#lib/http/app.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -23,6 +25,7 @@ interface MemberServiceParts {
   readonly siteSteps: SiteSteps;
   readonly activity: ActivitySearch;
   readonly largeBodies: LargeBodies;
+  readonly admission: Pick<ThreadAdmission, "budget" | "largeResponses">;
   readonly life: Pick<RequestHandler, "serveAsLeader">;
 }
 
@@ -45,6 +48,10 @@ export function serveMembers(parts: MemberServiceParts): ForwardingService {
         },
       ),
     limits: { ...forwarding.limits, room: largeBodies.forwarded },
+    holdUnsent: (bytes) => {
+      const kib = parts.admission.budget.take("unsent", bytes);
+      return () => parts.admission.budget.release("unsent", kib);
+    },
     clock: thread.clock,
     openingMs: OPENING_MS,
     rejected: (caller, reason) => {
@@ -54,7 +61,7 @@ export function serveMembers(parts: MemberServiceParts): ForwardingService {
 }
 
 function serveForMember(
-  { forwarding, siteSteps, activity, largeBodies, life }: MemberServiceParts,
+  { forwarding, siteSteps, activity, largeBodies, admission, life }: MemberServiceParts,
   request: Request,
 ): MaybePromise<ForwardedResponse> {
   if (request.question) {
@@ -65,8 +72,9 @@ function serveForMember(
   }
   if (!forwarding.isLeading) throw new VaultError("standby", "this node is not the leader");
   if (request.admits) return andThen(largeBodies.admit(request), () => written(ADMITTED));
-  const response = largeBodies.serveForwarded(request, (whole) => life.serveAsLeader(whole, "member"));
-  return andThen(response, (made) => andThen(writeOutcome(made), written));
+  const serve = () => largeBodies.serveForwarded(request, (whole) => life.serveAsLeader(whole, "member"));
+  const respond = () => andThen(serve(), (made) => writeInTurn(request, made));
+  return andThen(admission.largeResponses.build(request, request.target ?? request.path, respond), written);
 }
 
 async function rejected(error: unknown): Promise<ForwardedResponse> {

@@ -24,8 +24,11 @@ export interface StandbyReadsOptions {
   readonly failed: (error: unknown) => void;
 }
 
-/** Errors that depend only on the request and the state. After any other, the leader retries the read. */
-const FINAL: ReadonlySet<ErrorCode> = new Set(["invalid_request", "not_found"]);
+/**
+ * Errors that depend only on the request and the state, or a lack of memory for the response, which the
+ * leader's would need too. After any other, the leader retries the read.
+ */
+const FINAL: ReadonlySet<ErrorCode> = new Set(["invalid_request", "not_found", "too_many_requests"]);
 
 /** After a read that timed out, the next ones are forwarded to the leader immediately. */
 const PAUSE_MS = 1000;

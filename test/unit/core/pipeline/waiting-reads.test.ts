@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import { systemPath, systemReads } from "#core/model/system-path.ts";
+import { LARGE_BYTES } from "#lib/base/response-room.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { asRequest } from "#test/core-harness/test-request.ts";
+import { ManualAdmission } from "#test/http/manual-admission.ts";
+
+test("reads of a large secret that arrive together wait for their turns without reading it", async () => {
+  let reads = 0;
+  const read = systemReads(() => ({ data: { value: "x".repeat(LARGE_BYTES), reads: ++reads } }));
+  const paths = [systemPath({ pattern: "large", summary: "A large value.", operations: { read } })];
+  const core = await aCore({
+    engines: [{ type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined }],
+    mounts: [{ path: "sys/", type: "system" }],
+  });
+  const host = new ManualAdmission();
+  const responses = Array.from({ length: 100 }, () => {
+    const request = asRequest({ method: "GET", path: "sys/large" }, core.rootToken);
+    return host.largeResponses.build(request, "large", async () => {
+      await setImmediate();
+      await core.thread.pipeline.handle(request);
+      return { status: 200, contentType: undefined, body: undefined };
+    });
+  });
+  await setImmediate();
+  assert.equal(reads, 1);
+  for (; reads < 101; await setImmediate()) host.turns(1);
+  assert.equal((await Promise.all(responses)).length, 100);
+});
