@@ -12,8 +12,9 @@ import { MustWait } from "./must-wait.ts";
 export function awaitRoom({ responseRoom, operation }: Request, result: CoreResponse): MaybePromise<unknown> {
   if (!responseRoom || result.newLease || result.auth) return undefined;
   const granted = responseRoom.grow(sizeOf(result.response));
-  // A client would repeat its write after 429.
-  return isPromise(granted) && !isReadOperation(operation) ? granted.catch(() => {}) : granted;
+  // After 429, a client would repeat its write, or consume another use of its token.
+  const mayFail = isReadOperation(operation) && !result.hasEffect;
+  return isPromise(granted) && !mayFail ? granted.catch(() => {}) : granted;
 }
 
 /**

@@ -81,6 +81,8 @@ export interface CoreResponse {
   headers?: Readonly<Record<string, string>> | undefined;
   mountType: string;
   dataAtTop?: boolean;
+  /** From the request's `RequestProgress`: no later error may invite a retry. */
+  hasEffect?: boolean;
   /** An effect to perform after the commit. Its result replaces this one. */
   begun?: StartedEffect | undefined;
   /** Runs after the commit and before the response is sent. Its result replaces `response`. */

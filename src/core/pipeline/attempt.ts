@@ -523,6 +523,7 @@ export class Attempt {
       headers: undefined,
       mountType: route.mount.entry.type,
       dataAtTop: path.dataAtTop === true,
+      hasEffect: false,
       begun: undefined,
       afterCommit: ofCore?.finish,
     };

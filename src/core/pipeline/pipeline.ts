@@ -308,6 +308,7 @@ export class Pipeline {
       throw interruption ?? progress.failure(auditError ?? error);
     }
     if (pending.charge) await pending.charge.finish(result);
+    result.hasEffect = progress.hasEffect;
     return result;
   }
 

@@ -63,7 +63,11 @@ export function responseIn(
   const plaintext = open(key, content, id) ?? open(key, content, associatedData(id, "raw"));
   if (!plaintext) return undefined;
   const end = plaintext.indexOf(NEWLINE);
-  const result: CoreResponse = { requestId, ...JSON.parse(utf8Text(plaintext.subarray(0, end))) };
+  const result: CoreResponse = {
+    requestId,
+    hasEffect: true,
+    ...JSON.parse(utf8Text(plaintext.subarray(0, end))),
+  };
   const data = plaintext.subarray(end + 1);
   if (result.response?.raw) result.response.raw.body = data;
   else if (result.response && data.length > 0) {

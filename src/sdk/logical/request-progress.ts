@@ -29,6 +29,10 @@ export class RequestProgress {
     this.#parent = parent;
   }
 
+  get hasEffect(): boolean {
+    return this.#effect !== undefined;
+  }
+
   get provesLeadership(): boolean {
     return this.#provesLeadership;
   }

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
+import { awaitRoom } from "#core/model/await-room.ts";
 import { systemPath, systemReads } from "#core/model/system-path.ts";
 import { LARGE_BYTES } from "#lib/base/response-room.ts";
+import { overloaded } from "#lib/http/admission/memory-budget.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { asRequest } from "#test/core-harness/test-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
@@ -28,4 +30,13 @@ test("reads of a large secret that arrive together wait for their turns without 
   assert.equal(reads, 1);
   for (; reads < 101; await setImmediate()) host.turns(1);
   assert.equal((await Promise.all(responses)).length, 100);
+});
+
+test("a read that has consumed a use of its token gets its response even without room", async () => {
+  const core = await aCore({ policies: { default: { "auth/token/lookup-self": ["read"] } } });
+  const token = (await core.post("auth/token/create", { num_uses: 2 })).auth.client_token;
+  const request = asRequest({ method: "GET", path: "auth/token/lookup-self" }, token);
+  const result = await core.node.turns.during(Promise.resolve(core.thread.pipeline.handle(request)));
+  request.responseRoom = { turnFor: () => undefined, grow: () => Promise.reject(overloaded("full")) };
+  await assert.doesNotReject(async () => awaitRoom(request, result));
 });
