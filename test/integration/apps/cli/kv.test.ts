@@ -37,7 +37,7 @@ test("put wraps the data for a version 2 engine and shows path and metadata", as
     environment: environmentOf(vault),
   });
   assert.equal(run.code, 0, run.stderr);
-  assert.equal(lastOf(vault)?.method, "PUT");
+  assert.equal(lastOf(vault)?.method, "POST");
   assert.equal(lastOf(vault)?.url, "/v1/secret/data/app");
   assert.deepEqual(JSON.parse(lastOf(vault)?.body ?? ""), {
     data: { user: "web", password: "x=y" },
@@ -85,7 +85,7 @@ test("-wrap-ttl wraps the secret, and none of the requests that lead to it", asy
   await runCommand("kv get secret/app", { environment: { ...environment, VAULT_WRAP_TTL: "9m" } });
   assert.deepEqual(wrapped(), [mount, "GET /v1/secret/data/app 9m"]);
   await runCommand("kv patch -method=rw -wrap-ttl=5m secret/app c=d", { environment });
-  assert.deepEqual(wrapped(), [mount, "GET /v1/secret/data/app plain", "PUT /v1/secret/data/app 5m"]);
+  assert.deepEqual(wrapped(), [mount, "GET /v1/secret/data/app plain", "POST /v1/secret/data/app 5m"]);
 });
 
 test("numbers in JSON from standard input arrive as they were written", async () => {

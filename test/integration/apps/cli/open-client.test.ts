@@ -210,7 +210,7 @@ test("-output-curl-string and -output-policy show the request and send nothing, 
   const curl = await runCommand(["kv", "put", "-output-curl-string", "secret/a", "b=it's"], { environment });
   assert.equal(
     curl.stdout,
-    `curl -X PUT -H "X-Vault-Request: true" -H "X-Vault-Token: $(vault print token)" -d '{"data":{"b":"it'\\''s"},"options":{}}' "${vault.address}/v1/secret/data/a"\n`,
+    `curl -X POST -H "X-Vault-Request: true" -H "X-Vault-Token: $(vault print token)" -d '{"data":{"b":"it'\\''s"},"options":{}}' "${vault.address}/v1/secret/data/a"\n`,
   );
   const policy = await runCommand("list -output-policy secret/metadata", { environment });
   assert.equal(policy.stdout, 'path "secret/metadata/" {\n  capabilities = ["list"]\n}\n');

@@ -36,7 +36,7 @@ test("it shows what the site has, when the other was heard, and what nobody can 
   const sent = run.requests.map(({ method, url, body }) => [method, url, body]);
   assert.deepEqual(sent, [
     ["GET", "/v1/sys/site/take-over", ""],
-    ["PUT", "/v1/sys/site/take-over", '{"lost":["node5"],"force":false}'],
+    ["POST", "/v1/sys/site/take-over", '{"lost":["node5"],"force":false}'],
   ]);
 });
 

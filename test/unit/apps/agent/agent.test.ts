@@ -257,7 +257,7 @@ test("with exit_on_err a refused login ends the agent, and the log has the serve
   assert.equal(await agent.run(), 1);
   assert.match(
     place.log.lines.at(-1)?.message ?? "",
-    /the agent is exiting: PUT .*auth\/nowhere\/login\/app/,
+    /the agent is exiting: POST .*auth\/nowhere\/login\/app/,
   );
 });
 

@@ -74,7 +74,7 @@ test("a token that no header can hold is rejected without being repeated", async
   assert.equal(vault.requests.length, 0);
 });
 
-test("verbs: write is PUT, list is GET with list=true, patch is a merge patch", async () => {
+test("verbs: write is POST, list is GET with list=true, patch is a merge patch", async () => {
   await using vault = await FakeVault.start(() => ({}));
   using client = clientOf(vault);
   await client.write("a", { k: "v" });
@@ -83,7 +83,7 @@ test("verbs: write is PUT, list is GET with list=true, patch is a merge patch", 
   await client.delete("a");
   const seen = vault.requests.map(({ method, url, body }) => `${method} ${url} ${body}`);
   assert.deepEqual(seen, [
-    'PUT /v1/a {"k":"v"}',
+    'POST /v1/a {"k":"v"}',
     "GET /v1/a/?list=true ",
     'PATCH /v1/a {"k":null}',
     "DELETE /v1/a ",

@@ -72,7 +72,10 @@ test("a standby holds a login beyond 3,072 forwarded ones, and still forwards ot
     thread: { status: { get: () => 0 }, barrier: {}, clock: { monotonicMs: () => 0 } },
     parts: {
       pipeline: { warmUp: async () => {} },
-      paths: { loginMountOf: (asked: unknown) => (asked === login ? "approle" : undefined) },
+      paths: {
+        loginMountOf: (asked: unknown) => (asked === login ? "approle" : undefined),
+        isTransactional: () => false,
+      },
     },
     forwarding: { leader: { id: 2 }, forward },
     logins: new LoginQueue({ host, pendingWrites: () => 0, onRejected: () => void seen.rejected++ }),
