@@ -63,7 +63,7 @@ export class CallerStream {
   }
 
   drained(): void {
-    this.#sender.drained();
+    if (!this.#isClosed) this.#sender.drained();
   }
 
   /** This node is stopping: it completes requests in flight and rejects new ones. */

@@ -10,7 +10,7 @@ import type { Request } from "#sdk/logical/request.ts";
 import { type Prove, ReceiverHandshake } from "../handshake.ts";
 import type { ForwardedResponse } from "../wire/forwarded-response.ts";
 import { FORWARDING_PATH } from "../wire/message-codec.ts";
-import type { AssemblyLimits } from "../wire/parts.ts";
+import type { AssemblyLimits, PartOutlet } from "../wire/parts.ts";
 import { CallerStream, type CallerStreamOptions } from "./caller-stream.ts";
 
 export interface ForwardingServiceOptions {
@@ -66,16 +66,11 @@ export class ForwardingService {
     const { self, prove, openingMs, rejected, clock } = this.#options;
     const nowMs = (): number => clock.monotonicMs();
     const ends = { caller: member, receiver: self(), callerPin: pin };
-    const calls = new CallerStream({
+    const calls: CallerStream = new CallerStream({
       ...this.#options,
       opening: new ReceiverHandshake(ends, prove, nowMs),
       nowMs,
-      outlet: {
-        get bufferedBytes() {
-          return stream.writableLength;
-        },
-        send: (message) => void stream.write(Buffer.from(message.buffer, message.byteOffset, message.length)),
-      },
+      outlet: outletOf(stream, () => calls.drained()),
       reject: (reason) => {
         rejected(member, reason);
         rejectCall(stream, status.PERMISSION_DENIED, reason);
@@ -91,13 +86,27 @@ export class ForwardingService {
       this.#streams.delete(calls);
     };
     stream.on("data", (bytes: Buffer) => calls.received(bytes));
-    stream.on("drain", () => calls.drained());
     stream.on("end", () => stream.end());
     // grpc-js reports a broken connection as "cancelled", without an "error".
     stream.on("cancelled", gone);
     stream.on("close", gone);
     stream.on("error", gone);
   }
+}
+
+/** The stream's own `writableLength` counts messages, not bytes. */
+function outletOf(stream: ForwardingStream, drained: () => void): PartOutlet {
+  const outlet = {
+    bufferedBytes: 0,
+    send({ buffer, byteOffset, length }: Uint8Array): void {
+      outlet.bufferedBytes += length;
+      stream.write(Buffer.from(buffer, byteOffset, length), () => {
+        outlet.bufferedBytes -= length;
+        drained();
+      });
+    },
+  };
+  return outlet;
 }
 
 const DEFINITION: ServiceDefinition = { requests: byteMethod(FORWARDING_PATH, "request", "response") };

@@ -121,6 +121,9 @@ interface Waiting {
   at: number;
 }
 
+/** The peer holds their parts until they are complete, and has room for four of the largest. */
+const MAX_INCOMPLETE = 4;
+
 export class PartQueue {
   #waiting: Waiting[] = [];
   #cancelled: number[] = [];
@@ -149,19 +152,22 @@ export class PartQueue {
     }));
     this.#cancelled = [];
     let bytes = 0;
-    let taken = 0;
+    let incomplete = this.#waiting.filter(({ at }) => at > 0).length;
+    const passed: Waiting[] = [];
     const unfinished: Waiting[] = [];
     for (const one of this.#waiting) {
-      if (bytes >= maxBytes) break;
+      const beginsLong = one.at === 0 && one.bytes.length > PART_BYTES;
+      if (bytes >= maxBytes || (beginsLong && incomplete++ >= MAX_INCOMPLETE)) {
+        passed.push(one);
+        continue;
+      }
       const part = nextPart(one);
       bytes += part.bytes.length;
-      taken++;
       parts.push(part);
       if (!part.isLast) unfinished.push(one);
     }
     // Calls that had a turn go behind those that had none.
-    this.#waiting = this.#waiting.slice(taken);
-    this.#waiting.push(...unfinished);
+    this.#waiting = passed.concat(unfinished);
     return parts;
   }
 }

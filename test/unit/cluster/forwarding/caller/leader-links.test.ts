@@ -210,3 +210,18 @@ test("a former leader whose process stands still is given up sooner than one tha
   ]);
   assert.deepEqual(givenUp, ["still", "slow"]);
 });
+
+test("a small response overtakes large ones, which together exceed what the caller may assemble", async () => {
+  const large = said("x".repeat(3_000_000));
+  await using pair = await aForwardingPair({
+    serve: ({ path }) => (path === "large" ? large : said("small")),
+  });
+  let received = 0;
+  const larges = Array.from({ length: 16 }, () =>
+    pair.links.forward(pair.leader, aRequest({ path: "large" })).then(() => received++),
+  );
+  await Promise.race(larges);
+  await pair.links.forward(pair.leader, aRequest());
+  assert.ok(received < 16);
+  await Promise.all(larges);
+});
