@@ -25,14 +25,13 @@ export interface HandshakeRules {
 export function queueHandshakes(server: Server, admission: ThreadAdmission, rules: HandshakeRules): void {
   const { timeoutMs } = rules;
   const beginTls = takeConnections(server);
-  const queue: AdmissionQueue = new AdmissionQueue(admission, {
+  const queue = new AdmissionQueue(admission, {
     priority: "handshake",
     perTurn: PER_TURN,
     maxRunning: () => Number.POSITIVE_INFINITY,
     maxWaitMs: timeoutMs,
     inOrderMs: IN_ORDER_MS,
     maxLength: MAX_WAITING,
-    onRejected: () => rules.isProxied || refuseWhileFull(server, admission, queue),
   });
   server.on("connection", (socket: Socket) => {
     const chunks: Buffer[] = [];
@@ -65,14 +64,23 @@ export function queueHandshakes(server: Server, admission: ThreadAdmission, rule
     // Bytes may have arrived together with a PROXY header.
     read();
   });
+  if (!rules.isProxied) refuseExcess(server, admission, queue);
 }
 
 /** Empties the kernel's backlog quickly, where a probe cannot overtake the clients ahead of it. */
-function refuseWhileFull(server: Server, admission: ThreadAdmission, queue: AdmissionQueue): void {
-  refuseConnections(server, (address) => {
+function refuseExcess(server: Server, admission: ThreadAdmission, queue: AdmissionQueue): void {
+  const hasExcess = (): boolean => admission.isFlooded || queue.lengthOf(SHARED) >= MAX_WAITING;
+  const refuses = (address: string): boolean => {
+    if (!hasExcess()) {
+      refuseConnections(server, undefined);
+      return false;
+    }
     admission.noteAccepted();
-    if (queue.lengthOf(SHARED) >= MAX_WAITING) return !admission.isMonitor(plainAddress(address));
-    refuseConnections(server, undefined);
-    return false;
+    // Only a turn notices that the backlog is empty.
+    admission.nextTurn(() => {});
+    return !admission.isMonitor(plainAddress(address));
+  };
+  server.on("connection", () => {
+    if (hasExcess()) refuseConnections(server, refuses);
   });
 }

@@ -6,6 +6,11 @@ import { MemoryBudget } from "./memory-budget.ts";
 
 /** About 100 ms. */
 const MAX_ACCEPTS_IN_A_ROW = 1024;
+/**
+ * Accepts without emptying the kernel's backlog, after which it is about to overflow. The first limit admits a
+ * burst of 3,000 clients, and the second applies while a flood lasts.
+ */
+const FLOOD = { begins: 3072, continues: 256, lastsMs: 10_000 };
 const MAX_MONITORS = 1024;
 /** Longer than the usual intervals of probes and scrapes. */
 const MONITOR_MS = 120_000;
@@ -19,6 +24,8 @@ export class ThreadAdmission implements QueueHost {
   #due: (() => void)[] = [];
   #hasAccepted = false;
   #yielded = 0;
+  #acceptedInARow = 0;
+  #floodedUntilMs = 0;
 
   constructor(budget = new MemoryBudget()) {
     this.budget = budget;
@@ -36,6 +43,11 @@ export class ThreadAdmission implements QueueHost {
     this.#hasAccepted = true;
   }
 
+  /** Connections arrive faster than this thread can create their sockets. */
+  get isFlooded(): boolean {
+    return this.#acceptedInARow >= FLOOD.continues && this.monotonicMs() < this.#floodedUntilMs;
+  }
+
   /**
    * libuv accepts one connection per turn. Work therefore yields while connections keep arriving, or a probe
    * would wait in the kernel for one long turn per client ahead of it.
@@ -45,6 +57,9 @@ export class ThreadAdmission implements QueueHost {
   }
 
   readonly #takeTurn = (): void => {
+    this.#acceptedInARow = this.#hasAccepted ? this.#acceptedInARow + 1 : 0;
+    if (this.#acceptedInARow >= FLOOD.begins || this.isFlooded)
+      this.#floodedUntilMs = this.monotonicMs() + FLOOD.lastsMs;
     const yields = this.#hasAccepted && this.#yielded++ < MAX_ACCEPTS_IN_A_ROW;
     this.#hasAccepted = false;
     if (yields) {

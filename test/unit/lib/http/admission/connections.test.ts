@@ -118,3 +118,18 @@ test("work yields to arriving connections, but to no more than 1,024 in a row", 
   }
   assert.equal(turns, 1025);
 });
+
+test("a thread is flooded after 3,072 connections in a row, and then after 256, until its backlog is empty", async () => {
+  const admission = new ThreadAdmission();
+  for (const expected of [3072, 256]) {
+    let accepted = 0;
+    for (; !admission.isFlooded; accepted++) {
+      admission.noteAccepted();
+      admission.nextTurn(() => {});
+      await setImmediate();
+    }
+    assert.equal(accepted, expected);
+    await new Promise<void>((resolve) => admission.nextTurn(resolve));
+    assert.ok(!admission.isFlooded);
+  }
+});
