@@ -49,8 +49,8 @@ export async function stallReaders(run: JobRun): Promise<void> {
           session.request({ ":path": SECRET, "x-vault-token": token, ...headers }).on("error", () => {});
       await delay(5 * SETTLE_MS * scale);
       const startMs = performance.now();
-      (await owner.use(route.client()).send({ method: "GET", path: SECRET, headers })).expect(200);
-      return { nextReaderMs: performance.now() - startMs };
+      const { status } = await owner.use(route.client()).send({ method: "GET", path: SECRET, headers });
+      return { nextReaderMs: performance.now() - startMs, nextReaderFailed: Number(status !== 200) };
     });
     record(`${count * STREAMS_PER_SESSION} stalled readers of 700 KB, ${way}`, figures);
   }

@@ -16,7 +16,7 @@ export const LIMIT_JOBS = {
   disable: disableKv,
 };
 
-const TARGETS = { failedOthers: 0, elections: 0, blockedMs: 100, cpuRatio: 13 };
+const TARGETS = { failedOthers: 0, nextReaderFailed: 0, elections: 0, blockedMs: 100, cpuRatio: 13 };
 
 export function recordIn(report: Report): JobRun["record"] {
   return (name, measured, tenth) => {
