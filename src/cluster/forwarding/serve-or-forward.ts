@@ -9,7 +9,7 @@ import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { failureAfter, InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
 import { ELECTION_WAIT_MS, LeaderWait, type Setback } from "./leader-wait.ts";
-import { ForwardError, Redirection, type RelayedResponse } from "./outcome.ts";
+import { ForwardError, Redirection, RelayedResponse } from "./outcome.ts";
 
 export interface Leader {
   /** Raft ID. */
@@ -25,6 +25,8 @@ export interface Leader {
 export interface ServeOrForwardOptions<Served> {
   readonly isLeading: () => boolean;
   readonly isSealed: () => boolean;
+  /** The node is stopping, and must respond before its connections are closed. */
+  readonly isStopping?: () => boolean;
   readonly leader: () => Leader | undefined;
   /** Where to offer requests while no leader is known (leader-guess.ts). */
   readonly guess?: { current(): Leader | undefined; failed(id: number): void };
@@ -98,6 +100,7 @@ export class ServeOrForward<Served> {
       },
     );
     if (outcome instanceof Redirection) throw interruption;
+    if (outcome instanceof RelayedResponse && outcome.headers["Retry-After"]) throw interruption;
     return outcome;
   }
 
@@ -123,9 +126,9 @@ export class ServeOrForward<Served> {
    * node's own requests are repeated anyway, and must not delay its shutdown.
    */
   #electionWaitMs(request: Request): number {
-    const { clock, whyNobodyLeads } = this.#options;
+    const { clock, whyNobodyLeads, isStopping } = this.#options;
     const isOutage = clock.monotonicMs() < this.#outageUntilMs || whyNobodyLeads?.() !== undefined;
-    return isOutage || request.isFromNode ? 0 : ELECTION_WAIT_MS;
+    return isOutage || request.isFromNode || isStopping?.() ? 0 : ELECTION_WAIT_MS;
   }
 
   /** The more requests wait, the less often each tries again, so that they do not slow down the election. */

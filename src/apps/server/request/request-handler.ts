@@ -86,6 +86,7 @@ export class RequestHandler {
     this.#cluster = new ServeOrForward({
       isLeading: () => forwarding.isLeading,
       isSealed: () => barrier.isSealed,
+      isStopping: () => forwarding.isStopping,
       leader: () => forwarding.leader,
       guess: forwarding.guess,
       serve: (request) => this.serveAsLeader(request, "client"),

@@ -23,6 +23,7 @@ export interface ForwardingServiceOptions {
   readonly holdUnsent?: CallerStreamOptions["holdUnsent"];
   /** Timeout for the handshake. */
   readonly openingMs: number;
+  readonly onLeave?: () => void;
   readonly rejected: (caller: number, reason: string) => void;
   readonly clock: Pick<Clock, "monotonicMs">;
 }
@@ -47,6 +48,7 @@ export class ForwardingService {
   /** Resolves when all callers have their responses and have disconnected, or after `deadlineMs`. */
   async leave(deadlineMs: number): Promise<void> {
     this.#isLeaving = true;
+    this.#options.onLeave?.();
     for (const calls of [...this.#streams]) calls.leave();
     const untilMs = performance.now() + deadlineMs;
     while (this.#streams.size > 0 && performance.now() < untilMs) await delay(CHECK_INTERVAL_MS);

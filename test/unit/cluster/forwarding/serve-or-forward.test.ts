@@ -1,53 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ForwardError, Redirection, RelayedResponse } from "#cluster/forwarding/outcome.ts";
-import { LEADER_WAIT_MS, type Leader, ServeOrForward } from "#cluster/forwarding/serve-or-forward.ts";
+import { ForwardError, Redirection } from "#cluster/forwarding/outcome.ts";
+import { LEADER_WAIT_MS } from "#cluster/forwarding/serve-or-forward.ts";
 import { statusOf } from "#http-api/write-response.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import { InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
-import { aRequest } from "#test/forwarding/a-request.ts";
-
-const THERE: Leader = { id: 2, apiAddress: "https://b:8200" };
-const response = new RelayedResponse({ status: 204, contentType: undefined, headers: {}, body: undefined });
-
-/** A node whose world changes as time passes. */
-class World {
-  nowMs = 0;
-  leading = false;
-  sealed = false;
-  leader: Leader | undefined;
-  served: Request[] = [];
-  forwarded: number[] = [];
-  serve: () => string = () => "here";
-  forward: () => RelayedResponse = () => response;
-  changes: [number, Partial<Pick<World, "leader" | "leading" | "serve">>][] = [];
-
-  readonly node = new ServeOrForward<string>({
-    isLeading: () => this.leading,
-    isSealed: () => this.sealed,
-    leader: () => this.leader,
-    serve: (request) => {
-      this.served.push(request);
-      return this.serve();
-    },
-    forward: async ({ id }) => {
-      this.forwarded.push(id);
-      return this.forward();
-    },
-    isRepeatable: ({ path }) => path === "pki/acme/new-order",
-    clock: { monotonicMs: () => this.nowMs },
-    pause: async (ms) => {
-      this.nowMs += ms;
-      for (const [atMs, change] of this.changes) if (atMs <= this.nowMs) Object.assign(this, change);
-      this.changes = this.changes.filter(([atMs]) => atMs > this.nowMs);
-    },
-  });
-
-  handle(more: Partial<Request> = {}) {
-    return this.node.handle(aRequest({ isFromNode: undefined as never, ...more }));
-  }
-}
+import { response, THERE, World } from "./node-world.ts";
 
 test("the leader serves at once, without a promise", () => {
   const world = new World();
@@ -143,38 +101,11 @@ test("a node's own request does not wait for a slow election", async () => {
   assert.equal(await waitInVain(new World(), { isFromNode: true }), LEADER_WAIT_MS);
 });
 
-function interruptedOnce(world: World): void {
-  world.leading = true;
-  world.serve = () => {
-    world.leading = false;
-    throw new InterruptedAfterUse(Uint8Array.of(7), "this node is no longer the leader");
-  };
-}
-
-test("a request that has consumed a token use is resumed with it", async () => {
+test("a node that begins to stop responds before it closes its connections", async () => {
   const world = new World();
-  interruptedOnce(world);
-  world.changes = [[100, { leading: true, serve: () => "here" }]];
-  assert.equal(await world.handle(), "here");
-  assert.deepEqual(
-    world.served.map(({ consumedUse }) => consumedUse),
-    [undefined, Uint8Array.of(7)],
-  );
+  world.changes = [[3000, { stopping: true }]];
+  assert.ok((await waitInVain(world)) <= 3000 + LEADER_WAIT_MS);
 });
-
-for (const [what, leader] of [
-  ["no leader is elected", undefined],
-  ["the leader is unreachable", THERE],
-] as const)
-  test(`a client is not invited to repeat a request that has consumed a token use if ${what}`, async () => {
-    const world = new World();
-    interruptedOnce(world);
-    world.leader = leader;
-    world.forward = () => {
-      throw new ForwardError("not-executed", "refused");
-    };
-    await assert.rejects(async () => world.handle(), { code: "outcome_unknown" });
-  });
 
 test("a leader that cannot be reached for 2 s: the client is sent there", async () => {
   const world = new World();

@@ -33,6 +33,8 @@ export class RequestForwarding {
   /** For all requests on one connection. */
   readonly limits: Readonly<Record<"maxBytes" | "maxTotalBytes" | "maxCalls", number>>;
   readonly guess: LeaderGuess;
+  /** Set when the node begins to drain its requests. */
+  isStopping = false;
   readonly #options: RequestForwardingOptions;
   readonly #links: LeaderLinks;
   #includesAllUntilMs = 0;

@@ -54,6 +54,9 @@ export function serveMembers(parts: MemberServiceParts): ForwardingService {
     },
     clock: thread.clock,
     openingMs: OPENING_MS,
+    onLeave: () => {
+      forwarding.isStopping = true;
+    },
     rejected: (caller, reason) => {
       logger.warn("rejecting requests from a member", { member: forwarding.nameOf(caller), reason });
     },
