@@ -35,6 +35,8 @@ export interface ServeOrForwardOptions<Served> {
   readonly forward: (leader: Leader, request: Request) => Promise<RelayedResponse | Served>;
   /** Serves a read from a standby's own state. `undefined`: the leader must serve it. */
   readonly readHere?: (request: Request) => MaybePromise<Served | undefined>;
+  /** Serves or rejects a request once the node expects no leader soon. `undefined`: keep waiting. */
+  readonly withoutLeader?: (request: Request) => Promise<Served | undefined> | undefined;
   /** Default: all requests but reads have effects. */
   readonly hasEffects?: (request: Request) => boolean;
   /** Whether a request that a lost leader may have executed can be resent. Default: never. */
@@ -114,6 +116,8 @@ export class ServeOrForward<Served> {
       requireAwaited(request);
       const response = await this.#attempt(request);
       if (!isSetback(response)) return response;
+      const stale = await this.#options.withoutLeader?.(request);
+      if (stale !== undefined) return stale;
       // Redirect only if the leader did not change during the wait.
       if (!wait.continuesAfter(response, clock.monotonicMs(), leader()?.id, this.#electionWaitMs(request)))
         return await this.#giveUp(request, wait.steadyLeader === undefined ? undefined : leader());

@@ -5,6 +5,7 @@ import { isOutsideKeyring } from "#storage/key-areas.ts";
 import { UNVERIFIED_READS, VERIFY_READS } from "#storage/storage-errors.ts";
 import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
 import type { CheckedMember } from "./missing-reports.ts";
+import { quorumRisks } from "./quorum-risks.ts";
 import type { NodeReport, Verification } from "./verification-record.ts";
 
 /** What the leader knows of the cluster as a whole. */
@@ -73,15 +74,28 @@ export function evaluate(verification: Verification, facts: ClusterFacts): reado
 }
 
 /** Warnings that affect neither the status nor the metrics, so that an upgrade fails no script or alert. */
-export function recommendations({ reports }: Verification, facts: ClusterFacts): readonly Check[] {
-  const checks = Object.entries(reports).flatMap(([node, { whyReadsAreUnverified: reason }]) => {
-    if (reason === undefined || !facts.members.has(node)) return [];
+export function recommendations(verification: Verification, facts: ClusterFacts): readonly Check[] {
+  return [...ofUnverifiedReads(verification, facts), ...ofRecoveryKeys(facts), ...ofPlacement(facts)];
+}
+
+function ofUnverifiedReads({ reports }: Verification, { members }: ClusterFacts): readonly Check[] {
+  return Object.entries(reports).flatMap(([node, { whyReadsAreUnverified: reason }]) => {
+    if (reason === undefined || !members.has(node)) return [];
     return [found("warn", node, `${UNVERIFIED_READS}: ${reason}`, VERIFY_READS)];
   });
-  if (!facts.lacksRecoveryKeys) return checks;
+}
+
+function ofRecoveryKeys({ lacksRecoveryKeys }: ClusterFacts): readonly Check[] {
+  if (!lacksRecoveryKeys) return [];
   const message = "there are no recovery keys, so losing the administrator login would be permanent";
-  const advice = "Create them: coffer operator rekey -target=recovery -init";
-  return [...checks, found("warn", "seal", message, advice)];
+  return [found("warn", "seal", message, "Create them: coffer operator rekey -target=recovery -init")];
+}
+
+function ofPlacement({ members }: ClusterFacts): readonly Check[] {
+  return quorumRisks(members).map(({ kind, name, voters }) => {
+    const message = `losing it would end the quorum, because it holds the voters ${voters.join(", ")}`;
+    return found("warn", `${kind} ${name}`, message, `Spread the voters over at least three ${kind}s.`);
+  });
 }
 
 /** Version 0.1.0 tries to decrypt the site keys with the keyring, which does not encrypt them. */

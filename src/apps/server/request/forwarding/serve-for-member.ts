@@ -14,6 +14,7 @@ import { faultText } from "#lib/http/app.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { ActivityRequest, ActivitySearch } from "../activity-search.ts";
+import type { ClusterFigures, FiguresRequest } from "../cluster-figures.ts";
 import type { LargeBodies } from "../large-bodies.ts";
 import type { RequestHandler } from "../request-handler.ts";
 import type { SiteSteps } from "./failover-steps.ts";
@@ -24,6 +25,7 @@ interface MemberServiceParts {
   readonly forwarding: RequestForwarding;
   readonly siteSteps: SiteSteps;
   readonly activity: ActivitySearch;
+  readonly figures: ClusterFigures;
   readonly largeBodies: LargeBodies;
   readonly admission: Pick<ThreadAdmission, "budget" | "largeResponses">;
   readonly life: Pick<RequestHandler, "serveAsLeader">;
@@ -63,14 +65,18 @@ export function serveMembers(parts: MemberServiceParts): ForwardingService {
   });
 }
 
-function serveForMember(
-  { forwarding, siteSteps, activity, largeBodies, admission, life }: MemberServiceParts,
-  request: Request,
-): MaybePromise<ForwardedResponse> {
+function respondTo(
+  { siteSteps, activity, figures }: MemberServiceParts,
+  question: SiteStep | ActivityRequest | FiguresRequest,
+): Promise<object> {
+  if (question.kind === "activity") return activity.here(question.query);
+  return question.kind === "figures" ? figures.here() : siteSteps.take(question);
+}
+
+function serveForMember(parts: MemberServiceParts, request: Request): MaybePromise<ForwardedResponse> {
+  const { forwarding, largeBodies, admission, life } = parts;
   if (request.question) {
-    const question: SiteStep | ActivityRequest = JSON.parse(request.question);
-    const response: Promise<object> =
-      question.kind === "activity" ? activity.here(question.query) : siteSteps.take(question);
+    const response = respondTo(parts, JSON.parse(request.question));
     return response.then((found) => written({ ...ADMITTED, body: utf8(JSON.stringify(found)) }));
   }
   if (!forwarding.isLeading) throw new VaultError("standby", "this node is not the leader");

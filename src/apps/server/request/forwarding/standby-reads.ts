@@ -15,6 +15,7 @@ export interface StandbyReadsOptions {
   readonly gate: () => MaybePromise<boolean>;
   /** The age of the state while no leader is reachable and stale reads are allowed. */
   readonly staleMs: () => number | undefined;
+  readonly knowsLeader: () => boolean;
   readonly nowMs: () => number;
   /** Increases when a replacement of the whole state starts, and when it ends. */
   readonly generation: () => number;
@@ -30,6 +31,9 @@ export interface StandbyReadsOptions {
  */
 const FINAL: ReadonlySet<ErrorCode> = new Set(["invalid_request", "not_found", "too_many_requests"]);
 
+const ONLY_READS =
+  "local node not active but active cluster node not found: until there is one, this node serves only reads that it can authorize";
+
 /** After a read that timed out, the next ones are forwarded to the leader immediately. */
 const PAUSE_MS = 1000;
 
@@ -43,12 +47,20 @@ export class StandbyReads {
 
   /** @returns undefined when the leader is to serve the request @throws VaultError */
   respond(request: Request): MaybePromise<CoreResponse | undefined> {
-    const { isReady, isRead, nowMs, staleMs } = this.#options;
-    const ageMs = staleMs();
-    if (ageMs !== undefined && !isForLeader(request) && isRead(request))
-      return this.#readStale(request, ageMs);
+    const { isReady, isRead, nowMs } = this.#options;
+    const stale = this.respondStale(request);
+    if (stale) return stale;
     if (nowMs() < this.#pausesUntilMs || !isReady() || isForLeader(request)) return undefined;
     return isRead(request) ? this.#read(request) : undefined;
+  }
+
+  /**
+   * Serves a read from unconfirmed state, if that is allowed now. Other requests then do not wait for a
+   * leader that has been absent for longer than an election takes. @throws VaultError
+   */
+  respondStale(request: Request): Promise<CoreResponse | undefined> | undefined {
+    const ageMs = this.#options.staleMs();
+    return ageMs === undefined ? undefined : this.#readStale(request, ageMs);
   }
 
   async #read(request: Request): Promise<CoreResponse | undefined> {
@@ -60,9 +72,11 @@ export class StandbyReads {
   }
 
   async #readStale(request: Request, ageMs: number): Promise<CoreResponse | undefined> {
-    const result = await this.#serve(request, this.#options.generation());
-    const age = { Age: String(Math.ceil(ageMs / 1000)) };
-    return result && { ...result, headers: { ...result.headers, ...age } };
+    const { isRead, generation, knowsLeader } = this.#options;
+    const result = !isForLeader(request) && isRead(request) && (await this.#serve(request, generation()));
+    if (result) return { ...result, headers: { ...result.headers, Age: String(Math.ceil(ageMs / 1000)) } };
+    if (knowsLeader()) return undefined;
+    throw new VaultError("no_leader", ONLY_READS);
   }
 
   /** @param before the generation from which on the state has to be the same */

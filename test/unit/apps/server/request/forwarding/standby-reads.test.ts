@@ -14,6 +14,7 @@ function aStandby(options: Partial<StandbyReadsOptions> = {}): StandbyReads {
     isRead: () => true,
     gate: async () => true,
     staleMs: () => undefined,
+    knowsLeader: () => true,
     nowMs: () => 0,
     generation: () => 1,
     serve: async () => RESPONSE,
@@ -108,4 +109,9 @@ test("at a disconnected site, responses report their age; requests that need the
   assert.equal(await cut.respond(aRead({ wrapTtlSeconds: 60 })), undefined);
   const isWrite = aStandby({ isReady: () => false, isRead: () => false, staleMs: () => 61_001 });
   assert.equal(await isWrite.respond(aRead()), undefined);
+});
+
+test("while stale reads are served and no leader is known, other requests fail immediately", async () => {
+  const standby = aStandby({ isRead: () => false, knowsLeader: () => false, staleMs: () => 6000 });
+  await assert.rejects(async () => standby.respond(aRead()), { code: "no_leader" });
 });
