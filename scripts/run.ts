@@ -16,6 +16,7 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
     "--packages": ["scripts/test/test-packages.ts"],
     "--kubernetes": ["scripts/test/kubernetes-node.ts"],
     "--fresh-clone": ["scripts/test/fresh-clone.ts"],
+    "--released": ["scripts/test/released-tests.ts"],
     "--dead-members": [...NODE_TEST, "test/integration/cluster/dead-members.ts"],
     "--openbao": [...NODE_TEST, "test/integration/server/openbao-peer.ts"],
   },

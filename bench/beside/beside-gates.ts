@@ -2,7 +2,7 @@
 import { atMost, type Gate, type Report } from "../report/report.ts";
 
 /** The last release: the baseline of the speed check and of the upgrade test. */
-export const RELEASED = "824dff0";
+export const RELEASED = "7d624f8";
 
 /** `ofClusters`: three nodes on one machine disturb each other, and both figures vary by a quarter. */
 const LIMITS = [

@@ -21,6 +21,7 @@ const STAGES: readonly Stage[] = [
       "npm test -- core/traces core/purity injector/charts recorded-reviews compatibility/templates compatibility/terraform",
     missing: missingExternalData(),
   },
+  { name: "released-tests", command: "npm test -- --released", missing: missingExternalData() },
   { name: "chaos", command: "npm run chaos -- --minutes 15" },
   { name: "chaos-released", command: "npm run chaos -- --minutes 5 --released" },
   { name: "chaos-peer", command: "npm run chaos -- --minutes 10 --peer" },
