@@ -120,7 +120,7 @@ export class ServeOrForward<Served> {
       if (stale !== undefined) return stale;
       // Redirect only if the leader did not change during the wait.
       if (!wait.continuesAfter(response, clock.monotonicMs(), leader()?.id, this.#electionWaitMs(request)))
-        return await this.#giveUp(request, wait.steadyLeader === undefined ? undefined : leader());
+        return this.#giveUp(request, wait.steadyLeader === undefined ? undefined : leader());
       await this.#pause();
     }
   }
@@ -145,14 +145,10 @@ export class ServeOrForward<Served> {
     }
   }
 
-  async #giveUp(request: Request, leader: Leader | undefined): Promise<Served | Redirection> {
-    const { clock, readHere, whyNobodyLeads } = this.#options;
-    if (!this.#options.leader()) {
-      if (!request.isFromNode) this.#outageUntilMs = clock.monotonicMs() + ELECTION_WAIT_MS;
-      // By now, a DR secondary may serve stale reads.
-      const read = await readHere?.(request);
-      if (read) return read;
-    }
+  #giveUp(request: Request, leader: Leader | undefined): Redirection {
+    const { clock, whyNobodyLeads } = this.#options;
+    if (!this.#options.leader() && !request.isFromNode)
+      this.#outageUntilMs = clock.monotonicMs() + ELECTION_WAIT_MS;
     const why = whyNobodyLeads?.();
     if (why !== undefined) throw new VaultError("not_executed", why);
     return redirectTo(leader);

@@ -1,5 +1,5 @@
 // The members of the cluster as this node sees them. The consensus thread collects it for the other threads.
-import type { Placement } from "#core/verification/quorum-risks.ts";
+import type { Placement } from "#core/state/quorum-risks.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { MemberContact } from "#raft/grpc/peer-protocol.ts";
 import type { MemberRoute } from "./network/member-dialer.ts";

@@ -4,8 +4,8 @@ import { formatDurationShort } from "#lib/base/duration.ts";
 import { isOutsideKeyring } from "#storage/key-areas.ts";
 import { UNVERIFIED_READS, VERIFY_READS } from "#storage/storage-errors.ts";
 import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
+import { quorumRisks } from "../state/quorum-risks.ts";
 import type { CheckedMember } from "./missing-reports.ts";
-import { quorumRisks } from "./quorum-risks.ts";
 import type { NodeReport, Verification } from "./verification-record.ts";
 
 /** What the leader knows of the cluster as a whole. */

@@ -1,7 +1,7 @@
 // Members that have not reported on a check: which may still report, and why the others will not.
 import type { Check } from "#lib/base/check.ts";
 import { KNOWS_SITES } from "#lib/base/feature-levels.ts";
-import type { Placement } from "./quorum-risks.ts";
+import type { Placement } from "../state/quorum-risks.ts";
 import type { Verification } from "./verification-record.ts";
 
 /** As the leader sees it. */

@@ -1,5 +1,5 @@
 // sys/storage/raft/autopilot/state: the members' health, in Vault's fields and a few of Coffer's.
-import { quorumRisks } from "#core/verification/quorum-risks.ts";
+import { quorumRisks } from "#core/state/quorum-risks.ts";
 import { formatDuration } from "#lib/base/duration.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";

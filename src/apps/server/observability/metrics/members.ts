@@ -1,7 +1,7 @@
 // Gauges of the members as this node sees them. Every node reports them, because alerts need them without a
 // leader too.
 import { type MemberView, withDistinctIds } from "#cluster/membership/cluster-view.ts";
-import { quorumRisks } from "#core/verification/quorum-risks.ts";
+import { quorumRisks } from "#core/state/quorum-risks.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 
 export function memberGauges(members: readonly MemberView[]): GaugeReading[] {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { quorumRisks } from "#core/verification/quorum-risks.ts";
+import { quorumRisks } from "#core/state/quorum-risks.ts";
 
 /** One letter per member: its zone, in uppercase for a non-voter; "?" is unknown. */
 const riskyZones = (zones) =>
