@@ -7,8 +7,8 @@ import type { Delivery, WatchedResponse } from "../responses.ts";
 import type { HeldConnection, UnsentResponse } from "./client-memory.ts";
 import type { ThreadAdmission } from "./thread-admission.ts";
 
-/** Measured with idle connections. HTTP/2 is in addition to TLS. */
-const BYTES = { plain: 8 * 1024, tls: 36 * 1024, http2: 28 * 1024 };
+/** TLS as in `npm run bench -- scale --only connection-cost`. HTTP/2 is in addition to it. */
+const BYTES = { plain: 8 * 1024, tls: 60 * 1024, http2: 8 * 1024 };
 /** The objects of a request whose response is not yet sent. */
 const EXCHANGE_BYTES = 8 * 1024;
 /** For GOAWAY to leave. A client that does not read must not keep its socket. */
