@@ -71,7 +71,7 @@ export interface TokenService {
    * the token since. @throws VaultError permission_denied
    */
   refresh(charged: Principal, at: Presented, nowMs: number): Principal;
-  /** As `refresh`, for a request that a previous leader has charged. @param charged the entry after that use */
+  /** As `refresh`, for a request that a previous leader has charged. @param charged as of that use */
   resume(charged: TokenEntry, at: Presented, nowMs: number): Principal;
   /** Called after the request that took the last use. */
   retire(identified: Principal, receipt?: Receipt): MaybePromise<void>;

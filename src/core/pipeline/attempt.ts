@@ -173,7 +173,7 @@ export class Attempt {
     );
   }
 
-  /** Its writes, with the receipt of a forwarded request. Work after the commit needs one even without writes. */
+  /** Its writes, with a forwarded request's receipt. Work after the commit needs one even without writes. */
   toCommit(result: CoreResponse): Try<CoreResponse> {
     const { transaction } = this;
     const { ticket } = this.#routed;

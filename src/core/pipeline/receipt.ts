@@ -14,7 +14,7 @@ const MAX_CONTENT_BYTES = 32 * 1024;
 const NEWLINE = 10;
 
 /**
- * What the encrypted part holds. It is authenticated with the ticket's ID, so a standby of an earlier release,
+ * What the encrypted part holds. It is authenticated with the ticket's ID, so a standby of version 0.3.0,
  * which knows only `json`, cannot misread the others.
  */
 const CONTENTS = { json: EMPTY_BYTES, raw: Uint8Array.of(1), use: Uint8Array.of(2) };

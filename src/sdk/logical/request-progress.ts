@@ -42,7 +42,7 @@ export class RequestProgress {
     return this.#effect === "commit" || this.#effect === "external-call";
   }
 
-  /** Whether a client's request has only consumed a use of its token, so that another leader may resume it. */
+  /** Whether a client's request has only consumed a token use, so that another leader may resume it. */
   get isResumable(): boolean {
     return !this.#parent && (this.#effect === "token-use" || this.#effect === "earlier-token-use");
   }

@@ -61,7 +61,7 @@ export class Workload {
       new SettingLoad(rolesOf(mount)),
       new TokenLoad(context, this.#tokenRole, isIsolated),
       new SingleUseLoad(context, new LoginRole(mount, "single-use"), isIsolated),
-      // Outside a scratch namespace, the permission to write policies, entities or tokens would equal root access.
+      // Outside a scratch namespace, writing policies, entities or tokens would equal root access.
       ...(isIsolated
         ? [new PolicyLoad(), new SettingLoad(ENTITIES), new LimitedUseLoad(context), new LookupLoad()]
         : []),
