@@ -1,4 +1,5 @@
 // Whether logins get more expensive while their tokens keep expiring, which leaves deleted records behind.
+import { setTimeout as delay } from "node:timers/promises";
 import { Load } from "../load/load.ts";
 import { processMicros } from "../process/usage.ts";
 import type { VaultCluster } from "../process/vault-cluster.ts";
@@ -6,12 +7,15 @@ import { median, type Row } from "../report/report.ts";
 
 const PERIODS = 10;
 const CONNECTIONS = 128;
+/** Each poll reads all tokens. */
+const POLL_MS = 2000;
+const SOME_TOKEN = "/v1/sys/leases/lookup/auth/approle/login?list=true&limit=1";
 
 export async function loginsWithShortTtls(node: VaultCluster, logins: number): Promise<Row> {
   using root = node.root;
   const role = "/v1/auth/approle/role/app";
   (await root.put("/v1/sys/auth/approle", { type: "approle" })).expect(200, 204);
-  (await root.put(role, { token_ttl: "2s", token_policies: "app" })).expect(200, 204);
+  (await root.put(role, { token_ttl: "1s", token_policies: "app" })).expect(200, 204);
   const { role_id } = (await root.get(`${role}/role-id`)).expect(200).data;
   const { secret_id } = (await root.put(`${role}/secret-id`, {})).expect(200).data;
   const body = JSON.stringify({ role_id, secret_id });
@@ -21,20 +25,16 @@ export async function loginsWithShortTtls(node: VaultCluster, logins: number): P
   const micros = await Array.fromAsync({ length: PERIODS }, async (_, period) => {
     const before = processMicros(node.pids);
     await load.responses(count);
+    // Expiry yields to requests, so it hardly runs during the load.
+    while ((await root.get(SOME_TOKEN)).expect(200, 404).status === 200) await delay(POLL_MS);
     const each = (processMicros(node.pids) - before) / count;
     console.error(`${(period + 1) * count} logins: ${Math.round(each)} µs each`);
     return each;
   });
   // The first period includes compilation.
   const [earlyUs, lateUs] = [median(micros.slice(1, 4)), median(micros.slice(-3))];
-  const left = await root.get("/v1/sys/leases/lookup/auth/approle/login?list=true");
   return {
-    name: `CPU time of the last of ${logins} logins with a TTL of 2 s, relative to early ones`,
-    figures: {
-      ratio: lateUs / earlyUs,
-      earlyUs,
-      lateUs,
-      leasesLeft: left.status === 404 ? 0 : left.expect(200).data.keys.length,
-    },
+    name: `CPU time of the last of ${logins} logins and their expiry, relative to early ones`,
+    figures: { ratio: lateUs / earlyUs, earlyUs, lateUs },
   };
 }
