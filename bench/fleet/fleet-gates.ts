@@ -6,7 +6,7 @@ const ALWAYS = { peakMiB: 512, probeMs: 3000, scrapeMs: 10_000, failedProbes: 0 
 const LIMITS: Readonly<Record<string, Row["figures"]>> = {
   // During the handover, each node can answer one probe with 474.
   "step-down": { ...ALWAYS, failedProbes: 3, failed: 0, elections: 1 },
-  flood: { ...ALWAYS, median429Ms: 1000, elections: 0 },
+  flood: { ...ALWAYS, median429Ms: 1000, medianFailureMs: 10_000, elections: 0 },
 };
 const SPEEDUPS: Row["figures"] = { cold: 1.3, warm: 2 };
 
