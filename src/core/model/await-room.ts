@@ -8,7 +8,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import type { CoreResponse } from "./core-response.ts";
 import { MustWait } from "./must-wait.ts";
 
-/** The response waits with its data. @throws VaultError too_many_requests, only for a read that issued nothing */
+/** The response waits with its data. @throws VaultError too_many_requests, only for a read without effects */
 export function awaitRoom({ responseRoom, operation }: Request, result: CoreResponse): MaybePromise<unknown> {
   if (!responseRoom || result.newLease || result.auth) return undefined;
   const granted = responseRoom.grow(sizeOf(result.response));

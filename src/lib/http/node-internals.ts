@@ -72,7 +72,7 @@ export function respondToHalfClosed(server: Server): void {
   Object.assign(server, { httpAllowHalfOpen: true });
 }
 
-/** Node closes the connections that `refuses` names before it creates their sockets, at a fraction of the cost. */
+/** Node closes the connections that `refuses` names cheaply, before it creates their sockets. */
 export function refuseConnections(
   server: NetServer,
   refuses: ((address: string) => boolean) | undefined,

@@ -8,7 +8,7 @@ import { TurnQueue } from "./turn-queue.ts";
 /** For longer responses the copy takes more time than it saves. */
 const MAX_JOINED_BYTES = 16_384;
 
-/** Longer bodies are written in parts: TLS would encrypt a copy of the whole, and hide the client's progress. */
+/** Longer bodies are written in parts: TLS would copy the whole, and hide the client's progress. */
 const PART_BYTES = 128 * 1024;
 
 /** Observes a body that is complete in memory. Streams apply backpressure instead. */

@@ -7,8 +7,8 @@ import { MemoryBudget } from "./memory-budget.ts";
 /** About 100 ms. */
 const MAX_ACCEPTS_IN_A_ROW = 1024;
 /**
- * Accepts without emptying the kernel's backlog, after which it is about to overflow. The first limit admits a
- * burst of 3,000 clients, and the second applies while a flood lasts.
+ * Accepts without emptying the kernel's backlog, after which it is about to overflow. The first limit admits
+ * a burst of 3,000 clients, and the second applies while a flood lasts.
  */
 const FLOOD = { begins: 3072, continues: 256, lastsMs: 10_000 };
 const MAX_MONITORS = 1024;
