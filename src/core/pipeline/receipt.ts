@@ -5,12 +5,10 @@ import { pooledJson } from "#lib/base/json/pooled-json.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { OVERHEAD_BYTES, open, sealInto } from "#lib/crypto/aes-gcm.ts";
 import type { Ticket } from "#sdk/logical/request.ts";
-import { TOKEN_USE_MARK } from "#storage/shared/receipts.ts";
+import { MAX_RECEIPT_BYTES, TOKEN_USE_MARK } from "#storage/shared/receipts.ts";
 import type { CoreResponse } from "../model/core-response.ts";
 import type { Receipt } from "../model/services.ts";
 
-/** Enough for a certificate with its chain and key. */
-const MAX_CONTENT_BYTES = 32 * 1024;
 const NEWLINE = 10;
 
 /**
@@ -25,7 +23,7 @@ export function receiptOf(ticket: Ticket, result?: CoreResponse): Receipt {
   if (!result || result.begun || result.afterCommit || result.newLease?.rejection) return begun;
   const raw = result.response?.raw;
   if (!raw) return sealed(ticket, "json", encodeResult(result));
-  if (!(raw.body instanceof Uint8Array) || raw.body.length > MAX_CONTENT_BYTES) return begun;
+  if (!(raw.body instanceof Uint8Array) || raw.body.length > MAX_RECEIPT_BYTES) return begun;
   return sealed(ticket, "raw", Buffer.concat([utf8(lineOf(result)), raw.body]));
 }
 
@@ -35,10 +33,11 @@ export function receiptOfUse(ticket: Ticket, use: Uint8Array): Receipt {
 }
 
 function sealed({ id, key, term }: Ticket, content: keyof typeof CONTENTS, plaintext: Uint8Array): Receipt {
-  if (plaintext.length > MAX_CONTENT_BYTES) return { bytes: id, term };
   const mark = content === "use" ? TOKEN_USE_MARK : EMPTY_BYTES;
   const offset = id.length + mark.length;
-  const bytes = Buffer.allocUnsafe(offset + OVERHEAD_BYTES + plaintext.length);
+  const length = offset + OVERHEAD_BYTES + plaintext.length;
+  if (length > MAX_RECEIPT_BYTES) return { bytes: id, term };
+  const bytes = Buffer.allocUnsafe(length);
   bytes.set(id);
   bytes.set(mark, id.length);
   sealInto(key, plaintext, associatedData(id, content), { into: bytes, offset });

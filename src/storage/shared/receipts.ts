@@ -12,6 +12,8 @@ const TICKET_ID_BYTES = 20;
 export const TOKEN_USE_MARK: Uint8Array = new Uint8Array(12);
 /** The receipts of about 12,000 KV writes. */
 export const RECEIPT_RING_BYTES = 4 * 1024 * 1024;
+/** A ring drops a record that exceeds a quarter of its size. This leaves room for the headers of both. */
+export const MAX_RECEIPT_BYTES = RECEIPT_RING_BYTES / 4 - 32;
 
 interface Inquiry {
   readonly ticket: IssuedTicket;

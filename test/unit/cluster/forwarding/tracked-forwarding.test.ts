@@ -15,7 +15,7 @@ import { InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
 import type { Proposal } from "#storage/consensus.ts";
 import { EventRingReader, EventRingWriter } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
-import { Receipts } from "#storage/shared/receipts.ts";
+import { MAX_RECEIPT_BYTES, RECEIPT_RING_BYTES, Receipts } from "#storage/shared/receipts.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts";
@@ -41,7 +41,7 @@ async function aStandby(given?: TestCore) {
         response: ({ request, operation }) => void audited.push(`response ${operation} ${request.id}`),
       },
     }));
-  const memory = new SharedArrayBuffer(256 * 1024);
+  const memory = new SharedArrayBuffer(RECEIPT_RING_BYTES);
   const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
   for (const cell of ["leader", "term", "appliedTerm"] as const) status.set(cell, 2);
   return { core, audited, memory, status, ring: new EventRingWriter(memory) };
@@ -193,6 +193,20 @@ for (const commits of [0, 1, 2, 3]) {
     });
 }
 
+for (const [path, method] of [
+  ["sys/wrapping/unwrap", "POST"],
+  ["cubbyhole/response", "GET"],
+] as const) {
+  test(`a committed ${method} of ${path} returns a secret of almost the default max_entry_size`, async () => {
+    const standby = await aStandby(await wrappingCore());
+    const pass = "x".repeat(1_040_000);
+    await standby.core.post("kv/a", { pass });
+    const { token } = await wrapped(standby.core);
+    const { data } = await complete(standby, { method, path, token }, 2);
+    assert.ok((data.response ? JSON.parse(data.response).data : data).pass === pass);
+  });
+}
+
 /** A write that has consumed one of the token's two uses, and nothing else. */
 async function anInterruptedWrite() {
   const standby = await aStandby();
@@ -276,12 +290,20 @@ test("a missing receipt proves nothing about a leader of an earlier release", as
   });
 });
 
+const LARGEST_RECEIPT = { index: 9, logTimeMs: 0, bytes: new Uint8Array(MAX_RECEIPT_BYTES) };
+
+test("the largest receipt leaves no gap in the ring", async () => {
+  const standby = await aStandby();
+  standby.ring.publish([LARGEST_RECEIPT], 9);
+  assert.ok(new EventRingReader(standby.memory).holds(0));
+});
+
 for (const gap of ["a state transfer", "an overflow"]) {
   test(`a missing receipt proves nothing after ${gap}`, async () => {
     const standby = await aStandby();
     const afterward = () => {
       if (gap === "a state transfer") standby.ring.reset(9);
-      else standby.ring.publish(Array(9).fill({ index: 9, logTimeMs: 0, bytes: new Uint8Array(32_000) }), 9);
+      else standby.ring.publish(Array(5).fill(LARGEST_RECEIPT), 9);
       standby.status.set("appliedTerm", 3);
     };
     await assert.rejects(lose(standby, WRITE, { afterward }).result, { outcome: "in-log" });
