@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { quorumRisks } from "#core/state/quorum-risks.ts";
 
 /** One letter per member: its zone, in uppercase for a non-voter; "?" is unknown. */
-const riskyZones = (zones) =>
+const riskyZones = (zones: string) =>
   quorumRisks(
     new Map(
       [...zones].map((zone, at) => [
