@@ -1,6 +1,5 @@
 // Vault's HTTP API on one listener: an exchange becomes a Request, and its outcome an HTTP response.
 import type { Http2ServerRequest } from "node:http2";
-import { awaitRoom } from "#core/model/await-room.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { overloaded } from "#lib/http/admission/memory-budget.ts";
@@ -11,6 +10,7 @@ import { Deadlines } from "#lib/http/deadlines.ts";
 import type { Exchange, HttpResponse } from "#lib/http/exchange.ts";
 import { declaredLength, hasBody, SMALL_BODY_BYTES } from "#lib/http/read-body.ts";
 import type { RequestLog } from "#lib/http/request-log.ts";
+import { awaitRoom } from "#sdk/framework/await-room.ts";
 import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { RequestLimits } from "./limits.ts";

@@ -1,10 +1,12 @@
 import { test } from "node:test";
 import { assertAlerts, skip } from "./alert-rules.ts";
 
-const series = (names: string[], value: number) => names.map((name) => ({ series: name, values: `${value}x30` }));
+const series = (names: string[], value: number) =>
+  names.map((name) => ({ series: name, values: `${value}x30` }));
 
 test("CofferMemberMissing names a member that Prometheus has no target for", { skip }, () => {
-  const link = (from: string, to: string) => `coffer_member_connected{job="coffer",instance="${from}",node_id="${to}"}`;
+  const link = (from: string, to: string) =>
+    `coffer_member_connected{job="coffer",instance="${from}",node_id="${to}"}`;
   const input = [
     ...series([link("a", "a"), link("b", "b")], 1),
     ...series([link("a", "b"), link("a", "c")], 0),

@@ -3,9 +3,9 @@
 
 import { EMPTY_BYTES, utf8 } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
+import { awaitRoom } from "#sdk/framework/await-room.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { AuditLog, AuditOutcome, AuditSubject } from "../model/audit-log.ts";
-import { awaitRoom } from "../model/await-room.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { ActiveDevice, entryOf, hashedValuesOf } from "./active-device.ts";
 import { AuditBatch, auditFailed, isAnyRecorded } from "./audit-batch.ts";

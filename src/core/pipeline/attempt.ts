@@ -32,7 +32,6 @@ import type { Response } from "#sdk/logical/response.ts";
 import type { KvReader, KvStore } from "#storage/kv-store.ts";
 import type { ListRule } from "../model/acl.ts";
 import { actingPrincipal, authorize, listRuleOf } from "../model/authorize.ts";
-import { requireRoom } from "../model/await-room.ts";
 import type { CommitOutcome, CoreResponse, GrantedLease } from "../model/core-response.ts";
 import { withoutDeniedDetails } from "../model/denied-details.ts";
 import { checkNoEscalation } from "../model/given-policies.ts";
@@ -41,6 +40,7 @@ import { codesOfHeader } from "../model/mfa-codes.ts";
 import { MustWait } from "../model/must-wait.ts";
 import type { Principal } from "../model/principal.ts";
 import { NO_PARAMETERS, readFields } from "../model/read-fields.ts";
+import { requireRoom } from "../model/require-room.ts";
 import {
   cutToPage,
   isPaged,

@@ -6,7 +6,7 @@ import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import { until } from "#test/until.ts";
 
 const LIMIT_SECONDS = 15;
-const ZONES = { node1: "east", node2: "east", node3: "west" };
+const ZONES: Record<string, string> = { node1: "east", node2: "east", node3: "west" };
 const HEALTH = "/v1/sys/health?standbyok=true";
 
 const cluster = await startCluster({
@@ -18,8 +18,7 @@ const cluster = await startCluster({
 after(() => cluster[Symbol.asyncDispose]());
 
 test("autopilot and the metrics name the zone that holds the quorum", async () => {
-  const [follower] = await cluster.followers();
-  const root = cluster.root(follower);
+  const root = cluster.root(cluster.node(1));
   const { quorum_risks, servers } = (await root.get("/v1/sys/storage/raft/autopilot/state")).expect(200).data;
   assert.deepEqual(quorum_risks, [{ kind: "zone", name: "east", voters: ["node1", "node2"] }]);
   assert.deepEqual([servers.node3.host, servers.node3.redundancy_zone], ["host-of-node3", "west"]);
@@ -28,10 +27,12 @@ test("autopilot and the metrics name the zone that holds the quorum", async () =
 });
 
 test("any node reports the figures of all", async () => {
-  const [follower] = await cluster.followers();
   const nodes = await until("all figures", async () => {
-    const { data } = (await cluster.root(follower).get("/v1/sys/metrics?nodes=true")).expect(200);
-    return Object.values(data.nodes).every(({ stored_bytes }) => stored_bytes > 0) && data.nodes;
+    const { data } = (await cluster.root(cluster.node(1)).get("/v1/sys/metrics?nodes=true")).expect(200);
+    return (
+      Object.values<{ stored_bytes: number }>(data.nodes).every(({ stored_bytes }) => stored_bytes > 0) &&
+      data.nodes
+    );
   });
   assert.deepEqual(Object.keys(nodes), ["node1", "node2", "node3"]);
 });

@@ -387,6 +387,7 @@ test("requests per second and their time come from the server's own counters", (
   const figures = (requests: number, request_ms: number, atMs: number) =>
     readFigures({ a: { requests, request_ms, forwarded: requests / 10 } }, atMs).get("a");
   const [before, after] = [figures(100, 500, 1000), figures(140, 700, 3000)];
+  assert.ok(before && after);
   assert.deepEqual(ratesBetween(before, after), {
     requestsPerSecond: 20,
     forwardsPerSecond: 2,

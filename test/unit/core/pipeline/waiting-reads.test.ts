@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { awaitRoom } from "#core/model/await-room.ts";
 import { systemPath, systemReads } from "#core/model/system-path.ts";
 import { LARGE_BYTES } from "#lib/base/response-room.ts";
 import { overloaded } from "#lib/http/admission/memory-budget.ts";
+import { awaitRoom } from "#sdk/framework/await-room.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { asRequest } from "#test/core-harness/test-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";

@@ -1,11 +1,15 @@
 // For how long a node without a leader may serve reads.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ConfirmedState, staleStanding } from "#apps/server/request/forwarding/confirmed-state.ts";
-import { NODE_STATUS_BYTES, NodeStatus, SITE_ROLES } from "#storage/shared/node-status.ts";
+import {
+  ConfirmedState,
+  type StaleStanding,
+  staleStanding,
+} from "#apps/server/request/forwarding/confirmed-state.ts";
+import { NODE_STATUS_BYTES, NodeStatus, SITE_ROLES, type StatusCell } from "#storage/shared/node-status.ts";
 
 function aState(limitMs: number) {
-  const world = { nowMs: 0, isLinked: true, standing: "cut-off" };
+  const world = { nowMs: 0, isLinked: true, standing: "cut-off" as StaleStanding };
   const state = new ConfirmedState({
     limitMs,
     standing: () => world.standing,
@@ -68,9 +72,15 @@ for (const [name, cells, settings, expected] of [
   ["a damaged node", { stateDamaged: 1 }, {}, "none"],
   ["a removed node", { removed: 1 }, {}, "none"],
   ["a node with external storage", {}, { sharesStore: true }, "none"],
-])
+] as const)
   test(`the standing of ${name} is ${expected}`, () => {
     const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
-    for (const [cell, value] of Object.entries(cells)) status.set(cell, value);
-    assert.equal(staleStanding({ status, clock: { monotonicMs: () => 60_000 } }, settings), expected);
+    for (const [cell, value] of Object.entries(cells)) status.set(cell as StatusCell, value as number);
+    assert.equal(
+      staleStanding(
+        { status, clock: { monotonicMs: () => 60_000, wallMs: () => 0 } },
+        { staleReadsWithoutQuorum: undefined, sharesStore: false, ...settings },
+      ),
+      expected,
+    );
   });

@@ -1,0 +1,29 @@
+// Makes a large response wait for memory before it is audited or encoded.
+import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { HUGE_BYTES } from "#lib/base/response-room.ts";
+import { isReadOperation } from "#sdk/logical/operation.ts";
+import type { Request } from "#sdk/logical/request.ts";
+import type { Response } from "#sdk/logical/response.ts";
+import { sizeUpTo } from "./json/large-json.ts";
+
+/** The parts of the core's response that decide whether it may wait or fail. */
+interface Result {
+  readonly response?: Response | undefined;
+  readonly newLease?: unknown;
+  readonly auth?: unknown;
+  readonly hasEffect?: boolean | undefined;
+}
+
+/** The response waits with its data. @throws VaultError too_many_requests, for a read without effects */
+export function awaitRoom({ responseRoom, operation }: Request, result: Result): MaybePromise<unknown> {
+  if (!responseRoom || result.newLease || result.auth) return undefined;
+  const granted = responseRoom.grow(responseSize(result.response));
+  // After 429, a client would repeat its write, or consume another use of its token.
+  const mayFail = isReadOperation(operation) && !result.hasEffect;
+  return isPromise(granted) && !mayFail ? granted.catch(() => {}) : granted;
+}
+
+export function responseSize(response: Response | undefined): number {
+  const body = response?.raw?.body;
+  return body instanceof Uint8Array ? body.length : sizeUpTo(response?.rawData ?? response?.data, HUGE_BYTES);
+}
