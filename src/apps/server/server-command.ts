@@ -103,7 +103,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   const stopping = new AbortController();
   const stop = async (): Promise<void> => {
     stopping.abort();
-    await kubernetes?.handOver(() => server.cluster.membership.transferLeadership());
+    await kubernetes?.handOver(() => server.handOver());
     const stopped = departure?.around((leave) => server.stop(DRAIN_MS, leave)) ?? server.stop(DRAIN_MS);
     await Promise.all([systemd.stopping(), stopped, kubernetes?.close(), consul?.close()]);
   };

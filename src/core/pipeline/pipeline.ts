@@ -40,6 +40,7 @@ import type { Committed, Proposer, Try } from "../state/proposer.ts";
 import { Transaction } from "../state/transaction.ts";
 import { Attempt, type AttemptDependencies } from "./attempt.ts";
 import { AuditTrail } from "./audit-trail.ts";
+import { HandoverGate } from "./handover-gate.ts";
 import { type CallerRecorders, callerIfValid, identifyAfterUse, identifyCaller } from "./identify-caller.ts";
 import { receiptOf } from "./receipt.ts";
 import { routeOfRecovery } from "./recover.ts";
@@ -78,6 +79,7 @@ interface PendingRequest {
 }
 
 export class Pipeline {
+  readonly handover = new HandoverGate();
   readonly #dependencies: PipelineDependencies;
   readonly #dispatcher: Dispatcher;
 
@@ -361,8 +363,13 @@ export class Pipeline {
   /** Runs the handler and commits its writes, then performs its effect or its `afterCommit` work. */
   async #perform(attempt: Attempt): Promise<CoreResponse> {
     const { login } = attempt;
-    const result = await (login ? login.around(() => this.#runAndCommit(attempt)) : this.#runInTurn(attempt));
-    if (result.begun) return this.#performEffect(attempt, result.begun);
+    let result: CoreResponse;
+    try {
+      result = await (login ? login.around(() => this.#runAndCommit(attempt)) : this.#runInTurn(attempt));
+      if (result.begun) return await this.#performEffect(attempt, result.begun);
+    } finally {
+      this.handover.leave(attempt);
+    }
     if (!result.afterCommit) return result;
     const response = await result.afterCommit();
     const warnings = [...result.warnings, ...(response?.warnings ?? [])];
@@ -400,6 +407,7 @@ export class Pipeline {
 
   async #runAndCommit(first: Attempt): Promise<CoreResponse> {
     const { run: attempt, result } = await first.runConsistently();
+    if (result.begun) await this.handover.enter(attempt);
     const { proposer, spaceForWrites } = this.#dependencies;
     if (spaceForWrites && attempt.transaction.hasWrites)
       requireSpace(spaceForWrites(), attempt.isServedWhenFull);

@@ -88,5 +88,8 @@ export type RequestMethods = {
   readMeter(): Promise<Reading>;
   describeInFlight(): JsonObject;
   takeProfile(request: ProfileRequest): Promise<ThreadProfile>;
+  /** See core/pipeline/handover-gate.ts. */
+  closeHandoverGate(): Promise<void>;
+  openHandoverGate(): void;
   drain(argument: { deadlineMs: number }): Promise<void>;
 };

@@ -1,5 +1,6 @@
 // Starts, connects, calls and stops a node's threads. If one exits unexpectedly, so does the process.
 
+import { setTimeout as delay } from "node:timers/promises";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import type { Initialization } from "#core/sealing/initialize.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
@@ -153,6 +154,18 @@ export class NodeThreads {
   /** Settles when all request threads use the node's new certificate. */
   async credentialsChanged(): Promise<void> {
     await Promise.all(this.#requestThreads.map(({ rpc }) => rpc.call("credentialsChanged")));
+  }
+
+  /** Runs `work` once the requests' external calls have finished, or after `waitMs`. New ones wait for it. */
+  async betweenExternalCalls(waitMs: number, work: () => Promise<void>): Promise<void> {
+    const finished = Promise.allSettled(this.#requestThreads.map(({ rpc }) => rpc.call("closeHandoverGate")));
+    try {
+      await Promise.race([finished, delay(waitMs, undefined, { ref: false })]);
+      await work();
+    } finally {
+      // A hung thread must not delay the caller.
+      void Promise.allSettled(this.#requestThreads.map(({ rpc }) => rpc.call("openHandoverGate")));
+    }
   }
 
   /** Completes the requests that are being served, and accepts no others. */

@@ -54,6 +54,9 @@ export interface ReloadedSettings {
   readonly audit: AuditSettings;
 }
 
+/** With the transfer and the drain, this fits into the 30 s that service managers allow for a stop. */
+const EXTERNAL_CALLS_MS = 5000;
+
 export class RunningServer {
   readonly status: NodeStatus;
   readonly cluster: NodeCluster;
@@ -102,6 +105,13 @@ export class RunningServer {
     return sealOutcome;
   }
 
+  /** Transfers leadership before a stop, without aborting the external calls of requests. */
+  async handOver(): Promise<void> {
+    const transfer = (): Promise<void> => this.cluster.membership.transferLeadership();
+    const hasSuccessor = this.status.role === "leader" && this.status.get("votersBeside") > 0;
+    await (hasSuccessor ? this.#parts.threads.betweenExternalCalls(EXTERNAL_CALLS_MS, transfer) : transfer());
+  }
+
   /**
    * SIGTERM: completes pending work, seals the node, and stops the threads.
    * @param whileMember runs when the node serves no more clients, but still replicates and votes
@@ -111,7 +121,7 @@ export class RunningServer {
     this.#parts.directoryWatch?.[Symbol.dispose]();
     this.#parts.selfInit?.close();
     joining.close();
-    await cluster.membership.transferLeadership();
+    await this.handOver();
     await threads.drain(deadlineMs);
     await whileMember?.();
     new KeyMemory(memory.keys).zero();

@@ -60,6 +60,8 @@ const methods: RequestMethods = {
   readMeter: () => core.telemetry.read(),
   describeInFlight: () => core.telemetry.describeInFlight(),
   takeProfile,
+  closeHandoverGate: () => core.parts.pipeline.handover.close(),
+  openHandoverGate: () => core.parts.pipeline.handover.open(),
   drain: async ({ deadlineMs }) => {
     server.endStreams();
     await Promise.all([listeners.close(deadlineMs), server.closeKmip(), server.ofMembers.leave(deadlineMs)]);
