@@ -155,7 +155,7 @@ function ofLog(node: string, { logDamage }: NodeReport, repair: string): readonl
     const message = `it has discarded a damaged part of its Raft log: ${logDamage.reason}`;
     return [found("warn", node, message, "Check its disk. This warning ends when the node restarts.")];
   }
-  const message = `its Raft log is damaged, so it cannot restart: ${logDamage.reason}`;
+  const message = `its Raft log is damaged, so it may not restart: ${logDamage.reason}`;
   const advice = `Keep it running, and free some disk space if needed. If this persists, save a snapshot. ${repair}`;
   return [found("fail", node, message, advice)];
 }

@@ -1,8 +1,8 @@
 import { REPLACE_DATA } from "../storage-errors.ts";
 
 /**
- * Acknowledged data of the log is damaged or missing. A node that starts with such a log must not vote, and
- * rejoins under a new Raft ID (docs/internals/log-format.md).
+ * Acknowledged data of the log is damaged or missing. A starting node that cannot discard the damage must not
+ * vote, and rejoins under a new Raft ID (docs/internals/log-format.md).
  */
 export class LogDamageError extends Error {
   readonly file: string;

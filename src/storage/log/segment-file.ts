@@ -104,11 +104,13 @@ export interface BeginSegmentOptions {
   link: ChainLink;
   /** The log's state that the segment starts from. */
   state: LogState;
+  /** Unsealed records that become durable together with the segment. */
+  records?: readonly Uint8Array[];
 }
 
 export interface StartedSegment {
   readonly file: SegmentFile;
-  /** The segment's first record: durable, and recorded in the segment's slots. */
+  /** The segment's first group: durable, and recorded in the segment's slots. */
   readonly durable: DurablePoint;
   readonly link: ChainLink;
 }
@@ -116,13 +118,16 @@ export interface StartedSegment {
 /** Writes and syncs the next segment under the spare's name, then renames it, so it is never incomplete. */
 export function beginSegment(options: BeginSegmentOptions): StartedSegment {
   const { disk, directory, spare, segment, segmentBytes, state } = options;
-  const record = startRecord(state);
-  const previousHash = sealRecord(record, options.link);
-  state.apply(record, positionOf(segment, RECORDS_OFFSET));
-  const link = { sequence: options.link.sequence + 1, previousHash };
-  const durable = durablePoint(state, link, RECORDS_OFFSET + record.length);
+  const records = [startRecord(state), ...(options.records ?? [])];
+  let [link, end] = [options.link, RECORDS_OFFSET];
+  for (const record of records) {
+    link = { sequence: link.sequence + 1, previousHash: sealRecord(record, link) };
+    state.apply(record, positionOf(segment, end));
+    end += record.length;
+  }
+  const durable = durablePoint(state, link, end);
   const taken = spare.take();
-  taken.file.write([firstPages(options, record, durable)], 0);
+  taken.file.write([firstPages(options, records, durable)], 0);
   taken.file.sync();
   taken.file.close();
   const path = `${directory}/${segmentName(segment)}`;
@@ -136,8 +141,8 @@ export function beginSegment(options: BeginSegmentOptions): StartedSegment {
   };
 }
 
-/** Header, both slots, and the group of the first record. */
-function firstPages(options: BeginSegmentOptions, record: Uint8Array, durable: DurablePoint): Uint8Array {
+/** Header, both slots, and the first group. */
+function firstPages(options: BeginSegmentOptions, records: Uint8Array[], durable: DurablePoint): Uint8Array {
   const { segment, segmentBytes, state, link } = options;
   const pages = new Uint8Array(roundUp(durable.end, PAGE_BYTES));
   const header = {
@@ -151,7 +156,11 @@ function firstPages(options: BeginSegmentOptions, record: Uint8Array, durable: D
   for (const turn of [0, 1]) {
     pages.set(encodeAcknowledgement({ ...durable, segment, continued: false, turn }), slotOffset(turn));
   }
-  pages.set(record, RECORDS_OFFSET);
+  let offset = RECORDS_OFFSET;
+  for (const record of records) {
+    pages.set(record, offset);
+    offset += record.length;
+  }
   return pages;
 }
 

@@ -7,11 +7,12 @@ import { isNoSpace } from "../disk/disk-space.ts";
 import { BufferPool, draftWrites } from "./draft-writes.ts";
 import { PAGE_BYTES, positionOf, roundUp, segmentName } from "./format/layout.ts";
 import { type ChainLink, sealRecord } from "./format/record.ts";
-import { LogFailure } from "./log-errors.ts";
+import { LogDamageError, LogFailure } from "./log-errors.ts";
 import { checkLimits, DEFAULT_LOG_LIMITS, type LogLimits } from "./log-limits.ts";
 import { LogReader } from "./log-reader.ts";
 import type { LogState } from "./log-state.ts";
 import type { LogWrite } from "./log-write.ts";
+import { discardDamage } from "./recovery/discard-damage.ts";
 import { recoverLog } from "./recovery/recover-log.ts";
 import { beginSegment, type DurablePoint, durablePoint, type SegmentFile } from "./segment-file.ts";
 import type { SpareSegments } from "./spare-segments.ts";
@@ -59,6 +60,20 @@ export class SegmentedLog {
       return new SegmentedLog(options);
     } catch (error) {
       throw error instanceof DiskError ? new LogFailure(error.message, { cause: error }) : error;
+    }
+  }
+
+  /**
+   * Like `open`, but discards damaged records that the checkpoint has made unnecessary.
+   * @returns also the file, the offset and what was wrong there
+   */
+  static openPastDamage(options: OpenLogOptions): { log: SegmentedLog; discarded?: string } {
+    try {
+      return { log: SegmentedLog.open(options) };
+    } catch (error) {
+      const { disk, directory, limits = DEFAULT_LOG_LIMITS } = options;
+      if (!(error instanceof LogDamageError) || !discardDamage(disk, directory, limits)) throw error;
+      return { log: SegmentedLog.open(options), discarded: error.finding };
     }
   }
 

@@ -1,4 +1,4 @@
-// Gets a running node past damage in its Raft log, which would prevent its next start. The node still has the
+// Gets a running node past damage in its Raft log, which could prevent its next start. The node still has the
 // term and vote in memory, so the log continues in a new segment. The damaged one is deleted like any other:
 // by compaction, once a checkpoint covers all of its entries (docs/internals/log-format.md).
 import type { Entry } from "#raft/core/entry.ts";
@@ -12,6 +12,8 @@ import { ReaderLogPort, type ReaderLogPortOptions } from "./reader-log-port.ts";
 export interface LogGuardOptions {
   readonly directory: string;
   readonly reader: LogReader;
+  /** The damage that the log got past when it opened. */
+  readonly discardedAtStart?: string | undefined;
   /** Starts a new segment, if this is the one that is being written. */
   readonly leave: (segment: number) => void;
   /** Called once for each damaged segment. */
@@ -28,7 +30,8 @@ export class LogGuard {
   }
 
   get damage(): LogDamage | undefined {
-    return this.#found && { reason: this.#found.reason, isDiscarded: this.damagedThrough === undefined };
+    const reason = this.#found?.reason ?? this.#options.discardedAtStart;
+    return reason === undefined ? undefined : { reason, isDiscarded: this.damagedThrough === undefined };
   }
 
   /** See `LogPort.damagedThrough`. */

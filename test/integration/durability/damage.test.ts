@@ -113,11 +113,21 @@ for (const [what, damage] of salvaged)
     assert.equal(verdict.kind, "harmless");
   });
 
-const segmentDamage: [string, (log: DamageLog) => void][] = [
+const appliedDamage: [string, (log: DamageLog) => void][] = [
   ["a flipped bit in an acknowledged record", (log) => log.flip(log.firstGroupAt + 60)],
-  ["a flipped bit in the header", (log) => log.flip(20)],
   ["two pages that changed places", (log) => log.swapPages(5, 6)],
   ["a blank page among the acknowledged ones", (log) => log.blank(5 * 4096, 4096)],
+];
+for (const [what, damage] of appliedDamage) {
+  test(`${what}, before the checkpoint: the node starts, and names file and offset`, async () => {
+    const verdict = await node.evaluate("killed", (dataDirectory) => damage(new DamageLog(dataDirectory)));
+    assert.equal(verdict.kind, "harmless");
+    assert.match(verdict.output, /the Raft log was damaged: .*\.log at offset \d+/);
+  });
+}
+
+const segmentDamage: [string, (log: DamageLog) => void][] = [
+  ["a flipped bit in the header", (log) => log.flip(20)],
   ["a cut in the middle of what was acknowledged", (log) => log.cut(log.usedBytes >> 1)],
   ["a segment that is gone", (log) => log.remove()],
 ];

@@ -326,6 +326,7 @@ async function openLog(
   const guard = new LogGuard({
     directory,
     reader: link.reader,
+    discardedAtStart: link.discarded,
     leave: (segment) => link.leave(segment),
     onDamage: (reason) =>
       logger.error(
@@ -333,6 +334,10 @@ async function openLog(
         { reason },
       ),
   });
+  if (link.discarded !== undefined)
+    logger.error("the Raft log was damaged: this node has discarded an applied part; check its disk", {
+      reason: link.discarded,
+    });
   const closing = new AbortController();
   void scrubLog(guard, closing.signal);
   const close = async (): Promise<void> => {

@@ -32,6 +32,8 @@ interface SentWrites {
 }
 
 export class LogThreadLink {
+  /** The damage that the log discarded when it opened. */
+  readonly discarded: string | undefined;
   readonly #options: LogThreadLinkOptions;
   readonly #limits: LogLimits;
   readonly #pool: BufferPool;
@@ -49,7 +51,7 @@ export class LogThreadLink {
       let link: LogThreadLink | undefined;
       options.port.on("message", (response: LogThreadResponse) => {
         if (response.kind === "opened") {
-          link = new LogThreadLink(options, response.state);
+          link = new LogThreadLink(options, response.state, response.discarded);
           resolve(link);
         } else if (link !== undefined) link.#take(response);
         else if (response.kind === "failed") options.onFailure(response.reason);
@@ -57,7 +59,8 @@ export class LogThreadLink {
     });
   }
 
-  private constructor(options: LogThreadLinkOptions, state: LogStateDump) {
+  private constructor(options: LogThreadLinkOptions, state: LogStateDump, discarded: string | undefined) {
+    this.discarded = discarded;
     this.#options = options;
     this.#limits = options.limits ?? DEFAULT_LOG_LIMITS;
     this.#pool = new BufferPool(this.#limits.recordBytes);

@@ -104,6 +104,7 @@ class LogThread {
   readonly #limits: LogLimits;
   readonly #disk: TimedDisk;
   readonly #log: SegmentedLog;
+  readonly #discarded: string | undefined;
   #waiting: LogThreadRequest[] = [];
 
   constructor(options: LogThreadOptions) {
@@ -113,11 +114,13 @@ class LogThread {
     this.#limits = options.limits ?? DEFAULT_LOG_LIMITS;
     const disk: Disk = options.disk;
     this.#disk = new TimedDisk(disk, options.clock);
-    this.#log = SegmentedLog.open({ ...options, disk: this.#disk });
+    const opened = SegmentedLog.openPastDamage({ ...options, disk: this.#disk });
+    this.#log = opened.log;
+    this.#discarded = opened.discarded;
   }
 
   run(): void {
-    this.#post({ kind: "opened", state: this.#log.state.dump() });
+    this.#post({ kind: "opened", state: this.#log.state.dump(), discarded: this.#discarded });
     for (;;) {
       const { rings } = this.#wakeSignal;
       this.#drain();

@@ -25,8 +25,8 @@ export interface DurableWrite {
 }
 
 export type LogThreadResponse =
-  /** Sent once, first: the log is open in this state. */
-  | { readonly kind: "opened"; readonly state: LogStateDump }
+  /** Sent once, first: the log is open in this state. `discarded` names damage that it got past. */
+  | { readonly kind: "opened"; readonly state: LogStateDump; readonly discarded?: string | undefined }
   /** The oldest pending write requests are durable, one element each. */
   | { readonly kind: "durable"; readonly writes: readonly DurableWrite[]; readonly timing: GroupTiming }
   /** Last: nothing further will be durable, and the process must exit. */
