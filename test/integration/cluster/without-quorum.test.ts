@@ -51,7 +51,7 @@ test("the last voter serves reads until the limit, and nothing else", async () =
   (await root.get(HEALTH)).expect(200);
   const read = (await root.get("/v1/kv/app")).expect(200);
   assert.equal(read.data.password, "first");
-  assert.ok(Number(read.headers.age) > 5);
+  assert.ok(Number(read.headers.age) >= 5);
   assert.equal(
     (await root.put("/v1/transit/decrypt/seal", { ciphertext })).expect(200).data.plaintext,
     "YQ==",

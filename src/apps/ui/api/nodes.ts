@@ -11,6 +11,8 @@ const HOME = "";
 let nodes: readonly string[] = [];
 let members: readonly string[] = [];
 let current = HOME;
+/** The web UI's origin is not the address of the node that responds there. */
+let isHomeIndirect = false;
 /** When a node stopped responding, by `performance.now()`; `undefined` if it responds. */
 export const contacts = new Store<ReadonlyMap<string, number | undefined>>(new Map());
 
@@ -34,7 +36,10 @@ export function currentAddress(): string {
 
 /** Called after `address` did not respond. */
 export function leaveNode(address: string): void {
-  const isSilent = (way: string): boolean => contacts.value.get(way) !== undefined;
+  const known = contacts.value;
+  // A load balancer finds another node itself, and the browser may be unable to reach the nodes behind it.
+  const keepsHome = isHomeIndirect && known.get(HOME) === undefined;
+  const isSilent = (way: string): boolean => (known.has(way) ? known.get(way) !== undefined : keepsHome);
   if (address === current) current = nextAddress(address, memberAddresses(), isSilent);
 }
 
@@ -92,6 +97,8 @@ function take(response: JsonObject, asked: string): void {
   // A sealed node does not know the members.
   if (response.members !== undefined) members = others(response.members);
   nodes = others([...textsOf(response.nodes), ...members]);
+  if (asked === HOME && response.self !== undefined)
+    isHomeIndirect = response.self !== window.location.origin;
   if (!memberAddresses().includes(current)) current = HOME;
   // Behind a load balancer, the next response may come from a node that lists this one.
   reachable ??= [...nodes, ...members, textOf(response.self)];

@@ -102,28 +102,15 @@ interface Counters {
   readonly forwarded: number;
 }
 
-function countersIn(metrics: string): Counters {
-  const counted = (name: string): number =>
-    Number(new RegExp(`^vault_${name} (\\d+)$`, "m").exec(metrics)?.[1] ?? 0);
-  return {
-    requests: counted("core_handle_request_count") + counted("core_handle_login_request_count"),
-    forwarded: counted("ha_rpc_client_forward_count"),
-  };
-}
-
-/** The counters that `sys/metrics` of each node has sent to the page, recorded before the page sees them. */
+/** The counters of each node that `sys/metrics` has sent to the page, recorded before the page sees them. */
 async function readingsOf(page: Page): Promise<(node: ClusterNode) => Counters[]> {
-  const readings = new Map<string, Counters[]>();
+  const readings: Record<string, Counters | undefined>[] = [];
   await page.route(METRICS, async (route) => {
     const response = await route.fetch();
-    if (response.status() === 200) {
-      const { origin } = new URL(response.url());
-      const counters = countersIn(await response.text());
-      readings.set(origin, [...(readings.get(origin) ?? []), counters]);
-    }
+    if (response.status() === 200) readings.push((await response.json()).data.nodes);
     await route.fulfill({ response });
   });
-  return ({ address }) => readings.get(address) ?? [];
+  return ({ name }) => readings.flatMap((nodes) => nodes[name] ?? []).filter((one) => "requests" in one);
 }
 
 /** All that the arrow keys find in a chart, such as "12:00:01: node1 20, node2 –". */
@@ -256,24 +243,45 @@ test("the seal question predicts no outage if the nodes are unknown", { skip }, 
   assert.doesNotMatch(await page.getByRole("dialog").getByText("Seal http").innerText(), /whole cluster/);
 });
 
-const READINGS = 4;
-
-/** @returns whether each node was asked as often as the others, give or take one, since one of them has named the nodes */
-function figuresOf(page: Page, nodes: readonly ClusterNode[]): () => Promise<true | undefined> {
-  const asked = new Map<string, number>();
-  let isNamed = false;
-  page.on("request", (request) => {
-    const { origin, pathname } = new URL(request.url());
-    if (!nodes.some(({ address }) => address === origin)) return;
-    isNamed ||= pathname === "/ui/nodes.json";
-    if (isNamed && pathname === "/v1/sys/metrics") asked.set(origin, (asked.get(origin) ?? 0) + 1);
+test("the page stays with a load balancer that was slow once", { skip }, async () => {
+  const { cluster } = parts();
+  await using page = (await browser?.newPage()) ?? assert.fail("no browser");
+  const { address } = cluster.node(0);
+  await page.route("**/ui/nodes.json", async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, json: { ...(await response.json()), self: "https://behind.test" } });
   });
-  return async () => {
-    const counts = nodes.map(({ address }) => asked.get(address) ?? 0);
-    assert.ok(Math.max(...counts) - Math.min(...counts) <= 1, `asked ${counts.join(" and ")} times`);
-    return Math.min(...counts) >= READINGS || undefined;
-  };
-}
+  await page.route(
+    (url) => url.origin !== address,
+    (route) => route.abort(),
+  );
+  await page.goto(`${address}/ui/cluster/`);
+  await handsOn(() => page).logIn(page, cluster.rootToken);
+  await page.locator('[data-node] [data-label="Stored"]').getByText("free").nth(2).waitFor();
+  const origins = new Set<string>();
+  page.on("request", (request) => {
+    if (request.url().includes("autopilot/state")) origins.add(new URL(request.url()).origin);
+  });
+  await page.route("**/autopilot/state", () => {}, { times: 1 });
+  await page.waitForEvent("requestfailed", (request) => request.url().includes("autopilot/state"));
+  await page.waitForResponse("**/autopilot/state");
+  assert.deepEqual([...origins], [address]);
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+});
+
+test("without a leader, the page shows no outdated roles", { skip }, async () => {
+  const { cluster } = parts();
+  await using page = (await browser?.newPage()) ?? assert.fail("no browser");
+  await page.goto(`${cluster.node(0).address}/ui/cluster/`);
+  await handsOn(() => page).logIn(page, cluster.rootToken);
+  await page.locator("[data-node] .leader").waitFor();
+  const json = { errors: ["local node not active but active cluster node not found"] };
+  const headers = { "Access-Control-Allow-Origin": "*" };
+  await page.route("**/autopilot/state", (route) => route.fulfill({ status: 503, json, headers }));
+  await page.getByText("The cluster has no leader").waitFor();
+  assert.equal(await page.locator("[data-node]").count(), 0);
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+});
 
 test("nodes are killed, the one behind the page at last, while it leads: the page shows it, and goes on without a reload", {
   skip,
@@ -323,11 +331,8 @@ test("nodes are killed, the one behind the page at last, while it leads: the pag
   await cluster.whole();
   await first.end("SIGKILL");
   await row(first).getByText("no response for").waitFor();
-  await until(
-    "both others are asked for their figures again and again, also after one of them has named the nodes",
-    figuresOf(page, [other, follower]),
-    60_000,
-  );
+  await row(first).locator('[data-label="Stored"]').getByText("–").waitFor();
+  for (const node of [other, follower]) await row(node).getByText("free").waitFor();
   await page.getByRole("link", { name: "Secrets", exact: true }).click();
   await page.getByRole("link", { name: "secret/" }).click();
   await page.getByRole("link", { name: "app/" }).click();

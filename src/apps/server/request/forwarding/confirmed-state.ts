@@ -25,6 +25,8 @@ export interface ConfirmedStateOptions {
 const ASK_MS = 1000;
 /** Longer than an election and its probes. Until then, requests wait for the leader. */
 const CUT_MS = 5000;
+/** A process that was paused has an old state too, but must first look for a leader. */
+const CUT_ASKS = CUT_MS / ASK_MS;
 
 type Settings = Pick<RequestThreadData, "staleReadsMs" | "staleReadsWithoutQuorum" | "sharesStore">;
 
@@ -58,6 +60,8 @@ export class ConfirmedState {
   readonly #timer: NodeJS.Timeout | undefined;
   /** `undefined` after a start: the state may be of any age. */
   #confirmedAtMs: number | undefined;
+  #asks = 0;
+  #confirmedAsk = 0;
 
   constructor(options: ConfirmedStateOptions) {
     this.#options = options;
@@ -66,8 +70,7 @@ export class ConfirmedState {
 
   /** The age of the state that is served without a leader; `undefined`: there is one, or it is too old. */
   get staleMs(): number | undefined {
-    const ageMs = this.#usableAgeMs;
-    return ageMs !== undefined && ageMs > CUT_MS ? ageMs : undefined;
+    return this.#isUnanswered ? this.#usableAgeMs : undefined;
   }
 
   /** Also true while reads wait for the first stale one, so that the node stays in its load balancer. */
@@ -75,19 +78,26 @@ export class ConfirmedState {
     return this.#usableAgeMs !== undefined;
   }
 
+  get #isUnanswered(): boolean {
+    return this.#asks - this.#confirmedAsk >= CUT_ASKS;
+  }
+
   get #usableAgeMs(): number | undefined {
     const { limitMs, nowMs, standing } = this.#options;
     if (this.#confirmedAtMs === undefined) return undefined;
     const ageMs = nowMs() - this.#confirmedAtMs;
     if (ageMs > limitMs) return undefined;
-    const isUsable = ageMs > CUT_MS ? standing() === "cut-off" : standing() !== "none";
+    const isUsable = this.#isUnanswered ? standing() === "cut-off" : standing() !== "none";
     return isUsable ? ageMs : undefined;
   }
 
   async ask(): Promise<void> {
     const { gate, nowMs, standing } = this.#options;
     const askedAtMs = nowMs();
-    if (standing() !== "none" && (await gate())) this.#confirmedAtMs = askedAtMs;
+    const ask = ++this.#asks;
+    if (standing() === "none" || !(await gate())) return;
+    this.#confirmedAtMs = askedAtMs;
+    this.#confirmedAsk = ask;
   }
 
   close(): void {

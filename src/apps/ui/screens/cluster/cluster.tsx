@@ -68,7 +68,10 @@ function Overview() {
   const history = useFigures();
   const node = useStore(nodeState);
   const { error, run } = useAction();
-  const nodes = cluster?.nodes ?? [];
+  // Only a leader reports the members, so what it said last is no longer true.
+  const hasNoLeader =
+    hasStatus(cluster?.error, 503) && /active cluster node not found/.test(messageOf(cluster?.error));
+  const nodes = hasNoLeader ? [] : (cluster?.nodes ?? []);
   const isOffered = useOffered(AREA).length > 0;
   const mayNotSee = hasStatus(cluster?.error, 403);
   return (
@@ -76,7 +79,12 @@ function Overview() {
       <Head title={node?.clusterName || t.cluster} status={<Health members={nodes} />}>
         <ClusterMenu nodes={nodes} state={node} run={run} />
       </Head>
-      <Failure error={error ?? (mayNotSee ? undefined : cluster?.error)} />
+      {hasNoLeader && (
+        <p class="notice bad" role="status">
+          {t.noLeader}
+        </p>
+      )}
+      <Failure error={error ?? (mayNotSee || hasNoLeader ? undefined : cluster?.error)} />
       {/* A denial needs no explanation if the user can use other pages here. */}
       {mayNotSee && !isOffered && <Notice kind="plain">{messageOf(cluster?.error)}</Notice>}
       {!cluster && <Waiting />}

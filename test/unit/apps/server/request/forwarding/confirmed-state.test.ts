@@ -25,12 +25,12 @@ test("stale reads begin after an election timeout without a leader, and stop at 
   await state.ask();
   world.isLinked = false;
   const ages = [];
-  for (const nowMs of [1000, 5000, 5001, 600_000, 600_001]) {
+  for (const nowMs of [1000, 2000, 3000, 4000, 5001, 600_000, 600_001]) {
     world.nowMs = nowMs;
     await state.ask();
     ages.push(state.staleMs);
   }
-  assert.deepEqual(ages, [undefined, undefined, 5001, 600_000, undefined]);
+  assert.deepEqual(ages, [undefined, undefined, undefined, undefined, 5001, 600_000, undefined]);
   world.isLinked = true;
   await state.ask();
   assert.equal(state.staleMs, undefined);
@@ -48,9 +48,18 @@ test("there are none after a restart that finds no leader, with a leader, and wi
   ] as const) {
     const { world, state } = aState(limitMs);
     await state.ask();
-    Object.assign(world, { nowMs: 60_000, standing });
+    Object.assign(world, { nowMs: 60_000, standing, isLinked: false });
+    for (let asks = 0; asks < 10; asks++) await state.ask();
     assert.equal(state.staleMs, undefined);
   }
+});
+
+test("a node that was paused looks for a leader before it serves stale reads", async () => {
+  const { world, state } = aState(600_000);
+  await state.ask();
+  Object.assign(world, { nowMs: 9000, isLinked: false });
+  await state.ask();
+  assert.equal(state.staleMs, undefined);
 });
 
 test("a node is healthy from the loss of its leader until the limit", async () => {
