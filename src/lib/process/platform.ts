@@ -49,6 +49,13 @@ export function readProc(path: string): string | undefined {
   }
 }
 
+/** How many descriptors this process may have; `undefined` outside Linux. */
+export function openFileLimit(): number | undefined {
+  const text = /^Max open files +(\S+)/m.exec(readProc("self/limits") ?? "")?.[1];
+  if (text === undefined) return undefined;
+  return text === "unlimited" ? Number.POSITIVE_INFINITY : Number(text);
+}
+
 /** The names in a directory below /proc; `undefined` if it cannot be read. */
 export function listProc(path: string): string[] | undefined {
   try {

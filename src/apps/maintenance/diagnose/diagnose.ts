@@ -1,5 +1,5 @@
 // Read-only checks for problems that a server would have with this configuration, environment and user.
-import { existsSync, readFileSync, statfsSync } from "node:fs";
+import { existsSync, statfsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { inspectStore, storeSettings } from "#apps/server/consensus/open-store.ts";
 import { auditFileProblems } from "#apps/server/main/node-settings.ts";
@@ -11,6 +11,7 @@ import { type Check, groupOf } from "#lib/base/check.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import { SILENT_LOGGER } from "#lib/base/logger.ts";
 import { type ConfigProblem, formatProblem } from "#lib/config-reader/config-problem.ts";
+import { openFileLimit } from "#lib/process/platform.ts";
 import { MissingTableError } from "#physical/missing-table.ts";
 import type { SharedStoreSettings } from "#physical/store-types.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
@@ -42,13 +43,6 @@ function checkFiles(): Check {
     message,
     advice: `Allow at least ${FEW_FILES}: LimitNOFILE= of systemd, or ulimit -n.`,
   };
-}
-
-/** Linux only. */
-function openFileLimit(): number | undefined {
-  if (!existsSync("/proc/self/limits")) return undefined;
-  const text = /^Max open files +(\S+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1];
-  return text === "unlimited" ? Number.POSITIVE_INFINITY : Number(text);
 }
 
 function checkSpace(folder: string): Check {

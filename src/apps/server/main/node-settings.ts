@@ -10,7 +10,7 @@ import { isLoopbackHost } from "#lib/address/host-port.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { BUILD_DATE, COFFER_VERSION, VAULT_VERSION } from "#lib/base/version.ts";
-import { availableMemory, canSharePorts } from "#lib/process/platform.ts";
+import { availableMemory, canSharePorts, openFileLimit } from "#lib/process/platform.ts";
 import { threadLogOptions } from "../logging/start-logging.ts";
 
 export type NodeSettings = Readonly<ReturnType<typeof nodeSettings>>;
@@ -21,11 +21,17 @@ export interface Machine {
   memoryBytes: number;
   /** Without `reusePort`, only one thread can listen on a port. */
   lacksPortSharing?: boolean;
+  /** The limit of open files, if it is known. */
+  descriptors?: number | undefined;
 }
 
 /** The least memory that a request thread needs for code, caches and heap. */
 const THREAD_BYTES = 160 * 1024 * 1024;
 const MIB = 1024 * 1024;
+/** For threads, the Raft log, other members and external systems. */
+const OWN_DESCRIPTORS = 128;
+/** LevelDB keeps this many tables open, or a fifth of the descriptors if that is less. */
+const OPEN_TABLES = 1000;
 const DEFAULT_AUTOPILOT_MS = 2000;
 
 export function nodeSettings(config: ServerConfig, machine: Machine, dataDirectory: string) {
@@ -49,6 +55,7 @@ export function nodeSettings(config: ServerConfig, machine: Machine, dataDirecto
     programDirectory: programDirectory(),
     requestThreads,
     requestBudgetBytes: requestBudgetFor(machine, requestThreads),
+    maxConnections: maxConnectionsFor(machine, requestThreads),
     cacheBytes: cacheBytesFor(machine),
     facts: {
       vaultVersion: VAULT_VERSION,
@@ -119,6 +126,15 @@ function requestBudgetFor({ memoryBytes }: Machine, requestThreads: number): num
   return Math.max(96 * MIB, Math.min(spare, requestThreads * 1536 * MIB));
 }
 
+/** Per listener and thread. A node exits if it has no descriptor left for a new log segment or table. */
+export function maxConnectionsFor(
+  { descriptors = Number.POSITIVE_INFINITY }: Machine,
+  requestThreads: number,
+): number {
+  const spare = descriptors - OWN_DESCRIPTORS - Math.min(descriptors / 5, OPEN_TABLES);
+  return Math.floor(Math.max(spare, descriptors / 4) / requestThreads);
+}
+
 function cacheBytesFor({ memoryBytes }: Machine): number {
   return Math.max(8 * MIB, Math.min(64 * MIB, Math.floor(memoryBytes / 32)));
 }
@@ -127,7 +143,12 @@ function cacheBytesFor({ memoryBytes }: Machine): number {
 export async function thisMachine(): Promise<Machine> {
   const limit = process.constrainedMemory();
   const memoryBytes = limit > 0 && limit < Number.MAX_SAFE_INTEGER ? limit : availableMemory();
-  return { processors: availableParallelism(), memoryBytes, lacksPortSharing: !(await canSharePorts()) };
+  return {
+    processors: availableParallelism(),
+    memoryBytes,
+    descriptors: openFileLimit(),
+    lacksPortSharing: !(await canSharePorts()),
+  };
 }
 
 export type AuditSettings = Readonly<ReturnType<typeof auditSettings>>;

@@ -80,6 +80,7 @@ export function requestThreadData(
     /** The log is in a store that all nodes share. */
     sharesStore: config.storage.sharedStore !== undefined,
     requestBudgetBytes: settings.requestBudgetBytes,
+    maxConnections: settings.maxConnections,
     cacheBytes: settings.cacheBytes,
     listeners: servedListeners(config.listeners, settings.dataDirectory),
     startTls,

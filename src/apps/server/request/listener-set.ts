@@ -29,6 +29,8 @@ export interface ListenerSetOptions {
   startTls: ReadonlyMap<string, TlsOptions>;
   /** Sockets cannot be shared by threads, so one of them serves them. */
   servesSockets: boolean;
+  /** Of each listener. */
+  maxConnections: number;
   logger: Logger;
   /** X-Vault-Hostname and X-Vault-Raft-Node-ID, where the configuration wants them. */
   nodeHeaders: Readonly<Record<string, string>>;
@@ -129,6 +131,7 @@ class RunningListener {
       {
         ...listenerOptions(config, tls, this.#webSockets()),
         admission: options.admission,
+        maxConnections: options.maxConnections,
         onProxyHeader: () =>
           options.logger.warn(
             "rejected a connection that begins with a PROXY header: if a load balancer sends it, set " +

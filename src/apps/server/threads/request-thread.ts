@@ -96,6 +96,7 @@ const listeners = new ListenerSet({
   listeners: data.listeners,
   startTls: data.startTls,
   servesSockets: data.index === 0,
+  maxConnections: data.maxConnections,
   logger: logger.named("http"),
   nodeHeaders: data.nodeHeaders,
   requestsLevel: data.requestsLevel,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { requestThreadsFor } from "#apps/server/main/node-settings.ts";
+import { maxConnectionsFor, requestThreadsFor } from "#apps/server/main/node-settings.ts";
 
 const GIB = 2 ** 30;
 
@@ -23,4 +23,13 @@ test("threads that serve requests leave a processor to Raft where there are peer
       `${processors}, ${hasPeers}`,
     );
   }
+});
+
+test("clients leave descriptors for the Raft log and the state", () => {
+  const limit = (descriptors: number | undefined, threads: number): number =>
+    maxConnectionsFor({ processors: 2, memoryBytes: GIB, descriptors }, threads);
+  assert.deepEqual(
+    [limit(1024, 1), limit(1024, 2), limit(65_536, 8), limit(128, 1), limit(undefined, 2)],
+    [691, 345, 8051, 32, Number.POSITIVE_INFINITY],
+  );
 });
