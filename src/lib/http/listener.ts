@@ -58,6 +58,8 @@ export interface ListenerOptions {
   onProxyHeader?: () => void;
   /** Absent: the listener shares nothing with others, and never closes a connection to free memory. */
   admission?: ThreadAdmission;
+  /** Lowers the limit of open connections. */
+  maxConnections?: number;
   /** Instead of host and port. */
   socketPath?: string;
   /** The port is not shared with other threads or processes. */
@@ -110,7 +112,10 @@ export class Listener {
     this.#attend(app, admission);
     this.#watchSessions();
     this.#endHalfClosed();
-    (this.#server as Server).maxConnections = MAX_CONNECTIONS;
+    (this.#server as Server).maxConnections = Math.min(
+      MAX_CONNECTIONS,
+      options.maxConnections ?? MAX_CONNECTIONS,
+    );
     acceptListMethod(this.#server as Server, MAX_HEADER_BYTES);
     const { proxyProtocol, readHeaderTimeoutMs, onProxyHeader } = options;
     const handshakes = { timeoutMs: readHeaderTimeoutMs, isProxied: proxyProtocol !== undefined };

@@ -26,6 +26,15 @@ test("the first answer over TLS does not wait until the client has acknowledged 
   assert.ok(Math.min(...times) < LIMIT_MS, times.map((ms) => ms.toFixed(0)).join(" "));
 });
 
+test("a connection above the limit is closed, and the others are served", async () => {
+  await using front = await aFront({ listener: { maxConnections: 1 } });
+  await using first = await RawConnection.open(front);
+  await using second = await RawConnection.open(front);
+  await second.closed();
+  await first.send(GET);
+  assert.equal((await first.respond()).status, 200);
+});
+
 test("a sealed node ends the connection, so that the client's next one can lead to another node", async () => {
   const handle = (): never => {
     throw new VaultError("sealed", "Vault is sealed");
