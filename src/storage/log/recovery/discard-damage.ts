@@ -1,6 +1,6 @@
 // Gets a starting node past damage in its log, if the intact records after the damage contain everything that
-// the node has promised: its term, its vote, and all entries after the checkpoint. They move to a new segment,
-// and recovery then deletes the older ones (docs/internals/log-format.md).
+// the node has promised: its term, its vote, and all entries after the checkpoint. They move to a new
+// segment, and recovery then deletes the older ones (docs/internals/log-format.md).
 import { sameBytes } from "#lib/base/bytes.ts";
 import type { Disk } from "../../disk/disk.ts";
 import { draftWrites } from "../draft-writes.ts";
