@@ -15,7 +15,12 @@ const CREDENTIALS_ADVICE =
 export function checkIdentityFiles(dataDirectory: string, logger: Logger): void {
   const [record, credentials] = [join(dataDirectory, "node.json"), join(dataDirectory, "node.pem")];
   if (!existsSync(record)) {
-    if (hasData(join(dataDirectory, "log")) && hasData(stateDirectory(dataDirectory)))
+    // Data from before version 0.1 has neither file, and recovery gives its own advice for it.
+    if (
+      existsSync(credentials) &&
+      hasData(join(dataDirectory, "log")) &&
+      hasData(stateDirectory(dataDirectory))
+    )
       throw new Error(`${record} is missing, but the directory contains a member's data: ${REPLACE_DATA}`);
     return;
   }
