@@ -38,7 +38,7 @@ test("the only server that is registered in Consul gets initialized", async () =
   assert.equal(run.stderr, `Initializing ${server.address}, which is registered in Consul as vault.\n`);
   assert.deepEqual(
     server.requests.map(({ method }) => method),
-    ["GET", "GET", "PUT"],
+    ["GET", "GET", "POST"],
   );
 });
 
