@@ -101,6 +101,11 @@ function inTurn(rejection: Rejection, socket: HttpSocket, format: RejectionForma
   const responding = socket._httpMessage;
   const receiving = socket.parser?.incoming;
   const isBodyAtFault = receiving && !receiving.complete;
+  // The app has rejected the request already. TLS may still hold that response behind its own writes.
+  if (isBodyAtFault && responding?.req === receiving && responding.writableEnded) {
+    endAfterWrites(socket, "");
+    return;
+  }
   if (isBodyAtFault ? responding?.req !== receiving || responding.headersSent : !socket.writable) {
     socket.destroy();
     return;
@@ -116,14 +121,19 @@ function inTurn(rejection: Rejection, socket: HttpSocket, format: RejectionForma
 function say([status, phrase, message]: Rejection, socket: Socket, format: RejectionFormat): void {
   const { headers, body } = format(message);
   const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+  endAfterWrites(
+    socket,
+    `HTTP/1.1 ${status} ${phrase}\r\n${lines.join("")}` +
+      `Date: ${new Date().toUTCString()}\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n${body}`,
+  );
+}
+
+function endAfterWrites(socket: Socket, last: string): void {
   const deadline = setTimeout(() => socket.destroy(), LINGER_MS);
   socket.once("close", () => clearTimeout(deadline));
   // Node removes its error listener from a detached socket, so a reset would crash the process.
   socket.on("error", () => socket.destroy());
-  socket.end(
-    `HTTP/1.1 ${status} ${phrase}\r\n${lines.join("")}` +
-      `Date: ${new Date().toUTCString()}\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n${body}`,
-  );
+  socket.end(last);
 }
 
 function bodyOf(message: string): string {
