@@ -70,7 +70,8 @@ async function aSlowRequest(t: TestContext) {
   return { ask, outcome, node, others: nodes.filter((other) => other !== node) };
 }
 
-describe("the supplied HAProxy configuration", { skip, concurrency: true }, () => {
+// One at a time: on a busy machine, one process cannot answer the checks of several proxies within a second.
+describe("the supplied HAProxy configuration", { skip }, () => {
   test("lets a stopping node finish its requests, and sends new ones elsewhere", async (t) => {
     const { ask, outcome, node, others } = await aSlowRequest(t);
     node.server.close();
