@@ -1,7 +1,9 @@
-// Tests of the previous release that must now fail, by the start of their title. Any other failure is a break.
+// Tests of the previous release that must now fail, by a part of their title or path. Any other failure is a
+// break.
 
 const GUESSED_PATH = "kv import chose a former path by its keys, which overwrote unrelated secrets";
 const APPLIED_TEST = "kubectl apply ran the test pod that helm template rendered, and it deleted the leader";
+const RESENT_PUT = "clients wrote with PUT, which NGINX repeats after a lost response";
 
 export const CORRECTED: readonly (readonly [title: string, reason: string])[] = [
   ["importing .env.production ", GUESSED_PATH],
@@ -12,5 +14,12 @@ export const CORRECTED: readonly (readonly [title: string, reason: string])[] = 
   ["verdicts match a running Coffer's", "policy test passed denials of paths that no client would request"],
   ["grants optional permissions only on request", APPLIED_TEST],
   ["`helm test` runs chaos against each pod", APPLIED_TEST],
+  ["cli/requests.test.ts:133", RESENT_PUT],
+  ["the only server that is registered in Consul", RESENT_PUT],
+  ["put wraps the data for a version 2 engine", RESENT_PUT],
+  ["-wrap-ttl wraps the secret", RESENT_PUT],
+  ["-output-curl-string and -output-policy show", RESENT_PUT],
+  ["it shows what the site has", RESENT_PUT],
+  ["no name is described that a node", "the test does not know a new metric that only some clusters have"],
   ["the policy has sudo for every route", "the test cannot parse the SCAN rows of the current API reference"],
 ];

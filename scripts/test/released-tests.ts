@@ -59,7 +59,7 @@ else {
   spawnSync("npm", ["test", "--", ...tests], { cwd: tree, env, stdio: "inherit" });
   const { passed, failed, skipped } = readResults(file);
   const reasonFor = (test: string): string | undefined =>
-    CORRECTED.find(([title]) => test.startsWith(title))?.[1];
+    CORRECTED.find(([title]) => test.includes(title))?.[1];
   for (const test of failed) console.log(`${test}\n  ${reasonFor(test) ?? "BREAK: restore this behavior"}`);
   const breaks = failed.filter((test) => reasonFor(test) === undefined).length;
   console.log(`${RELEASED}: ${failed.length - breaks} corrected results, ${breaks} breaks`);
