@@ -80,6 +80,16 @@ async function logsAfter(accident: () => Promise<unknown>, pattern: RegExp): Pro
   await until(`${pattern}`, isLogged, 120_000);
 }
 
+/** A node logs an outage once, so it must have noticed the end of the previous one. */
+async function noticeRecovery(lengths: readonly number[]): Promise<void> {
+  for (const node of cluster.running) node.signal("SIGHUP");
+  const hasRecovered = (log: string) =>
+    log.lastIndexOf("the seal is not available") <= log.lastIndexOf("the seal is available again");
+  await until("the end of the outage", () =>
+    cluster.nodes.every(({ output }, at) => hasRecovered(output.slice(lengths[at]))),
+  );
+}
+
 async function findings(): Promise<string> {
   (await root.put("/v1/sys/verification")).expect(200);
   return until("all reports", async () => {
@@ -170,6 +180,7 @@ for (const [name, { prepare, happen, noticed, remedy, finish }] of Object.entrie
       }
       await stop(cluster);
       if (state === "stopped") await happen();
+      const lengths = cluster.nodes.map(({ output }) => output.length);
       await start(cluster);
       if (remedy?.when.includes(state)) {
         for (const node of cluster.nodes) {
@@ -179,6 +190,7 @@ for (const [name, { prepare, happen, noticed, remedy, finish }] of Object.entrie
         await remedy.apply();
       }
       await serves();
+      if (remedy?.named === UNAVAILABLE && state === "stopped") await noticeRecovery(lengths);
       await finish?.(state);
       await peer.cluster.whole();
       assert.deepEqual((await root.get(REPLACED)).expect(200).data.seals, []);
