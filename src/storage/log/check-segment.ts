@@ -15,7 +15,7 @@ export interface SegmentCheck {
   readonly segment: number;
   /** A later segment exists. */
   readonly isContinued: boolean;
-  /** Awaited after each step, with the processor time that the step took. */
+  /** Awaited after each step, with the CPU time that the step took. */
   readonly pause: (workedMs: number) => Promise<unknown>;
 }
 

@@ -49,7 +49,7 @@ export class MemoryBudget {
     work.then(release, release);
   }
 
-  /** No response exceeds the share by itself, so that one of any size can be sent. @returns KiB to release */
+  /** No single response exceeds the share, so that one of any size can be sent. @returns KiB to release */
   take(use: Use, bytes: number): number {
     const kib = Math.min(
       Math.ceil(bytes / KIB),
