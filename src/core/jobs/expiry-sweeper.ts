@@ -12,13 +12,15 @@ import { PeriodicLeaderTask } from "../state/leader-task.ts";
 /** A fixed interval, because Node timers of more than 2^31 ms fire immediately. */
 const EVERY_MS = 1000;
 const PAGE = 500;
-/** Items per write, which blocks the thread for about two milliseconds. */
-const BATCH = 60;
+/** Items per write, which blocks the thread for a few milliseconds. */
+const BATCH = 100;
 /**
  * Thousands may expire together. To let requests run, each write is followed by a pause this many times as
  * long.
  */
 const REST = 3;
+/** A slower write has mostly waited for requests, and resting longer would let their tokens pile up. */
+const MAX_REST_MS = 50;
 const RETRY_MS = 60_000;
 const MAX_FAILED = 10_000;
 /** Sorts after all keys of the index. */
@@ -79,7 +81,8 @@ export class ExpirySweeper extends PeriodicLeaderTask {
       for (let from = 0; handler && from < due.length && !signal.aborted; ) {
         const startedMs = monotonicMs();
         from += await this.#expireSome(handler, due.slice(from, from + BATCH));
-        if (from < due.length) await pause(REST * (monotonicMs() - startedMs), signal);
+        const restMs = Math.min(REST * (monotonicMs() - startedMs), MAX_REST_MS);
+        if (from < due.length) await pause(restMs, signal);
       }
     }
   }

@@ -19,6 +19,11 @@ export interface ExpiredTokensOptions {
   restoredAtMs(nowMs: number): number;
 }
 
+interface Step {
+  readonly budget: RevocationBudget;
+  readonly bare: ReadonlySet<string>;
+}
+
 export class ExpiredTokens implements ExpiryHandler {
   readonly kind = "token";
   readonly #options: ExpiredTokensOptions;
@@ -28,29 +33,31 @@ export class ExpiredTokens implements ExpiryHandler {
   }
 
   async expire(transaction: Transaction, due: readonly Expiring[]): Promise<number> {
+    const { records, revocation } = this.#options;
     const budget = new RevocationBudget(transaction);
+    const entries = due
+      .slice(0, budget.tokens)
+      .map(({ id }) => records.byName(transaction, id))
+      .filter((entry) => isDue(entry, transaction.nowMs));
+    const step = { budget, bare: await revocation.bareAmong(transaction, entries) };
     let count = 0;
     for (const one of due) {
       if (budget.isUsedUp) break;
-      await this.#end(transaction, one, budget);
+      await this.#end(transaction, one, step);
       count++;
     }
     return count;
   }
 
-  /** A renewed token has a later key in the index. A used-up token is removed whatever its expiry. */
-  async #end(transaction: Transaction, due: Expiring, budget: RevocationBudget): Promise<void> {
+  async #end(transaction: Transaction, due: Expiring, { budget, bare }: Step): Promise<void> {
     const { records, revocation } = this.#options;
     const entry = records.byName(transaction, due.id);
-    // A token that is being revoked already has a job, or its parent has one.
-    const isDue = entry && !entry.revoking && (isExpired(entry, transaction.nowMs) || entry.isLastUse);
-    if (isDue && (this.#renewRestored(transaction, entry, due) || this.#postpone(transaction, entry)))
-      budget.tokens--;
-    else if (isDue) await revocation.begin(transaction, entry, { mode: "tree", budget });
-    else {
+    if (!isDue(entry, transaction.nowMs)) {
       budget.tokens--;
       records.forgetUsedUp(transaction, due.id);
-    }
+    } else if (this.#renewRestored(transaction, entry, due) || this.#postpone(transaction, entry))
+      budget.tokens--;
+    else await revocation.begin(transaction, entry, { mode: "tree", budget, bare });
     transaction.delete(due.key);
   }
 
@@ -93,4 +100,12 @@ export class ExpiredTokens implements ExpiryHandler {
     records.change(transaction, entry, { ...entry, expiresAtMs, lastRenewalAtMs: startMs });
     return true;
   }
+}
+
+/**
+ * A renewed token has a later key in the index, and one that is being revoked has a job, or its parent has
+ * one. A used-up token is removed whatever its expiry.
+ */
+function isDue(entry: TokenEntry | undefined, nowMs: number): entry is TokenEntry {
+  return entry !== undefined && !entry.revoking && (isExpired(entry, nowMs) || entry.isLastUse === true);
 }

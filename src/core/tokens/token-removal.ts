@@ -46,7 +46,12 @@ export class TokenRemoval {
 
   /** @returns false when its cubbyhole or leases need another transaction; the entry then stays */
   async remove(transaction: Transaction, entry: TokenEntry, budget: RevocationBudget): Promise<boolean> {
-    if (!(await this.#emptyCubbyhole(transaction, entry, budget))) return false;
+    const isEmptied = await this.#emptyCubbyhole(transaction, entry, budget);
+    return isEmptied && (await this.removeEmptied(transaction, entry));
+  }
+
+  /** As `remove`, for a token whose cubbyhole is known to stay empty. */
+  async removeEmptied(transaction: Transaction, entry: TokenEntry): Promise<boolean> {
     for (const leases of this.#options.leases) {
       if (!(await leases.revokeSome(transaction, entry))) return false;
     }
@@ -58,6 +63,14 @@ export class TokenRemoval {
   async hasCubbyhole(transaction: Transaction, entry: TokenEntry): Promise<boolean> {
     const prefix = this.#options.cubbyholes.of(entry);
     return prefix !== undefined && (await transaction.keys(prefix, 1)).length > 0;
+  }
+
+  /** Whether the token has never used its cubbyhole. If so, the transaction conflicts with a first write. */
+  async lacksCubbyhole(transaction: Transaction, entry: TokenEntry): Promise<boolean> {
+    const prefix = this.#options.cubbyholes.of(entry);
+    if (prefix === undefined) return true;
+    // A wrapped or imported cubbyhole has no generation key.
+    return !transaction.has(generationKeyOf(prefix)) && (await transaction.keys(prefix, 1)).length === 0;
   }
 
   /**
@@ -75,7 +88,7 @@ export class TokenRemoval {
   ): Promise<boolean> {
     const prefix = this.#options.cubbyholes.of(entry);
     if (prefix === undefined) return true;
-    const generationKey = prefix.slice(0, -1);
+    const generationKey = generationKeyOf(prefix);
     transaction.requireUnchanged(generationKey);
     const keys = await transaction.keys(prefix, CUBBYHOLE_PAGE);
     for (const key of keys) {
@@ -88,6 +101,10 @@ export class TokenRemoval {
     if (transaction.has(generationKey)) transaction.delete(generationKey);
     return true;
   }
+}
+
+function generationKeyOf(cubbyholePrefix: string): string {
+  return cubbyholePrefix.slice(0, -1);
 }
 
 export type TreePosition = {

@@ -87,6 +87,8 @@ export interface RevocationOptions {
   mode: RevocationMode;
   /** Shared by all tokens that the transaction revokes. */
   budget?: RevocationBudget;
+  /** From `bareAmong`, in the same transaction. */
+  bare?: ReadonlySet<string>;
 }
 
 export class TokenRevocation implements JobKind<RevocationState> {
@@ -97,16 +99,32 @@ export class TokenRevocation implements JobKind<RevocationState> {
     this.#options = options;
   }
 
+  /**
+   * Names the tokens that have neither children nor a cubbyhole. It lists for all of them at once, because on
+   * a busy thread each listing waits for several long turns of the event loop.
+   */
+  async bareAmong(transaction: Transaction, entries: readonly TokenEntry[]): Promise<Set<string>> {
+    const { records, removal } = this.#options;
+    const names = entries.map(async (entry) => {
+      const checks = [records.isChildless(transaction, entry), removal.lacksCubbyhole(transaction, entry)];
+      return (await Promise.all(checks)).includes(false) ? [] : [entry.name];
+    });
+    return new Set((await Promise.all(names)).flat());
+  }
+
   /** @returns the id of the job to wait for, when one is needed */
   async begin(
     transaction: Transaction,
     entry: TokenEntry,
-    { mode, budget = new RevocationBudget(transaction) }: RevocationOptions,
+    { mode, budget = new RevocationBudget(transaction), bare }: RevocationOptions,
   ): Promise<string | undefined> {
     // A token that could be stored must be revocable, together with the others of its step.
     transaction.extraBytes = MAX_EXTRA_BYTES;
     budget.tokens--;
-    if (await this.#isRemovedAtOnce(transaction, entry, budget)) return undefined;
+    const isRemoved = bare?.has(entry.name)
+      ? this.#options.removal.removeEmptied(transaction, entry)
+      : this.#isRemovedAtOnce(transaction, entry, budget);
+    if (await isRemoved) return undefined;
     const { name: root, accessor } = entry;
     const id = `${REVOCATION_JOB}-${root}`;
     this.#options.removal.disable(transaction, entry, mode);

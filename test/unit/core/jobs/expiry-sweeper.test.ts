@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { expiryKey } from "#core/state/expiry.ts";
 import { utf8 } from "#lib/base/bytes.ts";
+import type { KeyRange } from "#storage/kv-store.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { childOf } from "../tokens/stage/child-of.ts";
@@ -72,6 +73,32 @@ test("a thousand that end together go in few proposals", async () => {
   await core.until(() => expiring(core) === 0, "all are gone");
   assert.ok(proposals <= 60, `${proposals} proposals`);
   assert.equal(core.store.allKeys("token").length, records);
+  await core.stopLeaderTasks();
+});
+
+test("expiry keeps up with 500 logins per second while each listing takes a turn of 50 ms", async (t) => {
+  const core = await withPolicies();
+  await Promise.all(Array.from({ length: 1000 }, () => childOf(core, { policies: ["tok"], ttl: "10s" })));
+  const list = core.store.keys.bind(core.store);
+  t.mock.method(core.store, "keys", (range: KeyRange) => core.clock.pause(50).then(() => list(range)));
+  core.clock.advanceSeconds(10);
+  const startedMs = core.clock.logTimeMs();
+  core.startLeaderTasks();
+  await core.until(() => expiring(core) === 0, "all are gone");
+  const tookMs = core.clock.logTimeMs() - startedMs;
+  assert.ok(tookMs <= 2000, `${tookMs} ms`);
+  await core.node.turns.during(core.stopLeaderTasks());
+});
+
+test("an expired token is removed with its cubbyhole", async () => {
+  const core = await withPolicies();
+  const records = core.store.allKeys("logical/").length;
+  await core.post("cubbyhole/kept", { a: "b" }, await childOf(core, { ttl: "10s" }));
+  await childOf(core, { ttl: "10s" });
+  core.clock.advanceSeconds(10);
+  core.startLeaderTasks();
+  await core.until(() => expiring(core) === 0, "both are gone");
+  assert.equal(core.store.allKeys("logical/").length, records);
   await core.stopLeaderTasks();
 });
 
