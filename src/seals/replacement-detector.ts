@@ -24,6 +24,10 @@ export class ReplacementDetector {
     this.#known.set(seal, [Uint8Array.from(blob), ...others].slice(0, MAX_REMEMBERED));
   }
 
+  isOwn(seal: Seal, blob: Uint8Array): boolean {
+    return this.#known.get(seal)?.some((known) => sameBytes(known, blob)) ?? false;
+  }
+
   /**
    * @param fresh the member's new copy; `undefined`: it is unreachable
    * @returns the member's replaced copies; `undefined` if its key changed again meanwhile
@@ -44,8 +48,7 @@ export class ReplacementDetector {
     // After a restart, only the name tells whose copy it was.
     const trustsName = failed.length === current.length && (wasRestored || !mayBeForeign);
     const isOwn = (copy: SealedCopy): boolean =>
-      this.#known.get(seal)?.some((known) => sameBytes(known, copy.blob)) ||
-      (trustsName && (copy.name ? copy.name === name : isOnlyOfType));
+      this.isOwn(seal, copy.blob) || (trustsName && (copy.name ? copy.name === name : isOnlyOfType));
     const lost = failed.filter(isOwn).map((copy) => asReplaced(copy, { seal: name, atMs: nowMs }));
     // Last, to prove that the key that decrypted the dropped copies also decrypts the new one.
     return (await decrypts(seal, fresh)) ? [...kept, ...lost] : undefined;

@@ -206,6 +206,12 @@ export class SealSet implements Seal {
     return !copies.every(isKnown) || !this.#members.every(isDone);
   }
 
+  /** A member has wrapped or unwrapped a copy in this root key, even if it no longer can. */
+  hasOpened(blob: Uint8Array): boolean {
+    const copies = copiesIn(blob);
+    return this.#members.some(({ seal }) => copies.some((copy) => this.#detector.isOwn(seal, copy.blob)));
+  }
+
   /** Every member has wrapped `blob` under its newest key. */
   hasWrappedAll(blob: Uint8Array): boolean {
     const copies = currentCopies(blob);

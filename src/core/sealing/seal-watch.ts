@@ -196,12 +196,12 @@ export class SealWatch {
   async #mayWrap({ version, value }: StoredValue): Promise<boolean> {
     const { seal, store, site, logger, isMigrating } = this.#options;
     const outcome = await seal.unwrapByEach(value, "root-key");
-    if (outcome.kind === "unwrapped") {
-      outcome.secret.wipe();
+    if (outcome.kind === "unwrapped") outcome.secret.wipe();
+    // The node may have unsealed since the last check.
+    if (outcome.kind === "unwrapped" || (!this.#wasOpened(value) && seal.hasOpened(value)))
       this.#noteOpened(Uint8Array.from(value));
-    }
     // These seals have already decrypted this value, even if the key of one was replaced since then.
-    if (this.#opened && sameBytes(value, this.#opened)) {
+    if (this.#wasOpened(value)) {
       // A DR site removes the primary's seal after joining, which replaces no key.
       const hasRemovedSeal = seal.memberTypes.length < this.#openedSealCount;
       if (outcome.kind === "wrong-key" && !hasRemovedSeal && version !== this.#foreignVersion) {
@@ -237,7 +237,12 @@ export class SealWatch {
     return false;
   }
 
+  #wasOpened(wrapped: Uint8Array): boolean {
+    return this.#opened !== undefined && sameBytes(wrapped, this.#opened);
+  }
+
   #noteOpened(wrapped: Uint8Array): void {
+    this.#foreignVersion = 0;
     this.#opened = wrapped;
     this.#openedSealCount = this.#options.seal.memberTypes.length;
   }

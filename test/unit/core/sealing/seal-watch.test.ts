@@ -143,6 +143,22 @@ test("the seal is lost: another one that is added wraps the root key, and unseal
   assert.equal(await unsealsByAdded(), undefined);
 });
 
+test("a key that is replaced between the unseal and the next check is noticed, and the root key is rewrapped", async () => {
+  await using stage = await watched({ isUnsealed: false });
+  const { guarded, seals, watch } = stage;
+  const [original = new Uint8Array(0)] = guarded.peer.keys;
+  guarded.peer.keys[0] = new Uint8Array(32).fill(1);
+  await stage.looks(1);
+  guarded.peer.keys[0] = original;
+  assert.equal(await guarded.sealManager(seals).unsealItself(), undefined);
+  guarded.peer.keys[0] = new Uint8Array(32).fill(2);
+  watch.check();
+  await stage.looks(2);
+  assert.equal(guarded.said(/the seal's key was replaced/), 1);
+  guarded.node.seal();
+  assert.equal(await guarded.sealManager(seals).unsealItself(), undefined);
+});
+
 test("the peer was set up again with another key: the root key is wrapped by that one", async () => {
   await using stage = await watched();
   const { guarded } = stage;
