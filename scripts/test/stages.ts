@@ -32,6 +32,8 @@ export interface RunOptions {
   /** Keeps the results of stages that have passed. */
   readonly resume: boolean;
   readonly limitMs: number;
+  /** A stage that skips a test fails. */
+  readonly forbidsSkips?: boolean;
   readonly interrupt?: AbortSignal;
 }
 
@@ -65,11 +67,13 @@ async function runStage({ name, command, missing }: Stage, options: RunOptions):
   const timeout = AbortSignal.timeout(options.limitMs);
   const stop = AbortSignal.any([timeout, ...(options.interrupt ? [options.interrupt] : [])]);
   await Promise.race([exited, once(stop, "abort")]);
-  const finished = child.exitCode === 0 ? "passed" : "failed";
+  const skippedTests = readResults(results).skipped;
+  const isComplete = !options.forbidsSkips || skippedTests.length === 0;
+  const finished = child.exitCode === 0 && isComplete ? "passed" : "failed";
   const outcome = timeout.aborted ? "timed out" : stop.aborted ? "interrupted" : finished;
   const seconds = Math.round((performance.now() - startedAt) / 1000);
   if (child.pid !== undefined) await stopGroup(child.pid);
-  return { name, outcome, seconds, detail, skippedTests: readResults(results).skipped };
+  return { name, outcome, seconds, detail, skippedTests };
 }
 
 async function stopGroup(pid: number): Promise<void> {

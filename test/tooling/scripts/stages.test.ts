@@ -42,3 +42,11 @@ test("a stage requires its test programs, and reports the skips of its latest ru
   );
   assert.deepEqual(result?.skippedTests, skipped);
 });
+
+test("a skipped test fails its stage only where skips are forbidden", async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-stages-"));
+  const line = JSON.stringify({ passed: 1, failed: [], skipped: [{ file: "a.test.ts", reason: "no root" }] });
+  const stages = [{ name: "a", command: `echo '${line}' >> "$COFFER_TEST_RESULTS"` }];
+  assert.deepEqual(await outcomes(folder.path, stages), ["passed"]);
+  assert.deepEqual(await outcomes(folder.path, stages, { forbidsSkips: true }), ["failed"]);
+});
