@@ -11,7 +11,7 @@
 //   RELEASED_IMAGE  the same for the previous version
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -23,9 +23,9 @@ import { startManyPods } from "#test/kubernetes/node/many-pods.ts";
 import { PageInCluster } from "#test/kubernetes/node/page-in-cluster.ts";
 import { RepeatedStarts } from "#test/kubernetes/node/repeated-starts.ts";
 import { missingForCluster, WholeCluster } from "#test/kubernetes/node/whole-cluster.ts";
+import { RELEASED } from "../../bench/beside/beside-gates.ts";
 
 const IMAGE = `coffer:${COFFER_VERSION}`;
-const RELEASED = { commit: "824dff0", image: "coffer:0.2.0" };
 const startedMs = performance.now();
 
 function say(line: string): void {
@@ -35,7 +35,7 @@ function say(line: string): void {
 function extractReleased(folder: string): void {
   mkdirSync(join(folder, "released"));
   const archive = join(folder, "released.tar");
-  execFileSync("git", ["archive", "--output", archive, RELEASED.commit]);
+  execFileSync("git", ["archive", "--output", archive, RELEASED]);
   execFileSync("tar", ["-xf", archive, "-C", join(folder, "released")]);
 }
 
@@ -45,7 +45,8 @@ async function importImages(shell: ClusterShell, folder: string): Promise<void> 
   const sources = new Map<string, string>(current === undefined ? [[IMAGE, "."]] : []);
   if (needsReleased && released === undefined) {
     execFileSync("npm", ["ci"], { cwd: join(folder, "released") });
-    sources.set(RELEASED.image, join(folder, "released"));
+    const { version } = JSON.parse(readFileSync(join(folder, "released/package.json"), "utf8"));
+    sources.set(`coffer:${version}`, join(folder, "released"));
   }
   if (sources.size === 0) return;
   await using engine = await ContainerEngine.find();

@@ -21,17 +21,14 @@ export async function upgradeReleased(source: string): Promise<void> {
     release.kubectl("get pods -l component=server -o jsonpath='{.items[*].spec.containers[0].image}'");
   const [formerCa, formerImages] = [await release.tlsFile("ca"), await images()];
   await release.operate("the upgrade from the previous version", async () => {
-    assert.match(await release.upgrade(), /no CA key/);
+    await release.upgrade();
     await release.rolledOut();
   });
   assert.deepEqual((await images()).split(" "), Array(3).fill(`coffer:${COFFER_VERSION}`));
   await untilServed(release, formerCa, "vault.released.svc");
-  const bothCas = await release.tlsFile("ca");
-  await release.operate("the switch to the new CA, and audit log rotation", async () => {
-    await release.kubectl("delete secret vault-tls");
+  await release.operate("audit log rotation", async () => {
     await release.upgrade("--set server.auditRotation.bytes=64KiB");
     await release.rolledOut();
-    await untilServed(release, bothCas, "vault-0.vault-internal.released.svc");
   });
   const logs = await release.kubectl("exec svc/vault-active -- ls /vault/audit");
   assert.ok(logs.split("\n").length > 1, logs);
