@@ -83,7 +83,7 @@ const MAX_SESSION_MIB = 2 * MAX_STREAMS;
 /** Per listener and thread. Further connections are closed unread. */
 const MAX_CONNECTIONS = 16_384;
 /** A burst starts over several turns, so that timers, commits and pings from other nodes run in between. */
-const PACE = { perTurn: 256, maxWaiting: 8192 };
+const PACE = { perTurn: 256, turnMs: 25, maxWaiting: 8192, monotonicMs: (): number => performance.now() };
 /** Idle time before TCP keep-alive probes. Without them a vanished client would hold its stream forever. */
 const KEEP_ALIVE_MS = 60_000;
 /** How long a half-closed connection may stall while sending its last bytes. */

@@ -7,8 +7,16 @@ export interface TurnQueueOptions<T> {
   schedule(drain: () => void): void;
   /** Must not throw. */
   take(item: T): void;
-  /** A turn takes `perTurn` items, or more if over `maxWaiting` would remain. Absent: all. */
-  readonly pace?: { readonly perTurn: number; readonly maxWaiting: number };
+  /** Absent: a turn takes all items. */
+  readonly pace?: Pace;
+}
+
+/** A turn ends after `perTurn` items or `turnMs`, unless over `maxWaiting` would remain. */
+interface Pace {
+  readonly perTurn: number;
+  readonly turnMs: number;
+  readonly maxWaiting: number;
+  monotonicMs(): number;
 }
 
 export class TurnQueue<T> {
@@ -25,10 +33,19 @@ export class TurnQueue<T> {
   }
 
   #takeTurn(): void {
-    const { pace } = this.#options;
-    const taken = this.#waiting;
-    this.#waiting = pace ? taken.splice(Math.max(pace.perTurn, taken.length - pace.maxWaiting)) : [];
-    if (this.#waiting.length > 0) this.#options.schedule(this.#drain);
-    for (const item of taken) this.#options.take(item);
+    const { pace, schedule, take } = this.#options;
+    const due = this.#waiting;
+    this.#waiting = [];
+    const endMs = pace ? pace.monotonicMs() + pace.turnMs : 0;
+    let count = 0;
+    for (const item of due) {
+      take(item);
+      count++;
+      if (!pace || count === due.length || due.length - count > pace.maxWaiting) continue;
+      if (count < pace.perTurn && pace.monotonicMs() < endMs) continue;
+      if (this.#waiting.length === 0) schedule(this.#drain);
+      this.#waiting = due.slice(count).concat(this.#waiting);
+      return;
+    }
   }
 }

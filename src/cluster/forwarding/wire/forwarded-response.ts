@@ -2,6 +2,8 @@ import { coffer } from "#proto/forwarding.js";
 import { RelayedResponse } from "../outcome.ts";
 
 const { Answer: Message } = coffer.forwarding.v1;
+/** Field 4, length-delimited. */
+const BODY_TAG = (4 << 3) | 2;
 
 export interface ForwardedResponse {
   readonly response: RelayedResponse;
@@ -11,13 +13,16 @@ export interface ForwardedResponse {
 
 export function encodeResponse({ response, isNotExecuted }: ForwardedResponse): Uint8Array {
   const { status, contentType, headers, body } = response;
-  return Message.encode({
+  const head = Message.encode({
     status,
     contentType: contentType ?? "",
     headers: Object.entries(headers).map(([name, value]) => ({ name, value })),
-    ...(body && { body, hasBody: true }),
+    ...(body && { hasBody: true }),
     isNotExecuted,
-  }).finish();
+  });
+  if (!body) return head.finish();
+  // The writer would copy a large body three times, and block the thread meanwhile.
+  return Buffer.concat([head.uint32(BODY_TAG).uint32(body.length).finish(), body]);
 }
 
 /** `undefined`: the bytes are not a response. */

@@ -6,10 +6,11 @@ import type { HttpResponse } from "../exchange.ts";
 import { AdmissionQueue, type QueueHost } from "./admission-queue.ts";
 
 /**
- * How many run at a time. One thread builds no faster in parallel. `expected` paces requests whose target
- * last had a large response, even if the leader builds it or it follows a write.
+ * How many run at a time. One thread builds no faster in parallel, and reads that are confirmed together are
+ * built in one turn. `expected` paces requests whose target last had a large response, even if the leader
+ * builds it or it follows a write.
  */
-const RUNNING = { expected: 32, large: 16, huge: 1 };
+const RUNNING = { expected: 32, large: 6, huge: 1 };
 type Line = keyof typeof RUNNING;
 
 const MAX_WAIT_MS = 50_000;

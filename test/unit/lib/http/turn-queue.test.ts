@@ -27,7 +27,7 @@ test("a burst is taken in order over several turns, with a bounded backlog", () 
   const queue = new TurnQueue<number>({
     schedule: (drain) => turns.push(drain),
     take: (item) => taken.at(-1)?.push(item),
-    pace: { perTurn: 2, maxWaiting: 3 },
+    pace: { perTurn: 2, turnMs: 25, maxWaiting: 3, monotonicMs: () => 0 },
   });
   for (let item = 1; item <= 6; item++) queue.add(item);
   for (const turn of turns) {
@@ -35,4 +35,25 @@ test("a burst is taken in order over several turns, with a bounded backlog", () 
     turn();
   }
   assert.deepEqual(taken, [[1, 2, 3], [4, 5], [6]]);
+});
+
+test("a turn ends when its time is used up, and items that arrive meanwhile stay behind the others", () => {
+  const turns: (() => void)[] = [];
+  const taken: number[][] = [];
+  let nowMs = 0;
+  const queue: TurnQueue<number> = new TurnQueue({
+    schedule: (turn) => turns.push(turn),
+    take(item) {
+      taken.at(-1)?.push(item);
+      nowMs += 15;
+      if (item === 1) queue.add(5);
+    },
+    pace: { perTurn: 256, turnMs: 25, maxWaiting: 100, monotonicMs: () => nowMs },
+  });
+  for (let item = 1; item <= 4; item++) queue.add(item);
+  for (const turn of turns) {
+    taken.push([]);
+    turn();
+  }
+  assert.deepEqual(taken, [[1, 2], [3, 4], [5]]);
 });
