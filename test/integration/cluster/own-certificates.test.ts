@@ -92,9 +92,10 @@ test("once the mount and its role are there, all nodes show certificates of the 
 test("they are renewed while the leader is killed, and an open connection stays", async () => {
   const [standby] = await cluster.followers();
   assert.ok(standby);
-  const open = await visit(standby, root);
+  // On a starved machine, a certificate of 15 s can expire before its successor is issued.
+  const open = await until("a valid certificate", () => visit(standby, root), WAIT_MS);
   assert.equal(await responseOn(open), "HTTP/1.1 200");
-  const before = await shownBy(standby, root);
+  const before = open.getPeerCertificate().fingerprint256;
   const killed = await cluster.leader();
   await killed.end("SIGKILL");
   await until(

@@ -25,6 +25,9 @@ interface MeteredThreadState {
   former: Reading | undefined;
 }
 
+/** Without last figures, the scrape would be partial. This stays within Prometheus's default timeout. */
+const FIRST_READING_WAITS = 8;
+
 export class MeterCollector {
   readonly #options: MeterCollectorOptions;
   readonly #threads: MeteredThreadState[] = [];
@@ -62,7 +65,10 @@ export class MeterCollector {
       await this.#read(known);
       late.delete(known);
     });
-    await Promise.race([Promise.allSettled(responses), this.#options.timeout()]);
+    const settled = Promise.allSettled(responses);
+    let waits = 0;
+    do await Promise.race([settled, this.#options.timeout()]);
+    while (++waits < FIRST_READING_WAITS && this.#threads.some(({ asked, former }) => asked && !former));
     this.#lateReadings += late.size;
     return { readings: this.#threads.flatMap(({ former }) => former ?? []), lateThreads: late.size };
   }

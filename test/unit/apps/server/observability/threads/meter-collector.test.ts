@@ -40,6 +40,18 @@ test("a thread that is late is shown with its former figures, and asked once at 
   assert.equal(collector.lateReadings, 2);
 });
 
+test("the first scrape waits longer for a slow thread, which has no former figures", async () => {
+  const first = Promise.withResolvers<Reading>();
+  let timeouts = 0;
+  const timeout = async () => {
+    if (++timeouts === 3) first.resolve(reading(1));
+    await new Promise((resolve) => setImmediate(resolve));
+  };
+  const collector = new MeterCollector({ timeout });
+  collector.add({ name: "slow", read: () => first.promise });
+  assert.deepEqual(totals((await collector.collect()).readings), [1]);
+});
+
 test("a thread that never responded is left out; one that fails keeps its former figures", async () => {
   const collector = new MeterCollector({ timeout: () => new Promise((resolve) => setImmediate(resolve)) });
   let fails = false;
