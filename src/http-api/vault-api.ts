@@ -75,11 +75,11 @@ export class VaultApi {
     return andThen(readRequest(exchange, this.#reading, path), (request) => {
       request.remainingMs = this.#remainingTimeOf(exchange, request);
       this.#options.requestLog?.read(exchange.incoming, request);
-      this.#requireRoom(request);
+      const isProbe = PROBE_PATHS.has(request.path);
+      this.#requireRoom(request, isProbe);
       const { url = "/" } = exchange.incoming;
-      const response = this.#admission.largeResponses.build(request, url, () =>
-        andThen(handle(request), (outcome) => writeInTurn(request, outcome, url)),
-      );
+      const build = () => andThen(handle(request), (outcome) => writeInTurn(request, outcome, url));
+      const response = isProbe ? build() : this.#admission.largeResponses.build(request, url, build);
       // Most responses are synchronous and need no deadline. Uploads have no time limit.
       if (!isPromise(response)) return response;
       this.#admission.budget.hold(response, heldBytes(exchange));
@@ -87,8 +87,7 @@ export class VaultApi {
     });
   }
 
-  #requireRoom({ path, connection }: Request): void {
-    const isProbe = PROBE_PATHS.has(path);
+  #requireRoom({ connection }: Request, isProbe: boolean): void {
     if (isProbe) this.#admission.noteMonitor(connection.remoteAddress);
     const shortage = this.#admission.budget.shortage(isProbe ? "probe" : "request");
     if (shortage !== undefined) throw overloaded(shortage);

@@ -11,7 +11,7 @@ export interface ResponseRoom {
    * Await it before more memory is spent on the response.
    * @param bytes its approximate size so far @throws VaultError too_many_requests
    */
-  grow(bytes: number): MaybePromise<unknown>;
+  grow(bytes: number, maxWaitMs?: number): MaybePromise<unknown>;
   /**
    * For a response that can be dropped and built again. @param bytes its size, or 0 while that is unknown
    * @returns a function that waits as `grow` does; undefined: the request may continue

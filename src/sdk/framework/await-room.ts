@@ -6,6 +6,9 @@ import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { sizeUpTo } from "./json/large-json.ts";
 
+/** A client that gives up loses the result of its write, such as an unwrapped secret. */
+const EFFECT_WAIT_MS = 2000;
+
 /** The parts of the core's response that decide whether it may wait or fail. */
 interface Result {
   readonly response?: Response | undefined;
@@ -17,9 +20,9 @@ interface Result {
 /** The response waits with its data. @throws VaultError too_many_requests, for a read without effects */
 export function awaitRoom({ responseRoom, operation }: Request, result: Result): MaybePromise<unknown> {
   if (!responseRoom || result.newLease || result.auth) return undefined;
-  const granted = responseRoom.grow(responseSize(result.response));
   // After 429, a client would repeat its write, or consume another use of its token.
   const mayFail = isReadOperation(operation) && !result.hasEffect;
+  const granted = responseRoom.grow(responseSize(result.response), mayFail ? undefined : EFFECT_WAIT_MS);
   return isPromise(granted) && !mayFail ? granted.catch(() => {}) : granted;
 }
 

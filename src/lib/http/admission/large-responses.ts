@@ -12,6 +12,11 @@ import { AdmissionQueue, type QueueHost } from "./admission-queue.ts";
  */
 const RUNNING = { expected: 32, large: 6, huge: 1 };
 type Line = keyof typeof RUNNING;
+/**
+ * The load of unsent responses above which a line stops. Huge downloads can be slow for minutes without
+ * stalling, so they must leave room for the others.
+ */
+const MAX_UNSENT_LOAD: Readonly<Record<Line, number>> = { expected: 1.5, large: 1.5, huge: 1 };
 
 const MAX_WAIT_MS = 50_000;
 /** Then the newest goes first, so that it does not wait for all readers that have stalled before it. */
@@ -38,7 +43,8 @@ export class LargeResponses {
       perTurn: 8,
       maxWaitMs: MAX_WAIT_MS,
       inOrderMs: IN_ORDER_MS,
-      maxRunning: (line) => (host.budget.unsentLoad > 1 ? 0 : RUNNING[line as Line]),
+      maxRunning: (line) =>
+        host.budget.unsentLoad > MAX_UNSENT_LOAD[line as Line] ? 0 : RUNNING[line as Line],
     });
   }
 
@@ -68,8 +74,10 @@ export class LargeResponses {
   }
 
   /** @returns a function that ends the turn. @throws VaultError too_many_requests */
-  wait(line: Line, bytes: number, request: ClientRequest): Promise<() => void> {
-    const { remainingMs = () => Number.POSITIVE_INFINITY } = request;
+  wait(line: Line, bytes: number, request: ClientRequest, maxWaitMs: number): Promise<() => void> {
+    const endMs = this.#host.monotonicMs() + maxWaitMs;
+    const remainingMs = (): number =>
+      Math.max(0, Math.min(request.remainingMs?.() ?? maxWaitMs, endMs - this.#host.monotonicMs()));
     return new Promise((started, rejected) => {
       const run = (): Promise<void> =>
         new Promise((end) => {
@@ -113,12 +121,12 @@ class Turn implements ResponseRoom {
     this.#target = target;
   }
 
-  grow(bytes: number): MaybePromise<unknown> {
+  grow(bytes: number, maxWaitMs?: number): MaybePromise<unknown> {
     if (bytes < LARGE_BYTES || this.#line === "ended") return undefined;
     const line = bytes < HUGE_BYTES ? "large" : "huge";
     if (this.#line === line || this.#line === "huge") return this.#turn;
     this.#responses.expect(this.#target);
-    return this.take(line, bytes);
+    return this.take(line, bytes, maxWaitMs);
   }
 
   turnFor(bytes: number): (() => Promise<unknown>) | undefined {
@@ -128,10 +136,10 @@ class Turn implements ResponseRoom {
     return () => this.take(bytes < HUGE_BYTES ? "large" : "huge", 0);
   }
 
-  take(line: Line, bytes: number): Promise<unknown> {
+  take(line: Line, bytes: number, maxWaitMs = Number.POSITIVE_INFINITY): Promise<unknown> {
     this.end();
     this.#line = line;
-    this.#turn = this.#responses.wait(line, bytes, this.#request);
+    this.#turn = this.#responses.wait(line, bytes, this.#request, maxWaitMs);
     return this.#turn;
   }
 

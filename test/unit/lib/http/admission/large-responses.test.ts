@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { HUGE_BYTES, LARGE_BYTES, type ResponseRoom } from "#lib/base/response-room.ts";
+import { awaitRoom } from "#sdk/framework/await-room.ts";
+import { asRequest } from "#test/core-harness/test-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
 
 function aThread() {
@@ -65,6 +67,34 @@ test("while unsent responses exceed their share, large ones wait and small ones 
   host.advanceMs(250);
   await settle();
   assert.deepEqual(state.building, ["small", "large"]);
+});
+
+test("slow downloads that fill the share delay only huge responses", async () => {
+  const { host, state, send, settle } = aThread();
+  for (const bytes of [2 ** 30, HUGE_BYTES]) host.budget.take("unsent", bytes);
+  host.largeResponses.expect("/unwrap");
+  send("huge", [HUGE_BYTES]);
+  send("large", [LARGE_BYTES]);
+  send("small", [1], "/unwrap");
+  await settle();
+  assert.deepEqual(state.building.sort(), ["large", "small"]);
+});
+
+test("the result of a write is sent after 2 s even without room", async () => {
+  const { host, settle, fillUnsent } = aThread();
+  fillUnsent();
+  const request = asRequest({ method: "POST", path: "sys/wrapping/unwrap" }, "token");
+  let isSent = false;
+  void host.largeResponses.build(request, "/unwrap", async () => {
+    await awaitRoom(request, { response: { data: { value: "x".repeat(LARGE_BYTES) } } });
+    isSent = true;
+    return { status: 200, contentType: undefined, body: undefined };
+  });
+  await settle();
+  assert.equal(isSent, false);
+  host.advanceMs(2000);
+  await settle();
+  assert.equal(isSent, true);
 });
 
 test("a response that finds no room within 50 s gets 429", async () => {
