@@ -2,12 +2,12 @@
 // and leaves. Needs Linux and Go.
 //
 // `npm run bench -- fleet [COMMIT or PROGRAM …] [--login jwt,approle,kubernetes] [--http 2,1.1] [--stdout]
-// [--waves cold,burst,warm,step-down,flood] [--scale 1] [--quick] [--json FILE] [--directory D]`
+// [--waves cold,burst,warm,step-down,flood,ingress] [--scale 1] [--quick] [--json FILE] [--directory D]`
 //
 // Each program, login and protocol gets a new cluster, which serves the waves in the given order. `cold` and
 // `warm` run 32 pods at a time. `burst` starts 3,000 at once, `step-down` also moves the leader, and `flood`
-// starts 30,000. `kubernetes` starts a real API server. `--stdout` audits to a pipe instead of a file.
-// Exits with 1 if a target is missed.
+// starts 30,000. In `ingress`, those share 180 HTTP/2 connections. `kubernetes` starts a real API server.
+// `--stdout` audits to a pipe instead of a file. Exits with 1 if a target is missed.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";

@@ -3,10 +3,12 @@ import { atLeast, atMost, type Gate, type Row } from "../report/report.ts";
 
 /** The timeouts are those of the Helm chart. */
 const ALWAYS = { peakMiB: 512, probeMs: 3000, scrapeMs: 10_000, failedProbes: 0 };
+const FLOOD = { ...ALWAYS, median429Ms: 1000, medianFailureMs: 10_000, elections: 0 };
 const LIMITS: Readonly<Record<string, Row["figures"]>> = {
   // During the handover, each node can answer one probe with 474.
   "step-down": { ...ALWAYS, failedProbes: 3, failed: 0, elections: 1 },
-  flood: { ...ALWAYS, median429Ms: 1000, medianFailureMs: 10_000, elections: 0 },
+  flood: FLOOD,
+  ingress: FLOOD,
 };
 const SPEEDUPS: Row["figures"] = { cold: 1.3, warm: 2 };
 

@@ -17,9 +17,12 @@ export const WAVES = {
   burst: { pods: 3000, atOnce: 3000 },
   "step-down": { pods: 3000, atOnce: 3000 },
   flood: { pods: 30_000, atOnce: 30_000 },
+  ingress: { pods: 30_000, atOnce: 30_000 },
 } as const;
 export type WaveName = keyof typeof WAVES;
 
+/** A multiple of the three nodes, so that each connection goes to one of them. */
+const INGRESS_CONNECTIONS = 60;
 const SECRETS = 200;
 const PROBE_PAUSE_MS = 500;
 const SCRAPE_PAUSE_MS = 5000;
@@ -55,9 +58,10 @@ export async function runFleet(cluster: VaultCluster, plan: FleetPlan): Promise<
   return await Array.fromAsync(plan.waves, async (name) => {
     const pods = Math.ceil(WAVES[name].pods * scale);
     const atOnce = WAVES[name].atOnce === WAVES[name].pods ? pods : WAVES[name].atOnce;
+    const connections = name === "ingress" ? INGRESS_CONNECTIONS : 0;
     const leader = cluster.pids.indexOf(await cluster.recover());
     const [figures] = await Promise.all([
-      measure(cluster, plan.generate, { ...fleet, pods, atOnce }),
+      measure(cluster, plan.generate, { ...fleet, pods, atOnce, connections }),
       name === "step-down" && stepDown(cluster, leader, STEP_DOWN_AFTER_MS * scale),
     ]);
     return { name, figures };

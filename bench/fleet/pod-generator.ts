@@ -11,6 +11,8 @@ export interface Wave {
   readonly addresses: readonly string[];
   readonly pods: number;
   readonly atOnce: number;
+  /** For each process of the generator. 0: every pod opens its own. */
+  readonly connections: number;
   readonly http2: boolean;
   readonly loginPath: string;
   readonly loginBodies: readonly string[];

@@ -36,6 +36,7 @@ type Wave struct {
 	First       int // the number of the first pod
 	Pods        int
 	AtOnce      int
+	Connections int // if not 0, the pods share this many, as they do behind an ingress
 	HTTP2       bool
 	LoginPath   string
 	LoginBodies []string
@@ -55,6 +56,7 @@ var (
 	wave   Wave
 	result = Result{Outcomes: map[string]int{}, RejectionMs: []int64{}, FailureMs: []int64{}}
 	lock   sync.Mutex
+	shared []*http.Transport
 )
 
 func record(change func()) {
@@ -114,16 +116,25 @@ func (p *pod) call(method, path, body string) response {
 	}
 }
 
-func runPod(number int) string {
+func newTransport(number int) *http.Transport {
 	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 1, byte(number/250), byte(1+number%250))}}
-	transport := &http.Transport{
+	return &http.Transport{
 		DialContext:         dialer.DialContext,
 		ForceAttemptHTTP2:   wave.HTTP2,
 		TLSHandshakeTimeout: handshakeTimeout,
 		// Verifying the chain would only cost the generator time.
 		TLSClientConfig: &tls.Config{InsecureSkipVerify: true},
 	}
-	defer transport.CloseIdleConnections()
+}
+
+func runPod(number int) string {
+	var transport *http.Transport
+	if len(shared) > 0 {
+		transport = shared[number%len(shared)]
+	} else {
+		transport = newTransport(number)
+		defer transport.CloseIdleConnections()
+	}
 	p := pod{client: &http.Client{Transport: transport}, address: wave.Addresses[number%len(wave.Addresses)]}
 	login := p.call("PUT", wave.LoginPath, wave.LoginBodies[number%len(wave.LoginBodies)])
 	var parsed struct {
@@ -146,6 +157,10 @@ func runPod(number int) string {
 func main() {
 	if err := json.NewDecoder(os.Stdin).Decode(&wave); err != nil {
 		log.Fatal(err)
+	}
+	for n := 0; n < wave.Connections; n++ {
+		shared = append(shared, newTransport(wave.First+n))
+		shared[n].MaxConnsPerHost = 1
 	}
 	// The servers share the cores, so trade memory for CPU time.
 	debug.SetGCPercent(800)

@@ -84,6 +84,8 @@ const MAX_SESSION_MIB = 2 * MAX_STREAMS;
 const MAX_CONNECTIONS = 16_384;
 /** A burst starts over several turns, so that timers, commits and pings from other nodes run in between. */
 const PACE = { perTurn: 256, turnMs: 25, maxWaiting: 8192, monotonicMs: (): number => performance.now() };
+/** These overtake a burst that is waiting to start. */
+const PROBE = /^\/v1\/sys\/(?:health|metrics)(?:\?|$)/;
 /** Idle time before TCP keep-alive probes. Without them a vanished client would hold its stream forever. */
 const KEEP_ALIVE_MS = 60_000;
 /** How long a half-closed connection may stall while sending its last bytes. */
@@ -173,8 +175,10 @@ export class Listener {
       pace: PACE,
     });
     const begin = (exchange: Exchange): void => {
+      const { headers, url = "" } = exchange.incoming;
       // The size of the first chunk can only be read now (read-body.ts).
-      if (exchange.incoming.headers["transfer-encoding"] !== undefined) respond(exchange);
+      if (headers["transfer-encoding"] !== undefined || (arrived.isBehind && PROBE.test(url)))
+        respond(exchange);
       else arrived.add(exchange);
     };
     const attend = (incoming: IncomingMessage, outgoing: ServerResponse): void => {

@@ -11,7 +11,10 @@ export interface TurnQueueOptions<T> {
   readonly pace?: Pace;
 }
 
-/** A turn ends after `perTurn` items or `turnMs`, unless over `maxWaiting` would remain. */
+/**
+ * A turn ends after `perTurn` items or `turnMs`, unless over `maxWaiting` would remain. If other work has
+ * made the queue wait for longer, it gets as much time, or it would fall behind.
+ */
 interface Pace {
   readonly perTurn: number;
   readonly turnMs: number;
@@ -23,9 +26,15 @@ export class TurnQueue<T> {
   readonly #options: TurnQueueOptions<T>;
   readonly #drain = (): void => this.#takeTurn();
   #waiting: T[] = [];
+  /** When the last turn ended, if it left items behind. */
+  #interruptedAtMs: number | undefined;
 
   constructor(options: TurnQueueOptions<T>) {
     this.#options = options;
+  }
+
+  get isBehind(): boolean {
+    return this.#interruptedAtMs !== undefined;
   }
 
   add(item: T): void {
@@ -36,7 +45,9 @@ export class TurnQueue<T> {
     const { pace, schedule, take } = this.#options;
     const due = this.#waiting;
     this.#waiting = [];
-    const endMs = pace ? pace.monotonicMs() + pace.turnMs : 0;
+    const nowMs = pace?.monotonicMs() ?? 0;
+    const endMs = nowMs + Math.max(pace?.turnMs ?? 0, nowMs - (this.#interruptedAtMs ?? nowMs));
+    this.#interruptedAtMs = undefined;
     let count = 0;
     for (const item of due) {
       take(item);
@@ -45,6 +56,7 @@ export class TurnQueue<T> {
       if (count < pace.perTurn && pace.monotonicMs() < endMs) continue;
       if (this.#waiting.length === 0) schedule(this.#drain);
       this.#waiting = due.slice(count).concat(this.#waiting);
+      this.#interruptedAtMs = pace.monotonicMs();
       return;
     }
   }

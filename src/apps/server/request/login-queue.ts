@@ -11,8 +11,11 @@ const MAX_WAIT_MS = 50_000;
 const RUNNING_PER_MOUNT = 128;
 /** With this many uncommitted writes, as when many mounts are busy, each mount runs fewer logins. */
 const LAGGING = { writes: 512, runningPerMount: 8 };
-/** The rest of a standby's stream to the leader is reserved for other requests. */
-const MAX_FORWARDED = MAX_FORWARDED_CALLS - 1024;
+/**
+ * Further logins wait on their standby, which can reject an excess without burdening the leader. The rest of
+ * its stream to the leader is reserved for other requests.
+ */
+const FORWARDED = { perMount: 2 * RUNNING_PER_MOUNT, total: MAX_FORWARDED_CALLS - 1024 };
 
 /** The memory of a waiting login, without its content and connection. */
 const HELD_BYTES = 12 * 1024;
@@ -37,6 +40,7 @@ export interface Login {
 export class LoginQueue {
   readonly #toRun: AdmissionQueue;
   readonly #toForward: AdmissionQueue;
+  #forwarded = 0;
 
   constructor({ host, pendingWrites, ...observers }: LoginQueueOptions) {
     const rules = {
@@ -48,12 +52,13 @@ export class LoginQueue {
     const maxRunning = (): number =>
       pendingWrites() < LAGGING.writes ? RUNNING_PER_MOUNT : LAGGING.runningPerMount;
     this.#toRun = new AdmissionQueue(host, { ...rules, perTurn: 8, maxRunning });
-    this.#toForward = new AdmissionQueue(host, { ...rules, perTurn: 64, maxRunning: () => MAX_FORWARDED });
+    const maxForwarded = (): number => (this.#forwarded < FORWARDED.total ? FORWARDED.perMount : 0);
+    this.#toForward = new AdmissionQueue(host, { ...rules, perTurn: 64, maxRunning: maxForwarded });
   }
 
   /** @throws VaultError too_many_requests */
-  requireRoom(mount: string): void {
-    this.#toRun.requireRoom(mount);
+  requireRoom(login: Login): void {
+    this.#toRun.requireRoom(lineOf(login));
   }
 
   /** On the leader. @throws VaultError too_many_requests without calling `work`, and what `work` throws */
@@ -62,16 +67,29 @@ export class LoginQueue {
   }
 
   /** On a standby. @throws VaultError too_many_requests without calling `send`, and what `send` throws */
-  forward<T>(request: Request, send: () => Promise<T>): Promise<T> {
-    return this.#toForward.run(applicantOf({ request, mount: "", sender: "client" }), send);
+  forward<T>(request: Request, mount: string, send: () => Promise<T>): Promise<T> {
+    return this.#toForward.run(applicantOf({ request, mount, sender: "client" }), async () => {
+      this.#forwarded++;
+      try {
+        return await send();
+      } finally {
+        this.#forwarded--;
+      }
+    });
   }
 }
 
-function applicantOf({ request, mount, sender }: Login): Applicant {
+/** Forwarded logins have waited on their standby, so they do not wait behind the leader's own clients. */
+function lineOf({ mount, sender }: Login): string {
+  return `${sender} ${mount}`;
+}
+
+function applicantOf(login: Login): Applicant {
+  const { request, sender } = login;
   const { remainingMs = () => Number.POSITIVE_INFINITY } = request;
   // The listener has counted the content of a client's request.
   return {
-    line: mount,
+    line: lineOf(login),
     bytes: HELD_BYTES + (sender === "member" ? contentBytes(request) : 0),
     remainingMs,
   };

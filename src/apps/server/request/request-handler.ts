@@ -187,10 +187,10 @@ export class RequestHandler {
    * first: otherwise all logins that wait for one proof would run in the same turn.
    */
   #serveLogin(login: Login): MaybePromise<CoreResponse> {
-    const { request, mount } = login;
+    const { request } = login;
     const { parts, logins } = this.#options;
     const admission = parts.pipeline.admit(request);
-    if (!admission?.rejection) logins.requireRoom(mount);
+    if (!admission?.rejection) logins.requireRoom(login);
     return serveWithProofOfLeadership(this.#leadership, request, (_, progress) => {
       const handle = (): MaybePromise<CoreResponse> => parts.pipeline.handle(request, progress, admission);
       return admission?.rejection ? handle() : logins.run(login, inSameTerm(this.#leadership, handle));
@@ -252,8 +252,9 @@ export class RequestHandler {
       });
     }
     this.#warmUp.consider(request);
-    return parts.paths.loginMountOf(request) !== undefined
-      ? logins.forward(request, () => this.#tracked.forward(leader, request))
+    const mount = parts.paths.loginMountOf(request);
+    return mount !== undefined
+      ? logins.forward(request, mount, () => this.#tracked.forward(leader, request))
       : this.#tracked.forward(leader, request);
   }
 }

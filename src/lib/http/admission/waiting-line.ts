@@ -20,6 +20,8 @@ export const SWEEP_MS = 250;
 const RATE_WINDOW_MS = 5000;
 /** A burst begins slowly, with handshakes and compilation, so a lower rate predicts nothing. */
 const MIN_STARTS_PER_MS = 0.08;
+/** Until a line has lasted, it admits at least this many, or what this multiple of its rate could serve. */
+const EARLY = { minLength: 4000, speedup: 2 };
 /** Single callers leave for other reasons than the length of the line. */
 const MANY_LEAVERS = 4;
 
@@ -30,7 +32,9 @@ export class WaitingLine {
   #waiters: Waiter[] = [];
   #order: "oldest-first" | "newest-first" = "oldest-first";
   #window: { readonly sinceMs: number; started: number };
-  #startsPerMs = Number.POSITIVE_INFINITY;
+  /** Measured under a lasting backlog. Without one, the rate shows the demand instead of the capacity. */
+  #startsPerMs: number | undefined;
+  #earlyCapacity = Number.POSITIVE_INFINITY;
 
   constructor(rules: LineRules, nowMs: number) {
     this.#rules = rules;
@@ -49,11 +53,14 @@ export class WaitingLine {
 
   get #capacity(): number {
     const { maxWaitMs, maxLength = Number.POSITIVE_INFINITY } = this.#rules;
-    return Math.min(maxLength, Math.ceil(this.#startsPerMs * maxWaitMs));
+    const inTime = this.#startsPerMs === undefined ? this.#earlyCapacity : this.#startsPerMs * maxWaitMs;
+    return Math.min(maxLength, Math.ceil(inTime));
   }
 
   add(waiter: Waiter): void {
-    this.#waiters.push(waiter);
+    if (this.#waiters.push(waiter) > 1) return;
+    this.#window = { sinceMs: waiter.sinceMs, started: 0 };
+    this.#startsPerMs = undefined;
   }
 
   startNext(): void {
@@ -76,14 +83,18 @@ export class WaitingLine {
     // While callers give up, the oldest are about to, and work on them would be wasted.
     const isTooLong = before - this.length >= MANY_LEAVERS || this.#ageMs(nowMs) >= inOrderMs;
     this.#order = isTooLong ? "newest-first" : "oldest-first";
+    this.#measure(nowMs);
+  }
+
+  #measure(nowMs: number): void {
     const { sinceMs, started } = this.#window;
+    const rate = started / Math.max(1, nowMs - sinceMs);
+    this.#earlyCapacity = Math.max(EARLY.minLength, EARLY.speedup * rate * this.#rules.maxWaitMs);
     if (nowMs - sinceMs < RATE_WINDOW_MS) return;
-    // Without a backlog, the rate shows the demand instead of the capacity.
     const isBacklogged = this.#ageMs(nowMs) >= 2 * RATE_WINDOW_MS;
-    this.#startsPerMs = isBacklogged
-      ? Math.max(MIN_STARTS_PER_MS, started / (nowMs - sinceMs))
-      : Number.POSITIVE_INFINITY;
+    this.#startsPerMs = isBacklogged ? Math.max(MIN_STARTS_PER_MS, rate) : undefined;
     this.#window = { sinceMs: nowMs, started: 0 };
+    if (!isBacklogged) return;
     // Those that joined before the rate was known need not wait for their timeout either.
     const reason = this.lateness;
     if (reason !== undefined)

@@ -57,3 +57,21 @@ test("a turn ends when its time is used up, and items that arrive meanwhile stay
   }
   assert.deepEqual(taken, [[1, 2], [3, 4], [5]]);
 });
+
+test("a queue that is behind gets as much time as other work took", () => {
+  const turns: (() => void)[] = [];
+  let [nowMs, taken] = [0, 0];
+  const queue = new TurnQueue<number>({
+    schedule: (turn) => turns.push(turn),
+    take() {
+      nowMs += 25;
+      taken++;
+    },
+    pace: { perTurn: 256, turnMs: 25, maxWaiting: 100, monotonicMs: () => nowMs },
+  });
+  for (let item = 0; item < 10; item++) queue.add(item);
+  turns[0]?.();
+  nowMs += 100;
+  turns[1]?.();
+  assert.deepEqual([taken, queue.isBehind], [5, true]);
+});

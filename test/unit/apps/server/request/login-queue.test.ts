@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { LoginQueue } from "#apps/server/request/login-queue.ts";
+import { LoginQueue, type Sender } from "#apps/server/request/login-queue.ts";
 import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
@@ -17,7 +17,7 @@ function aQueue(budgetMib = 512) {
   });
   const running: (() => void)[] = [];
   let sent = 0;
-  function send(count: number, { mount = "jwt", timeoutMs = 90_000 } = {}) {
+  function send(count: number, { mount = "jwt", timeoutMs = 90_000, sender = "client" as Sender } = {}) {
     const untilMs = host.monotonicMs() + timeoutMs;
     const request = aRequest({ remainingMs: () => Math.max(0, untilMs - host.monotonicMs()) });
     for (const end = sent + count; sent < end; sent++) {
@@ -26,7 +26,7 @@ function aQueue(budgetMib = 512) {
         state.started.push(number);
         return new Promise((_, reject) => running.push(() => reject({ code: "permission_denied" })));
       };
-      queue.run({ request, mount, sender: "client" }, login).catch(({ code, message }) => {
+      queue.run({ request, mount, sender }, login).catch(({ code, message }) => {
         if (code === "too_many_requests") state.errors.push(message);
       });
     }
@@ -36,7 +36,7 @@ function aQueue(budgetMib = 512) {
     for (const end of running.splice(0)) end();
     await setImmediate();
   }
-  return { host, state, send, finish };
+  return { host, queue, state, send, finish };
 }
 
 test("a burst starts 8 logins per turn, until 128 are running", () => {
@@ -85,6 +85,43 @@ test("busy mounts take turns", () => {
   send(100, { mount: "approle" });
   host.turns(1);
   assert.deepEqual(state.started.slice(0, 4), [0, 100, 1, 101]);
+});
+
+test("a forwarded login does not wait behind the leader's own clients", () => {
+  const { host, state, send } = aQueue();
+  send(1000);
+  send(1, { sender: "member" });
+  host.turns(1);
+  assert.ok(state.started.includes(1000));
+});
+
+test("the logins of all mounts leave a quarter of a standby's stream to other requests", () => {
+  const { host, queue } = aQueue();
+  let forwarded = 0;
+  for (let sent = 0; sent < 4000; sent++)
+    void queue.forward(aRequest({}), `mount ${sent % 20}`, () => new Promise(() => forwarded++));
+  host.turns(100);
+  assert.equal(forwarded, 3072);
+});
+
+test("a flood is rejected within its first second, once 4,000 logins wait at a low rate", async () => {
+  const { host, state, send, finish } = aQueue(1024);
+  send(4008);
+  host.turns(1);
+  host.advanceMs(500);
+  send(100);
+  await finish();
+  assert.equal(state.errors.length, 100);
+});
+
+test("a burst of 10,000 logins waits if the node is fast enough", async () => {
+  const { host, state, send, finish } = aQueue(1024);
+  send(5000);
+  host.turns(16);
+  host.advanceMs(500);
+  send(5000);
+  await finish();
+  assert.deepEqual(state.errors, []);
 });
 
 test("few logins start while commits lag, and more afterward", () => {

@@ -60,7 +60,7 @@ test("a login counts once toward its quota, and takes no place in the queue if i
   assert.equal(queued, 2);
 });
 
-test("a standby holds a login beyond 3,072 forwarded ones, and still forwards other requests", async () => {
+test("a standby holds a login beyond 256 forwarded ones, and still forwards other requests", async () => {
   const login = aRequest({ path: "auth/approle/login", operation: "update" });
   const host = new ManualAdmission(new MemoryBudget(2 ** 30));
   const seen = { forwarded: 0, rejected: 0 };
@@ -82,10 +82,10 @@ test("a standby holds a login beyond 3,072 forwarded ones, and still forwards ot
     confirmed: {},
     data,
   } as unknown as RequestHandlerOptions);
-  for (let sent = 0; sent < 3073; sent++) void handler.serveOwn(login);
+  for (let sent = 0; sent < 257; sent++) void handler.serveOwn(login);
   host.turns(100);
   assert.equal(await handler.serveOwn(aRequest({ path: "kv/a", operation: "update" })), "written");
-  assert.deepEqual(seen, { forwarded: 3073, rejected: 0 });
+  assert.deepEqual(seen, { forwarded: 257, rejected: 0 });
 });
 
 test("a login that has waited in the queue is not executed in a later term", async () => {
