@@ -7,7 +7,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { sizeUpTo } from "./json/large-json.ts";
 
 /** A client that gives up loses the result of its write, such as an unwrapped secret. */
-const EFFECT_WAIT_MS = 2000;
+const WRITE_WAIT_MS = 2000;
 
 /** The parts of the core's response that decide whether it may wait or fail. */
 interface Result {
@@ -21,8 +21,9 @@ interface Result {
 export function awaitRoom({ responseRoom, operation }: Request, result: Result): MaybePromise<unknown> {
   if (!responseRoom || result.newLease || result.auth) return undefined;
   // After 429, a client would repeat its write, or consume another use of its token.
-  const mayFail = isReadOperation(operation) && !result.hasEffect;
-  const granted = responseRoom.grow(responseSize(result.response), mayFail ? undefined : EFFECT_WAIT_MS);
+  const isRead = isReadOperation(operation);
+  const mayFail = isRead && !result.hasEffect;
+  const granted = responseRoom.grow(responseSize(result.response), isRead ? undefined : WRITE_WAIT_MS);
   return isPromise(granted) && !mayFail ? granted.catch(() => {}) : granted;
 }
 

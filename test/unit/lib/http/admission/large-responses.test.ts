@@ -80,22 +80,26 @@ test("slow downloads that fill the share delay only huge responses", async () =>
   assert.deepEqual(state.building.sort(), ["large", "small"]);
 });
 
-test("the result of a write is sent after 2 s even without room", async () => {
-  const { host, settle, fillUnsent } = aThread();
-  fillUnsent();
-  const request = asRequest({ method: "POST", path: "sys/wrapping/unwrap" }, "token");
-  let isSent = false;
-  void host.largeResponses.build(request, "/unwrap", async () => {
-    await awaitRoom(request, { response: { data: { value: "x".repeat(LARGE_BYTES) } } });
-    isSent = true;
-    return { status: 200, contentType: undefined, body: undefined };
+for (const [what, method, sends] of [
+  ["sends the result of a write", "POST", true],
+  ["still holds a read that has consumed a use of its token", "GET", false],
+] as const)
+  test(`after 2 s without room, a node ${what}`, async () => {
+    const { host, settle, fillUnsent } = aThread();
+    fillUnsent();
+    const request = asRequest({ method, path: "kv/large" }, "token");
+    let isSent = false;
+    void host.largeResponses.build(request, "/large", async () => {
+      await awaitRoom(request, { hasEffect: true, response: { data: { value: "x".repeat(LARGE_BYTES) } } });
+      isSent = true;
+      return { status: 200, contentType: undefined, body: undefined };
+    });
+    await settle();
+    assert.equal(isSent, false);
+    host.advanceMs(2000);
+    await settle();
+    assert.equal(isSent, sends);
   });
-  await settle();
-  assert.equal(isSent, false);
-  host.advanceMs(2000);
-  await settle();
-  assert.equal(isSent, true);
-});
 
 test("a response that finds no room within 50 s gets 429", async () => {
   const { host, state, send, settle, fillUnsent } = aThread();
