@@ -21,6 +21,8 @@ const BATCH = 100;
 const REST = 3;
 /** A slower write has mostly waited for requests, and resting longer would let their tokens pile up. */
 const MAX_REST_MS = 50;
+/** Once items are this late, several writes run at a time, because one cannot keep up with a busy thread. */
+const LATE = { afterMs: 5000, writers: 3 };
 const RETRY_MS = 60_000;
 const MAX_FAILED = 10_000;
 /** Sorts after all keys of the index. */
@@ -68,10 +70,22 @@ export class ExpirySweeper extends PeriodicLeaderTask {
       const keys = await store.keys({ prefix: EXPIRY_PREFIX, limit: PAGE, after });
       const due = keys.filter((key) => key < horizon);
       if (after === undefined && due.length === 0) this.#next = { appliedIndex, key: keys[0] ?? NEVER };
-      await this.#expireAll(due, signal);
+      await this.#expirePage(due, signal);
       after = due.at(-1);
       if (due.length < PAGE) return;
     }
+  }
+
+  async #expirePage(keys: readonly string[], signal: AbortSignal): Promise<void> {
+    const isLate = (keys[0] ?? NEVER) < expiryHorizon(this.#options.logTimeMs() - LATE.afterMs);
+    const writers = isLate ? Math.min(LATE.writers, Math.ceil(keys.length / BATCH)) : 1;
+    const share = Math.ceil(keys.length / writers);
+    const writing = Array.from({ length: writers }, (_, at) =>
+      this.#expireAll(keys.slice(at * share, (at + 1) * share), signal),
+    );
+    // No write may outlive a sweep that fails.
+    await Promise.allSettled(writing);
+    await Promise.all(writing);
   }
 
   async #expireAll(keys: readonly string[], signal: AbortSignal): Promise<void> {

@@ -76,19 +76,23 @@ test("a thousand that end together go in few proposals", async () => {
   await core.stopLeaderTasks();
 });
 
-test("expiry keeps up with 500 logins per second while each listing takes a turn of 50 ms", async (t) => {
-  const core = await withPolicies();
-  await Promise.all(Array.from({ length: 1000 }, () => childOf(core, { policies: ["tok"], ttl: "10s" })));
-  const list = core.store.keys.bind(core.store);
-  t.mock.method(core.store, "keys", (range: KeyRange) => core.clock.pause(50).then(() => list(range)));
-  core.clock.advanceSeconds(10);
-  const startedMs = core.clock.logTimeMs();
-  core.startLeaderTasks();
-  await core.until(() => expiring(core) === 0, "all are gone");
-  const tookMs = core.clock.logTimeMs() - startedMs;
-  assert.ok(tookMs <= 2000, `${tookMs} ms`);
-  await core.node.turns.during(core.stopLeaderTasks());
-});
+for (const [lateSeconds, limitMs] of [
+  [0, 2000],
+  [60, 800],
+] as const)
+  test(`1,000 tokens that are ${lateSeconds} s late go within ${limitMs} ms if a listing takes 50 ms`, async (t) => {
+    const core = await withPolicies();
+    await Promise.all(Array.from({ length: 1000 }, () => childOf(core, { policies: ["tok"], ttl: "10s" })));
+    const list = core.store.keys.bind(core.store);
+    t.mock.method(core.store, "keys", (range: KeyRange) => core.clock.pause(50).then(() => list(range)));
+    core.clock.advanceSeconds(10 + lateSeconds);
+    const startedMs = core.clock.logTimeMs();
+    core.startLeaderTasks();
+    await core.until(() => expiring(core) === 0, "all are gone");
+    const tookMs = core.clock.logTimeMs() - startedMs;
+    assert.ok(tookMs <= limitMs, `${tookMs} ms`);
+    await core.node.turns.during(core.stopLeaderTasks());
+  });
 
 test("an expired token is removed with its cubbyhole", async () => {
   const core = await withPolicies();
