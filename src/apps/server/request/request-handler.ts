@@ -253,9 +253,13 @@ export class RequestHandler {
     }
     this.#warmUp.consider(request);
     const mount = parts.paths.loginMountOf(request);
-    return mount !== undefined
-      ? logins.forward(request, mount, () => this.#tracked.forward(leader, request))
-      : this.#tracked.forward(leader, request);
+    if (mount === undefined) return this.#tracked.forward(leader, request);
+    return logins.forward(request, mount, () => {
+      // The log of a later term could never prove what a former leader did with it.
+      if (forwarding.leader?.id !== (leader.isGuess ? undefined : leader.id))
+        throw new VaultError("standby", "not executed: the leader has changed while the login waited");
+      return this.#tracked.forward(leader, request);
+    });
   }
 }
 

@@ -1,6 +1,7 @@
 // Which part of a node answers a request while the node's state changes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { LoginQueue } from "#apps/server/request/login-queue.ts";
 import { RequestHandler, type RequestHandlerOptions } from "#apps/server/request/request-handler.ts";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
@@ -86,6 +87,27 @@ test("a standby holds a login beyond 256 forwarded ones, and still forwards othe
   host.turns(100);
   assert.equal(await handler.serveOwn(aRequest({ path: "kv/a", operation: "update" })), "written");
   assert.deepEqual(seen, { forwarded: 257, rejected: 0 });
+});
+
+test("a login that has waited on a standby goes to the leader of that moment", async () => {
+  const host = new ManualAdmission(new MemoryBudget(2 ** 30));
+  const forwarding = { leader: { id: 2 }, forward: async ({ id }: { id: number }) => `served by ${id}` };
+  const handler = new RequestHandler({
+    thread: { status: { get: () => 0 }, barrier: {}, clock: { monotonicMs: () => 0 }, pause: async () => {} },
+    parts: {
+      pipeline: { warmUp: async () => {} },
+      paths: { loginMountOf: () => "approle", isTransactional: () => false, onlyReads: () => false },
+    },
+    forwarding,
+    logins: new LoginQueue({ host, pendingWrites: () => 0, onRejected() {} }),
+    confirmed: {},
+    data,
+  } as unknown as RequestHandlerOptions);
+  const response = handler.serveOwn(aRequest({ path: "auth/approle/login", operation: "update" }));
+  await setImmediate();
+  forwarding.leader = { id: 3 };
+  for (let turn = 0; turn < 3; turn++, await setImmediate()) host.turns(1);
+  assert.equal(await response, "served by 3");
 });
 
 test("a login that has waited in the queue is not executed in a later term", async () => {
