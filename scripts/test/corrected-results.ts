@@ -20,6 +20,7 @@ export const CORRECTED: readonly (readonly [title: string, reason: string])[] = 
   ["-wrap-ttl wraps the secret", RESENT_PUT],
   ["-output-curl-string and -output-policy show", RESENT_PUT],
   ["it shows what the site has", RESENT_PUT],
+  ["the node does not start, and names file and offset", "damage in applied entries stopped an intact node"],
   ["no name is described that a node", "the test does not know a new metric that only some clusters have"],
   ["the policy has sudo for every route", "the test cannot parse the SCAN rows of the current API reference"],
 ];
