@@ -1,7 +1,7 @@
 // `npm test -- --released`: runs the previous release's own CLI, API and chart tests against this commit. Only
 // files that have changed since are run, because the other suites cover the rest.
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { RELEASED } from "../../bench/beside/beside-gates.ts";
@@ -28,10 +28,8 @@ const tree = join(folder.path, "coffer");
 mkdirSync(tree);
 execFileSync("tar", ["-x", "-C", tree], { input: git("archive", "HEAD") });
 // The release's tests expect their data beside the checkout.
-for (const name of ["node_modules", "dist", "../shared"])
+for (const name of ["node_modules", "native", "dist", "../shared"])
   if (existsSync(join(ROOT, name))) symlinkSync(join(ROOT, name), join(tree, name));
-// Behind a symbolic link, a node does not recognize its own binding.
-if (existsSync(join(ROOT, "native"))) cpSync(join(ROOT, "native"), join(tree, "native"), { recursive: true });
 
 const changed = git(
   "diff",

@@ -35,6 +35,8 @@ export function selectBinding(): string | undefined {
     // Coffer also runs on systems whose C library is older than that of the build.
     return `the patched LevelDB binding cannot be loaded (${(error as Error).message})`;
   }
-  load.cache[loader] ??= load.cache[path];
+  // The cache knows a module by its real path.
+  const patched = load.cache[load.resolve(path)];
+  load.cache[loader] ??= patched;
   return load(loader).verifiesTables === true ? undefined : "another LevelDB binding is loaded";
 }
