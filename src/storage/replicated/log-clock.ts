@@ -12,8 +12,10 @@ export class LogClock {
   readonly #onSet: (logTimeMs: number) => void;
   /** Wall clocks of peers heard since the start, while none had a log time from a running cluster. */
   readonly #walls = new Map<number, number>();
-  /** The latest time in an entry or in another node's note. */
+  /** The latest time in an entry, in another node's note, or on this clock at a change of role. */
   #heardMs: number;
+  /** The latest time in a leader's note. */
+  #leaderMs: number;
   /** Log time was `#baseMs` when the monotonic clock was `#baseAtMs`. */
   #baseMs: number;
   #baseAtMs: number;
@@ -28,6 +30,7 @@ export class LogClock {
     this.#clock = clock;
     this.#onSet = onSet;
     this.#heardMs = logTimeMs;
+    this.#leaderMs = logTimeMs;
     this.#baseMs = logTimeMs;
     this.#baseAtMs = clock.monotonicMs();
     onSet(logTimeMs);
@@ -63,7 +66,8 @@ export class LogClock {
     } else if (!this.#isWarm) {
       this.#walls.set(from, note.wallMs);
     }
-    const isNews = note.logTimeMs > this.#heardMs;
+    const isNews = note.logTimeMs > this.#leaderMs && note.logTimeMs >= this.#heardMs;
+    if (isFromLeader) this.#leaderMs = Math.max(this.#leaderMs, note.logTimeMs);
     this.#heardMs = Math.max(this.#heardMs, note.logTimeMs);
     // A follower keeps its leader's pace, even where its own clock is faster.
     const keepsPace = isNews && isFromLeader && !this.#isLeader;
@@ -83,9 +87,12 @@ export class LogClock {
     if (median > this.nowMs()) this.#set(median);
   }
 
-  /** The node no longer leads. Times that it has published as a leader remain valid. */
+  /**
+   * The node's role, term or leader has changed, and it does not lead. It keeps and reports the time that it
+   * has counted, because the next leader may have been down for part of it.
+   */
   follow(): void {
-    if (this.#isLeader) this.#heardMs = Math.max(this.#heardMs, this.nowMs());
+    if (this.#isWarm) this.#heardMs = Math.max(this.#heardMs, this.nowMs());
     this.#isLeader = false;
   }
 

@@ -235,8 +235,16 @@ export class ReplicatedNode<L extends OrderedLog> {
         if (this.pendingReads.awaitsState) applier.tick();
       },
       timeNote: () => this.clock.note(),
-      timeNoteReceived: (from, note) => this.clock.heard(from, note, from === this.log.role.leader),
+      timeNoteReceived: (from, note) => {
+        this.clock.heard(from, note, from === this.log.role.leader);
+        if (this.log.role.role === "leader") this.#leadClockIfWarm();
+      },
     };
+  }
+
+  /** Standbys may read before this node accepts writes, so they use its time as soon as it has one. */
+  #leadClockIfWarm(): void {
+    if (this.clock.isWarm) this.clock.lead([]);
   }
 
   #applied(index: number, membership: Membership): void {
@@ -252,9 +260,8 @@ export class ReplicatedNode<L extends OrderedLog> {
     this.proposals.close();
     this.membershipChanges.doubt();
     this.pendingReads.rejectAll();
-    if (role.role !== "leader") this.clock.follow();
-    // Standbys may read before this node accepts writes, so they all use its time from now on.
-    else if (this.clock.isWarm) this.clock.lead([]);
+    if (role.role === "leader") this.#leadClockIfWarm();
+    else this.clock.follow();
     this.#publisher.role(role);
     this.#options.meter?.roleChanged(role);
     this.#options.onRole(role);

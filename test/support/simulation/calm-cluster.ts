@@ -30,6 +30,10 @@ export class CalmCluster {
     for (const machine of this.#cluster.machines.values()) this.#cluster.start(machine);
   }
 
+  restart(id: number): void {
+    this.#cluster.start(this.machine(id));
+  }
+
   machine(id: number): SimulatedMachine {
     const machine = this.#cluster.machines.get(id);
     if (machine === undefined) throw new TypeError(`there is no machine ${id}`);

@@ -51,9 +51,25 @@ test("an applied entry never sets log time back", () => {
 test("a former leader reports the time at which it stopped leading", () => {
   const { clock, time } = aClock();
   clock.lead([1]);
-  for (let step = 0; step < 3; step++) {
-    time.monotonicMs += 100;
-    assert.equal(clock.note().logTimeMs, 5100);
-    clock.follow();
-  }
+  time.monotonicMs += 100;
+  clock.follow();
+  time.monotonicMs += 100;
+  assert.equal(clock.note().logTimeMs, 5100);
+});
+
+test("a leader that was down does not take back the time that a follower has counted", () => {
+  const { clock, time } = aClock();
+  clock.heard(2, { logTimeMs: 2000, isLogTimeWarm: true, wallMs: 0 }, true);
+  time.monotonicMs += 60_000;
+  clock.follow();
+  clock.heard(3, { logTimeMs: 2100, isLogTimeWarm: true, wallMs: 0 }, true);
+  assert.deepEqual([clock.nowMs(), clock.note().logTimeMs], [62_000, 62_000]);
+});
+
+test("a follower adopts its leader's pace even if it already knew the leader's time", () => {
+  const { clock, time } = aClock();
+  clock.applied(2000);
+  time.monotonicMs += 100;
+  clock.heard(2, { logTimeMs: 2000, isLogTimeWarm: true, wallMs: 0 }, true);
+  assert.equal(clock.nowMs(), 2000);
 });
