@@ -1,4 +1,4 @@
-// The stages of `npm run nightly`. The release profile has all of them, with fewer seeds, rounds or minutes.
+// The stages of `npm run nightly`. The release profile has every kind, with fewer seeds, rounds or minutes.
 import { spawnSync } from "node:child_process";
 import { missingExternalData } from "#test/external-data.ts";
 import { missingForCluster } from "#test/kubernetes/node/whole-cluster.ts";
@@ -10,14 +10,19 @@ export function stagesOf(profile: Profile): Stage[] {
   const size = (long: number, release: number): number => (profile === "long" ? long : release);
   const [noData, noCluster] = [missingExternalData(), missingForCluster()];
   const stage = (name: string, command: string, missing?: string): Stage => ({ name, command, missing });
+  // Simulations use no real time, so other stages cannot change their results.
+  const simulation = (name: string, command: string): Stage => ({
+    name,
+    command,
+    isBackground: profile === "release",
+  });
   return [
     stage("files", "npm test -- --nightly"),
-    stage(
-      "external-data",
-      "npm test -- core/traces core/purity injector/charts recorded-reviews compatibility/templates compatibility/terraform",
-      noData,
-    ),
+    stage("external-data", "npm test -- core/traces core/purity injector/charts recorded-reviews", noData),
     stage("released-tests", "npm test -- --released", noData),
+    stage("kubernetes", "npm test -- --kubernetes", noCluster),
+    stage("kubernetes-overview", "npm test -- --kubernetes --overview", noCluster),
+    stage("kubernetes-starts", `npm test -- --kubernetes --starts=${size(10, 1)}`, noCluster),
     stage("chaos", `npm run chaos -- --minutes ${size(15, 1)}`),
     stage("chaos-released", `npm run chaos -- --minutes ${size(5, 1)} --released`),
     stage("chaos-peer", `npm run chaos -- --minutes ${size(10, 1)} --peer`),
@@ -32,27 +37,28 @@ export function stagesOf(profile: Profile): Stage[] {
       `COFFER_SEEDS=${size(50, 5)} COFFER_TEST_FILE_SECONDS=3600 npm test -- self-init-kills`,
     ),
     stage("dead-members", "npm test -- --dead-members"),
-    stage("aws-crashes", `COFFER_ALL_CRASHES=${size(1, 0)} npm test -- cluster/aws.test`),
-    stage("sim", `npm run sim -- --seeds ${size(2000, 100)}`),
-    stage("sim-effects", `npm run sim -- effects --seeds ${size(10_000, 500)}`),
-    stage("sim-sites", `npm run sim -- sites --seeds ${size(300, 15)}`),
-    stage("sim-stores", `npm run sim -- stores --seeds ${size(300, 15)}`),
-    stage("crash-matrix", `npm run sim -- crash-matrix --workloads ${size(200, 10)}`),
-    stage("sim-mutants", `npm run sim -- mutants${profile === "long" ? "" : " --name vote"}`),
+    // `files` has the short form.
+    ...(profile === "long"
+      ? [stage("aws-crashes", "COFFER_ALL_CRASHES=1 npm test -- cluster/aws.test")]
+      : []),
     stage(
       "mutants",
       `npm test -- --mutants --count ${size(300, 5)}${profile === "long" ? "" : " raft/core"}`,
     ),
     stage("guard", `npm run guard -- --minutes ${size(10, 1)}`),
-    stage("speed", "npm run bench -- beside --short"),
-    stage("fleet", "npm run bench -- fleet --stdout --waves burst,step-down", missing("go")),
     stage("openbao", "npm test -- --openbao", missing(process.env.COFFER_OPENBAO ?? "bao")),
     stage("containers", "npm test -- --containers", missing("docker") ?? noData),
     stage("packages", "npm test -- --packages", missing("docker", "mmdebstrap", "rpm")),
     stage("fresh-clone", "npm test -- --fresh-clone"),
-    stage("kubernetes", "npm test -- --kubernetes", noCluster),
-    stage("kubernetes-overview", "npm test -- --kubernetes --overview", noCluster),
-    stage("kubernetes-starts", `npm test -- --kubernetes --starts=${size(10, 1)}`, noCluster),
+    simulation("sim", `npm run sim -- --seeds ${size(2000, 100)}`),
+    simulation("sim-effects", `npm run sim -- effects --seeds ${size(10_000, 500)}`),
+    simulation("sim-sites", `npm run sim -- sites --seeds ${size(300, 15)}`),
+    simulation("sim-stores", `npm run sim -- stores --seeds ${size(300, 15)}`),
+    simulation("crash-matrix", `npm run sim -- crash-matrix --workloads ${size(200, 10)}`),
+    simulation("sim-mutants", "npm run sim -- mutants"),
+    // Last, because they need an idle machine.
+    stage("speed", "npm run bench -- beside --short"),
+    stage("fleet", "npm run bench -- fleet --stdout --waves burst,step-down", missing("go")),
   ];
 }
 

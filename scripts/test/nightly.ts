@@ -30,6 +30,7 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => i
 const folder = `.cache/nightly/${sourceVersion()}/${profile}`;
 console.log(`${stages.length} stage(s), with logs in ${folder}`);
 
+const startedAt = performance.now();
 const results: StageResult[] = [];
 const limitMs = Math.ceil(minutes * 60_000);
 const run = { folder, resume, limitMs, forbidsSkips: options.release, interrupt: interrupt.signal };
@@ -42,6 +43,7 @@ for (const { name, outcome, seconds, detail, skippedTests } of results) {
   const figures = (seconds / 60).toFixed(1).padStart(7) + String(skippedTests.length).padStart(15);
   console.log(name.padEnd(21) + outcome.padEnd(12) + figures + note);
 }
+console.log(`The run took ${Math.round((performance.now() - startedAt) / 60_000)} min.`);
 for (const line of describeSkips(results.flatMap(({ skippedTests }) => skippedTests))) console.log(line);
 // A skipped stage makes the run incomplete.
 if (results.filter(({ outcome }) => outcome === "passed").length < stages.length) process.exitCode = 1;

@@ -1,4 +1,4 @@
-// Runs shell commands in sequence, each with a log, a time limit and a saved result.
+// Runs shell commands, each with a log, a time limit and a saved result.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -10,12 +10,16 @@ import { type Results, readResults } from "./results.ts";
 
 /** How long a stage has to remove its servers and containers. */
 const GRACE_MS = 30_000;
+/** Linux may schedule each session as a group, which ignores the priority of its processes. */
+const LOWEST_PRIORITY = "{ renice -n 19 -p $$; echo 19 >/proc/self/autogroup; } >/dev/null 2>&1";
 
 export interface Stage {
   readonly name: string;
   readonly command: string;
   /** What this machine lacks to run it. */
   readonly missing?: string | undefined;
+  /** Uses the CPU time that earlier stages leave idle. Later stages still wait for it. */
+  readonly isBackground?: boolean;
 }
 
 export interface StageResult {
@@ -42,13 +46,23 @@ export async function* runStages(stages: readonly Stage[], options: RunOptions):
   const file = join(options.folder, "results.json");
   const saved: Record<string, StageResult> = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
   if (!options.resume) for (const { name } of stages) delete saved[name];
-  for (const stage of stages) {
-    if (options.interrupt?.aborted) return;
+  const run = async (stage: Stage): Promise<StageResult | undefined> => {
+    if (options.interrupt?.aborted) return undefined;
     const earlier = saved[stage.name];
     const result = earlier?.outcome === "passed" ? earlier : await runStage(stage, options);
     saved[stage.name] = result;
     writeFileSync(file, JSON.stringify(saved));
-    yield result;
+    return result;
+  };
+  const background = new Map<Stage, Promise<StageResult | undefined>>();
+  let last = Promise.resolve<StageResult | undefined>(undefined);
+  for (const stage of stages.filter(({ isBackground }) => isBackground)) {
+    last = last.then(() => run({ ...stage, command: `${LOWEST_PRIORITY}; ${stage.command}` }));
+    background.set(stage, last);
+  }
+  for (const stage of stages) {
+    const result = await (background.get(stage) ?? run(stage));
+    if (result) yield result;
   }
 }
 

@@ -1,9 +1,10 @@
 // Builds the image on COFFER_BASE_IMAGE, else on a root of Debian's packages: no registry of images is needed.
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, mkdtempDisposableSync, renameSync } from "node:fs";
 import { join } from "node:path";
+import { sha256 } from "#lib/crypto/sha256.ts";
 
+const CACHE = join(import.meta.dirname, "../../../.cache");
 const BASE = "coffer-base:test";
 /** Programs that the image and the compose file's load balancer need; one root file system serves both. */
 const PACKAGES = "usr-is-merged,busybox,ca-certificates,dumb-init,libatomic1,libjemalloc2,haproxy";
@@ -22,17 +23,19 @@ export function buildImage(image: string, env: NodeJS.ProcessEnv, source = "."):
   return base;
 }
 
+/** The archive is cached, because each run starts with an empty engine. */
 function makeBase(env: NodeJS.ProcessEnv): void {
-  const folder = mkdtempSync(join(tmpdir(), "coffer-root-"));
-  try {
-    const root = join(folder, "root.tar");
-    const packages = ["--variant=custom", "--include=?essential", `--include=${PACKAGES}`];
-    const hooks = [`--hook-dir=${MERGED}`, `--customize-hook=${FREE_NUMBER}`];
-    run("mmdebstrap", ["--quiet", ...packages, ...hooks, SUITE, root], env);
-    run("docker", ["import", root, BASE], env);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  const packages = ["--variant=custom", "--include=?essential", `--include=${PACKAGES}`];
+  const args = ["--quiet", ...packages, `--hook-dir=${MERGED}`, `--customize-hook=${FREE_NUMBER}`, SUITE];
+  const root = join(CACHE, `base-image-${sha256(args.join()).toHex().slice(0, 8)}.tar`);
+  if (!existsSync(root)) {
+    mkdirSync(CACHE, { recursive: true });
+    using folder = mkdtempDisposableSync(`${root}-`);
+    const partial = join(folder.path, "root.tar");
+    run("mmdebstrap", [...args, partial], env);
+    renameSync(partial, root);
   }
+  run("docker", ["import", root, BASE], env);
 }
 
 function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv): void {

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -49,4 +50,16 @@ test("a skipped test fails its stage only where skips are forbidden", async () =
   const stages = [{ name: "a", command: `echo '${line}' >> "$COFFER_TEST_RESULTS"` }];
   assert.deepEqual(await outcomes(folder.path, stages), ["passed"]);
   assert.deepEqual(await outcomes(folder.path, stages, { forbidsSkips: true }), ["failed"]);
+});
+
+test("a background stage runs beside earlier stages, and before later ones", async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-stages-"));
+  // A pipe opens only while both of its ends are in use.
+  execFileSync("mkfifo", [join(folder.path, "pipe")]);
+  const stages = [
+    { name: "a", command: `cd '${folder.path}' && echo > pipe` },
+    { name: "b", command: `cd '${folder.path}' && cat pipe && touch done`, isBackground: true },
+    { name: "c", command: `cd '${folder.path}' && ls done` },
+  ];
+  assert.deepEqual(await outcomes(folder.path, stages), ["passed", "passed", "passed"]);
 });
