@@ -48,10 +48,13 @@ export function accessFor({ needs, needsOne }: Destination): readonly Right[] | 
   return needs ? [needs] : needsOne?.();
 }
 
-/** Either right makes a list's screen useful, since items can be opened by name. */
-export function listOrRead(list: string): readonly Right[] {
+/**
+ * Either right makes a list's screen useful, since items can be opened by name.
+ * @param items "": one readable item is enough; "*": a rule must cover all names
+ */
+export function listOrRead(list: string, items: "" | "*" = ""): readonly Right[] {
   return [
     { at: list, to: ["list"] },
-    { at: `${list}/`, to: ["read"] },
+    { at: `${list}/${items}`, to: ["read"] },
   ];
 }

@@ -14,7 +14,13 @@ after(() => place[Symbol.asyncDispose]());
 const { open, shown } = handsOn(page);
 const { put, userWith, visit } = usersOf(place);
 
-const READABLE = ["secret/data/app", "sys/policies/acl", "transit/keys", "identity/group/name"];
+const READABLE = [
+  "secret/data/app",
+  "sys/policies/acl",
+  "transit/keys",
+  "identity/group/name",
+  "identity/entity/name",
+];
 
 async function openByName(screen: string, name: string): Promise<void> {
   await open(screen);
@@ -37,7 +43,7 @@ test("the search opens a secret by its full path", { skip }, async () => {
 test("the sidebar offers the lists whose items can be read", { skip }, async () => {
   await open("access/");
   const areas = page().getByRole("navigation", { name: "Areas" });
-  for (const name of ["Policies", "Groups"]) await areas.getByRole("link", { name }).waitFor();
+  for (const name of ["Policies", "Groups", "Entities"]) await areas.getByRole("link", { name }).waitFor();
 });
 
 for (const [screen, name, content] of [

@@ -90,7 +90,8 @@ export const OF_ACCESS: readonly Destination[] = [
     icon: "user",
     to: "access/identity/entity/name/",
     hint: "entitiesHint",
-    needsOne: () => listOrRead("identity/entity/name"),
+    // The default policy lets every user read one entity, their own.
+    needsOne: () => listOrRead("identity/entity/name", "*"),
     Screen: IdentityScreen,
   },
   {
