@@ -21,8 +21,8 @@ const SHORTEST: Readonly<Record<string, readonly string[]>> = {
   accounts: [],
   sites: ["--writes=10"],
 };
-/** bench.test.ts runs these. `beside` is a step of the gate; `openbao` and `degraded` need programs that not every machine has. */
-const ELSEWHERE = ["kv", "raft", "consensus", "failover", "beside", "openbao", "degraded"];
+/** Other test files run these. `beside` is a step of the gate; `openbao` and `degraded` need programs that not every machine has. */
+const ELSEWHERE = ["kv", "raft", "consensus", "failover", "fleet", "beside", "openbao", "degraded"];
 
 function bench(...options: string[]): { status: number | null; stdout: string; stderr: string } {
   return spawnSync(process.execPath, ["--no-warnings", "bench/main.ts", ...options], { encoding: "utf8" });

@@ -24,8 +24,8 @@ before(async () => {
 });
 
 for (const [path, field] of [
-  ["export/signing-key/pen", "keys"],
-  ["backup/pen", "backup"],
+  ["export/signing-key/pen", "Keys"],
+  ["backup/pen", "Backup"],
 ])
   test(`transit/${path} is masked`, { skip }, async () => {
     await open(`secrets/transit/${path}`);

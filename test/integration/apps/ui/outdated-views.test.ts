@@ -100,7 +100,7 @@ test("a stored 0 is shown, and the summary names what an emptied number becomes"
   const { data } = await put("identity/mfa/method/totp", { issuer: "example", skew: 0 });
   const path = `identity/mfa/method/totp/${data.method_id}`;
   await visit(`tools/api/${path}`);
-  await panel("Settings").getByText("skew", { exact: true }).waitFor();
+  await panel("Settings").getByText("Skew", { exact: true }).waitFor();
   await press("Change");
   await page()
     .locator("main form details")
