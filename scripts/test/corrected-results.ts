@@ -1,4 +1,4 @@
-// Tests of the previous release that must now fail, by a part of their title or path. Any other failure is a
+// Tests of the previous release that may now fail, by a part of their title or path. Any other failure is a
 // break.
 
 const GUESSED_PATH = "kv import chose a former path by its keys, which overwrote unrelated secrets";
@@ -21,6 +21,13 @@ export const CORRECTED: readonly (readonly [title: string, reason: string])[] = 
   ["-output-curl-string and -output-policy show", RESENT_PUT],
   ["it shows what the site has", RESENT_PUT],
   ["the node does not start, and names file and offset", "damage in applied entries stopped an intact node"],
+  ["if all nodes are damaged, nothing is", "the nodes can repair themselves from an intact cached block"],
   ["no name is described that a node", "the test does not know a new metric that only some clusters have"],
   ["the policy has sudo for every route", "the test cannot parse the SCAN rows of the current API reference"],
+];
+
+/** Subtests that run for one archive, and that the release skips for those without such records. */
+export const INAPPLICABLE: readonly string[] = [
+  "and who deleted one",
+  "applications keep their ids and secrets",
 ];

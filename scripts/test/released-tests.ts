@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { RELEASED } from "../../bench/beside/beside-gates.ts";
-import { CORRECTED } from "./corrected-results.ts";
+import { CORRECTED, INAPPLICABLE } from "./corrected-results.ts";
 import { readResults } from "./results.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -63,5 +63,6 @@ else {
   for (const test of failed) console.log(`${test}\n  ${reasonFor(test) ?? "BREAK: restore this behavior"}`);
   const breaks = failed.filter((test) => reasonFor(test) === undefined).length;
   console.log(`${RELEASED}: ${failed.length - breaks} corrected results, ${breaks} breaks`);
-  if (breaks > 0 || passed === 0 || skipped.length > 0) process.exitCode = 1;
+  const isComplete = passed > 0 && skipped.every(({ reason }) => INAPPLICABLE.includes(reason));
+  if (breaks > 0 || !isComplete) process.exitCode = 1;
 }
