@@ -6,13 +6,14 @@
 // leader takes the median of its quorum's wall clocks, unless that is behind the time in its state.
 import type { Clock } from "#lib/base/clock.ts";
 import type { TimeNote } from "../ordered-log.ts";
+import { LEADER_SILENCE_MS } from "../shared/log-time.ts";
 
 export class LogClock {
   readonly #clock: Clock;
   readonly #onSet: (logTimeMs: number) => void;
   /** Wall clocks of peers heard since the start, while none had a log time from a running cluster. */
   readonly #walls = new Map<number, number>();
-  /** The latest time in an entry, in another node's note, or on this clock at a change of role. */
+  /** The latest time in an entry, in another node's note, or that this node counted without a leader. */
   #heardMs: number;
   /** The latest time in a leader's note. */
   #leaderMs: number;
@@ -49,6 +50,7 @@ export class LogClock {
    * it, or the fastest clock of all nodes would set the pace.
    */
   note(): TimeNote {
+    this.#keepCounted(LEADER_SILENCE_MS);
     const logTimeMs = this.#isLeader ? this.nowMs() : this.#heardMs;
     return { logTimeMs, isLogTimeWarm: this.#isWarm, wallMs: this.#clock.wallMs() };
   }
@@ -60,6 +62,8 @@ export class LogClock {
   }
 
   heard(from: number, note: TimeNote, isFromLeader: boolean): void {
+    // After a pause, the notes that waited in the socket are as old as the pause.
+    this.#keepCounted(LEADER_SILENCE_MS);
     if (note.isLogTimeWarm) {
       this.#isWarm = true;
       this.#walls.clear();
@@ -87,13 +91,19 @@ export class LogClock {
     if (median > this.nowMs()) this.#set(median);
   }
 
-  /**
-   * The node's role, term or leader has changed, and it does not lead. It keeps and reports the time that it
-   * has counted, because the next leader may have been down for part of it.
-   */
+  /** The node's role, term or leader has changed, and it does not lead. */
   follow(): void {
-    if (this.#isWarm) this.#heardMs = Math.max(this.#heardMs, this.nowMs());
+    this.#keepCounted(0);
     this.#isLeader = false;
+  }
+
+  /**
+   * Time that a node counts without a leader is as final as time that it hears, because the next leader may
+   * have been down for it. @param silenceMs how much counted time shows that there is no leader
+   */
+  #keepCounted(silenceMs: number): void {
+    const nowMs = this.nowMs();
+    if (this.#isWarm && nowMs - this.#heardMs > silenceMs) this.#heardMs = nowMs;
   }
 
   #set(logTimeMs: number): void {

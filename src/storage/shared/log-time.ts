@@ -18,7 +18,7 @@ export function setLogTime(status: NodeStatus, clock: Clock, logTimeMs: number):
 }
 
 /** A follower hears its leader several times a second. */
-const LEADER_SILENCE_MS = 3000;
+export const LEADER_SILENCE_MS = 3000;
 
 /**
  * The time against which a request's token expires. Until a leader sets it, log time may be far behind, since

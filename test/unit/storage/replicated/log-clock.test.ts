@@ -60,10 +60,10 @@ test("a former leader reports the time at which it stopped leading", () => {
 test("a leader that was down does not take back the time that a follower has counted", () => {
   const { clock, time } = aClock();
   clock.heard(2, { logTimeMs: 2000, isLogTimeWarm: true, wallMs: 0 }, true);
-  time.monotonicMs += 60_000;
+  time.monotonicMs += 1000;
   clock.follow();
   clock.heard(3, { logTimeMs: 2100, isLogTimeWarm: true, wallMs: 0 }, true);
-  assert.deepEqual([clock.nowMs(), clock.note().logTimeMs], [62_000, 62_000]);
+  assert.deepEqual([clock.nowMs(), clock.note().logTimeMs], [3000, 3000]);
 });
 
 test("a follower adopts its leader's pace even if it already knew the leader's time", () => {
@@ -72,4 +72,19 @@ test("a follower adopts its leader's pace even if it already knew the leader's t
   time.monotonicMs += 100;
   clock.heard(2, { logTimeMs: 2000, isLogTimeWarm: true, wallMs: 0 }, true);
   assert.equal(clock.nowMs(), 2000);
+});
+
+test("a note that waited while the follower was paused does not take back the pause", () => {
+  const { clock, time } = aClock();
+  clock.heard(2, { logTimeMs: 2000, isLogTimeWarm: true, wallMs: 0 }, true);
+  time.monotonicMs += 60_000;
+  clock.heard(2, { logTimeMs: 2100, isLogTimeWarm: true, wallMs: 0 }, true);
+  assert.equal(clock.nowMs(), 62_000);
+});
+
+test("a node reports the time of an outage before its role changes", () => {
+  const { clock, time } = aClock();
+  clock.heard(2, { logTimeMs: 2000, isLogTimeWarm: true, wallMs: 0 }, true);
+  time.monotonicMs += 60_000;
+  assert.equal(clock.note().logTimeMs, 62_000);
 });
