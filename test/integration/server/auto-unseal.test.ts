@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { START_WAIT_MS } from "#apps/server/main/node-seal.ts";
 import { startCluster } from "#test/cluster/start-cluster.ts";
 import { UnsealPeer } from "#test/cluster/unseal-peer.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
@@ -22,11 +23,13 @@ test("clients do not meet a node that is about to unseal itself, unless its peer
   await using cluster = await startCluster({ nodes: 1, seal: { hcl: peer.seal() } });
   const node = cluster.node(0);
   await node.end("SIGKILL");
+  const startedMs = performance.now();
   const starting = node.start();
   const first = await until("it answers", () =>
     node.client.get("/v1/sys/seal-status").catch(() => undefined),
   );
-  assert.equal(first.json.sealed, false);
+  // On a starved machine, the first attempt can take longer than the node waits for it.
+  assert.ok(!first.json.sealed || performance.now() - startedMs > START_WAIT_MS, "it listened while sealed");
   await starting;
 
   (await peer.root.put("/v1/sys/seal")).expect(204);

@@ -40,7 +40,7 @@ export interface NodeSealOptions extends OpenedSeals {
 type ConfiguredSeals = Pick<ServerConfig, "seals" | "formerSeals">;
 
 /** A node listens after its first auto-unseal attempt, or after this timeout. */
-const START_WAIT_MS = 3000;
+export const START_WAIT_MS = 3000;
 const SHARES: SealBackend = { name: "shamir", failingForMs: undefined, isDisabled: false };
 const NOT_WRAPPED =
   "none of the remaining seals has wrapped the root key. Add a seal first, without renaming the others, and remove them once sys/seal-backend-status reports fully_wrapped";
