@@ -15,6 +15,7 @@ export class OwnLogCheck {
   /** How many others must be heard. */
   readonly #needed: number;
   readonly #heard = new Set<number>();
+  #hasHeardLeader = false;
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param membership with which the node starts */
@@ -35,6 +36,7 @@ export class OwnLogCheck {
     if (!messages.every(isReplication)) {
       this.#compare(note.acknowledged ?? []);
       if (!this.isPassed) this.#heard.add(from);
+      this.#hasHeardLeader ||= messages.some(({ kind }) => kind === "heartbeat");
     }
     return this.isPassed;
   }
@@ -42,8 +44,10 @@ export class OwnLogCheck {
   /** Messages that prompt peers to report, if due: term 1 pre-vote requests, which every version rejects. */
   questions(nowMs: number, everyMs: number): readonly Message[] {
     const { id, role } = this.#raw.status();
-    // A candidate sends requests anyway, and the rejections would count against its campaign.
-    if (this.isPassed || role !== "follower" || nowMs - this.#askedAtMs < everyMs) return [];
+    // A candidate sends requests anyway, and the rejections would count against its campaign. But peers that
+    // have a leader ignore those requests.
+    const getsReports = role !== "follower" && !this.#hasHeardLeader;
+    if (this.isPassed || getsReports || nowMs - this.#askedAtMs < everyMs) return [];
     this.#askedAtMs = nowMs;
     const request = {
       kind: "pre-vote",

@@ -97,3 +97,13 @@ test("of five voters two others must be heard, also while the members change; al
   assert.ok(check([1]).isPassed);
   assert.ok(check([]).isPassed, "it has not joined yet");
 });
+
+test("a candidate that hears only the leader of five voters keeps asking, since they ignore its campaign", () => {
+  const raw = { status: () => ({ id: 1, role: "pre-candidate" }) as Status };
+  const check = new OwnLogCheck(raw, { ...EMPTY_MEMBERSHIP, voters: [1, 2, 3, 4, 5] });
+  const asked = () => check.questions(0, 100).map(({ to }) => to);
+  assert.deepEqual(asked(), []);
+  const heartbeat: Message = { kind: "heartbeat", from: 2, to: 1, term: 8, commit: 0, round: 1 };
+  check.hear(2, { messages: [heartbeat], note: {} as PeerNote });
+  assert.deepEqual(asked(), [2, 3, 4, 5]);
+});
