@@ -95,11 +95,11 @@ export async function checkMonitoring(run: Run, admin: HttpClient, directory: st
       PATIENCE_MS,
       1000,
     );
-    await untilFiring("of a healthy cluster", []);
+    await untilFiring("of a healthy cluster on one host", ["CofferQuorumAtRisk"]);
     (await admin.send({ method: "DELETE", path: "/v1/sys/storage/raft/snapshot-auto/config/daily" })).expect(
       204,
     );
-    await untilFiring("without a snapshot schedule", ["CofferNoSnapshots"]);
+    await untilFiring("without a snapshot schedule", ["CofferNoSnapshots", "CofferQuorumAtRisk"]);
     const { panels } = parse(manifests.find(({ kind }) => kind === "ConfigMap").data["coffer.json"]);
     for (const { title, targets } of panels.filter(({ type }: Manifest) => type === "stat"))
       console.log(`  ${title}: ${(await query(targets[0].expr))[0].value[1]}`);
@@ -109,6 +109,7 @@ kubectl -n vault delete pod $(kubectl -n vault get pods -l vault-active=false,ap
     await untilFiring("with the peer down and a sealed pod", [
       "CofferNoSnapshots",
       "CofferNoSpareMember",
+      "CofferQuorumAtRisk",
       "CofferSealUnusable",
       "CofferSealed",
     ]);
