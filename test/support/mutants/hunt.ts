@@ -24,7 +24,8 @@ export async function hunt(copy: SourceCopy, bug: PlantedBug, seeds: number): Pr
     const match = /^✗ seed (\d+): (.*)$/m.exec(output);
     const invariant = match?.[2] ?? "";
     // A mutant that cannot even run was not found by any invariant.
-    const isFound = match !== null && invariant !== "the simulation itself";
+    const isFound =
+      match !== null && invariant !== "the simulation itself" && (await passesUnchanged(Number(match[1])));
     return {
       bug,
       found: isFound ? { seeds: Number(match[1]), invariant } : undefined,
@@ -34,4 +35,10 @@ export async function hunt(copy: SourceCopy, bug: PlantedBug, seeds: number): Pr
   } finally {
     undo();
   }
+}
+
+/** A seed that also fails without the planted bug has found a real one instead. */
+async function passesUnchanged(seed: number): Promise<boolean> {
+  const args = ["scripts/test/sim.ts", "--from", String(seed), "--seeds", "1"];
+  return (await runProgram(process.cwd(), args, MAX_SECONDS)).status === 0;
 }
