@@ -6,8 +6,12 @@ import type { Stage } from "./stages.ts";
 
 export type Profile = "long" | "release";
 
+/** The other stages of the chart repeat rollouts and restores, for twelve more minutes. */
+const CHART_STAGES = "tutorial,alerts,policy,outage,zones,upgrade";
+
 export function stagesOf(profile: Profile): Stage[] {
   const size = (long: number, release: number): number => (profile === "long" ? long : release);
+  const forRelease = (words: string): string => (profile === "long" ? "" : ` ${words}`);
   const [noData, noCluster] = [missingExternalData(), missingForCluster()];
   const stage = (name: string, command: string, missing?: string): Stage => ({ name, command, missing });
   // Simulations use no real time, so other stages cannot change their results.
@@ -20,7 +24,7 @@ export function stagesOf(profile: Profile): Stage[] {
     stage("files", "npm test -- --nightly"),
     stage("external-data", "npm test -- core/traces core/purity injector/charts recorded-reviews", noData),
     stage("released-tests", "npm test -- --released", noData),
-    stage("kubernetes", "npm test -- --kubernetes", noCluster),
+    stage("kubernetes", `npm test -- --kubernetes${forRelease(`--stages=${CHART_STAGES}`)}`, noCluster),
     stage("kubernetes-overview", "npm test -- --kubernetes --overview", noCluster),
     stage("kubernetes-starts", `npm test -- --kubernetes --starts=${size(10, 1)}`, noCluster),
     stage("chaos", `npm run chaos -- --minutes ${size(15, 1)}`),
@@ -41,10 +45,7 @@ export function stagesOf(profile: Profile): Stage[] {
     ...(profile === "long"
       ? [stage("aws-crashes", "COFFER_ALL_CRASHES=1 npm test -- cluster/aws.test")]
       : []),
-    stage(
-      "mutants",
-      `npm test -- --mutants --count ${size(300, 5)}${profile === "long" ? "" : " raft/core"}`,
-    ),
+    stage("mutants", `npm test -- --mutants --count ${size(300, 5)}${forRelease("raft/core")}`),
     stage("guard", `npm run guard -- --minutes ${size(10, 1)}`),
     stage("openbao", "npm test -- --openbao", missing(process.env.COFFER_OPENBAO ?? "bao")),
     stage("containers", "npm test -- --containers", missing("docker") ?? noData),
@@ -55,7 +56,7 @@ export function stagesOf(profile: Profile): Stage[] {
     simulation("sim-sites", `npm run sim -- sites --seeds ${size(300, 15)}`),
     simulation("sim-stores", `npm run sim -- stores --seeds ${size(300, 15)}`),
     simulation("crash-matrix", `npm run sim -- crash-matrix --workloads ${size(200, 10)}`),
-    simulation("sim-mutants", "npm run sim -- mutants"),
+    simulation("sim-mutants", `npm run sim -- mutants${forRelease("--name vote")}`),
     // Last, because they need an idle machine.
     stage("speed", "npm run bench -- beside --short"),
     stage("fleet", "npm run bench -- fleet --stdout --waves burst,step-down", missing("go")),
