@@ -13,9 +13,9 @@ export interface LoneNodeOptions {
   /** It has just started, and has heard nobody: it does not take part yet. */
   readonly isNew?: boolean;
   readonly timing?: Partial<NodeTiming>;
+  readonly voters?: readonly number[];
 }
 
-const MEMBERSHIP = { ...EMPTY_MEMBERSHIP, voters: [1, 2, 3] };
 const TICK_MS = 10;
 
 export class LoneNode {
@@ -29,7 +29,13 @@ export class LoneNode {
   nowMs = 1000;
   #applies: (() => void)[] = [];
 
-  constructor({ log = new SlowLog(), committed = 0, isNew = false, timing = {} }: LoneNodeOptions = {}) {
+  constructor({
+    log = new SlowLog(),
+    committed = 0,
+    isNew = false,
+    timing = {},
+    voters = [1, 2, 3],
+  }: LoneNodeOptions = {}) {
     this.log = log;
     this.raft = new RaftNode({
       id: 1,
@@ -54,7 +60,7 @@ export class LoneNode {
       snapshots: { pull: () => {}, cancel: () => {} },
       observer: this.#observer(),
       logTimeNote: () => ({ logTimeMs: 0, isLogTimeWarm: false, wallMs: 0, diskRoom: 0 }),
-      start: { applied: 0, membership: MEMBERSHIP, committed },
+      start: { applied: 0, membership: { ...EMPTY_MEMBERSHIP, voters }, committed },
       acknowledged: [],
       timing,
     });

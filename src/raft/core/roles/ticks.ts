@@ -39,7 +39,12 @@ function tickElection(state: RaftState): void {
   const timeout = state.randomizedElectionTicks * (state.reluctant ? 2 : 1);
   if (state.electionElapsed < timeout || !isPromotable(state)) return;
   state.electionElapsed = 0;
-  tryCampaign(state, state.options.preVote ? "pre-vote" : "vote");
+  if (!awaitsOnlyOwnVote(state)) tryCampaign(state, state.options.preVote ? "pre-vote" : "vote");
+}
+
+/** A sole voter wins once its vote is durable. Another term would only wait for the disk again. */
+function awaitsOnlyOwnVote({ id, role, tracker }: RaftState): boolean {
+  return role === "candidate" && tracker.isSoleVoter(id) && tracker.voteResult() === "pending";
 }
 
 function tickLeader(state: RaftState): void {

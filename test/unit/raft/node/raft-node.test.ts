@@ -43,6 +43,16 @@ describe("nothing is promised before it is durable", () => {
     assert.equal(node.kinds().filter((kind) => kind === "vote").length, 2);
   });
 
+  test("a sole voter wins its first election, however long its vote takes to sync", () => {
+    const node = new LoneNode({ voters: [1], isNew: true });
+    node.raft.campaign();
+    node.turn();
+    node.pass(5000);
+    assert.equal(node.raft.role.role, "candidate");
+    node.settle();
+    assert.deepEqual(node.raft.role, { role: "leader", term: 1, leader: 1 });
+  });
+
   test("a leader sends entries while it writes them, and counts itself once it has", () => {
     const node = LoneNode.leading();
     assert.equal(node.raft.propose([utf8("x")]).kind, "appended");

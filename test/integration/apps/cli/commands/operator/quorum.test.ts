@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { generateKey } from "openpgp";
+import { START_MS } from "#test/server/printing-process.ts";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf } from "#test/server/unsealed-server.ts";
 import { replay, Shell } from "../../transcript.ts";
@@ -20,7 +21,9 @@ async function play(name: string, config: string): Promise<void> {
   const folder = server.folder;
   const kind = config === "" ? "secret" : "recovery";
   const parameters = { [`${kind}_shares`]: 3, [`${kind}_threshold`]: 2 };
-  const made = (await clientOf(server).put("/v1/sys/init", parameters)).expect(200).json;
+  // Initialization syncs about a dozen times, like a start.
+  const client = clientOf(server).with({ timeoutMs: START_MS });
+  const made = (await client.put("/v1/sys/init", parameters)).expect(200).json;
   const keys: string[] = made.recovery_keys_base64 ?? made.keys_base64;
   for (const [at, key] of keys.entries()) writeFileSync(join(folder, `key${at + 1}`), `${key}\n`);
   for (const keeper of ["ann", "ben"]) {
