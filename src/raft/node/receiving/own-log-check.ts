@@ -35,7 +35,8 @@ export class OwnLogCheck {
     // Pure replication batches omit the acknowledgements. Older versions send none at all.
     if (!messages.every(isReplication)) {
       this.#compare(note.acknowledged ?? []);
-      if (!this.isPassed) this.#heard.add(from);
+      if (this.isPassed) return true;
+      this.#heard.add(from);
       this.#hasHeardLeader ||= messages.some(({ kind }) => kind === "heartbeat");
     }
     return this.isPassed;
