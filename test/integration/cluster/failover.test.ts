@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { NodeNetwork } from "#apps/chaos/local/network/node-network.ts";
+import { COPY_MS } from "#cluster/membership/lineage/failover.ts";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { startNodes } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
@@ -57,7 +58,7 @@ test("after a command that was interrupted a node takes no message until it is w
   const record = JSON.parse(readFileSync(path, "utf8"));
   writeFileSync(path, JSON.stringify({ ...record, format: 3, halt: { kind: "pledged", pledge: "p" } }));
   await pledged.start();
-  const before = await endOf(pledged);
+  const before = await until("it is unsealed", () => endOf(pledged));
   for (let at = 0; at < 5; at++) await writeUntilTaken(leader, "/v1/kv/meanwhile", { at });
   await until("the others have it", async () => (await endOf(of("zurich")[0])) >= before + 5 || undefined);
   assert.equal(await endOf(pledged), before);
@@ -92,9 +93,14 @@ test("a site takes over from one that was killed, and serves writes", async () =
   const declined = await runCommand("operator site failover", { environment, input: "no\n" });
   assert.match(declined.stderr, /node3 has entry \d+ of term \d+\n {2}node4 has entry/);
   const taken = await until("zurich takes over", async () => {
-    return (await client.put("/v1/sys/site/take-over", {})).expect(200).data;
+    const startedMs = performance.now();
+    const { copies } = (await client.put("/v1/sys/site/take-over", {})).expect(200).data;
+    return { copies, ms: performance.now() - startedMs };
   });
-  assert.equal(taken.copies.length, 1);
+  assert.ok(taken.copies.length === 1 || taken.ms >= COPY_MS, "the response waits for a copy");
+  await until("a repeated request reports the copy", async () => {
+    return (await client.put("/v1/sys/site/take-over", {})).expect(200).data.copies.length === 1;
+  });
   await writeUntilTaken(client, "/v1/kv/after", { at: "zurich" });
   assert.equal((await client.get("/v1/kv/before")).expect(200).data.at, "geneva");
 });

@@ -71,7 +71,7 @@ export interface FailoverOptions {
   };
 }
 
-const COPY_MS = 5000;
+export const COPY_MS = 5000;
 const POLL_MS = 50;
 
 export class Failover {
