@@ -8,6 +8,8 @@ export type Profile = "long" | "release";
 
 /** The other stages of the chart repeat rollouts and restores, for twelve more minutes. */
 const CHART_STAGES = "tutorial,alerts,policy,outage,zones,upgrade";
+/** Linux may schedule each session as a group, which ignores the priority of its processes. */
+const LOWEST_PRIORITY = "{ renice -n 19 -p $$; echo 19 >/proc/self/autogroup; } >/dev/null 2>&1";
 
 export function stagesOf(profile: Profile): Stage[] {
   const size = (long: number, release: number): number => (profile === "long" ? long : release);
@@ -15,11 +17,12 @@ export function stagesOf(profile: Profile): Stage[] {
   const [noData, noCluster] = [missingExternalData(), missingForCluster()];
   const stage = (name: string, command: string, missing?: string): Stage => ({ name, command, missing });
   // Simulations use no real time, so other stages cannot change their results.
-  const simulation = (name: string, command: string): Stage => ({
-    name,
-    command,
-    isBackground: profile === "release",
-  });
+  const simulation = (name: string, command: string): Stage =>
+    profile === "long"
+      ? { name, command }
+      : { name, command: `${LOWEST_PRIORITY}; ${command}`, beside: "files" };
+  const beside = (name: string, stages: Stage[]): Stage[] =>
+    profile === "long" ? stages : stages.map((other) => ({ ...other, beside: name }));
   return [
     stage("files", "npm test -- --nightly"),
     stage("external-data", "npm test -- core/traces core/purity injector/charts recorded-reviews", noData),
@@ -27,30 +30,33 @@ export function stagesOf(profile: Profile): Stage[] {
     stage("kubernetes", `npm test -- --kubernetes${forRelease(`--stages=${CHART_STAGES}`)}`, noCluster),
     stage("kubernetes-overview", "npm test -- --kubernetes --overview", noCluster),
     stage("kubernetes-starts", `npm test -- --kubernetes --starts=${size(10, 1)}`, noCluster),
-    stage("chaos", `npm run chaos -- --minutes ${size(15, 1)}`),
-    stage("chaos-released", `npm run chaos -- --minutes ${size(5, 1)} --released`),
-    stage("chaos-peer", `npm run chaos -- --minutes ${size(10, 1)} --peer`),
-    stage("chaos-postgresql", `npm run chaos -- --minutes ${size(10, 1)} --storage postgresql`),
-    stage("chaos-sites", `npm run chaos -- sites --seconds ${size(30, 10)}`),
-    stage("kill-loop", `npm run chaos -- kill-loop --rounds ${size(200, 10)}`),
-    stage("seal-storm", `npm run chaos -- seal-storm --seals ${size(10_000, 300)}`),
-    stage("catch-up", `npm run chaos -- catch-up --mib ${size(1024, 256)}`),
-    stage("soak", `npm run chaos -- soak --minutes ${size(30, 4)}`),
-    stage(
-      "self-init",
-      `COFFER_SEEDS=${size(50, 5)} COFFER_TEST_FILE_SECONDS=3600 npm test -- self-init-kills`,
-    ),
-    stage("dead-members", "npm test -- --dead-members"),
-    // `files` has the short form.
-    ...(profile === "long"
-      ? [stage("aws-crashes", "COFFER_ALL_CRASHES=1 npm test -- cluster/aws.test")]
-      : []),
-    stage("mutants", `npm test -- --mutants --count ${size(300, 5)}${forRelease("raft/core")}`),
-    stage("guard", `npm run guard -- --minutes ${size(10, 1)}`),
-    stage("openbao", "npm test -- --openbao", missing(process.env.COFFER_OPENBAO ?? "bao")),
+    // Rollouts spend much of their time waiting.
+    ...beside("kubernetes", [
+      stage("chaos", `npm run chaos -- --minutes ${size(15, 1)}`),
+      stage("chaos-released", `npm run chaos -- --minutes ${size(5, 1)} --released`),
+      stage("chaos-peer", `npm run chaos -- --minutes ${size(10, 1)} --peer`),
+      stage("chaos-postgresql", `npm run chaos -- --minutes ${size(10, 1)} --storage postgresql`),
+      stage("chaos-sites", `npm run chaos -- sites --seconds ${size(30, 10)}`),
+      stage("kill-loop", `npm run chaos -- kill-loop --rounds ${size(200, 10)}`),
+      stage("seal-storm", `npm run chaos -- seal-storm --seals ${size(10_000, 300)}`),
+      stage("catch-up", `npm run chaos -- catch-up --mib ${size(1024, 256)}`),
+      stage("soak", `npm run chaos -- soak --minutes ${size(30, 4)}`),
+      stage(
+        "self-init",
+        `COFFER_SEEDS=${size(50, 5)} COFFER_TEST_FILE_SECONDS=3600 npm test -- self-init-kills`,
+      ),
+      stage("dead-members", "npm test -- --dead-members"),
+      // `files` has the short form.
+      ...(profile === "long"
+        ? [stage("aws-crashes", "COFFER_ALL_CRASHES=1 npm test -- cluster/aws.test")]
+        : []),
+      stage("mutants", `npm test -- --mutants --count ${size(300, 5)}${forRelease("raft/core")}`),
+      stage("guard", `npm run guard -- --minutes ${size(10, 1)}`),
+      stage("openbao", "npm test -- --openbao", missing(process.env.COFFER_OPENBAO ?? "bao")),
+    ]),
     stage("containers", "npm test -- --containers", missing("docker") ?? noData),
     stage("packages", "npm test -- --packages", missing("docker", "mmdebstrap", "rpm")),
-    stage("fresh-clone", "npm test -- --fresh-clone"),
+    ...beside("packages", [stage("fresh-clone", "npm test -- --fresh-clone")]),
     simulation("sim", `npm run sim -- --seeds ${size(2000, 100)}`),
     simulation("sim-effects", `npm run sim -- effects --seeds ${size(10_000, 500)}`),
     simulation("sim-sites", `npm run sim -- sites --seeds ${size(300, 15)}`),

@@ -10,16 +10,14 @@ import { type Results, readResults } from "./results.ts";
 
 /** How long a stage has to remove its servers and containers. */
 const GRACE_MS = 30_000;
-/** Linux may schedule each session as a group, which ignores the priority of its processes. */
-const LOWEST_PRIORITY = "{ renice -n 19 -p $$; echo 19 >/proc/self/autogroup; } >/dev/null 2>&1";
 
 export interface Stage {
   readonly name: string;
   readonly command: string;
   /** What this machine lacks to run it. */
   readonly missing?: string | undefined;
-  /** Uses the CPU time that earlier stages leave idle. Later stages still wait for it. */
-  readonly isBackground?: boolean;
+  /** Starts with this earlier stage, after the others that name it. Later stages still wait for it. */
+  readonly beside?: string;
 }
 
 export interface StageResult {
@@ -54,14 +52,14 @@ export async function* runStages(stages: readonly Stage[], options: RunOptions):
     writeFileSync(file, JSON.stringify(saved));
     return result;
   };
-  const background = new Map<Stage, Promise<StageResult | undefined>>();
-  let last = Promise.resolve<StageResult | undefined>(undefined);
-  for (const stage of stages.filter(({ isBackground }) => isBackground)) {
-    last = last.then(() => run({ ...stage, command: `${LOWEST_PRIORITY}; ${stage.command}` }));
-    background.set(stage, last);
-  }
+  const queued = new Map<Stage, Promise<StageResult | undefined>>();
   for (const stage of stages) {
-    const result = await (background.get(stage) ?? run(stage));
+    let last = Promise.resolve<StageResult | undefined>(undefined);
+    for (const other of stages.filter(({ beside }) => beside === stage.name)) {
+      last = last.then(() => run(other));
+      queued.set(other, last);
+    }
+    const result = await (queued.get(stage) ?? run(stage));
     if (result) yield result;
   }
 }

@@ -52,13 +52,13 @@ test("a skipped test fails its stage only where skips are forbidden", async () =
   assert.deepEqual(await outcomes(folder.path, stages, { forbidsSkips: true }), ["failed"]);
 });
 
-test("a background stage runs beside earlier stages, and before later ones", async () => {
+test("a stage runs beside the stage that it names, and before later ones", async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-stages-"));
   // A pipe opens only while both of its ends are in use.
   execFileSync("mkfifo", [join(folder.path, "pipe")]);
   const stages = [
     { name: "a", command: `cd '${folder.path}' && echo > pipe` },
-    { name: "b", command: `cd '${folder.path}' && cat pipe && touch done`, isBackground: true },
+    { name: "b", command: `cd '${folder.path}' && cat pipe && touch done`, beside: "a" },
     { name: "c", command: `cd '${folder.path}' && ls done` },
   ];
   assert.deepEqual(await outcomes(folder.path, stages), ["passed", "passed", "passed"]);
