@@ -1,10 +1,11 @@
 // Builds the image on COFFER_BASE_IMAGE, else on a root of Debian's packages: no registry of images is needed.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempDisposableSync, renameSync } from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
 import { sha256 } from "#lib/crypto/sha256.ts";
 
-const CACHE = join(import.meta.dirname, "../../../.cache");
+const CACHE = join(homedir(), ".cache/coffer-tests");
 const BASE = "coffer-base:test";
 /** Programs that the image and the compose file's load balancer need; one root file system serves both. */
 const PACKAGES = "usr-is-merged,busybox,ca-certificates,dumb-init,libatomic1,libjemalloc2,haproxy";
