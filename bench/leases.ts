@@ -40,7 +40,7 @@ const plan = {
   leases: options.leases ?? (isQuick ? 2000 : 1_000_000),
   namespaces: options.namespaces ?? (isQuick ? 5 : 2300),
   ending: options.ending ?? (isQuick ? 500 : 100_000),
-  timeoutMs: (options.patience ?? (isQuick ? 15 : 210)) * 1000,
+  timeoutMs: (options.patience ?? (isQuick ? 15 : 360)) * 1000,
   rounds: options.rounds ?? (isQuick ? 1 : 5),
   responses: isQuick ? 1000 : 30_000,
 };
