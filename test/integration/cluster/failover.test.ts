@@ -102,7 +102,7 @@ test("a site takes over from one that was killed, and serves writes", async () =
     return (await client.put("/v1/sys/site/take-over", {})).expect(200).data.copies.length === 1;
   });
   await writeUntilTaken(client, "/v1/kv/after", { at: "zurich" });
-  assert.equal((await client.get("/v1/kv/before")).expect(200).data.at, "geneva");
+  await reads(asked, "before", "geneva");
 });
 
 test("the site that was lost follows when it is back", async () => {
