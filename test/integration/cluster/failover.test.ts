@@ -102,7 +102,11 @@ test("a site takes over from one that was killed, and serves writes", async () =
     return (await client.put("/v1/sys/site/take-over", {})).expect(200).data.copies.length === 1;
   });
   await writeUntilTaken(client, "/v1/kv/after", { at: "zurich" });
-  await reads(asked, "before", "geneva");
+  const before = await until("a handover has ended", async () => {
+    const response = await client.get("/v1/kv/before");
+    return response.status === 503 ? undefined : response;
+  });
+  assert.equal(before.expect(200).data.at, "geneva");
 });
 
 test("the site that was lost follows when it is back", async () => {
