@@ -90,7 +90,7 @@ class KmipKey implements RemoteKey<KmipSettings> {
   }
 
   reload(settings: KmipSettings): void {
-    this.#link.close();
+    this.#link.closeAfterPendingRequests();
     this.#keyId = settings.keyId;
     this.#link = new ServerLink(settings);
     this.#version = undefined;

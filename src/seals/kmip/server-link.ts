@@ -35,6 +35,10 @@ export class ServerLink {
     this.#open?.socket.destroy();
   }
 
+  closeAfterPendingRequests(): void {
+    void this.#turn.then(() => this.close());
+  }
+
   async #sendNow(message: Uint8Array): Promise<Uint8Array> {
     const { endpoint, timeoutMs } = this.#settings;
     const isReused = this.#isOpen;

@@ -49,6 +49,8 @@ export interface PeerDependencies {
 
 const CHECK_INTERVAL_MS = 1000;
 const RETRY_MS = 5000;
+/** During one call. Each reload restarts the call and its timeout. */
+const MAX_RELOADS = 10;
 /** A peer may be down for a day, so the same reason is logged only this often. */
 const LOG_AGAIN_MS = 600_000;
 const DAY_MS = 24 * 3600 * 1000;
@@ -85,6 +87,18 @@ export class PeerSession {
 
   /** Posts JSON. The caller must wipe the result. @throws CredentialError, ApiError, TransportError */
   async send(path: string, body: Uint8Array): Promise<Uint8Array> {
+    for (let reloads = 0; reloads < MAX_RELOADS; reloads++) {
+      const nodes = this.#nodes;
+      try {
+        return await this.#sendWithToken(path, body);
+      } catch (error) {
+        if (nodes === this.#nodes) throw error;
+      }
+    }
+    throw new Error(`the seal was reloaded ${MAX_RELOADS} times before its peer responded`);
+  }
+
+  async #sendWithToken(path: string, body: Uint8Array): Promise<Uint8Array> {
     const token = this.#token ?? (await this.#obtain());
     try {
       return await this.#post(path, body, token);
@@ -111,7 +125,7 @@ export class PeerSession {
     this.#token?.secret.wipe();
     this.#token = undefined;
     this.#obtaining = undefined;
-    // Calls in flight fail with the old connections, and their callers retry.
+    // Calls in flight fail with the old connections, and `send` repeats them.
     before.close();
   }
 
@@ -207,10 +221,11 @@ export class PeerSession {
   }
 
   async #attend(token: PeerToken): Promise<void> {
+    const nodes = this.#nodes;
     try {
       await this.#take(token);
     } catch (error) {
-      if (this.#closing.signal.aborted) return;
+      if (this.#closing.signal.aborted || nodes !== this.#nodes) return;
       this.#report(describePeerFailure(error), isRejection(error) && !token.isFromLogin);
       this.#keep(token, { ...token, nextMs: this.#nowMs + RETRY_MS });
     }

@@ -20,6 +20,8 @@ export interface KmipServer extends AsyncDisposable {
   readonly key: string;
   /** Set: it ends each connection without a response. */
   isSilent: boolean;
+  /** Called before each response. */
+  onRequest?: (() => void) | undefined;
 }
 
 export async function aKmipServer(): Promise<KmipServer> {
@@ -40,8 +42,10 @@ export async function aKmipServer(): Promise<KmipServer> {
     host: "127.0.0.1",
     port: 0,
     tls: tlsOf(wanted ?? assert.fail("no listener is wanted")),
-    respond: async (message, client) =>
-      server.isSilent ? undefined : respondToMessage(options, message, client),
+    respond: async (message, client) => {
+      server.onRequest?.();
+      return server.isSilent ? undefined : respondToMessage(options, message, client);
+    },
     rejected: () => {},
   });
   const port = await listener.listen();

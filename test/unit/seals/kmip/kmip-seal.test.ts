@@ -98,3 +98,13 @@ test("after a rejection, the seal connects with the certificate that replaced a 
   writeFileSync(file, `${server.key}\n${server.certificate}`);
   assert.deepEqual([before.healthy, (await seal.checkHealth()).healthy], [false, true]);
 });
+
+test("a reload does not fail a request in flight", async (t) => {
+  const seal = openKmipSeal(settingsFor(server));
+  t.after(() => seal.close());
+  server.onRequest = () => {
+    server.onRequest = undefined;
+    seal.reload(settingsFor(server));
+  };
+  assert.deepEqual(await seal.checkHealth(), { healthy: true });
+});

@@ -175,6 +175,56 @@ const appRole = (secretId: SecretLocation): PeerLogin => ({
   secretId,
 });
 
+for (const [step, login] of [
+  ["request", { method: "token", token: value("canary-of-the-token-for-the-peer") }],
+  ["login", appRole(value("s3cret"))],
+] as const) {
+  test(`a call succeeds although a reload interrupts its ${step}`, async () => {
+    await using stage = await Stage.open(login);
+    stage.peer.accounts.set("unsealer", { secret: "s3cret", token: { ttl: 100, renewable: true } });
+    stage.peer.fault = "silence";
+    const call = stage.encrypt();
+    await stage.passUntil(() => stage.peer.requests.length === 1, 0);
+    stage.peer.fault = undefined;
+    stage.session.reload({ ...stage.settings });
+    assert.match(Buffer.from(await call).toString(), /vault:v1:/);
+  });
+}
+
+test("a call succeeds although the token file changes before the response", async () => {
+  await using stage = await Stage.open({ method: "token", token: file("rotated", "first-token") });
+  stage.peer.tokens.set("second-token", { ttl: 0, renewable: false });
+  stage.peer.fault = "silence";
+  const call = stage.encrypt();
+  await stage.passUntil(() => stage.peer.requests.length === 1, 0);
+  stage.peer.fault = undefined;
+  file("rotated", "second-token");
+  stage.clock.advanceSeconds(1);
+  assert.match(Buffer.from(await call).toString(), /vault:v1:/);
+});
+
+test("repeated reloads do not keep a call to a silent peer waiting forever", async () => {
+  await using stage = await Stage.open({ method: "token", token: value("any-token") });
+  stage.peer.fault = "silence";
+  const failed = assert.rejects(stage.encrypt(), /reloaded 10 times/);
+  for (let sent = 1; sent <= 10; sent++) {
+    await stage.passUntil(() => stage.peer.requests.length === sent, 0);
+    stage.session.reload({ ...stage.settings });
+  }
+  await failed;
+});
+
+test("a token lookup that a reload interrupts causes no warning", async () => {
+  await using stage = await Stage.open({ method: "token", token: value("periodic-token") });
+  stage.peer.tokens.set("periodic-token", { ttl: 100, renewable: true });
+  await stage.encrypt();
+  stage.peer.fault = "silence";
+  await stage.passUntil(() => stage.peer.requests.length === 2);
+  stage.session.reload({ ...stage.settings });
+  await stage.pass(1);
+  assert.equal(stage.said(/could not be renewed/), false);
+});
+
 test("an AppRole login sends role and secret id to its mount, once for many callers", async () => {
   await using stage = await Stage.open(appRole(file("secret-id", "s3cret\n")));
   stage.peer.accounts.set("unsealer", { secret: "s3cret", token: { ttl: 100, renewable: true } });
