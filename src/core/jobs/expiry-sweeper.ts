@@ -19,14 +19,23 @@ const BATCH = 100;
  * long.
  */
 const REST = 3;
-/** A slower write has mostly waited for requests, and resting longer would let their tokens pile up. */
-const MAX_REST_MS = 50;
-/** Once items are this late, several writes run at a time, because one cannot keep up with a busy thread. */
-const LATE = { afterMs: 5000, writers: 3 };
+const LATE_MS = 5000;
 const RETRY_MS = 60_000;
 const MAX_FAILED = 10_000;
 /** Sorts after all keys of the index. */
 const NEVER = `${EXPIRY_PREFIX}~`;
+
+interface Pace {
+  readonly writers: number;
+  readonly maxRestMs: number;
+}
+
+/** A slow write has mostly waited for requests, and resting longer would let their tokens pile up. */
+const STEADY: Pace = { writers: 1, maxRestMs: 50 };
+/** For late items, because one write at a time cannot keep up with a busy thread. */
+const CATCHING_UP: Pace = { writers: 3, maxRestMs: 50 };
+/** For a backlog that shrinks anyway. Reads wait for each write, so a faster pace would starve them. */
+const DRAINING: Pace = { writers: 1, maxRestMs: 1000 };
 
 export interface ExpirySweeperOptions
   extends Pick<CoreThread, "store" | "transactor" | "logger" | "logTimeMs" | "monotonicMs" | "pause"> {
@@ -66,36 +75,44 @@ export class ExpirySweeper extends PeriodicLeaderTask {
     // Nothing was written since the last sweep, and what expires next has not expired yet.
     if (appliedIndex === this.#next?.appliedIndex && horizon <= this.#next.key) return;
     this.#next = undefined;
+    let netRemoved = 0;
     for (let after: string | undefined; !signal.aborted; ) {
+      const countBefore = status.get("expiring");
       const keys = await store.keys({ prefix: EXPIRY_PREFIX, limit: PAGE, after });
       const due = keys.filter((key) => key < horizon);
       if (after === undefined && due.length === 0) this.#next = { appliedIndex, key: keys[0] ?? NEVER };
-      await this.#expirePage(due, signal);
+      await this.#expirePage(due, this.#paceFor(due, netRemoved), signal);
+      netRemoved = countBefore - status.get("expiring");
       after = due.at(-1);
       if (due.length < PAGE) return;
     }
   }
 
-  async #expirePage(keys: readonly string[], signal: AbortSignal): Promise<void> {
-    const isLate = (keys[0] ?? NEVER) < expiryHorizon(this.#options.logTimeMs() - LATE.afterMs);
-    const writers = isLate ? Math.min(LATE.writers, Math.ceil(keys.length / BATCH)) : 1;
+  /** @param netRemoved the items of the previous page, less those that clients added meanwhile */
+  #paceFor([oldest = NEVER]: readonly string[], netRemoved: number): Pace {
+    if (netRemoved >= PAGE / 2) return DRAINING;
+    return oldest < expiryHorizon(this.#options.logTimeMs() - LATE_MS) ? CATCHING_UP : STEADY;
+  }
+
+  async #expirePage(keys: readonly string[], pace: Pace, signal: AbortSignal): Promise<void> {
+    const writers = Math.min(pace.writers, Math.ceil(keys.length / BATCH));
     const share = Math.ceil(keys.length / writers);
     const writing = Array.from({ length: writers }, (_, at) =>
-      this.#expireAll(keys.slice(at * share, (at + 1) * share), signal),
+      this.#expireAll(keys.slice(at * share, (at + 1) * share), pace, signal),
     );
     // No write may outlive a sweep that fails.
     await Promise.allSettled(writing);
     await Promise.all(writing);
   }
 
-  async #expireAll(keys: readonly string[], signal: AbortSignal): Promise<void> {
+  async #expireAll(keys: readonly string[], { maxRestMs }: Pace, signal: AbortSignal): Promise<void> {
     const { monotonicMs, pause } = this.#options;
     for (const [kind, due] of Map.groupBy(this.#expected(keys), (expiring) => expiring.kind)) {
       const handler = this.#handlers.get(kind);
       for (let from = 0; handler && from < due.length && !signal.aborted; ) {
         const startedMs = monotonicMs();
         from += await this.#expireSome(handler, due.slice(from, from + BATCH));
-        const restMs = Math.min(REST * (monotonicMs() - startedMs), MAX_REST_MS);
+        const restMs = Math.min(REST * (monotonicMs() - startedMs), maxRestMs);
         if (from < due.length) await pause(restMs, signal);
       }
     }

@@ -179,6 +179,7 @@ export class TestConsensus implements Consensus {
     const changed = await machine.apply(entries);
     for (const key of changed) if (isAnnounced(key)) ring.append(key);
     ring.publish();
+    status.set("expiring", machine.applied.expiring);
     status.set("appliedIndex", machine.applied.index);
     batch.forEach((offered, at) => {
       const woken = this.#checks.settle(offered.keys, clock.monotonicMs());

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { expiryKey } from "#core/state/expiry.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { KeyRange } from "#storage/kv-store.ts";
@@ -76,23 +76,40 @@ test("a thousand that end together go in few proposals", async () => {
   await core.stopLeaderTasks();
 });
 
+/** The time to remove 1,000 tokens if a listing takes 50 ms. Clients add `addedShare` as many meanwhile. */
+async function sweepMs(t: TestContext, { lateSeconds, addedShare }) {
+  const core = await withPolicies();
+  await Promise.all(Array.from({ length: 1000 }, () => childOf(core, { policies: ["tok"], ttl: "10s" })));
+  const list = core.store.keys.bind(core.store);
+  t.mock.method(core.store, "keys", (range: KeyRange) => core.clock.pause(50).then(() => list(range)));
+  const { status } = core.node;
+  const set = status.set.bind(status);
+  t.mock.method(status, "set", (cell, value) =>
+    set(cell, cell === "expiring" ? value + Math.round(addedShare * (1000 - value)) : value),
+  );
+  core.clock.advanceSeconds(10 + lateSeconds);
+  const startedMs = core.clock.monotonicMs();
+  core.startLeaderTasks();
+  await core.until(() => expiring(core) === 0, "all are gone");
+  const tookMs = core.clock.monotonicMs() - startedMs;
+  await core.node.turns.during(core.stopLeaderTasks());
+  return tookMs;
+}
+
 for (const [lateSeconds, limitMs] of [
   [0, 2000],
   [60, 800],
 ] as const)
-  test(`1,000 tokens that are ${lateSeconds} s late go within ${limitMs} ms if a listing takes 50 ms`, async (t) => {
-    const core = await withPolicies();
-    await Promise.all(Array.from({ length: 1000 }, () => childOf(core, { policies: ["tok"], ttl: "10s" })));
-    const list = core.store.keys.bind(core.store);
-    t.mock.method(core.store, "keys", (range: KeyRange) => core.clock.pause(50).then(() => list(range)));
-    core.clock.advanceSeconds(10 + lateSeconds);
-    const startedMs = core.clock.logTimeMs();
-    core.startLeaderTasks();
-    await core.until(() => expiring(core) === 0, "all are gone");
-    const tookMs = core.clock.logTimeMs() - startedMs;
+  test(`tokens that are ${lateSeconds} s late go within ${limitMs} ms while clients add almost as many`, async (t) => {
+    const tookMs = await sweepMs(t, { lateSeconds, addedShare: 0.8 });
     assert.ok(tookMs <= limitMs, `${tookMs} ms`);
-    await core.node.turns.during(core.stopLeaderTasks());
   });
+
+test("a late backlog that shrinks is removed with full pauses for requests", async (t) => {
+  const tookMs = await sweepMs(t, { lateSeconds: 60, addedShare: 0.2 });
+  // The second page alone takes five writes in turn, and four pauses of three times their length.
+  assert.ok(tookMs >= 5 * 50 + 4 * 150, `${tookMs} ms`);
+});
 
 test("an expired token is removed with its cubbyhole", async () => {
   const core = await withPolicies();
