@@ -3,6 +3,7 @@ import { type TestContext, test } from "node:test";
 import { expiryKey } from "#core/state/expiry.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { KeyRange } from "#storage/kv-store.ts";
+import type { StatusCell } from "#storage/shared/node-status.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { childOf } from "../tokens/stage/child-of.ts";
@@ -77,14 +78,17 @@ test("a thousand that end together go in few proposals", async () => {
 });
 
 /** The time to remove 1,000 tokens if a listing takes 50 ms. Clients add `addedShare` as many meanwhile. */
-async function sweepMs(t: TestContext, { lateSeconds, addedShare }) {
+async function sweepMs(
+  t: TestContext,
+  { lateSeconds, addedShare }: { lateSeconds: number; addedShare: number },
+) {
   const core = await withPolicies();
   await Promise.all(Array.from({ length: 1000 }, () => childOf(core, { policies: ["tok"], ttl: "10s" })));
   const list = core.store.keys.bind(core.store);
   t.mock.method(core.store, "keys", (range: KeyRange) => core.clock.pause(50).then(() => list(range)));
   const { status } = core.node;
   const set = status.set.bind(status);
-  t.mock.method(status, "set", (cell, value) =>
+  t.mock.method(status, "set", (cell: StatusCell, value: number) =>
     set(cell, cell === "expiring" ? value + Math.round(addedShare * (1000 - value)) : value),
   );
   core.clock.advanceSeconds(10 + lateSeconds);
