@@ -142,6 +142,8 @@ const MADE_BY_ANOTHER = ["23505", "42P07"];
 /** The server is a standby. */
 const READ_ONLY = "25006";
 const NO_TLS = /does not support SSL/;
+/** About one wrong passphrase in 256 yields valid padding, and then fails as an unsupported format. */
+const UNREADABLE_KEY = ["ERR_OSSL_BAD_DECRYPT", "ERR_OSSL_UNSUPPORTED"];
 
 /** By SQLSTATE (appendix A of PostgreSQL's manual): login, permissions, a standby, a missing table. */
 const SIGNS = { full: /^53100 /, rejecting: /^(28\w{3}|42501|42P01|3D000|25006|53300) / };
@@ -198,7 +200,10 @@ export class PostgresqlStore implements SharedStore {
         if (!/SSL|no pg_hba.conf entry/.test((error as Error).message)) break;
       }
     }
-    throw failure;
+    if (!UNREADABLE_KEY.includes(Object(failure).code)) throw failure;
+    throw new Error("connection_url: sslkey has no PEM private key, or sslpassword does not decrypt it", {
+      cause: failure,
+    });
   }
 
   async get(key: string): Promise<Uint8Array | undefined> {

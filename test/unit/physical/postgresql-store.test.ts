@@ -119,10 +119,15 @@ runStoreContract({
       execFileSync("openssl", [...request, "-out", cert, "-keyout", key], { stdio: "ignore" });
       const url = (password: string) =>
         urlOf(server(), undefined, `sslmode=require&sslcert=${cert}&sslkey=${key}&sslpassword=${password}`);
-      await assert.rejects(storeIn(server(), url("wrong"), "encrypted"), /decrypt/);
+      await assert.rejects(storeIn(server(), url("wrong"), "encrypted"), /sslpassword does not decrypt/);
       await (await storeIn(server(), url("secret"), "encrypted")).close();
       t.mock.property(process, "env", { ...process.env, PGSSLPASSWORD: "secret" });
       await (await storeIn(server(), url(""), "encrypted")).close();
+    });
+
+    test("the error for a client key in an unknown format names sslkey", async () => {
+      const url = urlOf(server(), undefined, `sslmode=require&sslkey=${import.meta.filename}`);
+      await assert.rejects(storeIn(server(), url, "encrypted"), /sslkey has no PEM private key/);
     });
 
     test("empty PG variables are ignored", async (t) => {
