@@ -194,6 +194,9 @@ export class MountCredentials implements Credentials {
     if (isChanged && after.repeatAtMs !== undefined)
       this.write(kind, name, { ...this.#scheduled(kind, name, after), dueAtMs: after.repeatAtMs });
     else this.#writeScheduled(kind, name, after);
+    // Whatever blocked the engine's own password may also have made leases irrevocable.
+    if (attemptOf(before) === "rejected" && this.kindOf(kind)?.isOwnLogin)
+      this.retryRejected(before.connection);
     if (isChanged) this.#emitEvent(kind, name);
     return true;
   }

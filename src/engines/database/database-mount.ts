@@ -1,8 +1,11 @@
 // Per-thread mount state: database sessions, and name and password generation.
+
 import { utf8Text } from "#lib/base/bytes.ts";
 import { parseDurationMs } from "#lib/base/duration.ts";
+import { sha256Text } from "#lib/crypto/sha256.ts";
 import type { Credential, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import { valuesToTry } from "#sdk/logical/effects/credentials.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type ConnectionRecord, ROOT, requireKnown, widthOf } from "./config/connection-record.ts";
@@ -42,8 +45,11 @@ export class DatabaseMount {
     work: (session: Session, connection: ConnectionRecord) => Promise<T>,
   ): Promise<T> {
     const connection = requireKnown(externalCall.cachedStorage, name);
-    const server = this.#serverOf(name, connection);
-    server.passwords = passwordsOf(externalCall.credentials.find(ROOT, name));
+    const root = externalCall.credentials.find(ROOT, name);
+    // A pooler opens server connections with the password of the last login, so a rotation needs a new one.
+    const login = root?.current && sha256Text(root.current.reveal());
+    const server = this.#serverOf(name, connection, `${connection.generation}/${login}`);
+    server.passwords = passwordsOf(root);
     return server.pool.use(externalCall, (session) => work(session, connection));
   }
 
@@ -67,12 +73,12 @@ export class DatabaseMount {
     this.#servers.delete(name);
   }
 
-  #serverOf(name: string, connection: ConnectionRecord): OpenServer {
+  #serverOf(name: string, connection: ConnectionRecord, generation: string): OpenServer {
     const known = this.#servers.get(name);
-    if (known?.generation === connection.generation) return known;
+    if (known?.generation === generation) return known;
     known?.pool.close();
     const server: OpenServer = {
-      generation: connection.generation,
+      generation,
       pool: this.#poolOf(connection, () => server.passwords),
       passwords: [],
     };
@@ -107,8 +113,11 @@ async function logIn(
   try {
     return await plugin.connect(settings, first, line);
   } catch (error) {
-    if (!(error instanceof LoginRejected) || others.length === 0) throw error;
-    return logIn(plugin, settings, others, line);
+    // A proxy may report a wrong password with any code.
+    if (!(error instanceof RejectedCallError) || others.length === 0) throw error;
+    return logIn(plugin, settings, others, line).catch((later: unknown) => {
+      throw later instanceof LoginRejected ? error : later;
+    });
   }
 }
 

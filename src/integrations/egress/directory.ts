@@ -25,6 +25,14 @@ const WRONG: readonly number[] = [19, 32, 34, 48, 49];
 const NOT_ADMITTED: readonly number[] = [50, 53];
 /** busy, unavailable: another server may respond. */
 const NOT_NOW: readonly number[] = [51, 52];
+const BUSY = 51;
+/**
+ * Results that prove that a change was not applied. Proxies report a lost or slow server as operationsError,
+ * timeLimitExceeded, adminLimitExceeded, unavailable or other.
+ */
+const NOT_APPLIED: readonly number[] = [
+  2, 7, 8, 10, 12, 13, 16, 17, 18, 19, 20, 21, 32, 33, 34, 36, 48, 49, 50, 53, 54, 64, 65, 66, 67, 68, 69, 71,
+];
 
 /** noSuchAttribute, of a value too. */
 const NO_VALUE = 16;
@@ -236,10 +244,11 @@ function isRejection(error: unknown): boolean {
   return error instanceof ResultCodeError && !NOT_NOW.includes(error.code);
 }
 
-/** Without a response the change may have been applied, so it must not be retried on another server. */
+/** Without proof, the change may have been applied, so it must not be retried on another server. */
 function failureOfChange(error: unknown): EgressFailure {
   if (!(error instanceof ResultCodeError)) return "unusable answer";
-  return isRejection(error) ? "refused" : "unreachable";
+  if (error.code === BUSY) return "unreachable";
+  return NOT_APPLIED.includes(error.code) ? "refused" : "unusable answer";
 }
 
 function failureOf(error: unknown): EgressFailure {

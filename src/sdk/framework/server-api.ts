@@ -74,10 +74,13 @@ export async function callApi(
   throw failureOf(server, response.status, (reasonIn(json) ?? text).trim());
 }
 
+/** Throttled, or timed out or canceled, possibly by a gateway that had forwarded the request. */
+const UNDECIDED = [408, 429, 499];
+
 /** An overloaded or failing server has not rejected the call, so it is retried later. */
 function failureOf(server: ApiServer, status: number, reason: string): Error {
   const message = plainReason(`${placeOf(server)} returned ${status}: ${reason || "no reason given"}`);
-  const mayPass = (status >= 500 || status === 429) && !server.isRejection?.(reason);
+  const mayPass = (status >= 500 || UNDECIDED.includes(status)) && !server.isRejection?.(reason);
   return mayPass ? new EgressError("unusable answer", message) : new ApiRejection(status, message);
 }
 

@@ -50,7 +50,7 @@ export interface Line {
   remainingMs(): number;
 }
 
-/** An authenticated session. Methods throw RejectedCallError if the server rejects a call. */
+/** An authenticated session. Methods throw RejectedCallError only on proof: see `unknownOutcome`. */
 export interface Session {
   /** Logs in again, if `connect` may have reused an earlier login. */
   verify?(remainingMs: number): Promise<void>;
@@ -125,6 +125,14 @@ export class LoginRejected extends RejectedCallError {
     super("refused", message, options);
     this.name = "LoginRejected";
   }
+}
+
+/**
+ * For every error response that does not prove that the statement had no effect. A proxy reports a lost
+ * server in the database's protocol, and a cluster reports a timeout for a write that some members applied.
+ */
+export function unknownOutcome(report: string): EgressError {
+  return new EgressError("unusable answer", report);
 }
 
 /** Runs the role's rollback statements. @returns the rejection, plus the rollback's if that fails too */

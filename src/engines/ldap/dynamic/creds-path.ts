@@ -152,7 +152,7 @@ async function make(directory: Directory, change: DirectoryChange): Promise<void
 /**
  * Continues after a rejection: a group may have to keep its last member, but the account is still deleted.
  * @param entries created for the account; empty if it only got permissions. @returns whether one is absent
- * @throws EgressError the first rejection, after all changes, unless the account is gone
+ * @throws EgressError after all changes: an unknown outcome, or the first rejection unless the account is gone
  */
 async function applyAll(
   directory: Directory,
@@ -161,7 +161,7 @@ async function applyAll(
 ): Promise<"absent" | undefined> {
   const own = new Set(entries.map(comparableDn));
   const left = new Set(own);
-  const rejections: EgressError[] = [];
+  const failures: EgressError[] = [];
   let isAbsent = false;
   for (const change of changes) {
     const name = comparableDn(change.name);
@@ -170,12 +170,14 @@ async function applyAll(
       if (outcome === "absent" && (own.size === 0 || own.has(name))) isAbsent = true;
       if (outcome === "done" && change.kind === "delete") left.delete(name);
     } catch (error) {
-      if (!(error instanceof EgressError && error.failure === "refused")) throw error;
-      rejections.push(error);
+      if (!(error instanceof EgressError)) throw error;
+      failures.push(error);
     }
   }
+  const unknown = failures.find(({ failure }) => failure !== "refused");
+  if (unknown) throw unknown;
   if (isAbsent) return "absent";
-  const [first] = rejections;
+  const [first] = failures;
   if (first && (left.size > 0 || own.size === 0)) throw first;
   return undefined;
 }

@@ -1,4 +1,5 @@
 // The password of the account that searches is changed by a request and automatically, at a real directory.
+
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { ldapEngine } from "#auth/ldap/ldap-engine.ts";
@@ -7,12 +8,13 @@ import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import { LossyProxy } from "#test/databases/lossy-proxy.ts";
 import { Slapd, slapdMissing } from "#test/ldap/slapd.ts";
 
 const PEOPLE = "ou=people,dc=example,dc=org";
 const person = (uid: string) =>
   `dn: uid=${uid},${PEOPLE}\nobjectClass: inetOrgPerson\nuid: ${uid}\ncn: ${uid}\nsn: ${uid}\nuserPassword: ${uid}-pw\n\n`;
-const LDIF = `dn: ${PEOPLE}\nobjectClass: organizationalUnit\nou: people\n\n${person("ann")}${person("searcher")}${person("guest")}`;
+const LDIF = `dn: ${PEOPLE}\nobjectClass: organizationalUnit\nou: people\n\n${person("ann")}${person("searcher")}${["guest", "proxied11", "proxied52", "proxied80"].map(person).join("")}`;
 /** Accounts change their own passwords, and nobody reads any. The guest may not. */
 const ACCESS = `access to dn.exact="uid=guest,${PEOPLE}" attrs=userPassword by anonymous auth by * none
 access to attrs=userPassword by self write by anonymous auth by * none
@@ -45,7 +47,7 @@ describe("the password of binddn", { skip: slapdMissing() }, () => {
       (directory) => directory.bind(`uid=${uid},${PEOPLE}`, password),
     );
 
-  async function withLdap(config: object): Promise<TestCore> {
+  async function withLdap(config: object, url = slapd.url): Promise<TestCore> {
     const own = { "auth/token/*": ["read", "update"] } as const;
     const core = await aCore({
       engines: [ldapEngine, system],
@@ -54,9 +56,9 @@ describe("the password of binddn", { skip: slapdMissing() }, () => {
         { path: "sys/", type: "system" },
       ],
       policies: { default: own },
-      egress: () => connectOnlyTo([slapd.url]),
+      egress: () => connectOnlyTo([url]),
     });
-    const base = { url: slapd.url, userdn: PEOPLE, userattr: "uid" };
+    const base = { url, userdn: PEOPLE, userattr: "uid" };
     const { status, errors } = await core.post("auth/ldap/config", { ...base, ...config });
     assert.equal(status, 204, errors.join());
     return core;
@@ -78,6 +80,19 @@ describe("the password of binddn", { skip: slapdMissing() }, () => {
     assert.equal((await core.post("auth/ldap/config/rotate-root")).status, 204, "once more");
     assert.equal(await login(await core.restarted()), 200);
   });
+
+  for (const code of [11, 52, 80])
+    test(`is kept when a proxy reports result ${code} for a change that was applied`, async () => {
+      using proxy = await LossyProxy.to(Number(new URL(slapd.url).port));
+      const account = { binddn: `uid=proxied${code},${PEOPLE}`, bindpass: `proxied${code}-pw` };
+      const core = await withLdap(account, `ldap://127.0.0.1:${proxy.port}`);
+      // The tenth byte of the response to Password Modify is its result code.
+      proxy.loseResponseTo("1.3.6.1.4.1.4203.1.11.1", (response) => response.fill(code, 9, 10));
+      const { status, errors } = await core.post("auth/ldap/config/rotate-root");
+      assert.equal(status, 409);
+      assert.match(errors.join(), new RegExp(`0x${code.toString(16)}`));
+      assert.equal(await login(core), 200);
+    });
 
   test("changes automatically, and the configuration shows when", async () => {
     const core = await withLdap({

@@ -11,6 +11,7 @@ import {
   type NewAccount,
   type Session,
   textIn,
+  unknownOutcome,
   withoutSecrets,
 } from "../plugin.ts";
 import { oneByOne, StatementSession } from "../statement-session.ts";
@@ -107,8 +108,10 @@ const USUAL = {
   drop: ["DROP USER IF EXISTS '{{username}}'"],
   setPassword: ["ALTER USER '{{username}}' WITH PASSWORD '{{password}}'"],
 };
-/** Unavailable, overloaded or bootstrapping (native protocol v5 §9). */
-const NOT_NOW = [0x1000, 0x1001, 0x1002];
+/** Unavailable or bootstrapping, so the write was not attempted (native protocol v5 §9). */
+const NOT_NOW = [0x1000, 0x1002];
+/** Bad credentials, syntax error, unauthorized, invalid, configuration error, already exists. */
+const REJECTED = [0x0100, 0x2000, 0x2100, 0x2200, 0x2300, 0x2400];
 
 class CassandraSession extends StatementSession {
   readonly #connection: DriverConnection;
@@ -147,6 +150,7 @@ class CassandraSession extends StatementSession {
       if (name !== "ResponseError") throw error;
       const report = `${field}: the database reports: ${withoutSecrets(message, [secret])} (0x${code.toString(16)})`;
       if (NOT_NOW.includes(code)) throw new EgressError("busy", report, { cause: error });
+      if (!REJECTED.includes(code)) throw unknownOutcome(report);
       throw new RejectedCallError("refused", report, { cause: error });
     }
   }

@@ -121,6 +121,8 @@ class ElasticacheSession implements Session {
     const { web, clock, signal } = this.#line;
     const egress = { exchange: web.exchange.bind(web), close() {} };
     const account = staticAwsAccount(this.#keys, { ...clock, egress });
-    return queryAws(account, this.#api, { action, parameters, isRepeatable: true, signal });
+    // AWS rejects a repeated change while it applies the first one.
+    const isRepeatable = action !== "ModifyUser";
+    return queryAws(account, this.#api, { action, parameters, isRepeatable, signal });
   }
 }

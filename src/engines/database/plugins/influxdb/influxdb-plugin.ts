@@ -3,7 +3,14 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ApiServer } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { readPemBundle } from "../pem-bundle.ts";
-import { type DatabasePlugin, type Line, type NewAccount, textIn, withoutSecrets } from "../plugin.ts";
+import {
+  type DatabasePlugin,
+  type Line,
+  type NewAccount,
+  textIn,
+  unknownOutcome,
+  withoutSecrets,
+} from "../plugin.ts";
 import { oneByOne, StatementSession } from "../statement-session.ts";
 import { basicLogin, callServer } from "../web-server.ts";
 
@@ -48,6 +55,8 @@ const USUAL = {
   setPassword: [`SET PASSWORD FOR "{{username}}" = '{{password}}'`],
 } as const;
 const ABSENT = /user not found/;
+/** InfluxDB has no error codes, and reports timeouts in the same field. */
+const REJECTED = /not found|already exists|required|authoriz|parsing|invalid/;
 
 interface Result {
   readonly error?: string;
@@ -109,9 +118,7 @@ class InfluxdbSession extends StatementSession {
     const { results = [] } = (await callServer(this.#server, call, this.#line)) as { results?: Result[] };
     const error = results.find((result) => result.error !== undefined)?.error;
     if (error === undefined) return results[0] ?? {};
-    throw new RejectedCallError(
-      "refused",
-      `${field}: the database reports: ${withoutSecrets(error, [secret])}`,
-    );
+    const report = `${field}: the database reports: ${withoutSecrets(error, [secret])}`;
+    throw REJECTED.test(error) ? new RejectedCallError("refused", report) : unknownOutcome(report);
   }
 }

@@ -9,6 +9,7 @@ import {
   type NewAccount,
   passwordOf,
   type Session,
+  unknownOutcome,
   withoutSecrets,
 } from "../plugin.ts";
 import { objectIn, readStatement } from "../web-server.ts";
@@ -17,8 +18,29 @@ import type { DriverConnection } from "./driver-connection.ts";
 const ADMIN = "admin";
 /** https://github.com/mongodb/mongo/blob/master/src/mongo/base/error_codes.yml */
 const [USER_NOT_FOUND, UNAUTHORIZED, USER_EXISTS] = [11, 13, 51_003];
-/** The server is no longer the primary, or is shutting down. */
-const NOT_NOW = [91, 189, 10_107, 11_600, 11_602, 13_435, 13_436];
+/** The server is not the primary. A command that a step-down interrupts may have been applied. */
+const NOT_NOW = [10_107, 13_435, 13_436];
+/** The command is invalid, unsupported or denied, or names an unknown user or role. */
+const REJECTED = [
+  USER_NOT_FOUND,
+  UNAUTHORIZED,
+  USER_EXISTS,
+  2,
+  4,
+  9,
+  14,
+  18,
+  20,
+  31,
+  59,
+  72,
+  73,
+  115,
+  8000,
+  11_000,
+  40_414,
+  40_415,
+];
 
 export interface MongodbAccounts {
   /** The database of the engine's own account. */
@@ -164,6 +186,7 @@ function failureOf(error: unknown, { field, secret = "" }: { field: string; secr
   const code = codeOf(error);
   const report = `${field}: the database reports: ${withoutSecrets((error as Error).message, [secret])} (${code})`;
   if (NOT_NOW.includes(code)) return new EgressError("busy", report, { cause: error });
+  if (!REJECTED.includes(code)) return unknownOutcome(report);
   return new RejectedCallError(code === USER_EXISTS ? "taken" : "refused", report, { cause: error });
 }
 

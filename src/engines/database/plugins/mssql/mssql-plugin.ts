@@ -8,6 +8,7 @@ import {
   type Line,
   LoginRejected,
   textIn,
+  unknownOutcome,
   withoutSecrets,
 } from "../plugin.ts";
 import { StatementSession } from "../statement-session.ts";
@@ -76,6 +77,8 @@ const USERS_HERE = `SELECT l.name, DB_NAME(), u.name FROM sys.server_principals 
 const EXISTS = [15_023, 15_025];
 /** The database is read-only, a secondary, shutting down or out of resources. */
 const NOT_NOW = [976, 978, 3906, 6005, 10_928, 10_929, 40_197, 40_501, 40_613];
+/** Higher severities are failures of the server or the connection, not of the statement. */
+const MAX_USER_SEVERITY = 16;
 
 class MssqlSession extends StatementSession {
   readonly #connection: DriverConnection;
@@ -177,9 +180,10 @@ class MssqlSession extends StatementSession {
 }
 
 function rejectionOf(error: unknown, field: string, secret: string): unknown {
-  const { number, message } = error as Error & { number?: number };
+  const { number, message, class: severity = 0 } = error as Error & { number?: number; class?: number };
   if (number === undefined) return error;
   const report = `${field}: the database reports: ${withoutSecrets(message, [secret])} (${number})`;
   if (NOT_NOW.includes(number)) return new EgressError("busy", report, { cause: error });
+  if (severity > MAX_USER_SEVERITY) return unknownOutcome(report);
   return new RejectedCallError(EXISTS.includes(number) ? "taken" : "refused", report, { cause: error });
 }

@@ -29,8 +29,8 @@ interface MysqlSettings extends ServerAddress {
 
 /** Access denied, by password, host or plugin. */
 const LOGIN_ERRORS = [1045, 1130, 1698, 1251];
-/** Too many connections, globally or for this account, or shutting down. */
-const BUSY_ERRORS = [1040, 1053, 1203, 1226];
+/** Too many connections, globally or for this account, shutting down, or out of a proxy's reach. */
+const BUSY_ERRORS = [1040, 1053, 1203, 1226, 1927, 2002, 2003, 2006, 2013, 9001, 9002];
 const NO_TLS = "HANDSHAKE_NO_SSL_SUPPORT";
 const WANTS_CLEAR_PASSWORD = "MYSQL_CLEAR_PASSWORD_NOT_ENABLED";
 /** The driver's error for an unknown authentication plugin. */

@@ -4,7 +4,7 @@ import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { fillEach } from "../../statements/fill-statement.ts";
-import { type AccountOrigin, withoutSecrets } from "../plugin.ts";
+import { type AccountOrigin, unknownOutcome, withoutSecrets } from "../plugin.ts";
 import { StatementSession } from "../statement-session.ts";
 import { dropsUser, namedHosts, SYNTAX } from "./account-hosts.ts";
 
@@ -21,6 +21,18 @@ const CANNOT_REVOKE_ALL = 1269;
 const SELECT_DENIED = [1142, 1143];
 /** The first also covers other options, such as --skip-grant-tables. */
 const PREVENTED = [1290, 1836];
+/** SQLSTATE classes of invalid or denied statements. Proxies report a lost server as HY000 or 08S01. */
+const REJECTED_STATES = /^(?:0[2AKLP]|OP|[23]|40001|4[245])/;
+/** Rejections that have no SQLSTATE of their own. */
+const REJECTED_ERRORS = [
+  ...[CANNOT_USER, CANNOT_REVOKE_ALL, ...PREVENTED],
+  // Passwords, their policies and authentication plugins.
+  ...[1372, 1524, 1699, 1819, 1820, 1827, 3638, 3891, 3892, 3893],
+  // Accounts, roles and definers.
+  ...[1268, 1449, 1470, 1961, 1962, 3162, 3163, 3523, 3530, 3619, 4006],
+  // Other objects, invalid values and lock timeouts.
+  ...[1007, 1008, 1094, 1095, 1193, 1205, 1210, 1221, 1243, 1267, 1295, 1364, 1366, 1525],
+];
 /** Also detects a proxy that routes reads to replicas and writes to the primary. */
 const IS_REPLICA = "CONCAT(@@global.read_only) NOT IN ('0', 'OFF')";
 
@@ -140,13 +152,15 @@ function rejectionOf(
   error: unknown,
   { field, secret, isFirst }: { field: string; secret: string; isFirst: boolean },
 ): Error {
-  const { errno, sqlState, message = "" } = error as Partial<QueryError & { sqlState: string }>;
+  const { errno = 0, sqlState, message = "" } = error as Partial<QueryError & { sqlState: string }>;
   if (sqlState === undefined) return error as Error;
+  const report = `${field}: the database reports: ${withoutSecrets(message, [secret])} (${errno})`;
+  if (!REJECTED_STATES.test(sqlState) && !REJECTED_ERRORS.includes(errno)) return unknownOutcome(report);
   const isTaken = errno === CANNOT_USER && message.includes("CREATE USER");
   const rejection = isTaken ? "taken" : "refused";
   return new RejectedCallError(
     isFirst ? rejection : "half done",
-    `${field}: the database reports: ${withoutSecrets(message, [secret])} (${errno})`,
+    report,
     // Without the message, which may hold a secret.
     { cause: { errno } },
   );

@@ -36,8 +36,11 @@ const NOT_ADMITTED = "28000";
 const MAX_ITERATIONS = 10_000_000;
 /** The last server that responded. It is tried first, since others may not respond at all. */
 const received = new WeakMap<PostgresqlSettings, PostgresqlPlace>();
-/** The server is starting, shutting down or out of connections. */
-const BUSY_CODES = /^(?:57P0[123]|53...)$/;
+/** The server is starting, shutting down or out of connections, or a pooler cannot reach it. */
+const BUSY_CODES = /^(?:57P0[123]|53...|08...)$/;
+/** PgBouncer has one code for all of its errors, so only the message tells a wrong login from an outage. */
+const POOLER_ERROR = "08P01";
+const POOLER_LOGIN = /auth(?:entication)? failed|no such user|login rejected/i;
 
 export const postgresqlPlugin: DatabasePlugin<PostgresqlSettings> = {
   names: ["postgresql-database-plugin"],
@@ -187,7 +190,7 @@ function failureOf(error: unknown, server: OneServer): Error {
   // The driver has no password to send.
   if (message?.includes("client password must be"))
     return new LoginRejected("password: the server requires one, but none is set", { cause: error });
-  if (LOGIN_CODES.includes(code))
+  if (LOGIN_CODES.includes(code) || (code === POOLER_ERROR && POOLER_LOGIN.test(message ?? "")))
     return new LoginRejected(`username, password: the server rejected the login: ${message}`, {
       cause: error,
     });

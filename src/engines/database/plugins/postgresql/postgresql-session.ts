@@ -1,4 +1,5 @@
 // PostgreSQL accounts. Each change is sent as one message and one transaction, so it is atomic.
+
 import type { Client, DatabaseError } from "pg";
 import { scramVerifier } from "#lib/crypto/scram-verifier.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -12,8 +13,10 @@ import {
   type NewAccount,
   rolledBack,
   type Session,
+  unknownOutcome,
   withoutSecrets,
 } from "../plugin.ts";
+import { isConflict, provesRollback } from "./sqlstate.ts";
 
 /**
  * Transactions fail if they write the same catalog row, as GRANT and REVOKE … ON do for their object. This
@@ -23,7 +26,7 @@ const ONE_AT_A_TIME = "SELECT pg_advisory_xact_lock(7161970018)";
 const CHANGES_OBJECTS = /\b(?:GRANT|REVOKE)\b[\s\S]*\bON\b|\bOWNED\s+BY\b|\bOWNER\s+TO\b/i;
 /** Other clients may change the same rows without the lock. */
 const MAX_TRIES = 5;
-const [DEADLOCK, SERIALIZATION, INTERNAL, IN_TRANSACTION] = ["40P01", "40001", "XX000", "25001"];
+const IN_TRANSACTION = "25001";
 
 interface AccountChange {
   /** Single statements, with values filled in. */
@@ -72,12 +75,6 @@ function transactionOf({ statements, remainingMs }: AccountChange, lockedFrom: n
     ...(locked.length > 0 ? [ONE_AT_A_TIME, ...locked] : []),
     "COMMIT",
   ];
-}
-
-function isConflict({ code, routine = "" }: DatabaseError): boolean {
-  if (code === DEADLOCK || code === SERIALIZATION) return true;
-  // "tuple concurrently updated", regardless of the server's locale.
-  return code === INTERNAL && routine.startsWith("simple_heap_");
 }
 
 /** CREATE DATABASE and similar statements cannot run in a transaction. */
@@ -250,17 +247,13 @@ function lacksRole(error: unknown, username: string): boolean {
 
 function rejectionOf(error: unknown, field: string, secrets: readonly string[]): unknown {
   const isHalfDone = error instanceof PartialChange;
-  const {
-    code = "",
-    severity,
-    message = "",
-    detail = "",
-    routine,
-  } = (isHalfDone ? error.cause : error) as Partial<DatabaseError>;
+  const response = (isHalfDone ? error.cause : error) as Partial<DatabaseError>;
+  const { code = "", severity, message = "", detail = "", routine } = response;
   if (severity === undefined) return error;
   // Only this detail is useful for operators; others contain values.
   const cause = code === DEPENDENT_OBJECTS ? `: ${detail.replaceAll("\n", ", ")}` : "";
   const report = `${field}: the database reports: ${withoutSecrets(message, secrets)}${cause} (${code})`;
+  if (!provesRollback(response)) return unknownOutcome(report);
   if (isHalfDone) return new RejectedCallError("half done", report);
   if (UNABLE_CODES.test(code)) return new EgressError("busy", report, { cause: error });
   const isTaken = code === "42710" && routine === "CreateRole";

@@ -116,7 +116,12 @@ class ProgramSession implements Session {
             credentialType: PUBLIC_KEY,
           }
         : { password: { newPassword: textOf(credential), ...commands }, credentialType: PASSWORD };
-    await this.#call("update", { username, ...change }, remainingMs);
+    try {
+      await this.#call("update", { username, ...change }, remainingMs);
+    } catch (error) {
+      // A plugin's error is only text, which cannot prove that the password is unchanged.
+      throw error instanceof RejectedCallError ? new RejectedCallError("half done", error.message) : error;
+    }
   }
 
   async extend({ username, statements, untilWallMs }: Parameters<Session["extend"]>[0], remainingMs: number) {

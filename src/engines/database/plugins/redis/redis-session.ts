@@ -8,11 +8,15 @@ import {
   passwordOf,
   rolledBack,
   type Session,
+  unknownOutcome,
   withoutSecrets,
 } from "../plugin.ts";
 
 /** As in Vault: every key may be read. */
 const DEFAULT_RULES = ["~*", "+@read"];
+/** Replies to a command that was not executed. Proxies also begin their own errors with ERR. */
+const REJECTED =
+  /^(?:NOPERM|NOAUTH|READONLY|OOM|MISCONF|WRONGTYPE|ERR (?:Error in ACL|unknown (?:sub)?command|wrong number|syntax|Usernames|Unmatched|The 'default'))/i;
 
 export class RedisSession implements Session {
   readonly #redis: Redis;
@@ -89,10 +93,10 @@ export class RedisSession implements Session {
       return await this.#redis.call(name, ...rest);
     } catch (error) {
       if (!(error instanceof Error) || error.name !== "ReplyError") throw error;
-      throw new RejectedCallError(
-        "refused",
-        `${field}: the server reports: ${withoutSecrets(error.message, [secret])}`,
-      );
+      const report = `${field}: the server reports: ${withoutSecrets(error.message, [secret])}`;
+      // After a failed save, the change counts as applied in any case.
+      const isRejected = field === "persistence_mode" || REJECTED.test(error.message);
+      throw isRejected ? new RejectedCallError("refused", report) : unknownOutcome(report);
     }
   }
 }

@@ -1,11 +1,13 @@
 // Amazon Redshift: PostgreSQL's protocol with a different account model.
+
 import type { Client, DatabaseError } from "pg";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { StatementValues } from "../../statements/fill-statement.ts";
-import { type DatabasePlugin, withoutSecrets } from "../plugin.ts";
+import { type DatabasePlugin, unknownOutcome, withoutSecrets } from "../plugin.ts";
 import { type PostgresqlSettings, postgresqlPlugin } from "../postgresql/postgresql-plugin.ts";
+import { provesRollback } from "../postgresql/sqlstate.ts";
 import { StatementSession } from "../statement-session.ts";
 
 export const redshiftPlugin: DatabasePlugin<PostgresqlSettings> = {
@@ -31,8 +33,9 @@ const SESSIONS = "SELECT process FROM stv_sessions WHERE user_name = $1";
 const EXISTS = "42710";
 const CONFLICTS = ["40001", "40P01", "XX000"];
 const MAX_TRIES = 100;
-/** The server is shutting down or out of resources. */
-const NOT_NOW = /^(?:57P0[123]|53...)$/;
+const SERIALIZATION = /^1023\b/;
+/** The server is out of resources. */
+const NOT_NOW = /^53...$/;
 
 class RedshiftSession extends StatementSession {
   readonly #client: Client;
@@ -110,6 +113,10 @@ class RedshiftSession extends StatementSession {
       const { code = "", severity, message = "" } = error as Partial<DatabaseError>;
       if (severity === undefined) throw error;
       const report = `${field}: the database reports: ${withoutSecrets(message, [secret])} (${code})`;
+      // Redshift has one code for many ordinary errors, including serialization failures.
+      const isUncommitted = statement !== "COMMIT" || SERIALIZATION.test(message);
+      const isAborted = code === "XX000" && severity === "ERROR" && isUncommitted;
+      if (!isAborted && !provesRollback(error as DatabaseError)) throw unknownOutcome(report);
       if (NOT_NOW.test(code)) throw new EgressError("busy", report, { cause: error });
       throw new RejectedCallError(code === EXISTS ? "taken" : "refused", report, { cause: error });
     }
