@@ -1,17 +1,20 @@
 // Calls of the cluster's API: TokenReview, labels of a namespace, annotations of a service account.
+
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import { type Egress, EgressError, type EgressRequest, type EgressResponse } from "#sdk/logical/egress.ts";
 import type { ClusterConfig } from "./config.ts";
 import type { Rejection, RejectionLog } from "./rejection-log.ts";
+import { isBoundToPod, localReviewerToken, POD_BOUND_REMEDY } from "./reviewer-token.ts";
 import type { ReviewedAccount } from "./service-account.ts";
 
 /** The token with which the API is called. */
-type BearerSource = "config" | "pod" | "login";
+type BearerSource = "config" | "otherPod" | "pod" | "login";
 
 const REMEDIES_FOR_401: Readonly<Record<BearerSource, string>> = {
   config:
     "token_reviewer_jwt has expired, or its service account was deleted: write the config with a new one",
+  otherPod: POD_BOUND_REMEDY,
   pod:
     "this cluster does not accept the token of the server's own pod: if the pod was deleted, it will " +
     "stop soon and another node takes over; if the server runs in another cluster, write " +
@@ -75,9 +78,10 @@ export class ClusterApi {
 
   async #bearer(): Promise<{ token: string; source: BearerSource }> {
     const { egress, config, jwt } = this.#options;
-    if (config.reviewerJwt !== "") return { token: config.reviewerJwt, source: "config" };
-    const own = config.disableLocalCaJwt ? undefined : await egress.readPodFile("token");
-    return own === undefined ? { token: jwt, source: "login" } : { token: own, source: "pod" };
+    const own = await localReviewerToken(egress, config);
+    if (own !== undefined) return { token: own, source: "pod" };
+    if (config.reviewerJwt === "") return { token: jwt, source: "login" };
+    return { token: config.reviewerJwt, source: isBoundToPod(config.reviewerJwt) ? "otherPod" : "config" };
   }
 
   async #ask(request: EgressRequest): Promise<EgressResponse> {

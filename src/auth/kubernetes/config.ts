@@ -1,4 +1,5 @@
 // auth/<mount>/config: how the cluster's API is reached. A write replaces all of it, as in Vault.
+
 import { pemFault } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
@@ -17,6 +18,7 @@ import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { RejectionLog } from "./rejection-log.ts";
+import { isBoundToPod, localReviewerToken, POD_BOUND_REMEDY } from "./reviewer-token.ts";
 
 const END_LINE = "-----END CERTIFICATE-----";
 
@@ -94,10 +96,10 @@ function showConfig(_kubernetes: Kubernetes, { storage }: ReadCall): Response | 
   };
 }
 
-function saveConfig(
-  _kubernetes: Kubernetes,
+async function saveConfig(
+  { egress }: Kubernetes,
   { storage, fields, warn }: WriteCall<typeof configFields>,
-): undefined {
+): Promise<undefined> {
   const given = configSettings.after(configSettings.first, fields);
   const before = readConfig(storage);
   const isSamePlace = before?.host === given.host && before.caCert === given.caCert;
@@ -118,6 +120,7 @@ function saveConfig(
     warn("kubernetes_ca_cert contains no readable certificate: no login will succeed");
   requirePublicKeys("pem_keys", pemKeys, warn);
   if (/[^\x21-\x7e]/.test(reviewerJwt)) throwInvalid("token_reviewer_jwt contains invalid characters");
+  if (isBoundToPod(reviewerJwt) && !(await localReviewerToken(egress, config))) warn(POD_BOUND_REMEDY);
   storage.write(configRecord, CONFIG_KEY, config);
 }
 

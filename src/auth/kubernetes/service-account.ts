@@ -35,6 +35,10 @@ export function serviceAccountOf(claims: JsonObject): ServiceAccount | undefined
   };
 }
 
+export function hasPodClaim(claims: JsonObject): boolean {
+  return objectOf(claims["kubernetes.io"])?.pod !== undefined;
+}
+
 function objectOf(value: JsonValue | undefined): JsonObject | undefined {
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
   return isObject ? (value as JsonObject) : undefined;

@@ -22,6 +22,7 @@ interface TokenOptions {
   readonly seconds?: number;
   /** With the claims of a token from a Secret, which has no end. */
   readonly ofSecret?: string;
+  readonly pod?: string | undefined;
 }
 
 interface FakeResponse {
@@ -103,7 +104,8 @@ export class FakeKubernetesCluster implements AsyncDisposable {
       return token.setProtectedHeader(key).sign(this.#keys.privateKey);
     }
     const now = Math.floor(Date.now() / 1000);
-    return new SignJWT({ "kubernetes.io": { namespace, serviceaccount: { name, uid: account.uid } } })
+    const pod = options.pod && { name: options.pod };
+    return new SignJWT({ "kubernetes.io": { namespace, pod, serviceaccount: { name, uid: account.uid } } })
       .setProtectedHeader(key)
       .setIssuer(ISSUER)
       .setSubject(subject)
