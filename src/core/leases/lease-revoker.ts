@@ -107,9 +107,11 @@ export class LeaseRevoker {
     { secret, lease }: { secret: StoredSecret<unknown>; lease: StoredLease },
   ): Promise<void> {
     const at = { namespace: lease.namespace, uuid: mount.entry.uuid };
+    const { issuedAtMs, ttlSeconds } = lease.entry;
     await secret.revoke(mount.instance, lease.entry.internal, {
       ...viewsOfMount(transaction, at, this.#options.cache),
       credentials: this.#options.credentialsOf(transaction, mount),
+      hasOutlivedTtl: ttlSeconds > 0 && transaction.nowMs >= issuedAtMs + ttlSeconds * 1000,
     });
   }
 }

@@ -202,6 +202,8 @@ async function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>
 export const certificateSecret = defineStoredSecret<PkiMount>({
   name: "pki",
   async revoke(mount, { serial }, views) {
+    // The TTL is rounded down and counted in log time, so the certificate may still look valid.
+    if (views.hasOutlivedTtl) return;
     await parsedIssuers(views.cachedStorage);
     const stored = findCertificate(views.storage, String(serial));
     const certificate = stored && readCertificate(stored.der);

@@ -18,6 +18,8 @@ export interface LeaseTerms {
 export interface RevocationViews extends MountViews {
   /** For a checked-out password: `reschedule` rotates it when its `nextChange` is due. */
   readonly credentials: Credentials;
+  /** The whole TTL that the engine asked for has passed. */
+  readonly hasOutlivedTtl?: boolean;
 }
 
 /** A secret in the mount's storage. A handler grants one with `secret` in its response. */

@@ -14,7 +14,8 @@ async function withLeases(): Promise<TestCore> {
     { path: "sys/", type: "system" },
     { path: "pki/", type: "pki", config: { maxTtlSeconds: 400_000_000 } },
   ];
-  const core = await withRole({ generate_lease: true }, { engines: [system, pkiEngine], mounts });
+  const policies = { issue: { "pki/issue/web": ["update"] } } as const;
+  const core = await withRole({ generate_lease: true }, { engines: [system, pkiEngine], mounts, policies });
   paths.push(...leasePaths([core.thread.effectServices.leases, core.thread.tokens.leases]));
   return core;
 }
@@ -39,6 +40,27 @@ test("a lease revokes its certificate also when its issuer is gone", async () =>
   await done(core.delete("pki/root"));
   // The lease paths are those of this thread, which learns of changes at its next request.
   assert.equal((await core.get("pki/ca")).status, 204);
+  await revoke(core, body.lease_id);
+  assert.deepEqual((await core.list("pki/certs/revoked")).data.keys, [body.data.serial_number]);
+});
+
+test("a lease that expires just before its certificate does not revoke it", async () => {
+  const core = await withLeases();
+  const not_after = new Date(core.clock.wallMs() + 60_000).toISOString().replace(/\.\d+/, "");
+  core.clock.advanceMs(100);
+  const { body } = await core.post("pki/issue/web", { common_name: "a.example.org", not_after });
+  core.clock.advanceSeconds(body.lease_duration);
+  await revoke(core, body.lease_id);
+  assert.ok(core.clock.wallMs() < body.data.expiration * 1000);
+  assert.equal((await core.list("pki/certs/revoked")).status, 404);
+});
+
+test("a lease that a batch token cuts short revokes its certificate", async () => {
+  const core = await withLeases();
+  const { auth } = await core.post("auth/token/create", { type: "batch", ttl: "1h", policies: ["issue"] });
+  const wanted = { common_name: "a.example.org", ttl: "240h" };
+  const { body } = await core.post("pki/issue/web", wanted, auth.client_token);
+  core.clock.advanceSeconds(body.lease_duration);
   await revoke(core, body.lease_id);
   assert.deepEqual((await core.list("pki/certs/revoked")).data.keys, [body.data.serial_number]);
 });
