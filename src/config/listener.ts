@@ -50,6 +50,7 @@ export interface ListenerOptions {
   /** `undefined`: plain HTTP. */
   readonly tls: TlsOptions | undefined;
   readonly timeouts: HttpTimeouts;
+  readonly overloadAs503: boolean;
   readonly limits: RequestLimits;
   readonly forwardedFor: ForwardedForOptions | undefined;
   readonly proxyProtocol: ProxyProtocolOptions | undefined;
@@ -87,6 +88,9 @@ const OWN_KEYS = {
     defaultValue: "false",
   }),
   redact_version: used("Omit version and build date in sys/health and sys/seal-status.", {
+    defaultValue: "false",
+  }),
+  overload_as_503: used("Return 503 instead of 429 (overload or quota) and 423 (full disk).", {
     defaultValue: "false",
   }),
   chroot_namespace: rejected("it is not supported: name the namespace in each request"),
@@ -265,10 +269,14 @@ function readSocketListener(
 function readServing(
   stanza: Stanza<ListenerKey>,
   defaults: ListenerDefaults,
-): Pick<ListenerOptions, "timeouts" | "limits" | "responseHeaders" | "access" | "redaction"> {
+): Pick<
+  ListenerOptions,
+  "timeouts" | "limits" | "responseHeaders" | "access" | "redaction" | "overloadAs503"
+> {
   stanza.word("type");
   return {
     timeouts: readHttpTimeouts(stanza),
+    overloadAs503: stanza.flag("overload_as_503") ?? false,
     limits: readRequestLimits(stanza, defaults.maxRequestDurationMs),
     responseHeaders: readResponseHeaders(stanza),
     access: readOpenAccess(stanza, defaults.openWithoutToken),

@@ -143,6 +143,19 @@ export function writeError(error: unknown, target = "/"): HttpResponse {
   return { status: statusOf(rejection.code), contentType: JSON_TYPE, body, headers };
 }
 
+const ERRORS_START = new TextEncoder().encode('{"errors":');
+
+/**
+ * For clients that take a 4xx response for success. It works on encoded responses, to cover those that the
+ * leader sent. The 429 of a standby's `sys/health` is no error, and stays.
+ */
+export function overloadAs503(response: HttpResponse): HttpResponse {
+  const { status, body } = response;
+  if (status !== STATUS.disk_full && status !== STATUS.too_many_requests) return response;
+  const isError = body instanceof Uint8Array && ERRORS_START.every((byte, at) => body[at] === byte);
+  return isError ? { ...response, status: STATUS.not_executed } : response;
+}
+
 function envelope(result: CoreResponse): Uint8Array {
   const { response } = result;
   const text = new JsonText().literal(beforeData(result)).value(response?.rawData ?? response?.data);

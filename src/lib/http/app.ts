@@ -19,6 +19,8 @@ export interface AppOptions {
   routes?: ReadonlyMap<string, ExchangeHandler>;
   /** Builds an error response. @param target from the request line */
   rejection(error: unknown, target: string | undefined): HttpResponse;
+  /** Applied to every response before it is counted and sent. */
+  rewrite?: ((response: HttpResponse) => HttpResponse) | undefined;
   headers: ResponseHeaderOptions;
   logger: Logger;
   /** Rules for the origin that a browser names; `undefined` while CORS is off. */
@@ -96,7 +98,8 @@ class Responder {
     return this.#responseOf(exchange, this.#options.rejection(error, incoming.url));
   }
 
-  #responseOf({ incoming, outgoing }: Exchange, result: HttpResponse): Response {
+  #responseOf({ incoming, outgoing }: Exchange, given: HttpResponse): Response {
+    const result = this.#options.rewrite?.(given) ?? given;
     if (!incoming.complete) leaveUnread(incoming, outgoing);
     const { status } = result;
     this.#options.responded?.(status, incoming.url);

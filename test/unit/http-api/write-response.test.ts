@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Redirection, RelayedResponse } from "#cluster/forwarding/outcome.ts";
-import { writeError, writeOutcome, writeResponse } from "#http-api/write-response.ts";
+import { overloadAs503, writeError, writeOutcome, writeResponse } from "#http-api/write-response.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 
@@ -31,6 +31,14 @@ test("clients are told to ask again where nothing came of it, and only there", (
   const asked = (code: ErrorCode) => writeError(new VaultError(code, "no")).headers?.["Retry-After"];
   assert.deepEqual([asked("not_executed"), asked("too_many_requests")], ["1", "1"]);
   assert.deepEqual([asked("outcome_unknown"), asked("invalid_request")], [undefined, undefined]);
+});
+
+test("overload_as_503 changes only a full disk and overload", () => {
+  const codes = ["disk_full", "too_many_requests", "outcome_unknown", "permission_denied"] as const;
+  const statuses = codes.map((code) => overloadAs503(writeError(new VaultError(code, "no"))).status);
+  assert.deepEqual(statuses, [503, 503, 409, 403]);
+  const health = { operation: "read", response: { data: { standby: true }, bare: true, status: 429 } };
+  assert.equal(overloadAs503(writeResponse(health as never)).status, 429);
 });
 
 test("a 503 during a leader election has Retry-After", () => {

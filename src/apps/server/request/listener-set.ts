@@ -1,9 +1,11 @@
 // The listeners of one request thread, as configured: each has an app and a port.
+
 import { placeOf } from "#config/listener.ts";
 import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import type { LargeBodyRules } from "#http-api/request-body.ts";
 import { servesWebSocket, upgrade } from "#http-api/upgrade.ts";
 import { buildVaultApp, VaultApi } from "#http-api/vault-api.ts";
+import { overloadAs503 } from "#http-api/write-response.ts";
 import type { Logger, LogLevel } from "#lib/base/logger.ts";
 import type { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 import type { App, AppOptions } from "#lib/http/app.ts";
@@ -177,6 +179,7 @@ class RunningListener {
       crossOrigin,
       refreshCrossOrigin,
       routes: this.#routes(),
+      rewrite: this.#config.overloadAs503 ? overloadAs503 : undefined,
       startPage: this.#webPage && UI_PATH,
       responded: this.#responded,
     });

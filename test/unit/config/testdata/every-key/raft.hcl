@@ -74,6 +74,7 @@ listener "tcp" {
   x_forwarded_for_client_cert_header_decoders   = "PEM"
   x_forwarded_for_client_cert_keep_not_forwarded = true
   x_forwarded_for_client_cert_keep_unauthorized = true
+  overload_as_503                               = true
   disable_unauthed_rekey_endpoints              = false
   disable_unauthed_generate_root_endpoints      = false
   custom_response_headers { "200" = { "X-Answered" = ["yes"] } }
