@@ -31,6 +31,7 @@ function withCluster(lists: Readonly<Record<string, readonly object[]>>): Record
   const program = join(folder, "kubectl");
   const script = `#!/bin/sh
 case "$*" in *" logs denied -c vault-agent-init "*) exec cat "${folder}/denied.log" ;; esac
+case "$*" in *" logs stale -c vault-agent "*) exec echo "now [ERROR] agent: a.json cannot be written" ;; esac
 for word; do [ -e "${folder}/$word.json" ] && exec cat "${folder}/$word.json"; done
 echo 'error: the server does not have a resource type' >&2; exit 1
 `;
@@ -58,6 +59,7 @@ test("each pod has its secrets or the reason why not", async () => {
   const environment = withCluster({
     pods: [
       agent({ containerStatuses: [container("vault-agent", { running: {} })] }),
+      agent({ containerStatuses: [container("vault-agent", { running: {} })] }, true, "stale"),
       agent({}, false, "early"),
       agent({ initContainerStatuses: [container("vault-agent-init", { running: {} })] }, true, "denied"),
       agent({ containerStatuses: [container("vault-agent", { terminated: { exitCode: 1 } })] }, true, "mute"),
@@ -102,6 +104,7 @@ test("each pod has its secrets or the reason why not", async () => {
   const states = JSON.parse(stdout).map(({ pod, way, state }: Record<string, string>) => [pod, way, state]);
   assert.deepEqual(states, [
     ["web", "agent", "ok"],
+    ["stale", "agent", "vault-agent is failing: a.json cannot be written"],
     [
       "early",
       "agent",

@@ -10,7 +10,7 @@ export interface PodSecrets {
   readonly what: string;
   /** `ok`, or what is wrong and what to do. */
   readonly state: string;
-  /** The container whose log contains the reason. */
+  /** The container whose log contains the reason, or must confirm an `ok`. */
   readonly tells?: string;
 }
 
@@ -91,7 +91,8 @@ function agentState(pod: JsonObject, facts: ClusterFacts): Pick<PodSecrets, "sta
     if (waiting !== "" && waiting !== "PodInitializing") return { state: `${container}: ${waiting}` };
   }
   if (statuses.length === 0) return { state: lastWarning(pod, facts) || "has not started yet" };
-  return { state: OK };
+  const sidecar = statuses.find((status) => at(status, "state", "running") !== undefined);
+  return { state: OK, ...(sidecar && { tells: text(sidecar, "name") }) };
 }
 
 /** The last warning or error in an agent's log, ours or Vault's; `undefined`: there is none. */

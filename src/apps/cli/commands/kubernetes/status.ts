@@ -8,11 +8,14 @@ import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { printTable, printValue } from "../../output/print.ts";
 import { lastFault, OK, type PodSecrets, secretsOfPods } from "./pod-secrets.ts";
+import { currentFailure, RECENT_SECONDS } from "./sidecar-log.ts";
 
 const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 /** Pods of one service usually have the same problem. */
 const MAX_LOGS = 10;
 const LOG_LINES = 50;
+const SIDECAR_LOG = [`--since=${RECENT_SECONDS}s`, "--tail=1000"];
+const CONCURRENT_LOGS = 8;
 const SYNCED = ["vaultstaticsecrets", "vaultdynamicsecrets", "vaultpkisecrets"].map(
   (plural) => `${plural}.secrets.hashicorp.com`,
 );
@@ -50,7 +53,10 @@ export const status = defineCommand({
       secretProviderClasses: secretProviderClasses ?? [],
       syncedResources: resources.flat(),
     });
-    const found = await withReasons(secrets, where, environment);
+    const { checked, errors } = await checkSidecars(secrets, where, environment);
+    if (errors.length > 0)
+      call.warn(`WARNING! Could not check ${errors.length} of the running sidecars: ${errors[0]}`);
+    const found = await withReasons(checked, where, environment);
     if (call.format !== "table")
       await printValue(
         call,
@@ -66,6 +72,32 @@ export const status = defineCommand({
 });
 
 type Environment = Readonly<Record<string, string | undefined>>;
+
+/** A sidecar that cannot update its files keeps running, so only its log shows the failure. */
+async function checkSidecars(
+  secrets: readonly PodSecrets[],
+  where: readonly string[],
+  env: Environment,
+): Promise<{ checked: PodSecrets[]; errors: string[] }> {
+  const checked = [...secrets];
+  const errors: string[] = [];
+  const queue = secrets.entries();
+  const work = async (): Promise<void> => {
+    for (const [index, { tells: container, ...one }] of queue) {
+      if (container === undefined || one.state !== OK) continue;
+      checked[index] = one;
+      try {
+        const log = await kubectl([...where, "logs", one.pod, "-c", container, ...SIDECAR_LOG], env);
+        const failure = currentFailure(log, Date.now());
+        if (failure !== undefined) checked[index] = { ...one, state: `${container} is failing: ${failure}` };
+      } catch (error) {
+        errors.push((error as Error).message);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: CONCURRENT_LOGS }, work));
+  return { checked, errors };
+}
 
 /** Adds errors from the logs of the first failing agents, and the log command for the rest. */
 async function withReasons(
