@@ -60,6 +60,8 @@ const SLICE_MS = 2;
 /** Far above the usual time for a page, whose result subscribers can then share. */
 const MAX_CHOICE_MS = 20;
 const IDLE_MS = 10_000;
+/** Heartbeats are this much later at most. Some load balancers close idle connections after 20 seconds. */
+const IDLE_CHECK_MS = 2500;
 const PAGE_BYTES = 256 * 1024;
 const MAX_PAGES = 8;
 /** Limit for this thread. */
@@ -112,6 +114,7 @@ export class EventFeed {
         return cursorOf();
       },
       resume: () => {
+        if (!following.isBlocked) return;
         following.isBlocked = false;
         this.#wake.abort();
       },
@@ -152,7 +155,7 @@ export class EventFeed {
     const wake = this.#wake;
     if ([...this.#all].some((one) => isBehind(one, this.#until))) return;
     if (ring.end.position === this.#until) {
-      const check = pause(IDLE_MS, wake.signal).then(() => wake.abort());
+      const check = pause(IDLE_CHECK_MS, wake.signal).then(() => wake.abort());
       await ring.changed(this.#until, wake.signal);
       wake.abort();
       await check;

@@ -1,5 +1,5 @@
 // sys/events/subscribe/:type. The leader authorizes and audits the subscription like any read. The node that
-// received the request then delivers the events, over a WebSocket or by long polling.
+// received the request then delivers the events, over a WebSocket, as a stream or by long polling.
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";

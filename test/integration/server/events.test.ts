@@ -3,6 +3,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
 import WebSocket from "ws";
+import { streamedMessages } from "#apps/agent/secrets/event-stream.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { until } from "#test/until.ts";
 
@@ -154,6 +157,20 @@ describe("events", () => {
       events.map(({ data }: Received) => data.event.metadata.path),
       ["secret/data/app/polled"],
     );
+  });
+
+  test("a stream delivers the permitted events until its token is revoked", async ({ signal }) => {
+    const token = await newToken();
+    const { address, caFile } = server.process;
+    using client = new VaultClient({ address, tls: { caFile }, token: Secret.ofText(token) });
+    const messages = streamedMessages(client, { method: "GET", path: "sys/events/subscribe/kv*" }, signal);
+    const next = async () => JSON.stringify((await messages.next()).value);
+    assert.match(await next(), /"events":\[\]/);
+    for (const name of ["hidden/streamed", "app/streamed"]) await write(name);
+    assert.deepEqual(new Set((await next()).match(/\w+\/streamed/g)), new Set(["app/streamed"]));
+    (await server.root.put("/v1/auth/token/revoke", { token })).expect(204);
+    await write("app/streamed");
+    assert.deepEqual(await Array.fromAsync(messages), []);
   });
 
   test("a revoked token's subscription is closed; a wrong token has none", async () => {

@@ -86,6 +86,8 @@ export class FakeSecrets {
     if (url.startsWith("/v1/kv/metadata/"))
       return { json: { data: { custom_metadata: { "managed-by": "external-secrets" } } } };
     const data = this.secrets.get(url.replace("/v1/kv/data/", ""));
-    return data ? { json: { data: { data, metadata: {} } } } : { status: 404, json: { errors: [] } };
+    return data
+      ? { json: { data: { data, metadata: {} }, mount_type: "kv" } }
+      : { status: 404, json: { errors: [] } };
   };
 }

@@ -3,9 +3,10 @@
 import type { Logger } from "#lib/base/logger.ts";
 import { kindOf404 } from "#lib/base/not-found.ts";
 import { isJsonObject, type Json, type JsonObject, objectOf, parseJson } from "#lib/client/json-text.ts";
-import type { VaultClient } from "#lib/client/vault-client.ts";
+import type { ApiRequest, VaultClient } from "#lib/client/vault-client.ts";
 import type { VaultDependency } from "#lib/templates/vault/dependency.ts";
 import { Backoff, pause } from "../process/backoff.ts";
+import { streamedMessages } from "./event-stream.ts";
 
 export interface ChangeWatchOptions {
   readonly logger: Logger;
@@ -38,10 +39,20 @@ const MAX_WAIT_MS = 5000;
 const UNAVAILABLE_MS = 300_000;
 /** Templates wait at most this long for the first response. */
 const MAX_START_MS = 2000;
+/** After a stream has delivered nothing, long polls replace it for this long. */
+const FIRST_POLLING_MS = 10_000;
+const MAX_POLLING_MS = 900_000;
+/** How often to read a secret whose changes arrive as events. It is Vault Agent's default interval. */
+export const WATCHED_REFRESH_MS = 300_000;
 
 export class ChangeWatch implements Disposable {
   readonly #options: ChangeWatchOptions;
   readonly #backoff = new Backoff(FIRST_WAIT_MS, MAX_WAIT_MS);
+  readonly #polling = new Backoff(FIRST_POLLING_MS, MAX_POLLING_MS);
+  /** Whether the last response was a stream, or a poll that offered one. */
+  #hasStreams = false;
+  #pollsUntilMs = 0;
+  #failures = 0;
   #cursor = "";
   #stop = new AbortController();
   #followed = ALL;
@@ -53,12 +64,18 @@ export class ChangeWatch implements Disposable {
     this.#options = options;
   }
 
+  /** Whether changes currently arrive as events. */
+  get isActive(): boolean {
+    return this.#hasFollowed && this.#failures === 0;
+  }
+
   /** Continues with another token. Resolves once the subscription is active: no later change is missed. */
   async use(client: VaultClient): Promise<void> {
     this.#stop.abort();
     const stop = new AbortController();
     this.#stop = stop;
     this.#hasFollowed = false;
+    this.#hasStreams = false;
     this.#followed = ALL;
     const started = new AbortController();
     void this.#run(client.with({ timeoutMs: RESPONSE_MS }), stop.signal, () => started.abort());
@@ -70,15 +87,16 @@ export class ChangeWatch implements Disposable {
   }
 
   async #run(client: VaultClient, signal: AbortSignal, onStarted: () => void): Promise<void> {
-    let failures = 0;
     while (!signal.aborted) {
       let waitMs = 0;
       try {
-        waitMs = await this.#poll(client, signal);
-        failures = 0;
+        const streams = this.#hasStreams && performance.now() >= this.#pollsUntilMs;
+        this.#hasStreams = false;
+        waitMs = await (streams ? this.#stream(client, signal) : this.#poll(client, signal));
+        this.#failures = 0;
       } catch (error) {
         // One failure is normal when a server restarts. Templates may not read again for minutes.
-        if (++failures === 2 && !signal.aborted)
+        if (!signal.aborted && ++this.#failures === 2)
           this.#options.logger.warn("cannot watch for changed secrets; will retry", { error: String(error) });
         waitMs = this.#backoff.next();
       }
@@ -87,31 +105,64 @@ export class ChangeWatch implements Disposable {
     }
   }
 
-  /** @returns the time to wait before the next poll */
-  async #poll(client: VaultClient, signal: AbortSignal): Promise<number> {
-    const isFirst = this.#cursor === "";
+  /** If the stream fails to start, the next poll finds and handles the reason. @returns as `#poll` */
+  async #stream(client: VaultClient, signal: AbortSignal): Promise<number> {
+    let messages = 0;
+    try {
+      for await (const message of streamedMessages(client, this.#request(0), signal)) {
+        const batch = batchOf(message);
+        if (batch === undefined || signal.aborted) break;
+        // Streams that end immediately must not be reopened in a tight loop.
+        if (++messages > 1) this.#backoff.reset();
+        this.#polling.reset();
+        this.#take(batch);
+      }
+    } catch (error) {
+      this.#options.logger.debug("the event stream has ended", { error: String(error) });
+    }
+    if (signal.aborted) return 0;
+    this.#hasStreams = messages > 0;
+    if (this.#hasStreams) return this.#backoff.next();
+    this.#pollsUntilMs = performance.now() + this.#polling.next();
+    return 0;
+  }
+
+  #request(waitSeconds: number): ApiRequest {
     const { path, filter } = this.#followed;
     const query = [
-      // Templates wait for the first poll of each token before they replace their leases.
-      ["wait", isFirst || !this.#hasFollowed ? "0" : String(WAIT_SECONDS)],
+      ["wait", String(waitSeconds)],
       ["cursor", this.#cursor],
       ...(filter === "" ? [] : [["filter", filter] as const]),
     ] as const;
-    const { status, bytes } = await client.call({ method: "GET", path, query, expected: () => true });
+    return { method: "GET", path, query };
+  }
+
+  /** @returns the time to wait before the next request */
+  async #poll(client: VaultClient, signal: AbortSignal): Promise<number> {
+    // Templates wait for the first poll of each token before they replace their leases.
+    const request = this.#request(this.#cursor === "" || !this.#hasFollowed ? 0 : WAIT_SECONDS);
+    const { status, bytes } = await client.call({ ...request, expected: () => true });
     if (signal.aborted) return 0;
     if (status === GONE) {
       this.#cursor = "";
       return 0;
     }
-    const polled = status === 200 ? polledOf(bytes) : undefined;
-    if (polled === undefined) return this.#rejected(status, bytes);
+    const data = status === 200 ? objectAt(parseJson(new TextDecoder().decode(bytes)), "data") : {};
+    const batch = batchOf(data);
+    if (batch === undefined) return this.#rejected(status, bytes);
     this.#backoff.reset();
-    this.#cursor = polled.cursor;
     this.#hasFollowed = true;
+    this.#hasStreams = data.streaming === true;
+    this.#take(batch);
+    return 0;
+  }
+
+  #take({ cursor, events }: Batch): void {
+    const isFirst = this.#cursor === "";
+    this.#cursor = cursor;
     // Changes before this cursor are unknown.
     if (isFirst) this.#options.onChanged(isRead);
-    if (polled.events.length > 0) this.#options.onChanged(dependencyFilter(polled.events));
-    return 0;
+    if (events.length > 0) this.#options.onChanged(dependencyFilter(events));
   }
 
   #rejected(status: number, bytes: Uint8Array): number {
@@ -143,13 +194,13 @@ export class ChangeWatch implements Disposable {
   }
 }
 
-interface Polled {
+interface Batch {
   readonly cursor: string;
   readonly events: readonly JsonObject[];
 }
 
-function polledOf(bytes: Uint8Array): Polled | undefined {
-  const { cursor, events } = objectAt(parseJson(new TextDecoder().decode(bytes)), "data");
+function batchOf(message: Json | undefined): Batch | undefined {
+  const { cursor, events } = objectOf(message);
   if (typeof cursor !== "string" || !Array.isArray(events)) return undefined;
   return { cursor, events: events.filter(isJsonObject) };
 }

@@ -2,7 +2,7 @@
 // is due. The driver alone would refresh only after minutes, or never without rotation.
 import { stat } from "node:fs/promises";
 import { Backoff } from "#apps/agent/process/backoff.ts";
-import { ChangeWatch } from "#apps/agent/secrets/change-watch.ts";
+import { ChangeWatch, WATCHED_REFRESH_MS } from "#apps/agent/secrets/change-watch.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { reasonInOneLine } from "#lib/client/response.ts";
 import type { HmacSha256Key } from "#lib/crypto/hmac-sha256-key.ts";
@@ -43,6 +43,8 @@ export class MountedVolume implements Disposable {
   readonly #backoff = new Backoff(FIRST_WAIT_MS, LOOK_MS);
   /** When to check whether the driver has written older files. */
   #checkAtMs = Number.POSITIVE_INFINITY;
+  /** Until this monotonic time, events replace the polling. */
+  #stableUntilMs = 0;
   #isRunning = false;
   #isAsked = false;
   #hasEnded = false;
@@ -89,6 +91,8 @@ export class MountedVolume implements Disposable {
     this.#request = request;
     this.#versions = versionsOf(files);
     this.#sent = this.#versions;
+    // The driver's files may be older than those that this process wrote.
+    if (this.#written) this.#stableUntilMs = 0;
     void this.#follow();
   }
 
@@ -117,6 +121,7 @@ export class MountedVolume implements Disposable {
       this.#followed = client;
       await this.#watch.use(client);
     } catch {
+      this.#stableUntilMs = 0;
       this.#lookIn(this.#backoff.next());
     }
   }
@@ -138,6 +143,7 @@ export class MountedVolume implements Disposable {
     const { logins, versionKey, logger, onEnded, onLooked } = this.#options;
     const { pod } = this.#request;
     const facts = { namespace: pod.namespace, pod: pod.name };
+    this.#stableUntilMs = 0;
     try {
       if (await isGone(this.#path)) {
         this[Symbol.dispose]();
@@ -151,6 +157,8 @@ export class MountedVolume implements Disposable {
       if (hasWritten === undefined) return this.#backoff.next();
       if (hasWritten) logger.info("updated the files of a volume", facts);
       this.#backoff.reset();
+      const stableMs = Math.min(WATCHED_REFRESH_MS, ...files.map((file) => file.stableMs ?? 0));
+      this.#stableUntilMs = performance.now() + stableMs;
       onLooked();
       void this.#follow();
       return this.#nextMs();
@@ -189,7 +197,17 @@ export class MountedVolume implements Disposable {
 
   #lookIn(ms: number): void {
     clearTimeout(this.#timer);
-    if (!this.#hasEnded) this.#timer = setTimeout(() => this.look(), ms);
+    if (!this.#hasEnded) this.#timer = setTimeout(() => void this.#lookIfDue(), ms);
+  }
+
+  /** Each read is audited, so an idle volume only checks that its pod still exists. */
+  async #lookIfDue(): Promise<void> {
+    const exists = !(await isGone(this.#path).catch(() => true));
+    if (this.#hasEnded) return;
+    const isStable = this.#watch.isActive && performance.now() < this.#stableUntilMs;
+    const waitMs = exists && isStable ? this.#nextMs() : 0;
+    if (waitMs > 0) this.#lookIn(waitMs);
+    else this.look();
   }
 }
 

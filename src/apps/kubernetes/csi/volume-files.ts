@@ -1,7 +1,8 @@
 // Builds a volume's files from the requested secrets.
 import { concatBytes, decodeBase64, decodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
-import { isJsonObject, stringifyJson } from "#lib/client/json-text.ts";
+import { isJsonObject, numberOf, stringifyJson } from "#lib/client/json-text.ts";
+import type { CachedSecret } from "#lib/client/secret-cache.ts";
 import type { HmacSha256Key } from "#lib/crypto/hmac-sha256-key.ts";
 import { type MountRequest, UnfitRequest, type WantedFile } from "./mount-request.ts";
 import type { PodLogin } from "./pod-logins.ts";
@@ -13,6 +14,8 @@ export interface VolumeFile {
   readonly contents: Uint8Array;
   /** Changes with the content, without revealing it. */
   readonly version: string;
+  /** How long the content stays valid, unless an event arrives or its lease is due. 0 if unknown. */
+  readonly stableMs?: number;
 }
 
 /** @throws ApiError, TransportError, UnfitRequest */
@@ -23,12 +26,18 @@ export function readFiles(
 ): Promise<readonly VolumeFile[]> {
   const read = async (wanted: WantedFile): Promise<VolumeFile> => {
     const { path, mode } = wanted;
-    const contents = contentOf(wanted, (await secrets.read(wanted.question)).envelope);
+    const secret = await secrets.read(wanted.question);
+    const contents = contentOf(wanted, secret.envelope);
     // Files with equal content get different versions, to hide that two secrets are equal.
     const version = versionKey.hex(concatBytes(utf8(JSON.stringify(wanted)), contents));
-    return { path, mode, contents, version };
+    return { path, mode, contents, version, stableMs: stableMs(secret) };
   };
   return Promise.all(files.map(read));
+}
+
+function stableMs({ dueAtMs, envelope: { mountType, data = {} } }: CachedSecret): number {
+  if (dueAtMs !== undefined || mountType === "kv") return Number.POSITIVE_INFINITY;
+  return "last_vault_rotation" in data ? (numberOf(data.ttl) ?? 0) * 1000 : 0;
 }
 
 /** @throws UnfitRequest naming path and field, never a value */

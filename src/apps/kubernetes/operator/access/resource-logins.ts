@@ -10,6 +10,7 @@ export interface ServerCall {
   readonly withClient: <T>(task: (client: VaultClient) => Promise<T>) => Promise<T>;
   /** Dynamic credentials of this resource. */
   readonly cache: SecretCache;
+  readonly kvRefreshMs: number;
 }
 
 interface Login {
@@ -43,7 +44,7 @@ export class ResourceLogins implements Disposable {
     const cache = isSame ? known.cache : await session.cacheFor(this.#uid, renewalFraction);
     this.#logins.set(access.key, { user, session, renewalFraction, cache });
     await session.follow();
-    return { withClient: (task) => session.login.with(task), cache };
+    return { withClient: (task) => session.login.with(task), cache, kvRefreshMs: session.kvRefreshMs };
   }
 
   /** After a sync: closes those that it did not open. */

@@ -1,6 +1,6 @@
 // Logins that resources share. Each subscribes to its server's events, so changes sync immediately.
 
-import { ChangeWatch } from "#apps/agent/secrets/change-watch.ts";
+import { ChangeWatch, WATCHED_REFRESH_MS } from "#apps/agent/secrets/change-watch.ts";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { LoginSession } from "#lib/client/login-session.ts";
@@ -23,6 +23,8 @@ export interface SessionUser {
 const TIMEOUT_MS = 30_000;
 const MIN_RENEWAL_MS = 1000;
 const RETRY_MS = 10_000;
+/** For servers and tokens without events. */
+const POLL_MS = 60_000;
 
 export class ServerSession implements Disposable {
   readonly login: LoginSession;
@@ -62,6 +64,11 @@ export class ServerSession implements Disposable {
         void this.#keepFollowing();
       },
     });
+  }
+
+  /** How often to read a KV secret whose resource sets no interval. */
+  get kvRefreshMs(): number {
+    return this.#watch.isActive ? WATCHED_REFRESH_MS : POLL_MS;
   }
 
   /** Events are followed before a secret is read, so that no change is missed in between. */

@@ -9,7 +9,7 @@ import { bytesOf, dataOf, type SourceCall, type SourceResponse } from "../source
 import type { SecretData, Target } from "../target/target.ts";
 import { isScriptTemplate } from "./script-template.ts";
 
-/** For servers and tokens without events. */
+/** For secrets that have neither events nor a lease. */
 const RESYNC_MS = 60_000;
 
 interface Item {
@@ -31,7 +31,7 @@ export async function readLegacySecret(call: SourceCall): Promise<SourceResponse
   for (const key of wholes) for (const [name, bytes] of dataOf(await reader.read(key))) data.set(name, bytes);
   const items: readonly Item[] = spec.data ?? spec.properties ?? [];
   for (const item of items) data.set(item.name ?? "", await itemBytes(reader, item));
-  const resyncAfterMs = Math.min(RESYNC_MS, Math.max(reader.dueAtMs - Date.now(), 0));
+  const resyncAfterMs = Math.min(call.kvRefreshMs, Math.max(reader.dueAtMs - Date.now(), 0));
   return { ...(await shaped(spec, data)), resyncAfterMs };
 }
 
@@ -39,7 +39,7 @@ export async function readLegacySecret(call: SourceCall): Promise<SourceResponse
 class PathReader {
   readonly #call: SourceCall;
   readonly #read = new Map<string, Promise<JsonObject>>();
-  /** When the first of their credentials is renewed or replaced. */
+  /** When the first of their credentials is renewed, replaced or read again. */
   dueAtMs = Number.POSITIVE_INFINITY;
 
   constructor(call: SourceCall) {
@@ -55,13 +55,14 @@ class PathReader {
   async #fields(path: string): Promise<JsonObject> {
     const { cache, follow, owner } = this.#call;
     follow(path);
-    const { envelope, dueAtMs = this.dueAtMs } = await cache.read({
+    const { envelope, dueAtMs } = await cache.read({
       method: "GET",
       path,
       query: [],
       data: undefined,
     });
-    this.dueAtMs = Math.min(this.dueAtMs, dueAtMs);
+    const pollAtMs = envelope.mountType === "kv" ? this.dueAtMs : Date.now() + RESYNC_MS;
+    this.dueAtMs = Math.min(this.dueAtMs, dueAtMs ?? pollAtMs);
     const isVersion1 = owner.spec.kvVersion === 1;
     const fields = isVersion1 ? envelope.data : envelope.data?.data;
     if (isJsonObject(fields)) return fields;

@@ -5,9 +5,6 @@ import { Rejection } from "../rejection.ts";
 import { intervalMs, type SourceCall, type SourceResponse } from "./source.ts";
 import { transformed } from "./transformation.ts";
 
-/** For servers and tokens without events. */
-const DEFAULT_INTERVAL_MS = 60_000;
-
 export async function readStaticSecret(call: SourceCall): Promise<SourceResponse> {
   const { mount, path, type, version, refreshAfter } = call.owner.spec;
   const isVersion2 = type !== "kv-v1";
@@ -24,6 +21,6 @@ export async function readStaticSecret(call: SourceCall): Promise<SourceResponse
     throw new Rejection("VaultClientError", `there is no secret at ${full}`);
   return {
     data: transformed(call, { fields: fields as JsonObject, whole }),
-    resyncAfterMs: intervalMs(refreshAfter, "refreshAfter", DEFAULT_INTERVAL_MS) || DEFAULT_INTERVAL_MS,
+    resyncAfterMs: intervalMs(refreshAfter, "refreshAfter", 0) || call.kvRefreshMs,
   };
 }

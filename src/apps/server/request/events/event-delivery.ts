@@ -1,6 +1,6 @@
 // Delivers events on the node that received the subscription, once the leader has accepted it: over a
-// WebSocket, or as response to a long poll. Permissions are checked against this node's own state, which is
-// as recent.
+// WebSocket, as server-sent events, or as response to a long poll. Permissions are checked against this
+// node's own state, which is as recent.
 import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
@@ -15,6 +15,7 @@ import type { TokenService } from "#core/model/services.ts";
 import { findLock, inItsNamespace } from "#core/mounts/namespaces/locate.ts";
 import { mountAccessorKey, mountAccessorRecord } from "#core/mounts/write-mount.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { confirmCurrentState } from "#core/state/current-state.ts";
 import { type EventRecord, namespacePath } from "#core/state/event-record.ts";
 import { mountKey, mountRecord } from "#core/state/mount-entry.ts";
 import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
@@ -29,6 +30,7 @@ import { isAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { EventRingReader } from "#storage/shared/event-ring.ts";
 import { SocketSubscriber } from "./socket-subscriber.ts";
+import { StreamSubscriber } from "./stream-subscriber.ts";
 
 export interface EventDeliveryOptions {
   readonly thread: CoreResources;
@@ -43,10 +45,16 @@ const RECHECK_MS = 5;
 const COLLECT_MS = 20;
 /** Maximum per response, which the last page may exceed slightly. */
 const MAX_POLLED = 2000;
+const EVENT_STREAM = "text/event-stream";
+/** NGINX buffers responses by default. */
+const UNBUFFERED = { "X-Accel-Buffering": "no" };
+/** Heartbeats within this time share one round trip to the leader. */
+const CONFIRMED_MS = 9000;
 
 export class EventDelivery {
   readonly #options: EventDeliveryOptions;
   readonly #feed: EventFeed;
+  #confirmation: { readonly atMs: number; readonly result: Promise<boolean> } | undefined;
 
   constructor(options: EventDeliveryOptions) {
     const { thread, members } = options;
@@ -62,14 +70,18 @@ export class EventDelivery {
       thread.cache.onChange(area, () => this.#feed.forgetPages());
   }
 
-  /** The response to a long poll. @param outcome the leader's. @throws VaultError */
+  /** The response to a long poll, or a stream. @param outcome the leader's. @throws VaultError */
   async poll(request: Request, outcome: Outcome): Promise<Outcome> {
     const admission = admissionIn(outcome);
     if (!admission) return outcome;
+    const streaming = !this.#feed.isFull;
+    if (streaming && request.headers.get("accept")?.includes(EVENT_STREAM))
+      return await this.#stream(request, admission);
     const { events, cursor } = await this.#nextEvents(request, admission);
     const texts = events.map(({ text }) => text).join(",");
+    const nodes = JSON.stringify(this.#nodes);
     const rawData = new RawJson(
-      utf8(`{"cursor":"${cursor}","nodes":${JSON.stringify(this.#nodes)},"events":[${texts}]}`),
+      utf8(`{"cursor":"${cursor}","nodes":${nodes},"streaming":${streaming},"events":[${texts}]}`),
     );
     return systemResponse(request, { rawData });
   }
@@ -100,6 +112,27 @@ export class EventDelivery {
 
   get #lineage(): string {
     return this.#options.members.ids?.lineageId ?? "";
+  }
+
+  async #stream(request: Request, admission: Admission): Promise<Outcome> {
+    const subscriber = new StreamSubscriber({
+      subscription: await Subscription.of(admission),
+      rights: this.#rightsOf(request),
+      isCurrent: () => this.#isCurrent(),
+    });
+    const body = subscriber.begin(this.#feed, await this.#startCursor(admission));
+    return systemResponse(request, { raw: { contentType: EVENT_STREAM, body }, headers: UNBUFFERED });
+  }
+
+  #isCurrent(): Promise<boolean> {
+    const { thread } = this.#options;
+    const atMs = thread.clock.monotonicMs();
+    if (this.#confirmation === undefined || atMs - this.#confirmation.atMs > CONFIRMED_MS)
+      this.#confirmation = {
+        atMs,
+        result: Promise.try(() => confirmCurrentState(thread)).catch(() => false),
+      };
+    return this.#confirmation.result;
   }
 
   async #nextEvents(

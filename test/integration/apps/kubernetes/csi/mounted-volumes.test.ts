@@ -107,6 +107,24 @@ test("an account that a volume no longer asks for is not waited for", async () =
   assert.ok(reads.length < 6, `the secret was read ${reads.length} times`);
 });
 
+for (const hasEvents of [true, false]) {
+  test(`an idle volume ${hasEvents ? "with events does not read" : "without events reads"} at each check`, async (t) => {
+    const secrets = Object.assign(secretsOfPods(), { hasEvents });
+    await using stage = new Stage(tmpdir(), await FakeVault.start(responding(secrets)));
+    const reads = () => stage.vault.requests.filter(({ url }) => url.startsWith("/v1/kv/data/")).length;
+    const readsAtChecks: number[] = [];
+    const schedule = setTimeout;
+    t.mock.method(globalThis, "setTimeout", (run: () => void, ms: number, ...rest: []) => {
+      if (ms !== 60_000) return schedule(run, ms, ...rest);
+      if (secrets.isListenedTo === hasEvents) readsAtChecks.push(reads());
+      return schedule(run, 1);
+    });
+    writeVolume(join(stage.folder, "volume"), await stage.mount(SECRET));
+    const last = await until("twenty checks", () => readsAtChecks[20]);
+    assert.equal(last === readsAtChecks[10], hasEvents);
+  });
+}
+
 test("a change that crosses the driver's own look arrives", async () => {
   const secrets = secretsOfPods();
   secrets.hasEvents = true;
@@ -143,7 +161,8 @@ test("a briefly unreadable volume keeps its token, and a removed volume revokes 
   const password = () => readFileSync(join(volume, "password"), "utf8");
   await until("the second content", () => password() === "second" || undefined);
   await until("it listens again", () => secrets.isListenedTo || undefined);
-  rmSync(volume, { recursive: true });
+  // Atomic, because the provider may still be deleting the previous files.
+  renameSync(volume, away);
   secrets.change("db", { password: "third" });
   await until("the end of the login", () => hasEnded() || undefined);
 });

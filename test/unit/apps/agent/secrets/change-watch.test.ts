@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { ServerResponse } from "node:http";
 import { test } from "node:test";
 import { ChangeWatch } from "#apps/agent/secrets/change-watch.ts";
 import { compileFilter } from "#core/events/filter/event-filter.ts";
@@ -179,4 +180,59 @@ test("a subscription that keeps failing is logged", async () => {
   using watch = new ChangeWatch({ logger, onChanged: () => undefined, onDenied: () => undefined });
   await watch.use(client);
   assert.match(await warning.promise, /cannot watch for changed secrets/);
+});
+
+/** A watch whose server offers streams, and leaves streams and long polls to the test. */
+async function streamingWatch() {
+  const seen = { changes: 0, denials: 0 };
+  const waiting: ServerResponse[] = [];
+  const vault = await FakeVault.start(({ url }, response) =>
+    url.includes("cursor=&")
+      ? { json: { data: { cursor: "1", events: [], streaming: true } } }
+      : void waiting.push(response),
+  );
+  const client = new VaultClient({ address: vault.address, retries: 0 });
+  const watch = new ChangeWatch({
+    logger: recordingLogger(),
+    onChanged: () => seen.changes++,
+    onDenied: () => seen.denials++,
+  });
+  const resources = new AsyncDisposableStack();
+  for (const resource of [vault, client, watch]) resources.use(resource);
+  await watch.use(client);
+  const next = (): Promise<ServerResponse> => until("a request", () => waiting.shift(), 20_000);
+  return Object.assign(resources, { vault, watch, seen, next });
+}
+
+test("one stream delivers many changes, and the next continues at its cursor", async () => {
+  await using lab = await streamingWatch();
+  const stream = await lab.next();
+  stream.write('data: {"cursor":"2","events":[{}]}\n\ndata: {"cursor"');
+  await until("the first event", () => lab.seen.changes === 2 || undefined);
+  stream.end(':"3","events":[{}]}\n\n');
+  const { req } = await lab.next();
+  assert.match(`${req.headers.accept} ${req.url}`, /^text\/event-stream.*cursor=3/);
+  assert.deepEqual([lab.seen.changes, lab.vault.requests.length], [3, 3]);
+});
+
+test("a denied stream is reported as a denied token", async () => {
+  await using lab = await streamingWatch();
+  for (const _ of ["stream", "poll"]) (await lab.next()).writeHead(403).end('{"errors":[]}');
+  await until("the denial", () => lab.seen.denials || undefined);
+  assert.equal(lab.watch.isActive, false);
+});
+
+test("long polls replace a stream that delivers nothing", async () => {
+  await using lab = await streamingWatch();
+  (await lab.next()).end();
+  (await lab.next()).end('{"data":{"cursor":"2","events":[],"streaming":true}}');
+  assert.match((await lab.next()).req.url ?? "", /wait=15&cursor=2/);
+});
+
+test("a watch that is closed closes its stream", async () => {
+  await using lab = await streamingWatch();
+  const stream = await lab.next();
+  stream.write('data: {"cursor":"2","events":[]}\n\n');
+  lab.watch[Symbol.dispose]();
+  await until("the disconnect", () => stream.destroyed || undefined);
 });

@@ -23,6 +23,7 @@ async function resyncAfterMs(
       spec: { mount: "m", path: "p", role: "r", destination: {}, ...spec },
     },
     follow: (path: string) => followed.push(path),
+    kvRefreshMs: 60_000,
     withClient: (task: (one: unknown) => unknown) => task(client),
     cache: { read: async () => ({ envelope, dueAtMs: undefined }) },
   };
