@@ -17,7 +17,7 @@ import { HeapLimiter } from "./process/heap-limiter.ts";
 import { serverVariables } from "./process/run-command.ts";
 import { Supervisor } from "./process/supervisor.ts";
 import { HeldSecrets, NEXT_PROCESS } from "./secrets/held-secrets.ts";
-import { LiveTemplate } from "./secrets/live-template.ts";
+import { LiveTemplate, type OnRendered } from "./secrets/live-template.ts";
 import type { AgentSettings } from "./settings/agent-settings.ts";
 import { connectionPart, loginRetryPart, methodPart, sinkPart } from "./settings/settings-parts.ts";
 import type { TemplateText } from "./settings/template-blocks.ts";
@@ -308,34 +308,32 @@ export class Agent {
       variables: serverVariables(settings.vault),
       templates: () => this.#templates,
       heap: this.#heap,
-      onFailed: (error: Error): void => {
+      onRecovered: (name: string): void => this.#logger.info(`${name}: no longer failing`),
+      onFailed: (error: Error, template: string): void => {
         // The application that a command signals is not running yet.
         const isFatal = text.isErrorFatal && !(settings.isInitContainer && error instanceof CommandError);
         if (settings.templateConfig.exitsOnRetryFailure && isFatal) this.#fail(error);
-        else this.#logger.error(error.message);
+        else this.#logger.error(error.message, { template });
       },
     });
     const files = settings.templates.map((template) => {
       const { source, destination, wait } = template;
       const file = new TemplateFile(template, settings.vault, this.#logger, this.#batches);
-      const onRendered = async (output: Uint8Array, dependencies: ReadonlySet<string>): Promise<void> => {
+      const onRendered: OnRendered = async (output, dependencies, secrets) => {
         // A failed write leaves the old output in place, and a failed command the new one.
         this.#held.add(destination, session, dependencies);
         this.#stateFile.changed();
-        await file.write(output, session.responses.hasLeasedCertificate(dependencies));
+        const hasLeasedCertificate = session.responses.hasLeasedCertificate(dependencies);
+        const { checksFormat } = settings.templateConfig;
+        await file.write(output, { hasLeasedCertificate, secrets: checksFormat ? secrets : undefined });
         this.#held.replace(destination, session, dependencies);
         this.#stateFile.changed();
         this.#forgetUnused();
         this.#finished.add(template);
         this.#exitIfDone();
       };
-      return new LiveTemplate({
-        ...shared(template),
-        name: source ?? destination,
-        destination,
-        wait,
-        onRendered,
-      });
+      const name = source ?? destination;
+      return new LiveTemplate({ ...shared(template), name, destination, wait, onRendered });
     });
     const variables = settings.envTemplates.map((template) => {
       const onRendered = async (output: Uint8Array, dependencies: ReadonlySet<string>): Promise<void> =>

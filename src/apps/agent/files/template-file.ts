@@ -1,20 +1,24 @@
-// The file of a template: it is replaced when its content changes, unless the new content has syntax errors.
+// A template's file is replaced when its content changes, unless a secret's value breaks its syntax.
 import { readFile } from "node:fs/promises";
-import { extname } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
-import { readYamlDocuments } from "#lib/templates/encodings/yaml-reader.ts";
+import type { Value } from "#lib/templates/values/value.ts";
 import { type CommandServer, runCommand } from "../process/run-command.ts";
 import type { TemplateSettings } from "../settings/template-blocks.ts";
+import { formatProblem, isBrokenByValues, NO_VALUE } from "./format-check.ts";
 import { removeLeaseMarker, writeLeaseMarker } from "./lease-marker.ts";
 import { replaceFile } from "./replace-file.ts";
 import type { WriteBatches } from "./write-batches.ts";
 
-/** Go prints this text for a field that does not exist. */
-const NO_VALUE = "<no value>";
 export const MISSING_FIELD = `contains "${NO_VALUE}": a field is missing; KV version 2 fields are in .Data.data, not in .Data`;
 
 export function lacksField(output: Uint8Array): boolean {
   return Buffer.from(output.buffer, output.byteOffset, output.byteLength).includes(NO_VALUE);
+}
+
+export interface WriteOptions {
+  readonly hasLeasedCertificate?: boolean;
+  /** The data of the secrets in the output. Without it, the format is not checked. */
+  readonly secrets?: readonly Value[] | undefined;
 }
 
 /** The file was written, but its command failed. */
@@ -38,10 +42,10 @@ export class TemplateFile {
   }
 
   /** Runs the command after a change. @throws Error that names the file */
-  async write(output: Uint8Array, hasLeasedCertificate = false): Promise<void> {
+  async write(output: Uint8Array, options: WriteOptions = {}): Promise<void> {
     const { destination, command } = this.#settings;
     const batch = this.#batches.current();
-    const hasChanged = await batch.add(this.#replace(output, hasLeasedCertificate));
+    const hasChanged = await batch.add(this.#replace(output, options));
     if (!hasChanged || command === undefined) return;
     const run = (): Promise<void> => runCommand(command, this.#server);
     await batch.runCommand(JSON.stringify(command), run).catch((error) => {
@@ -52,13 +56,13 @@ export class TemplateFile {
   }
 
   /** @returns whether the content changed */
-  async #replace(output: Uint8Array, hasLeasedCertificate: boolean): Promise<boolean> {
+  async #replace(output: Uint8Array, { hasLeasedCertificate, secrets }: WriteOptions): Promise<boolean> {
     const { destination } = this.#settings;
-    const fault = formatProblem(destination, output);
-    if (fault !== undefined && (await this.#isGoodNow())) {
-      throw new Error(`${destination}: the new content ${fault}; the previous file is kept`);
+    const fault = secrets && formatProblem(destination, output);
+    if (fault && (await this.#isGoodNow()) && isBrokenByValues(destination, output, secrets)) {
+      const remedy = "Escape the secret's value with toJSON, or set check_format = false in template_config";
+      throw new Error(`${destination}: the new content ${fault}; the previous file is kept. ${remedy}`);
     }
-    if (fault !== undefined) this.#logger.warn(`${destination} ${fault}`);
     const warn = (message: string): void => this.#logger.warn(message);
     const fail = (error: Error): never => {
       throw new Error(`${destination} cannot be written: ${error.message}`, { cause: error });
@@ -69,6 +73,7 @@ export class TemplateFile {
     if (!hasLeasedCertificate) await removeLeaseMarker(destination);
     if (!hasChanged) return false;
     this.#logger.info("wrote", { file: destination });
+    if (fault) this.#logger.warn(`${destination} ${fault}`);
     if (lacksField(output)) this.#logger.warn(`${destination} ${MISSING_FIELD}`);
     return true;
   }
@@ -77,40 +82,5 @@ export class TemplateFile {
     const { destination } = this.#settings;
     const content = await readFile(destination).catch(() => undefined);
     return content !== undefined && content.length > 0 && formatProblem(destination, content) === undefined;
-  }
-}
-
-/** @returns the error, without any part of the content; `undefined` if it is valid or another kind of file */
-function formatProblem(path: string, content: Uint8Array): string | undefined {
-  switch (extname(path).toLowerCase()) {
-    case ".json":
-      return faultOf("JSON", () => JSON.parse(textOf(content)));
-    case ".yaml":
-    case ".yml":
-      return faultOf("YAML", () => checkYaml(textOf(content)));
-    default:
-      return undefined;
-  }
-}
-
-/** Skips a byte order mark, which .NET configuration files often have. @throws for invalid UTF-8 */
-function textOf(content: Uint8Array): string {
-  return new TextDecoder("utf-8", { fatal: true }).decode(content);
-}
-
-/** Unlike common YAML parsers, ours accepts control characters and does not break lines at a single CR. */
-function checkYaml(text: string): void {
-  if (/(?![\t\n\r\x85])[\p{Cc}\ufffe\uffff]/u.test(text))
-    throw new Error("control characters are not allowed");
-  Array.from(readYamlDocuments(Buffer.from(text.replace(/\r\n?/g, "\n")).toString("latin1")));
-}
-
-function faultOf(format: string, parse: () => unknown): string | undefined {
-  try {
-    parse();
-    return undefined;
-  } catch (error) {
-    const line = /line (\d+)/.exec((error as Error).message)?.[1];
-    return `is not valid ${format}${line === undefined ? "" : ` (line ${line})`}`;
   }
 }

@@ -36,6 +36,8 @@ export async function retryLogin(
 }
 
 const CREDENTIAL_POLL_MS = 500;
+/** Five minutes. `kubernetes status` reads only the recent log. */
+const POLLS_PER_ERROR = 600;
 
 /** Replaces the backoff after a rejection, so that corrected credentials are used at once. */
 export async function awaitNewCredentials(
@@ -43,9 +45,11 @@ export async function awaitNewCredentials(
   { isWaiting, logger }: { isWaiting: () => boolean; logger: Logger },
   signal: AbortSignal,
 ): Promise<undefined> {
-  logger.error(`login failed: ${rejection.message}`);
-  do await pause(CREDENTIAL_POLL_MS, signal);
-  while (!signal.aborted && isWaiting());
+  let polls = 0;
+  do {
+    if (polls++ % POLLS_PER_ERROR === 0) logger.error(`login failed: ${rejection.message}`);
+    await pause(CREDENTIAL_POLL_MS, signal);
+  } while (!signal.aborted && isWaiting());
 }
 
 const FIRST_LOOKUP_WAIT_MS = 250;

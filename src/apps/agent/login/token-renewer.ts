@@ -23,6 +23,7 @@ import {
   resumedToken,
   ttlText,
 } from "./active-token.ts";
+import { bridgeRenewals } from "./bridge-renewals.ts";
 import { CredentialReader } from "./credentials.ts";
 import { awaitNewCredentials, retryLogin, retryLookup } from "./login-retry.ts";
 import { wrappingHeaders, wrappingText } from "./wrapping.ts";
@@ -75,6 +76,8 @@ export class TokenRenewer {
   #token: string | undefined;
   /** The result of a login that was made while another token was valid, until `run` takes it. */
   #replacement: ActiveToken | undefined;
+  /** When the current token expires, or 0 if it was never renewable. */
+  #renewableUntilMs = 0;
   #nextEarlyLoginMs = 0;
   #nextCheckMs = 0;
   #hasLoggedIn = false;
@@ -107,7 +110,7 @@ export class TokenRenewer {
     const loginSignal = AbortSignal.any([signal, this.#stopLogins.signal]);
     try {
       while (!loginSignal.aborted) {
-        const active = this.#replacement ?? (await this.#tryToLogIn(loginSignal));
+        const active = this.#replacement ?? (await this.#nextToken(loginSignal));
         this.#replacement = undefined;
         if (active === undefined) continue;
         this.#options.count.isFailing = false;
@@ -217,6 +220,20 @@ export class TokenRenewer {
       this.#options.count.failures++;
       this.#options.logger.warn(`login failed; still renewing the token: ${(error as Error).message}`);
       return false;
+    }
+  }
+
+  /** @returns undefined if aborted */
+  async #nextToken(signal: AbortSignal): Promise<ActiveToken | undefined> {
+    const [token, done] = [this.#token, new AbortController()];
+    const bridge = { logger: this.#options.logger, expiresAtMs: this.#renewableUntilMs };
+    if (token !== undefined) void bridgeRenewals({ ...bridge, client: () => this.#as(token) }, done.signal);
+    try {
+      let active: ActiveToken | undefined;
+      while (active === undefined && !signal.aborted) active = await this.#tryToLogIn(signal);
+      return active;
+    } finally {
+      done.abort();
     }
   }
 
@@ -331,6 +348,7 @@ export class TokenRenewer {
   async #keep(first: ActiveToken, signal: AbortSignal): Promise<void> {
     let active = first;
     let renewalMs = renewalTime(first.ttlMs);
+    this.#renewableUntilMs = first.isRenewable ? performance.now() + first.ttlMs : 0;
     this.#recheckTrigger = new AbortController();
     while (!signal.aborted) {
       const waitMs = Math.max(renewalMs - performance.now(), 0);
@@ -348,6 +366,7 @@ export class TokenRenewer {
         const renewed = await this.#renew(active, signal);
         if (renewed === undefined) return;
         active = renewed;
+        this.#renewableUntilMs = performance.now() + active.ttlMs;
         renewalMs = renewalTime(active.ttlMs);
       }
     }

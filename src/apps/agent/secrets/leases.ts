@@ -1,5 +1,6 @@
 // Leases and tokens in responses: which secrets depend on them, their lifetime, and their renewal.
 import type { Logger } from "#lib/base/logger.ts";
+import { Secret } from "#lib/base/secret.ts";
 import { afterFailedRenewal, isCapped, namespaceInPath } from "#lib/client/renewal.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
@@ -22,6 +23,11 @@ export function leaseLifeMs({ auth, leaseDurationSeconds }: VaultSecret): number
   return (auth?.leaseDurationSeconds ?? leaseDurationSeconds) * 1000;
 }
 
+/** A renewal would consume one of a token's limited uses, which belong to the application. */
+export function canRenew({ auth, leaseId, isRenewable }: VaultSecret): boolean {
+  return auth === undefined ? leaseId !== "" && isRenewable : auth.isRenewable && !auth.hasUseLimit;
+}
+
 interface Leased {
   readonly path: string;
   readonly response: VaultResponse;
@@ -31,24 +37,26 @@ interface Leased {
   readonly onRejected?: () => void;
 }
 
-/** Renews the lease. @returns undefined if it must be read again. @throws if the server is not available */
+/** @returns undefined if the lease or token must be replaced. @throws if the server is not available */
 export async function renewedLease(
   client: VaultClient,
   { path, response, ageMs = 0, onRejected }: Leased,
   logger: Logger,
 ): Promise<VaultResponse | undefined> {
   if (response.kind === "names" || response.secret === undefined) return undefined;
-  const { leaseId, leaseDurationSeconds: askedSeconds } = response.secret;
+  const { secret } = response;
+  const askedSeconds = leaseLifeMs(secret) / 1000;
   try {
-    const renewPath = `${namespaceInPath(path, leaseId)}sys/leases/renew`;
-    const renewed = await client.write(renewPath, { lease_id: leaseId, increment: askedSeconds });
+    const renewed = await requestRenewal(client, path, secret);
     if (renewed === undefined || renewed.leaseDurationSeconds === 0) {
       onRejected?.();
       return undefined;
     }
     const { leaseDurationSeconds, renewable } = renewed;
     const isRenewable = renewable && !isCapped(leaseDurationSeconds, askedSeconds);
-    return { ...response, secret: { ...response.secret, leaseDurationSeconds, isRenewable } };
+    const terms = { leaseDurationSeconds, isRenewable };
+    const changes = secret.auth ? { auth: { ...secret.auth, ...terms } } : terms;
+    return { ...response, secret: { ...secret, ...changes } };
   } catch (error) {
     const action = afterFailedRenewal(error, ageMs / (askedSeconds * 1000));
     if (action === "retry") throw error;
@@ -56,4 +64,21 @@ export async function renewedLease(
     logger.warn(`could not renew a lease, so the secret is read again: ${(error as Error).message}`);
     return undefined;
   }
+}
+
+async function requestRenewal(
+  client: VaultClient,
+  path: string,
+  { auth, leaseId, leaseDurationSeconds: increment }: VaultSecret,
+): Promise<{ readonly leaseDurationSeconds: number; readonly renewable: boolean } | undefined> {
+  if (auth === undefined)
+    return client.write(`${namespaceInPath(path, leaseId)}sys/leases/renew`, {
+      lease_id: leaseId,
+      increment,
+    });
+  // As in Vault Agent, the token renews itself, so the agent's policies need not allow it.
+  const [, namespace = ""] = /^(?!auth\/)(.+?\/)auth\//.exec(path) ?? [];
+  const asToken = client.with({ token: Secret.ofText(auth.clientToken) });
+  const body = { increment: auth.leaseDurationSeconds };
+  return (await asToken.write(`${namespace}auth/token/renew-self`, body))?.auth;
 }

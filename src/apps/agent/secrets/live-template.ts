@@ -4,6 +4,7 @@ import { decodeText } from "#lib/base/text-file.ts";
 import { LocalFiles } from "#lib/templates/local-files.ts";
 import type { TemplatePorts } from "#lib/templates/ports.ts";
 import { Template } from "#lib/templates/template.ts";
+import type { Value } from "#lib/templates/values/value.ts";
 import { nameOfDependency, type VaultDependency } from "#lib/templates/vault/dependency.ts";
 import { Backoff } from "../process/backoff.ts";
 import { FileWatcher } from "../process/file-watcher.ts";
@@ -16,6 +17,13 @@ import {
   reusableCertificate,
 } from "./certificate-reuse.ts";
 import type { VaultResponses } from "./vault-responses.ts";
+
+/** @param secrets the data of the responses that the template has read */
+export type OnRendered = (
+  output: Uint8Array,
+  dependencies: ReadonlySet<string>,
+  secrets: readonly Value[],
+) => Promise<void>;
 
 export interface LiveTemplateOptions {
   readonly text: TemplateText;
@@ -32,14 +40,16 @@ export interface LiveTemplateOptions {
   /** Whether the agent has yet to write this file. A template that reads it waits for `fileWritten`. */
   readonly isPendingFile?: (path: string) => boolean;
   /** Called for complete output only, and for one rendering at a time. */
-  readonly onRendered: (output: Uint8Array, dependencies: ReadonlySet<string>) => Promise<void>;
-  readonly onFailed: (error: Error) => void;
+  readonly onRendered: OnRendered;
+  readonly onFailed: (error: Error, name: string) => void;
+  readonly onRecovered?: (name: string) => void;
   readonly heap: HeapLimiter;
 }
 
 interface Evaluation {
   readonly output: Uint8Array | Error;
   readonly dependencies: Set<string>;
+  readonly secrets: readonly Value[];
   readonly missing: readonly VaultDependency[];
   readonly certificateCalls: CertificateCalls;
   /** Without the template's own output, which must not trigger another rendering. */
@@ -78,6 +88,7 @@ export class LiveTemplate implements Disposable {
   /** Counts the complete renderings. */
   #renderings = 0;
   #awaitsFile = false;
+  #isFailing = false;
   #isClosed = false;
 
   /** @throws Error when the source cannot be read, TemplateError with the line */
@@ -123,28 +134,28 @@ export class LiveTemplate implements Disposable {
 
   render(): void {
     if (this.#isClosed) return;
-    const { responses, onFailed, heap } = this.#options;
+    const { responses, heap } = this.#options;
     let evaluation = this.#renderOnce();
     // A kept certificate can lead to a nested call. The limit is for a CSR that changes with each rendering.
     for (let left = this.#completeCalls.size; left > 0 && this.#carryOver(evaluation); left--)
       evaluation = this.#renderOnce();
-    const { output, missing, certificateCalls } = evaluation;
+    const { output, missing } = evaluation;
     this.#adopt(missing);
     this.#missing = new Set(missing.map(nameOfDependency));
     responses.want(missing);
     if (missing.length === 0 && !this.#awaitsFile) {
-      if (output instanceof Error) onFailed(output);
-      else this.#complete(output, certificateCalls);
+      if (output instanceof Error) this.#fail(output);
+      else this.#complete(output, evaluation);
     }
     heap.collectIfGrown();
   }
 
-  #complete(output: Uint8Array, calls: CertificateCalls): void {
-    this.#completeCalls = calls;
+  #complete(output: Uint8Array, { certificateCalls, secrets }: Evaluation): void {
+    this.#completeCalls = certificateCalls;
     this.#completeDependencies = this.#dependencies;
     const turn = ++this.#renderings;
     // Skips outdated output, or a slow command would make the file fall further and further behind.
-    this.#last = this.#last.then(() => (turn === this.#renderings ? this.#use(output) : undefined));
+    this.#last = this.#last.then(() => (turn === this.#renderings ? this.#use(output, secrets) : undefined));
   }
 
   #renderOnce(): Evaluation {
@@ -161,6 +172,7 @@ export class LiveTemplate implements Disposable {
     const { responses, destination, isPendingFile } = this.#options;
     const variables = new Map(Object.entries(this.#options.variables ?? {}));
     const dependencies = new Set<string>();
+    const secrets: Value[] = [];
     const missing: VaultDependency[] = [];
     const certificateCalls = new Map<string, VaultDependency & { kind: "certificate" }>();
     const read = new Set<string>();
@@ -176,6 +188,7 @@ export class LiveTemplate implements Disposable {
         }
         const response = responses.get(dependency);
         if (response === undefined) missing.push(dependency);
+        else if (response.kind !== "names") secrets.push(response.secret?.data);
         return response;
       },
       environmentVariable: (name) => process.env[name] ?? variables.get(name.replace(/^BAO_/, "VAULT_")),
@@ -201,7 +214,7 @@ export class LiveTemplate implements Disposable {
       output = error as Error;
     }
     const inputFiles = [...read.difference(written)];
-    return { output, dependencies, missing, certificateCalls, inputFiles, awaitsFile };
+    return { output, dependencies, secrets, missing, certificateCalls, inputFiles, awaitsFile };
   }
 
   /** Keeps the certificates of CSRs that only have a new key. @returns whether there were any */
@@ -258,16 +271,27 @@ export class LiveTemplate implements Disposable {
     this.#readFiles[Symbol.dispose]();
   }
 
-  async #use(output: Uint8Array): Promise<void> {
+  async #use(output: Uint8Array, secrets: readonly Value[]): Promise<void> {
     if (this.#isClosed) return;
     try {
-      await this.#options.onRendered(output, this.#completeDependencies);
+      await this.#options.onRendered(output, this.#completeDependencies, secrets);
       this.#backoff.reset();
+      this.#endFailure();
     } catch (error) {
-      this.#options.onFailed(error as Error);
-      // Retries, since a disk may have free space again, or a folder may be mounted later.
-      this.#renderIn(this.#backoff.next());
+      this.#fail(error as Error);
     }
+  }
+
+  /** Retries, since a disk may have free space again. `kubernetes status` relies on the repeated error. */
+  #fail(error: Error): void {
+    this.#isFailing = true;
+    this.#options.onFailed(error, this.#options.name);
+    this.#renderIn(this.#backoff.next());
+  }
+
+  #endFailure(): void {
+    if (this.#isFailing) this.#options.onRecovered?.(this.#options.name);
+    this.#isFailing = false;
   }
 
   #schedule({ wasMissing = false } = {}): void {

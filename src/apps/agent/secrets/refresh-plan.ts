@@ -3,6 +3,7 @@ import { RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import { Dict } from "#lib/templates/values/value.ts";
 import type { VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
 import { numberAt } from "#lib/templates/vault/response.ts";
+import { canRenew, leaseLifeMs } from "./leases.ts";
 
 export interface RefreshPlan {
   readonly action: "renew the lease" | "read again";
@@ -26,10 +27,9 @@ export function refreshPlan(
   { nowMs, random, wasRenewed }: { nowMs: number; random: number; wasRenewed?: boolean },
 ): RefreshPlan {
   const secret = response.kind === "names" ? undefined : response.secret;
-  const plain = { action: "read again", afterMs: rules.staticSecretIntervalMs } as const;
-  if (secret === undefined) return plain;
-  const lifeMs = secret.leaseDurationSeconds * 1000;
-  if (secret.leaseId !== "" && secret.isRenewable && lifeMs > 0) {
+  if (secret === undefined) return { action: "read again", afterMs: rules.staticSecretIntervalMs };
+  const lifeMs = leaseLifeMs(secret);
+  if (canRenew(secret) && lifeMs > 0) {
     return { action: "renew the lease", afterMs: lifeMs * RENEWAL_FRACTION };
   }
   // The last renewal may grant only a third of the TTL, and applications need time to switch credentials.
@@ -37,11 +37,16 @@ export function refreshPlan(
     const fraction = Math.min(RENEWAL_FRACTION, rules.leaseThreshold);
     return { action: "read again", afterMs: lifeMs * fraction };
   }
-  if (response.kind === "secret" && response.isStatic) return plain;
+  const withinInterval = (ttlMs: number): RefreshPlan => {
+    const dueMs = ttlMs > 0 ? ttlMs * dueFraction(rules, random) : Number.POSITIVE_INFINITY;
+    return { action: "read again", afterMs: Math.min(dueMs, rules.staticSecretIntervalMs) };
+  };
+  // KV version 1 reports a secret's `ttl` field as its lease duration.
+  if (response.kind === "secret" && response.isStatic) return withinInterval(lifeMs);
   const rotationMs = untilRotationMs(secret);
   if (rotationMs !== undefined) return { action: "read again", afterMs: rotationMs };
   const endingMs = secret.leaseId === "" ? untilEndMs(secret, nowMs) : lifeMs;
-  if (endingMs <= 0) return plain;
+  if (endingMs <= 0) return withinInterval(unleasedTokenMs(secret) || lifeMs);
   return { action: "read again", afterMs: endingMs * dueFraction(rules, random) };
 }
 
@@ -65,6 +70,12 @@ function untilEndMs({ data, auth }: VaultSecret, nowMs: number): number {
   const endSeconds =
     data instanceof Dict && data.entries.has("certificate") ? numberAt(data, "expiration") : 0;
   return endSeconds === 0 ? 0 : endSeconds * 1000 - nowMs;
+}
+
+/** The TTL of a wrapping token, an identity token or a Google Cloud access token; otherwise 0. */
+function unleasedTokenMs({ data, wrapping }: VaultSecret): number {
+  if (wrapping !== undefined) return wrapping.ttlSeconds * 1000;
+  return data?.entries.has("token") ? (numberAt(data, "ttl") || numberAt(data, "token_ttl")) * 1000 : 0;
 }
 
 /** Passwords that the server rotates (static database roles) come with the time until the next rotation. */

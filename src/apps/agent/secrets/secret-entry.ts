@@ -1,4 +1,5 @@
 // The state of one secret that templates read.
+import type { Logger } from "#lib/base/logger.ts";
 import { nameOfDependency, type VaultDependency } from "#lib/templates/vault/dependency.ts";
 import type { Backoff } from "../process/backoff.ts";
 import { leaseLifeMs } from "./leases.ts";
@@ -46,6 +47,14 @@ export function newEntry(dependency: VaultDependency): Entry {
     failures: 0,
     backoff: undefined,
   };
+}
+
+/** `kubernetes status` looks for this message. */
+export function endFailure(entry: Entry, logger: Logger): void {
+  if (entry.hasFailed) logger.info(`${entry.name}: no longer failing`);
+  entry.hasFailed = false;
+  entry.failures = 0;
+  entry.backoff = undefined;
 }
 
 /** @returns a time that is not positive unless the secret has a valid lease of the current token */

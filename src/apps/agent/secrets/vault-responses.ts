@@ -19,7 +19,7 @@ import { leasedSecretOf, leaseLifeMs, renewedLease, responseOf } from "./leases.
 import { failureKind, Outage } from "./outage.ts";
 import { refreshPlan, untilDueMs } from "./refresh-plan.ts";
 import { RefreshSchedule } from "./refresh-schedule.ts";
-import { type Entry, NEVER, newEntry, remainingLeaseMs, urgencyOf } from "./secret-entry.ts";
+import { type Entry, endFailure, NEVER, newEntry, remainingLeaseMs, urgencyOf } from "./secret-entry.ts";
 import { type Content, isFromServer, nextValue, ownLease, usableResponse } from "./secret-value.ts";
 import { fetchEntry, sendWith } from "./template-requests.ts";
 import { isTokenLookup } from "./token-lookup.ts";
@@ -182,7 +182,9 @@ export class VaultResponses implements Disposable {
     this.#held = held;
     for (const [name, entry] of this.#entries) {
       entry.isOnlyHeld = !wanted.has(name);
-      if (entry.isOnlyHeld && !held.has(name)) this.#entries.delete(name);
+      if (!entry.isOnlyHeld || held.has(name)) continue;
+      this.#entries.delete(name);
+      endFailure(entry, this.#options.logger);
     }
   }
 
@@ -301,9 +303,7 @@ export class VaultResponses implements Disposable {
       // A status check returns the same certificate, which needs no new render.
       const isNew = before === undefined || (isRead && content.response !== before);
       entry.value = nextValue(entry.value, { kind: "received", content });
-      entry.hasFailed = false;
-      entry.failures = 0;
-      entry.backoff = undefined;
+      endFailure(entry, this.#options.logger);
       this.#plan(entry, performance.now(), !isRead);
       if (ownLease(entry.value) !== undefined) this.#options.onLeased();
       if (isNew) this.onResponse(entry.name);
@@ -366,7 +366,7 @@ export class VaultResponses implements Disposable {
     if (entry.value !== before) this.onResponse(entry.name);
     const hasValue = usableResponse(entry.value) !== undefined;
     const keeps = hasValue ? "; still using the last good response" : "";
-    const next = { next_try_in: formatDurationShort(Math.round(waitMs)) };
+    const next = { next_try_in: formatDurationShort(Math.round(waitMs)), secret: entry.name };
     logger[isNews ? "warn" : "debug"](`${error.message}${keeps}`, next);
     this.#retryIn(entry, waitMs);
     if (error instanceof VaultFetchError && error.status === 403) onDenied();

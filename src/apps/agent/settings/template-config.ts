@@ -5,6 +5,7 @@ import { readOne } from "./read-one.ts";
 
 export interface TemplateConfig {
   readonly exitsOnRetryFailure: boolean;
+  readonly checksFormat: boolean;
   /** Secrets without a lease are read again after this time. */
   readonly staticSecretIntervalMs: number;
   readonly maxRequests: number;
@@ -19,6 +20,10 @@ export const TEMPLATE_CONFIG = {
     exit_on_retry_failure: used("Exit when a template fails after all retries.", {
       defaultValue: "false",
     }),
+    check_format: used(
+      "Keep a valid `.json`, `.yaml` or `.yml` file if a secret's value would break its syntax. Vault Agent has no such check.",
+      { defaultValue: "true" },
+    ),
     static_secret_render_interval: used(
       "Refresh interval for static (KV) secrets; at least 1 second, or 0 for the default.",
       {
@@ -42,6 +47,7 @@ export const TEMPLATE_CONFIG = {
 
 const DEFAULTS: TemplateConfig = {
   exitsOnRetryFailure: false,
+  checksFormat: true,
   staticSecretIntervalMs: 300_000,
   maxRequests: 10,
   leaseThreshold: 0.9,
@@ -54,6 +60,7 @@ export function readTemplateConfig(root: Stanza<"template_config">): TemplateCon
       stanza.error("lease_renewal_threshold", "must be greater than 0 and at most 1");
     return {
       exitsOnRetryFailure: stanza.flag("exit_on_retry_failure") ?? DEFAULTS.exitsOnRetryFailure,
+      checksFormat: stanza.flag("check_format") ?? DEFAULTS.checksFormat,
       staticSecretIntervalMs:
         stanza.durationMs("static_secret_render_interval", { min: 1000, isZeroUnset: true }) ??
         DEFAULTS.staticSecretIntervalMs,

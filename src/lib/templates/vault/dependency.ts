@@ -38,6 +38,7 @@ export interface VaultAuth {
   metadata: Readonly<Record<string, string>>;
   leaseDurationSeconds: number;
   isRenewable: boolean;
+  hasUseLimit?: true;
 }
 export interface VaultWrapping {
   token: string;

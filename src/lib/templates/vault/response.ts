@@ -77,6 +77,7 @@ function authOf(auth: Dict | undefined): VaultAuth | undefined {
     ),
     leaseDurationSeconds: numberAt(auth, "lease_duration"),
     isRenewable: member(auth, "renewable") === true,
+    ...(numberAt(auth, "num_uses") > 0 && { hasUseLimit: true }),
   };
 }
 

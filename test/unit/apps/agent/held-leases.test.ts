@@ -83,7 +83,7 @@ test("a replaced login does not log in again", async (t) => {
 
 test("a file whose new output is rejected after a reload keeps its lease", async (t) => {
   const { reload, renewals } = await agentWith(t, OLD_FILE + file("a.json", `\\"${leaseOf("a")}\\"`));
-  await reload(file("a.json", "{"));
+  await reload(file("a.json", "<no value>"));
   await renewals("lease-1");
 });
 

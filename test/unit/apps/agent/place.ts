@@ -17,6 +17,7 @@ export class Place implements AsyncDisposable {
   readonly #agents: Agent[] = [];
   /** After which secrets are read again. */
   interval = "1s";
+  templateConfig = "";
 
   constructor(vault: FakeVault, secrets: FakeSecrets) {
     this.vault = vault;
@@ -40,7 +41,7 @@ export class Place implements AsyncDisposable {
          }
          sink "file" { config { path = "${this.folder}/token" } }
        }
-       template_config { static_secret_render_interval = "${this.interval}" }
+       template_config { static_secret_render_interval = "${this.interval}" ${this.templateConfig} }
        ${more}`,
     );
   }

@@ -70,3 +70,25 @@ test("jitter takes at most half of a small threshold", () => {
   const leased = respond("{}", { leaseId: "aws/sts/a/1", leaseDurationSeconds: 1000 });
   assert.equal(refreshPlan(leased, { ...RULES, leaseThreshold: 0.01 }, { ...NOW, random: 1 }).afterMs, 5000);
 });
+
+test("a renewable token is renewed, unless that would consume one of its uses", () => {
+  const auth = { leaseDurationSeconds: 30, isRenewable: true };
+  const plans = [auth, { ...auth, hasUseLimit: true }].map((one) =>
+    refreshPlan(respond("{}", { auth: one }), RULES, NOW),
+  );
+  assert.deepEqual(plans, [
+    { action: "renew the lease", afterMs: 20_000 },
+    { action: "read again", afterMs: 27_000 },
+  ]);
+});
+
+for (const [name, response] of [
+  ["an identity token", respond('{"token": "…", "ttl": 60}')],
+  ["a Google Cloud access token", respond('{"token": "…", "token_ttl": 60}')],
+  ["a wrapping token", respond("{}", { wrapping: { ttlSeconds: 60 } })],
+  ["a KV version 1 secret", { ...respond("{}", { leaseDurationSeconds: 60 }), isStatic: true }],
+] as const) {
+  test(`${name} is read again within its TTL`, () => {
+    assert.equal(refreshPlan(response, RULES, NOW).afterMs, 54_000);
+  });
+}

@@ -6,9 +6,11 @@ import { test } from "node:test";
 import { TemplateFile } from "#apps/agent/files/template-file.ts";
 import { WriteBatches } from "#apps/agent/files/write-batches.ts";
 import type { CommandSettings, EnvironmentRules } from "#apps/agent/settings/template-command.ts";
+import { toBytes } from "#lib/templates/text/byte-text.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
+const withValues = (...values: string[]) => ({ secrets: values.map(toBytes) });
 
 const command = (script: string, environment: Partial<EnvironmentRules> = {}): CommandSettings => ({
   words: ["/bin/sh", "-c", script],
@@ -114,7 +116,7 @@ for (const [name, good, broken] of [
   test(`${name}: unreadable content does not replace a good file, and is not shown`, async () => {
     using place = inFolder(name);
     await place.file.write(bytes(good));
-    await assert.rejects(place.file.write(bytes(broken)), (error: Error) => {
+    await assert.rejects(place.file.write(bytes(broken), withValues(broken)), (error: Error) => {
       assert.match(error.message, /is not valid (JSON|YAML).*the previous file is kept/);
       return !error.message.includes(broken);
     });
@@ -124,6 +126,24 @@ for (const [name, good, broken] of [
 
 test("where no good file is, unreadable content is written all the same: its reader may be lenient", async () => {
   using place = inFolder("a.json");
-  await place.file.write(bytes("{,}"));
+  await place.file.write(bytes("{,}"), withValues("{,}"));
   assert.equal(readFileSync(place.destination, "utf8"), "{,}");
 });
+
+for (const [cause, name, content, values, isWritten] of [
+  ["a trailing comma", "a.json", '{"a": "x-y",}', ["x-y"], true],
+  ["a trailing comma beside a value that is a comma", "a.json", "[2,]", [","], true],
+  ["a comment", "a.json", '// note\n{"a": "x"}', ["x"], true],
+  ["a placeholder for another program", "a.yml", "a: x\nb: @version@", ["x"], true],
+  ["a quote in a value", "a.json", '{"a": "x"y", "b": true}', ['x"y', "t"], false],
+  ["a word where a number belongs", "a.json", '{"port": none}', ["none"], false],
+  ["a missing field", "a.json", '{"port": <no value>}', [], false],
+  ["a colon in a value", "a.yml", "a: x: y", ["x: y"], false],
+] as const) {
+  test(`content with ${cause} ${isWritten ? "replaces" : "does not replace"} a valid file`, async () => {
+    using place = inFolder(name);
+    writeFileSync(place.destination, "{}");
+    await place.file.write(bytes(content), withValues(...values)).catch(() => undefined);
+    assert.equal(readFileSync(place.destination, "utf8"), isWritten ? content : "{}");
+  });
+}

@@ -10,6 +10,7 @@ import { until } from "#test/until.ts";
 
 const RULES = {
   exitsOnRetryFailure: false,
+  checksFormat: true,
   staticSecretIntervalMs: 3_600_000,
   maxRequests: 1,
   leaseThreshold: 0.9,

@@ -81,6 +81,9 @@ function templateConfig(annotations: Annotations): Members {
   const threshold = annotations.share("template-lease-renewal-threshold");
   return {
     exit_on_retry_failure: annotations.flag("template-config-exit-on-retry-failure"),
+    ...(annotations.text("template-config-check-format") !== "" && {
+      check_format: annotations.flag("template-config-check-format"),
+    }),
     ...nonEmpty({
       static_secret_render_interval: annotations.text("template-static-secret-render-interval"),
     }),

@@ -14,7 +14,9 @@ const EXACT =
   auth-min-backoff auth-path auth-type ca-cert ca-key client-cert client-key client-max-retries client-timeout error-on-missing-key
   go-max-procs log-format log-level namespace preserve-secret-case proxy-address role secret-volume-path service
   template-config-exit-on-retry-failure template-lease-renewal-threshold template-max-connections-per-host
-  template-static-secret-render-interval tls-secret tls-server-name tls-skip-verify`.split(/\s+/);
+  template-config-check-format template-static-secret-render-interval tls-secret tls-server-name tls-skip-verify`.split(
+    /\s+/,
+  );
 /** Prefixes of annotations whose suffix the pod's author chooses. */
 const BEGINNINGS =
   `agent-inject-command- agent-inject-file- agent-inject-perms- agent-inject-secret- agent-inject-template-file-

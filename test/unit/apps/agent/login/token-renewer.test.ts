@@ -8,7 +8,12 @@ import { testFile } from "#test/fakes/fake-vault.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 import { until } from "#test/until.ts";
 
-function keeperWith(client: VaultClient, onToken: (token: string) => void, backoffMs = 1000): TokenRenewer {
+function keeperWith(
+  client: VaultClient,
+  onToken: (token: string) => void,
+  backoffMs = 1000,
+  exitsOnError = true,
+): TokenRenewer {
   return new TokenRenewer({
     client,
     settings: {
@@ -17,7 +22,7 @@ function keeperWith(client: VaultClient, onToken: (token: string) => void, backo
       namespace: undefined,
       minBackoffMs: backoffMs,
       maxBackoffMs: backoffMs,
-      exitsOnError: true,
+      exitsOnError,
       wrapMs: undefined,
       config: new Map([["token_file_path", testFile("test-ca.pem")]]),
     },
@@ -158,6 +163,7 @@ async function secondLoginAt(
   server: { read: () => object; write?: (second: number) => object },
   limit: number,
   backoffMs?: number,
+  exitsOnError?: boolean,
 ): Promise<number> {
   let second = 0;
   let logins = 0;
@@ -171,7 +177,7 @@ async function secondLoginAt(
   mock.timers.enable({ apis: ["setTimeout"] });
   syncBuiltinESMExports();
   try {
-    const stopped = keeperWith(client, () => logins++, backoffMs).run(stop.signal);
+    const stopped = keeperWith(client, () => logins++, backoffMs, exitsOnError).run(stop.signal);
     await new Promise(setImmediate);
     while (logins < 2 && second < limit) {
       second++;
@@ -226,6 +232,23 @@ test("a token is still renewed after a late 500 if no login is possible", async 
   assert.equal(await secondLoginAt({ read, write }, 3400), 3400);
   assert.deepEqual({ logins, renewals }, { logins: 2, renewals: 1 });
 });
+
+for (const [change, ttl, denials] of [
+  ["its period is halved", 150, 0],
+  ["one renewal is denied", 300, 1],
+] as const) {
+  test(`a token stays valid while logins fail after ${change}`, async () => {
+    let [logins, renewals, expiresAt] = [0, 0, 300];
+    const read = () => (++logins === 1 ? { data: { ttl: 300, renewable: true } } : failingWith(400)());
+    const write = (second: number) => {
+      if (++renewals <= denials || second >= expiresAt) return failingWith(403)();
+      expiresAt = second + ttl;
+      return { auth: { clientToken: "same", leaseDurationSeconds: ttl, renewable: true } };
+    };
+    await secondLoginAt({ read, write }, 1000, 60_000, false);
+    assert.ok(expiresAt > 1000, `expired after ${expiresAt} seconds`);
+  });
+}
 
 test("early logins are at least min_backoff apart", async () => {
   let logins = 0;

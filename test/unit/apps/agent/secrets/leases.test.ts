@@ -59,3 +59,22 @@ test("a load balancer's 404 does not give up the lease", async () => {
   const leased = { path: "db/creds/app", response, ageMs: 70_000 };
   await assert.rejects(renewedLease(client, leased, SILENT_LOGGER), { status: 404 });
 });
+
+test("a template's token renews itself in its namespace, until it reaches its max TTL", async () => {
+  await using vault = await FakeVault.start(() => ({
+    json: { auth: { client_token: "child", lease_duration: 40, renewable: true } },
+  }));
+  using client = new VaultClient({ address: vault.address, retries: 0 });
+  const plain = secretResponse("{}");
+  assert.ok(plain.kind === "secret" && plain.secret);
+  const token = { clientToken: "child", accessor: "", policies: [], metadata: {} };
+  const auth = { ...token, leaseDurationSeconds: 100, isRenewable: true };
+  const response = { ...plain, secret: { ...plain.secret, auth } };
+  const renewed = await renewedLease(client, { path: "team/auth/token/create", response }, SILENT_LOGGER);
+  assert.deepEqual(
+    vault.requests.map(({ url, headers }) => [url, headers["x-vault-token"]]),
+    [["/v1/team/auth/token/renew-self", "child"]],
+  );
+  assert.ok(renewed?.kind === "secret");
+  assert.deepEqual(renewed.secret?.auth, { ...token, leaseDurationSeconds: 40, isRenewable: false });
+});

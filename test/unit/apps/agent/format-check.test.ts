@@ -1,0 +1,31 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { until } from "#test/until.ts";
+import { Place } from "./place.ts";
+
+const QUOTED = '"{{ (secret "kv/a").Data.data.url }}"';
+
+async function placeWithQuote(): Promise<Place> {
+  const place = await Place.open();
+  place.secrets.secrets.set("a", { url: 'x"y' });
+  writeFileSync(join(place.folder, "a.json"), "{}");
+  return place;
+}
+
+test("check_format = false delivers a value that breaks the syntax", async () => {
+  await using place = await placeWithQuote();
+  place.templateConfig = "check_format = false";
+  void place.agent(place.template("a.json", QUOTED)).run();
+  await place.holds("a.json", '"x"y"');
+});
+
+test("a withheld file's recovery is logged", async () => {
+  await using place = await placeWithQuote();
+  const logged = (text: string) =>
+    until(text, () => place.log.lines.find(({ message }) => message.includes(text)));
+  void place.agent(place.template("a.json", QUOTED)).run();
+  await logged("the previous file is kept");
+  place.secrets.secrets.set("a", { url: "xy" });
+  await logged("a.json: no longer failing");
+});
