@@ -785,6 +785,9 @@ export namespace coffer {
                 /** Note acknowledged. */
                 acknowledged: coffer.cluster.v1.Acknowledgement[];
 
+                /** Note offset. */
+                offset: coffer.cluster.v1.ClockOffset;
+
                 /**
                  * Creates a new Note instance using the specified properties.
                  * @param [properties] Properties to set
@@ -844,12 +847,98 @@ export namespace coffer {
                     /** Note acknowledged */
                     acknowledged?: coffer.cluster.v1.Acknowledgement.$Properties[];
 
+                    /** Note offset */
+                    offset?: coffer.cluster.v1.ClockOffset.$Properties;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
 
                 /** Shape of a Note. */
                 type $Shape = coffer.cluster.v1.Note.$Properties;
+            }
+
+            /**
+             * Properties of a ClockOffset.
+             * @deprecated Use coffer.cluster.v1.ClockOffset.$Properties instead.
+             */
+            interface IClockOffset extends coffer.cluster.v1.ClockOffset.$Properties {
+            }
+
+            /** Represents a ClockOffset. */
+            class ClockOffset {
+
+                /**
+                 * Constructs a new ClockOffset.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: coffer.cluster.v1.ClockOffset.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** ClockOffset ms. */
+                ms: number;
+
+                /** ClockOffset undoableMs. */
+                undoableMs: number;
+
+                /** ClockOffset undoableUntilMs. */
+                undoableUntilMs: number;
+
+                /** ClockOffset confirmedAtMs. */
+                confirmedAtMs: number;
+
+                /**
+                 * Creates a new ClockOffset instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns ClockOffset instance
+                 */
+                static create(properties: coffer.cluster.v1.ClockOffset.$Shape): coffer.cluster.v1.ClockOffset & coffer.cluster.v1.ClockOffset.$Shape;
+                static create(properties?: coffer.cluster.v1.ClockOffset.$Properties): coffer.cluster.v1.ClockOffset;
+
+                /**
+                 * Encodes the specified ClockOffset message. Does not implicitly {@link coffer.cluster.v1.ClockOffset.verify|verify} messages.
+                 * @param message ClockOffset message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: coffer.cluster.v1.ClockOffset.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ClockOffset message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {coffer.cluster.v1.ClockOffset & coffer.cluster.v1.ClockOffset.$Shape} ClockOffset
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): coffer.cluster.v1.ClockOffset & coffer.cluster.v1.ClockOffset.$Shape;
+            }
+
+            namespace ClockOffset {
+
+                /** Properties of a ClockOffset. */
+                interface $Properties {
+
+                    /** ClockOffset ms */
+                    ms?: number;
+
+                    /** ClockOffset undoableMs */
+                    undoableMs?: number;
+
+                    /** ClockOffset undoableUntilMs */
+                    undoableUntilMs?: number;
+
+                    /** ClockOffset confirmedAtMs */
+                    confirmedAtMs?: number;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a ClockOffset. */
+                type $Shape = coffer.cluster.v1.ClockOffset.$Properties;
             }
 
             /**

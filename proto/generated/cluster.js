@@ -1179,6 +1179,8 @@ export const coffer = $root.coffer = (() => {
 
                 Note.prototype.acknowledged = $util.emptyArray;
 
+                Note.prototype.offset = null;
+
                 Note.create = function(properties) {
                     return new Note(properties);
                 };
@@ -1209,6 +1211,8 @@ export const coffer = $root.coffer = (() => {
                     if (message.acknowledged != null && message.acknowledged.length)
                         for (let i = 0; i < message.acknowledged.length; ++i)
                             $root.coffer.cluster.v1.Acknowledgement.encode(message.acknowledged[i], writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
+                    if (message.offset != null && $Object.hasOwnProperty.call(message, "offset"))
+                        $root.coffer.cluster.v1.ClockOffset.encode(message.offset, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -1322,6 +1326,12 @@ export const coffer = $root.coffer = (() => {
                                 message.acknowledged.push($root.coffer.cluster.v1.Acknowledgement.decode(reader, reader.size(), $undefined, _depth + 1));
                                 continue;
                             }
+                        case 10: {
+                                if (wireType !== 2)
+                                    break;
+                                message.offset = $root.coffer.cluster.v1.ClockOffset.decode(reader, reader.size(), $undefined, _depth + 1, message.offset);
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -1340,6 +1350,131 @@ export const coffer = $root.coffer = (() => {
                 };
 
                 return Note;
+            })();
+
+            v1.ClockOffset = (function() {
+
+                const ClockOffset = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                ClockOffset.prototype.ms = 0;
+
+                ClockOffset.prototype.undoableMs = 0;
+
+                ClockOffset.prototype.undoableUntilMs = 0;
+
+                ClockOffset.prototype.confirmedAtMs = 0;
+
+                ClockOffset.create = function(properties) {
+                    return new ClockOffset(properties);
+                };
+
+                ClockOffset.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.ms != null && $Object.hasOwnProperty.call(message, "ms") && !$Object.is(message.ms, 0))
+                        writer.uint32(/* id 1, wireType 1 =*/9).double(message.ms);
+                    if (message.undoableMs != null && $Object.hasOwnProperty.call(message, "undoableMs") && !$Object.is(message.undoableMs, 0))
+                        writer.uint32(/* id 2, wireType 1 =*/17).double(message.undoableMs);
+                    if (message.undoableUntilMs != null && $Object.hasOwnProperty.call(message, "undoableUntilMs") && !$Object.is(message.undoableUntilMs, 0))
+                        writer.uint32(/* id 3, wireType 1 =*/25).double(message.undoableUntilMs);
+                    if (message.confirmedAtMs != null && $Object.hasOwnProperty.call(message, "confirmedAtMs") && !$Object.is(message.confirmedAtMs, 0))
+                        writer.uint32(/* id 4, wireType 1 =*/33).double(message.confirmedAtMs);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                ClockOffset.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.coffer.cluster.v1.ClockOffset();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.ms = value;
+                                else
+                                    delete message.ms;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.undoableMs = value;
+                                else
+                                    delete message.undoableMs;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.undoableUntilMs = value;
+                                else
+                                    delete message.undoableUntilMs;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.confirmedAtMs = value;
+                                else
+                                    delete message.confirmedAtMs;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return ClockOffset;
             })();
 
             v1.Acknowledgement = (function() {

@@ -23,6 +23,7 @@
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { Entry } from "#raft/core/entry.ts";
+import type { ClockOffset } from "#raft/node/ports.ts";
 
 export interface OrderedLog {
   /** The role that was last reported to the user. */
@@ -169,5 +170,7 @@ export interface TimeNote {
   readonly logTimeMs: number;
   /** False while the node only knows the log time of its own state at the start of the process. */
   readonly isLogTimeWarm: boolean;
+  /** 0: the note comes from a record, and not from a member. */
   readonly wallMs: number;
+  readonly offset?: ClockOffset | undefined;
 }

@@ -95,7 +95,7 @@ export const lookupPath = definePath<Approle>()(byIdFields, {
   operations: {
     update: reads((_approle, call) => {
       const found = findGiven(call);
-      return found && { data: describeSecretId(found.secretId) };
+      return found && { data: describeSecretId(found.secretId, call.storage) };
     }),
   },
 });
@@ -123,7 +123,7 @@ export const accessorLookupPath = definePath<Approle>()(byAccessorFields, {
   summary: "Look up a secret ID by its accessor.",
   operations: {
     update: reads((_approle, call) => ({
-      data: describeSecretId(requireByAccessor(call).secretId),
+      data: describeSecretId(requireByAccessor(call).secretId, call.storage),
     })),
   },
 });

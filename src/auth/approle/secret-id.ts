@@ -1,6 +1,7 @@
 // Stored secret IDs. Only a keyed hash is stored, never the ID itself.
 
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
+import type { WallTime } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
@@ -153,13 +154,13 @@ export function isExpired({ expiresAtMs }: SecretId, nowMs: number): boolean {
   return expiresAtMs > 0 && nowMs >= expiresAtMs;
 }
 
-export function describeSecretId(secretId: SecretId): JsonObject {
+export function describeSecretId(secretId: SecretId, time: WallTime): JsonObject {
   const { expiresAtMs } = secretId;
   return {
     cidr_list: secretId.cidrs,
-    creation_time: formatRfc3339(secretId.createdAtMs),
-    expiration_time: expiresAtMs === 0 ? ZERO_TIME : formatRfc3339(expiresAtMs),
-    last_updated_time: formatRfc3339(secretId.lastUpdatedAtMs),
+    creation_time: formatRfc3339(time.wallOf(secretId.createdAtMs)),
+    expiration_time: expiresAtMs === 0 ? ZERO_TIME : formatRfc3339(time.wallOf(expiresAtMs)),
+    last_updated_time: formatRfc3339(time.wallOf(secretId.lastUpdatedAtMs)),
     metadata: secretId.metadata,
     secret_id_accessor: secretId.accessor,
     secret_id_num_uses: secretId.numUses,

@@ -127,6 +127,7 @@ async function saveConfig(
 export interface Kubernetes {
   readonly egress: Egress;
   readonly rejections: RejectionLog;
+  readonly wallMs: () => number;
   /** Caches TokenReviews across the attempts of one request. */
   readonly asked: OncePerRequest;
 }

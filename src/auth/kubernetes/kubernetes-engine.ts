@@ -93,8 +93,9 @@ export const kubernetesEngine = defineEngine<Kubernetes>({
   grantedLogins: [grantedRoles({ folder: "role", storedBelow: "role/", area: "storage", read: readRole })],
   paths: [loginPath, configPath, ...rolePaths],
   vaultImport,
-  open: ({ egress, logger }) => ({
+  open: ({ egress, logger, wallMs }) => ({
     egress,
+    wallMs,
     rejections: new RejectionLog(logger),
     asked: new OncePerRequest(),
   }),
@@ -127,7 +128,7 @@ async function login(kubernetes: Kubernetes, call: WriteCall<typeof loginFields>
 }
 
 /** The token's claims, validated as far as possible without the cluster. */
-async function claimedAccount({ rejections }: Kubernetes, login: Login): Promise<ServiceAccount> {
+async function claimedAccount({ rejections, wallMs }: Kubernetes, login: Login): Promise<ServiceAccount> {
   const { config, role, roleName, jwt } = login;
   const keys = parsePublicKeys("pem_keys", config.pemKeys);
   const unsigned =
@@ -147,7 +148,7 @@ async function claimedAccount({ rejections }: Kubernetes, login: Login): Promise
     throw rejected({ reason: "the token's issuer differs from the configured one", remedy, message });
   }
   const account = serviceAccountOf(claims) ?? throwInvalid("jwt is not the token of a service account");
-  if (typeof claims.exp === "number" && claims.exp * 1000 + CLOCK_SKEW_MS < Date.now()) {
+  if (typeof claims.exp === "number" && claims.exp * 1000 + CLOCK_SKEW_MS < wallMs()) {
     const message = "invalid expiration time (exp) claim: token is expired";
     const remedy = "log in with the current contents of the token file: Kubernetes rotates it";
     throw rejected({ reason: "the token has expired", remedy, message });

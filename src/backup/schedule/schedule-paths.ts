@@ -74,7 +74,7 @@ const statusPath = (loaded: Loaded) =>
             consecutive_errors: status.failures,
             snapshot_start: timeOf(startedMs),
             snapshot_url: url,
-            next_snapshot_start: timeOf(Math.max(dueMs, transaction.nowMs)),
+            next_snapshot_start: timeOf(transaction.wallOf(Math.max(dueMs, transaction.nowMs))),
             ...(kept.earlierSeries?.length && { earlier_series: kept.earlierSeries }),
             ...loadedBy(loaded, name),
             ...(status.loadingError && { loading_error: status.loadingError }),

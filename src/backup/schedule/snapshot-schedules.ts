@@ -208,7 +208,7 @@ export class SnapshotSchedules {
     const { thread, meter, logger, audit } = this.#options;
     const { name, schedule, status } = one;
     // Two runs in one second would share a file name, so this one would overwrite the newest snapshot.
-    if (Math.floor(status.startedMs / 1000) === Math.floor(thread.logTimeMs() / 1000)) {
+    if (Math.floor(status.startedMs / 1000) === Math.floor(this.#wallMs() / 1000)) {
       await thread.pause(1000, leading);
       if (leading.aborted) return;
     }
@@ -216,7 +216,7 @@ export class SnapshotSchedules {
     const signal = AbortSignal.any([leading, this.#timeout(limitMs)]);
     const seal = { sealReplacedMs, wrappedRootKey: this.#sealChanges.wrappedRootKey };
     const progress: RunProgress = {
-      status: { ...status, startedMs: thread.logTimeMs(), url: "", error: "", failures: 0, ...seal },
+      status: { ...status, startedMs: this.#wallMs(), url: "", error: "", failures: 0, ...seal },
     };
     try {
       await this.#access.use(schedule, signal, (storage) => this.#take(one, { storage, signal }, progress));
@@ -272,7 +272,7 @@ export class SnapshotSchedules {
     progress.status = { ...progress.status, ...started };
     await this.#write(one, { ...one.status, ...started });
     const taken = await takeSnapshot({ ...this.#options, ...run });
-    const kept = { ...one.status.kept, ...taken, startedMs, endedMs: thread.logTimeMs(), url, node };
+    const kept = { ...one.status.kept, ...taken, startedMs, endedMs: this.#wallMs(), url, node };
     progress.status = { ...progress.status, kept, failedUploadsMs };
     meter.saved(name, thread.monotonicMs() - begunMs);
     logger.info("took a scheduled snapshot", { name, url, bytes: taken.bytes });
@@ -347,8 +347,17 @@ export class SnapshotSchedules {
   }
 
   #writeResult(one: NamedSchedule, status: ScheduleStatus): Promise<void> {
-    const dueMs = dueAfter(one.schedule, status, this.#options.thread.logTimeMs());
-    return this.#write(one, { ...status, dueMs });
+    const now = this.#reading();
+    const endedMs = now.wallOf(now.nowMs);
+    // The wall clock may have stepped back during the run.
+    const run = { ...status, startedMs: Math.min(status.startedMs, endedMs) };
+    return this.#write(one, { ...status, dueMs: now.nowMs + dueAfter(one.schedule, run, endedMs) - endedMs });
+  }
+
+  /** Names and reports have wall times. Only `dueMs` is a log time. */
+  #wallMs(): number {
+    const now = this.#reading();
+    return now.wallOf(now.nowMs);
   }
 
   /** Skips a schedule that was deleted meanwhile; one that was rewritten stays due. */

@@ -47,7 +47,7 @@ interface LineageLog {
 
 export interface LineageChangesOptions {
   readonly lifecycle: NodeLifecycle;
-  readonly runner: Pick<NodeRunner, "haltFor" | "stop" | "rejoin">;
+  readonly runner: Pick<NodeRunner, "haltFor" | "forgetTime" | "stop" | "rejoin">;
   readonly source: LineageLog;
   readonly state: {
     readonly directory: string;
@@ -283,6 +283,7 @@ export class LineageChanges {
       if (!(await this.#pullState(former))) await delay(AGAIN_MS);
     }
     this.#following = "switching";
+    this.#options.runner.forgetTime();
     source.leadsFrom = cluster.lineage ? leadsFrom(cluster.lineage) : 0;
     await threads.recordLineage({ halt: undefined, leadsFrom: source.leadsFrom });
     await this.#rejoin();

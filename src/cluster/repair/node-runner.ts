@@ -64,6 +64,11 @@ export class NodeRunner<Log extends OrderedLog = OrderedLog> {
     });
   }
 
+  /** The next node takes its time from the new primary. */
+  forgetTime(): void {
+    this.node.clock.forget();
+  }
+
   /** From now on the node ignores its peers. `stop` must follow, unless it has already stopped. */
   haltFor(halt: Halt): void {
     const { lifecycle } = this.#options;

@@ -182,7 +182,7 @@ function describe(call: Call, review: Review): JsonObject {
     is_own: isRequester(call, review),
     can_approve:
       isApprover(call, review) && !approvers.isOfRequester(origin) && !approvers.hasApproved(origin),
-    creation_time: formatRfc3339(token.createdAtMs),
-    expire_time: formatRfc3339(token.expiresAtMs),
+    creation_time: formatRfc3339(call.transaction.wallOf(token.createdAtMs)),
+    expire_time: formatRfc3339(call.transaction.wallOf(token.expiresAtMs)),
   };
 }

@@ -102,7 +102,8 @@ export class ControlGroups implements ControlGroupService {
       wrappedBy: entry.displayName,
     };
     const { id, entry: token } = tokens.issue(transaction, { ...wrapping, requester });
-    const { accessor, createdAtMs } = token;
+    const { accessor } = token;
+    const createdAtMs = transaction.wallOf(token.createdAtMs);
     writeParameters(transaction, tokens.cubbyholeOf(token), request.parameters);
     transaction.write(heldRequestRecord, heldRequestsPrefix(namespace, requester) + token.name, {
       ...{ accessor, operation, path, requester: entry, origin, approvals: [] },

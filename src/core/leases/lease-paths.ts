@@ -73,8 +73,8 @@ async function scanLeases(
       const { issuedAtMs, expiresAtMs, renewable, revokeError } = lease;
       details.add(name, {
         ...ownerOf(lease),
-        issue_time: formatRfc3339(issuedAtMs),
-        expire_time: formatRfc3339(expiresAtMs),
+        issue_time: formatRfc3339(call.transaction.wallOf(issuedAtMs)),
+        expire_time: formatRfc3339(call.transaction.wallOf(expiresAtMs)),
         renewable,
         ...(revokeError !== undefined && { revoke_error: revokeError }),
       });
@@ -195,9 +195,9 @@ class LeaseHandlers {
     return {
       data: {
         id,
-        issue_time: formatRfc3339(issuedAtMs),
-        expire_time: formatRfc3339(expiresAtMs),
-        last_renewal: lastRenewalAtMs > 0 ? formatRfc3339(lastRenewalAtMs) : null,
+        issue_time: formatRfc3339(call.transaction.wallOf(issuedAtMs)),
+        expire_time: formatRfc3339(call.transaction.wallOf(expiresAtMs)),
+        last_renewal: lastRenewalAtMs > 0 ? formatRfc3339(call.transaction.wallOf(lastRenewalAtMs)) : null,
         renewable,
         ttl: expiresAtMs <= call.nowMs ? 0 : secondsLeft(found.lease, call.nowMs),
         ...(revokeError !== undefined && { revoke_error: revokeError }),

@@ -93,6 +93,7 @@ export interface AttemptDependencies extends ApplyProgress {
   effects: EffectService;
   logger: Logger;
   logTimeMs(): number;
+  clockOffsetMs?(): number;
   /** Whether a DR failover may lose the newest entries, which then record the requests that wrote them. */
   hasDrSecondary(): boolean;
   findRoute(namespace: string, path: string): Route | undefined;
@@ -148,6 +149,7 @@ export class Attempt {
       store: previous?.store ?? dependencies.store,
       barrier: dependencies.barrier,
       nowMs: dependencies.logTimeMs(),
+      clockOffsetMs: dependencies.clockOffsetMs,
       isRetry: previous !== undefined,
       requestId: request.id,
       writtenBy: dependencies.hasDrSecondary() ? writeOriginOf(pending) : undefined,

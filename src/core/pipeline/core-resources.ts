@@ -7,7 +7,7 @@ import type { KeyWork, MountLimits, PasswordHasher } from "#sdk/logical/mount-co
 import type { Consensus, ProposalId } from "#storage/consensus.ts";
 import type { KvStore } from "#storage/kv-store.ts";
 import { ChangeRingReader } from "#storage/shared/change-ring.ts";
-import { logTimeNow } from "#storage/shared/log-time.ts";
+import { clusterClock, logTimeNow } from "#storage/shared/log-time.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 import { Barrier } from "../barrier/barrier.ts";
 import { KeyMemory } from "../barrier/key-memory.ts";
@@ -58,8 +58,9 @@ export interface ThreadDependencies {
 export type CoreResources = ReturnType<typeof createCoreResources>;
 
 export function createCoreResources(dependencies: ThreadDependencies) {
-  const { memory, store, clock, consensus, logger, origin } = dependencies;
+  const { memory, store, clock: hostClock, consensus, logger, origin } = dependencies;
   const status = new NodeStatus(memory.status);
+  const clock = clusterClock(status, hostClock);
   const encryptions = new EncryptionCounter(memory.encryptions);
   const barrier = new Barrier({
     keys: new KeyMemory(memory.keys),
@@ -81,7 +82,8 @@ export function createCoreResources(dependencies: ThreadDependencies) {
       dependencies.rootKeyLost();
     }
   });
-  const logTimeMs = (): number => logTimeNow(status, clock);
+  const logTimeMs = (): number => logTimeNow(status, hostClock);
+  const clockOffsetMs = (): number => status.get("clockOffsetMs");
   const monotonicMs = (): number => clock.monotonicMs();
   let sequence = 0;
   const nextId = (): ProposalId => ({ origin, sequence: ++sequence, sentAtMs: logTimeMs() });
@@ -95,7 +97,9 @@ export function createCoreResources(dependencies: ThreadDependencies) {
     cache,
     proposer,
     logTimeMs,
+    clockOffsetMs,
     hasDrSecondary,
   });
-  return { ...dependencies, status, barrier, cache, proposer, transactor, nextId, logTimeMs, monotonicMs };
+  const time = { clock, hostClock, logTimeMs, clockOffsetMs, monotonicMs };
+  return { ...dependencies, ...time, status, barrier, cache, proposer, transactor, nextId };
 }

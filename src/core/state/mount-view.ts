@@ -18,6 +18,10 @@ export class TransactionView implements StorageView {
     this.prefix = prefix;
   }
 
+  wallOf(logTimeMs: number): number {
+    return this.transaction.wallOf(logTimeMs);
+  }
+
   get nowMs(): number {
     return this.transaction.nowMs;
   }

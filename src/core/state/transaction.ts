@@ -16,9 +16,11 @@
 // - Reads do not come from a snapshot unless `store` is one. The checks catch inconsistent reads if the
 //   transaction writes. If it does not, nothing is checked, so consistent-reads.ts detects them.
 // - `nowMs` and the seal epoch are fixed when the transaction is created.
+
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { assert } from "#lib/base/assert.ts";
 import { utf8 } from "#lib/base/bytes.ts";
+import type { WallTime } from "#lib/base/clock.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { RecordKind } from "#sdk/logical/record.ts";
 import type { Check, Proposal, ProposalId } from "#storage/consensus.ts";
@@ -40,6 +42,8 @@ export interface TransactionOptions {
   barrier: Barrier;
   /** The log time of this attempt. */
   nowMs: number;
+  /** How far log time is ahead of the wall clock. */
+  clockOffsetMs?: (() => number) | undefined;
   isRetry?: boolean;
   /** Absent: background work. */
   requestId?: string;
@@ -56,7 +60,7 @@ const MAX_CONFIRMED_READS = 16;
 /** A version that no record ever has. */
 const NO_VERSION = Number.MAX_SAFE_INTEGER;
 
-export class Transaction {
+export class Transaction implements WallTime {
   readonly nowMs: number;
   readonly epoch: number;
   /** An earlier attempt had a conflict, so the records may be heavily contended. */
@@ -76,6 +80,7 @@ export class Transaction {
   onListed: ((keys: number) => unknown) | undefined;
   #store: KvReader;
   readonly #barrier: Barrier;
+  readonly #clockOffsetMs: (() => number) | undefined;
   readonly #versions = new Map<string, number>();
   // Allocated by the first write, because most requests only read.
   #writes: Map<string, Uint8Array | undefined> | undefined;
@@ -96,10 +101,15 @@ export class Transaction {
     this.#store = options.store;
     this.#barrier = options.barrier;
     this.nowMs = options.nowMs;
+    this.#clockOffsetMs = options.clockOffsetMs;
     this.epoch = options.barrier.epoch;
     this.isRetry = options.isRetry ?? false;
     this.requestId = options.requestId;
     this.note = options.writtenBy && new WriteNote(options.writtenBy);
+  }
+
+  wallOf(logTimeMs: number): number {
+    return logTimeMs - (this.#clockOffsetMs?.() ?? 0);
   }
 
   /** Replaces a snapshot that is about to be closed. */

@@ -16,6 +16,7 @@ export interface TransactorOptions extends ApplyProgress {
   cache: StateCache;
   proposer: Proposer;
   logTimeMs(): number;
+  clockOffsetMs?(): number;
   /** Whether a DR failover may lose the newest entries. Absent: no. */
   hasDrSecondary?(): boolean;
 }
@@ -43,7 +44,14 @@ export class Transactor {
       const writtenBy = hasDrSecondary?.() ? origin : undefined;
       return {
         startedAt,
-        transaction: new Transaction({ store, barrier, nowMs: logTimeMs(), isRetry, writtenBy }),
+        transaction: new Transaction({
+          store,
+          barrier,
+          nowMs: logTimeMs(),
+          clockOffsetMs: options.clockOffsetMs,
+          isRetry,
+          writtenBy,
+        }),
       };
     };
     const attempt = async (isRetry: boolean): Promise<Try<T>> => {

@@ -16,6 +16,7 @@ import { secondsLeft } from "../model/lease.ts";
 import { requireReachable } from "../model/other-namespaces.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 import { badAccessor } from "./bad-accessor.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import { lastUseKey, lastUseRecord } from "./last-uses.ts";
@@ -27,7 +28,7 @@ function lookupResponse(
   identities: IdentityService,
   entry: TokenEntry,
   id: string,
-  nowMs: number,
+  time: Transaction,
 ): JsonObject {
   const { boundCidrs, periodSeconds, role, lastRenewalAtMs } = entry;
   // A token that never expires has no lease: no issue time, and no renewal.
@@ -37,18 +38,18 @@ function lookupResponse(
   return {
     accessor: entry.accessor,
     ...(boundCidrs.length > 0 && { bound_cidrs: boundCidrs }),
-    creation_time: Math.floor(entry.createdAtMs / 1000),
+    creation_time: Math.floor(time.wallOf(entry.createdAtMs) / 1000),
     creation_ttl: entry.creationTtlSeconds,
     display_name: entry.displayName,
     entity_id: identity?.entityId ?? entry.entityId,
-    expire_time: hasLease ? formatRfc3339(entry.expiresAtMs) : null,
+    expire_time: hasLease ? formatRfc3339(time.wallOf(entry.expiresAtMs)) : null,
     explicit_max_ttl: entry.explicitMaxTtlSeconds,
     id,
     ...(inherited.length > 0 && { identity_policies: inherited, external_namespace_policies: {} }),
-    ...(hasLease && { issue_time: formatRfc3339(entry.createdAtMs) }),
+    ...(hasLease && { issue_time: formatRfc3339(time.wallOf(entry.createdAtMs)) }),
     ...(lastRenewalAtMs > 0 && {
-      last_renewal: formatRfc3339(lastRenewalAtMs),
-      last_renewal_time: Math.floor(lastRenewalAtMs / 1000),
+      last_renewal: formatRfc3339(time.wallOf(lastRenewalAtMs)),
+      last_renewal_time: Math.floor(time.wallOf(lastRenewalAtMs) / 1000),
     }),
     meta: entry.metadata,
     ...(entry.namespacePath !== undefined && { namespace_path: entry.namespacePath }),
@@ -59,7 +60,7 @@ function lookupResponse(
     policies: entry.policies,
     ...(hasLease && { renewable: entry.renewable }),
     ...(role !== undefined && { role }),
-    ttl: secondsLeft(entry, nowMs),
+    ttl: secondsLeft(entry, time.nowMs),
     type: entry.type,
   };
 }
@@ -96,7 +97,7 @@ export function lookupPaths(finder: TokenFinder, identities: IdentityService): A
   ];
 }
 
-type Show = (entry: TokenEntry, id: string, nowMs: number) => Response;
+type Show = (entry: TokenEntry, id: string, time: Transaction) => Response;
 
 function lookUp(finder: TokenFinder, call: SystemReadCall<typeof TOKEN_FIELDS>, show: Show): Response {
   const id = call.fields.token;
@@ -104,14 +105,14 @@ function lookUp(finder: TokenFinder, call: SystemReadCall<typeof TOKEN_FIELDS>, 
   const entry = finder.byId(call.transaction, id, call.request);
   if (!entry) throw new VaultError("permission_denied", "bad token");
   requireReachable(call, entry);
-  return show(entry, id, call.nowMs);
+  return show(entry, id, call.transaction);
 }
 
 function lookUpSelf(call: SystemReadCall, show: Show): Response {
   const { token, request } = call;
   // An approved request runs without the token's ID.
   if (!token || !(request.token || request.isApproved)) throw permissionDenied("no token");
-  return show(token, new TextDecoder().decode(request.token?.reveal()), call.nowMs);
+  return show(token, new TextDecoder().decode(request.token?.reveal()), call.transaction);
 }
 
 function lookUpByAccessor(
@@ -123,7 +124,7 @@ function lookUpByAccessor(
   if (!accessor) throw badAccessor("missing accessor");
   const entry = finder.byAccessor(call.transaction, call.request.namespace, accessor);
   if (!entry) throw badAccessor("invalid accessor");
-  return show(entry, "", call.nowMs);
+  return show(entry, "", call.transaction);
 }
 
 const LOOKUP_ACCESSOR = { operation: "update", path: "auth/token/lookup-accessor" } as const;
@@ -183,7 +184,7 @@ async function list(
       const entry = isDetailed && transaction.peek(tokenRecord, tokenKey(index.token));
       if (entry && finder.isValid(entry, transaction.nowMs) && mayLookUp(requests, index.accessor)) {
         const use = transaction.peek(lastUseRecord, lastUseKey(index.token));
-        details.add(index.accessor, describe(entry, use?.atMs));
+        details.add(index.accessor, describe(entry, use?.atMs, transaction));
       }
     }
     size = page.length;
@@ -194,16 +195,16 @@ async function list(
 }
 
 /** @param usedAtMs up to five minutes old; `undefined`: no use is known */
-function describe(entry: TokenEntry, usedAtMs: number | undefined): JsonObject {
+function describe(entry: TokenEntry, usedAtMs: number | undefined, time: Transaction): JsonObject {
   return {
     display_name: entry.displayName,
     entity_id: entry.entityId,
     path: entry.path,
     policies: entry.policies,
     role: roleOf(entry),
-    issue_time: formatRfc3339(entry.createdAtMs),
-    expire_time: entry.expiresAtMs === 0 ? null : formatRfc3339(entry.expiresAtMs),
-    last_use_time: usedAtMs === undefined ? null : formatRfc3339(usedAtMs),
+    issue_time: formatRfc3339(time.wallOf(entry.createdAtMs)),
+    expire_time: entry.expiresAtMs === 0 ? null : formatRfc3339(time.wallOf(entry.expiresAtMs)),
+    last_use_time: usedAtMs === undefined ? null : formatRfc3339(time.wallOf(usedAtMs)),
   };
 }
 

@@ -1,10 +1,12 @@
 // Turns the nodes' reports into findings and advice.
+
 import type { Check, CheckStatus } from "#lib/base/check.ts";
 import { formatDurationShort } from "#lib/base/duration.ts";
 import { isOutsideKeyring } from "#storage/key-areas.ts";
 import { UNVERIFIED_READS, VERIFY_READS } from "#storage/storage-errors.ts";
 import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
 import { quorumRisks } from "../state/quorum-risks.ts";
+import { ofClockOffset, ofClocks } from "./clock-checks.ts";
 import type { CheckedMember } from "./missing-reports.ts";
 import type { NodeReport, Verification } from "./verification-record.ts";
 
@@ -42,7 +44,6 @@ const DAY_MS = 86_400_000;
 const SOON_MS = 30 * DAY_MS;
 const URGENT_MS = 7 * DAY_MS;
 /** Certificates, TOTP codes and third-party tokens tolerate only less clock skew than this. */
-const CLOCK_MS = 2000;
 /** A restore needs space for the snapshot alongside the data that it replaces. */
 const SPACE_FACTOR = 2;
 const MIN_FREE_BYTES = 1024 ** 3;
@@ -75,7 +76,12 @@ export function evaluate(verification: Verification, facts: ClusterFacts): reado
 
 /** Warnings that affect neither the status nor the metrics, so that an upgrade fails no script or alert. */
 export function recommendations(verification: Verification, facts: ClusterFacts): readonly Check[] {
-  return [...ofUnverifiedReads(verification, facts), ...ofRecoveryKeys(facts), ...ofPlacement(facts)];
+  return [
+    ...ofUnverifiedReads(verification, facts),
+    ...ofRecoveryKeys(facts),
+    ...ofPlacement(facts),
+    ...ofClockOffset(Object.values(verification.reports)),
+  ];
 }
 
 function ofUnverifiedReads({ reports }: Verification, { members }: ClusterFacts): readonly Check[] {
@@ -209,18 +215,6 @@ function isSameState(one: NodeReport["stateHashes"], other: NodeReport["stateHas
   const common = Object.keys(one).filter((index) => Object.hasOwn(other, index));
   const latest = common.reduce((last, index) => Math.max(last, Number(index)), 0);
   return latest === 0 ? undefined : one[latest] === other[latest];
-}
-
-function ofClocks(reports: Reports): readonly Check[] {
-  const sorted = reports.map(([, { clockMs }]) => clockMs).sort((a, b) => a - b);
-  const middle = sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
-  return reports.flatMap(([node, { clockMs }]) => {
-    const aheadMs = clockMs - middle;
-    if (Math.abs(aheadMs) < CLOCK_MS) return [];
-    const seconds = (Math.abs(aheadMs) / 1000).toFixed(1);
-    const message = `its clock is ${seconds} s ${aheadMs > 0 ? "ahead of" : "behind"} the others`;
-    return [found("warn", node, message, "Run an NTP client on it, such as chrony.")];
-  });
 }
 
 function ofSettings(reports: Reports, members: ClusterFacts["members"]): readonly Check[] {

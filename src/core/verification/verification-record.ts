@@ -25,6 +25,8 @@ export interface NodeReport {
   readonly stateHashes: Readonly<Record<string, string>>;
   /** Wall clock minus log time. Differences between nodes show their clock skew. */
   readonly clockMs: number;
+  /** How far log time is ahead of cluster time. Absent before 0.5. */
+  readonly clockOffsetMs?: number;
   readonly freeBytes: number;
   readonly version: string;
   /** Digests of the settings that should be the same on each node. */

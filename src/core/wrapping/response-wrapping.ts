@@ -94,7 +94,7 @@ export class ResponseWrapping {
         token,
         accessor: entry.accessor,
         ttlSeconds,
-        createdAtMs: entry.createdAtMs,
+        createdAtMs: transaction.wallOf(entry.createdAtMs),
         creationPath,
         wrappedAccessor,
         ...(result.auth?.policies.includes("root") && { wrapsRootToken: true }),

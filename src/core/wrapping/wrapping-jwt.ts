@@ -30,7 +30,7 @@ export class WrappingJwt {
   }
 
   async sign(transaction: Transaction, { id, entry, accessor }: JwtSubject): Promise<string> {
-    const issuedAt = Math.floor(entry.createdAtMs / 1000);
+    const issuedAt = Math.floor(transaction.wallOf(entry.createdAtMs) / 1000);
     const claims = {
       accessor,
       addr: this.#apiAddress(),

@@ -115,7 +115,7 @@ class WrappingHandlers {
     return {
       data: {
         creation_path: path,
-        creation_time: formatRfc3339(createdAtMs),
+        creation_time: formatRfc3339(call.transaction.wallOf(createdAtMs)),
         creation_ttl: creationTtlSeconds,
         ...(wrappedBy && { wrapped_by: wrappedBy }),
       },

@@ -78,7 +78,7 @@ const upgrade = {
     if (!progress) return true;
     const { startedAtMs, after } = progress;
     const paths = await scanNames(storage, valueKey(""), { after, limit: MAX_VALUES });
-    const turned = turnSome(storage, fittingStep(paths, String), nowMs);
+    const turned = turnSome(storage, fittingStep(paths, String), storage.wallOf(nowMs));
     if (turned !== undefined) writeUpgrade(cachedStorage, { startedAtMs, after: turned });
     // Starts once more from the beginning, to be sure that nothing is left.
     else writeUpgrade(cachedStorage, after === undefined ? undefined : { startedAtMs });

@@ -135,6 +135,17 @@ export interface NodeObserver {
   stuck(stillMs: number): void;
 }
 
+/** How log time relates to the majority's wall clock (docs/decisions/time.md). */
+export interface ClockOffset {
+  /** How far log time is ahead. */
+  readonly ms: number;
+  /** The part of `ms` that a correction of the clocks removes, until a log time. */
+  readonly undoableMs: number;
+  readonly undoableUntilMs: number;
+  /** The log time at which a leader last compared the clocks. */
+  readonly confirmedAtMs: number;
+}
+
 // Status that nodes send with every batch of Raft messages; only the newest counts.
 export interface PeerNote {
   /** The election timeout that this node's own disk and event loop require. */
@@ -148,6 +159,7 @@ export interface PeerNote {
   /** False while it only knows the log time of its own state at the start of the process. */
   readonly isLogTimeWarm: boolean;
   readonly wallMs: number;
+  readonly offset?: ClockOffset | undefined;
   /** 0: its disk has space. 1: it is nearly full. 2: it accepts no entries anymore. */
   readonly diskRoom: number;
   /** Non-voters still need the log after this index. Followers keep what their leader says. */

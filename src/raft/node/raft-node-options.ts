@@ -56,7 +56,7 @@ export type CoreLimits = Partial<
 >;
 
 /** The part of a note that the owner of log time fills in. */
-export type LogTimeNote = Pick<PeerNote, "logTimeMs" | "isLogTimeWarm" | "wallMs" | "diskRoom">;
+export type LogTimeNote = Pick<PeerNote, "logTimeMs" | "isLogTimeWarm" | "wallMs" | "offset" | "diskRoom">;
 
 /** The starting point of the state machine. */
 export interface NodeStart {

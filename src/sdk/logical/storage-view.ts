@@ -1,5 +1,6 @@
 // The decrypted storage of one mount. Reads see one applied state. Writes are collected and proposed after
 // the handler has returned, on the condition that everything it read is unchanged.
+import type { WallTime } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { RecordKind } from "./record.ts";
 
@@ -10,7 +11,7 @@ export interface ListOptions {
   readonly limit?: number | undefined;
 }
 
-export interface ReadStorageView {
+export interface ReadStorageView extends WallTime {
   /** Makes a request that writes run again on a snapshot if its lists and other reads may span a write. */
   requireConsistentLists(): void;
   get(key: string): Uint8Array | undefined;

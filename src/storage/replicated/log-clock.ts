@@ -1,42 +1,68 @@
-// A node's log time. A leader continues from the latest time that it heard, by its own monotonic clock;
-// entries and notes carry the time to the others. Every batch of messages, votes included, carries the latest
-// time its sender has heard of, so a new leader's quorum knows every time that an earlier leader committed.
-//
-// Wall clocks count only after the whole cluster has stopped: when no responding node has kept running, a new
-// leader takes the median of its quorum's wall clocks, unless that is behind the time in its state.
+// A process's log time (docs/decisions/time.md). A leader continues from the latest time that it heard, by
+// its own monotonic clock, and keeps it in step with the majority's wall clock. Entries and notes carry the
+// time to the others. Every batch of messages, votes included, carries the latest time its sender has heard
+// of, so a new leader's quorum knows every time that an earlier leader committed.
 import type { Clock } from "#lib/base/clock.ts";
+import type { Membership } from "#raft/core/confchange/membership.ts";
+import type { ClockOffset } from "#raft/node/ports.ts";
 import type { TimeNote } from "../ordered-log.ts";
-import { LEADER_SILENCE_MS } from "../shared/log-time.ts";
+import { setLogTime } from "../shared/log-time.ts";
+import type { NodeStatus } from "../shared/node-status.ts";
+import { type ClusterTime, NO_OFFSET, reconciled, TOLERANCE_MS, withFirstOffset } from "./clock-offset.ts";
+import { bestGuessOf, majorityOf, type Poll, WallClocks } from "./wall-clocks.ts";
+
+/** What the previous process knew of the time. */
+export interface ClockMemory {
+  readonly saved: ClusterTime | undefined;
+  /** Log time minus this host's wall clock, if a version without an offset stopped with an error. */
+  readonly inheritedErrorMs?: number | undefined;
+  /** @param time `undefined`: the next process must not use what is saved */
+  save(time: ClusterTime | undefined): void;
+}
+
+export interface LogClockOptions {
+  readonly id: number;
+  readonly clock: Clock;
+  readonly status: NodeStatus;
+  readonly memory?: ClockMemory;
+  /** This node, as the leader of a running cluster, has followed the wall clocks. */
+  readonly onAdjusted?: (before: ClusterTime, after: ClusterTime) => void;
+}
+
+/** A follower hears its leader several times a second. */
+const LEADER_SILENCE_MS = 3000;
+const COMPARE_MS = 100;
+const SAVE_MS = 60_000;
+/** After a full stop, the nodes that could decide between two clocks are probably starting too. */
+const PATIENCE_MS = 5000;
 
 export class LogClock {
+  readonly #options: LogClockOptions;
   readonly #clock: Clock;
-  readonly #onSet: (logTimeMs: number) => void;
-  /** Wall clocks of peers heard since the start, while none had a log time from a running cluster. */
-  readonly #walls = new Map<number, number>();
+  readonly #walls: WallClocks;
   /** The latest time in an entry, in another node's note, or that this node counted without a leader. */
-  #heardMs: number;
+  #heardMs = 0;
   /** The latest time in a leader's note. */
-  #leaderMs: number;
+  #leaderMs = 0;
   /** Log time was `#baseMs` when the monotonic clock was `#baseAtMs`. */
-  #baseMs: number;
-  #baseAtMs: number;
-  #isWarm = false;
+  #baseMs = 0;
+  #baseAtMs = 0;
+  /** Unknown in a new cluster, and while a version before 0.5 leads. */
+  #offset: ClockOffset | undefined;
+  #saved: ClusterTime | undefined;
+  #comparedAtMs = 0;
   #isLeader = false;
+  #isWarm = false;
 
-  /**
-   * @param logTimeMs latest of any applied entry
-   * @param onSet called when log time differs from the clock's extrapolation
-   */
-  constructor(clock: Clock, logTimeMs: number, onSet: (logTimeMs: number) => void) {
-    this.#clock = clock;
-    this.#onSet = onSet;
-    this.#heardMs = logTimeMs;
-    this.#leaderMs = logTimeMs;
-    this.#baseMs = logTimeMs;
-    this.#baseAtMs = clock.monotonicMs();
-    onSet(logTimeMs);
+  constructor(options: LogClockOptions) {
+    this.#options = options;
+    this.#clock = options.clock;
+    this.#walls = new WallClocks(options.clock);
+    this.#saved = options.memory?.saved;
+    this.#startAt(this.#saved);
   }
 
+  /** Whether the time comes from a running cluster, and so includes the time that this node was down. */
   get isWarm(): boolean {
     return this.#isWarm;
   }
@@ -51,8 +77,8 @@ export class LogClock {
    */
   note(): TimeNote {
     this.#keepCounted(LEADER_SILENCE_MS);
-    const logTimeMs = this.#isLeader ? this.nowMs() : this.#heardMs;
-    return { logTimeMs, isLogTimeWarm: this.#isWarm, wallMs: this.#clock.wallMs() };
+    const logTimeMs = this.#isLeader && this.#isWarm ? this.nowMs() : this.#heardMs;
+    return { logTimeMs, isLogTimeWarm: this.#isWarm, wallMs: this.#clock.wallMs(), offset: this.#offset };
   }
 
   /** Adopts the time of an applied entry. */
@@ -64,37 +90,122 @@ export class LogClock {
   heard(from: number, note: TimeNote, isFromLeader: boolean): void {
     // After a pause, the notes that waited in the socket are as old as the pause.
     this.#keepCounted(LEADER_SILENCE_MS);
-    if (note.isLogTimeWarm) {
-      this.#isWarm = true;
-      this.#walls.clear();
-    } else if (!this.#isWarm) {
-      this.#walls.set(from, note.wallMs);
-    }
+    const offset = this.#offsetAfter(note, isFromLeader);
+    const isChanged = offset?.ms !== this.#offset?.ms || (note.isLogTimeWarm && !this.#isWarm);
+    this.#offset = offset;
+    this.#sample(from, note);
+    this.#isWarm ||= note.isLogTimeWarm;
     const isNews = note.logTimeMs > this.#leaderMs && note.logTimeMs >= this.#heardMs;
     if (isFromLeader) this.#leaderMs = Math.max(this.#leaderMs, note.logTimeMs);
     this.#heardMs = Math.max(this.#heardMs, note.logTimeMs);
     // A follower keeps its leader's pace, even where its own clock is faster.
     const keepsPace = isNews && isFromLeader && !this.#isLeader;
     if (keepsPace || note.logTimeMs > this.nowMs()) this.#set(note.logTimeMs);
+    else if (isChanged) this.#publish();
   }
 
-  /** The node leads, and has applied all before its term. @param voters all of them, itself included */
-  lead(voters: readonly number[]): void {
+  /** The node was elected. Standbys may read before it accepts writes, so they use its time from now on. */
+  lead(): void {
     this.#isLeader = true;
-    if (this.#isWarm) return;
-    const walls = voters.flatMap((id) => this.#walls.get(id) ?? []);
-    walls.push(this.#clock.wallMs());
-    walls.sort((a, b) => a - b);
-    const median = Math.floor(walls[Math.floor((walls.length - 1) / 2)] ?? 0);
-    this.#isWarm = true;
-    this.#walls.clear();
-    if (median > this.nowMs()) this.#set(median);
+    this.#walls.listen();
   }
 
   /** The node's role, term or leader has changed, and it does not lead. */
   follow(): void {
     this.#keepCounted(0);
     this.#isLeader = false;
+    this.#options.status.set("clocksUndecided", 0);
+  }
+
+  /** The leader has applied all before its term. @returns false while it waits for more clocks */
+  open(membership: Membership): boolean {
+    const poll = this.#walls.poll(this.#options.id, membership);
+    if (!this.#isWarm) {
+      // A shared store needs no quorum, so its absent voters are no reason to wait.
+      const isDecided = majorityOf(poll)?.isDecided ?? membership.learners.length === 0;
+      const isComplete = poll.readings.length === poll.members;
+      if (!isDecided && !isComplete && this.#walls.listenedMs < PATIENCE_MS) return false;
+      this.#resume(poll);
+    }
+    this.#compare(poll);
+    return true;
+  }
+
+  /** @param led the members, if this node is their open leader */
+  tick(led: Membership | undefined): void {
+    if (led !== undefined && this.#clock.monotonicMs() - this.#comparedAtMs >= COMPARE_MS)
+      this.#compare(this.#walls.poll(this.#options.id, led));
+    const saved = this.#saved;
+    if (this.#offset?.ms !== saved?.offset.ms || (saved && this.nowMs() - saved.logTimeMs >= SAVE_MS))
+      this.save();
+  }
+
+  save(): void {
+    if (!this.#isWarm) return;
+    this.#saved = this.#offset && { logTimeMs: this.nowMs(), offset: this.#offset };
+    this.#options.memory?.save(this.#saved);
+  }
+
+  /** The node joins another cluster epoch, which the time of its former one must not advance. */
+  forget(): void {
+    this.#saved = undefined;
+    this.#options.memory?.save(undefined);
+    this.#startAt(undefined);
+  }
+
+  #startAt(time: ClusterTime | undefined): void {
+    this.#isWarm = false;
+    this.#offset = time?.offset;
+    this.#heardMs = time?.logTimeMs ?? 0;
+    this.#leaderMs = this.#heardMs;
+    this.#set(this.#heardMs);
+  }
+
+  #offsetAfter({ offset, isLogTimeWarm, wallMs }: TimeNote, isFromLeader: boolean): ClockOffset | undefined {
+    const own = this.#offset;
+    if ((wallMs === 0 && !offset) || (own && this.#isLeader && this.#isWarm)) return own;
+    // An earlier version has kept the time since the offset was confirmed, perhaps after a rollback.
+    if (offset === undefined) return isLogTimeWarm && (isFromLeader || !this.#isWarm) ? undefined : own;
+    if (own === undefined) return isLogTimeWarm || !this.#isWarm ? offset : undefined;
+    return offset.confirmedAtMs > own.confirmedAtMs ? offset : own;
+  }
+
+  #sample(from: number, { wallMs, logTimeMs }: TimeNote): void {
+    // The note was sent after the log time that it carries.
+    const maxDelayMs = this.#isWarm ? this.nowMs() - logTimeMs : 0;
+    // This host was suspended, so its samples are older than they look.
+    if (maxDelayMs < -TOLERANCE_MS) this.#walls.clear();
+    if (wallMs !== 0) this.#walls.heard(from, wallMs, Math.max(0, maxDelayMs));
+  }
+
+  /** Counts the outage after a full stop. */
+  #resume(poll: Poll): void {
+    const before = { logTimeMs: this.nowMs(), offset: this.#offset ?? NO_OFFSET };
+    const walls = bestGuessOf(poll, before.logTimeMs - before.offset.ms);
+    const errorMs = this.#offset ? undefined : this.#options.memory?.inheritedErrorMs;
+    this.#isWarm = true;
+    if (errorMs === undefined) this.#adopt(reconciled(before, walls, 0));
+    else this.#set(Math.max(before.logTimeMs, Math.min(walls.earliestMs, this.#clock.wallMs() + errorMs)));
+  }
+
+  #compare(poll: Poll): void {
+    const { status, onAdjusted } = this.#options;
+    const walls = majorityOf(poll);
+    const logTimeMs = this.nowMs();
+    this.#comparedAtMs = this.#clock.monotonicMs();
+    status.set("clocksUndecided", Number(walls?.isDecided === false));
+    if (walls === undefined) return;
+    const before = { logTimeMs, offset: this.#offset ?? NO_OFFSET };
+    const after = this.#offset ? reconciled(before, walls) : withFirstOffset(logTimeMs, walls);
+    if (after === undefined) return;
+    this.#adopt(after);
+    if (after !== before) onAdjusted?.(before, after);
+  }
+
+  #adopt({ logTimeMs, offset }: ClusterTime): void {
+    this.#offset = { ...offset, confirmedAtMs: logTimeMs };
+    if (logTimeMs > this.nowMs()) this.#set(logTimeMs);
+    else this.#publish();
   }
 
   /**
@@ -109,6 +220,11 @@ export class LogClock {
   #set(logTimeMs: number): void {
     this.#baseMs = logTimeMs;
     this.#baseAtMs = this.#clock.monotonicMs();
-    this.#onSet(logTimeMs);
+    this.#publish();
+  }
+
+  #publish(): void {
+    const time = { logTimeMs: this.#baseMs, offsetMs: this.#offset?.ms, isWarm: this.#isWarm };
+    setLogTime(this.#options.status, this.#baseAtMs, time);
   }
 }

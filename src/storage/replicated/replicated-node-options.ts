@@ -5,12 +5,15 @@ import type { ChangeRingWriter } from "../shared/change-ring.ts";
 import type { EventRingWriter } from "../shared/event-ring.ts";
 import type { NodeStatus } from "../shared/node-status.ts";
 import type { StateMachine } from "../state/state-machine.ts";
+import type { LogClock } from "./log-clock.ts";
 import { type CheckpointLimits, DEFAULT_CHECKPOINT_LIMITS } from "./state/checkpoints.ts";
 import type { StatePort } from "./state/state-port.ts";
 
 export interface ReplicatedNodeOptions<L extends OrderedLog> {
   readonly id: number;
   readonly clock: Clock;
+  /** Outlives the node, so that a repair or a DR failover does not interrupt it. */
+  readonly logClock: LogClock;
   /** Called once. The log may read the user immediately, but calls it only after `start`. */
   readonly openLog: (user: LogUser) => L;
   readonly state: StatePort;

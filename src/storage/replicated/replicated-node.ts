@@ -5,10 +5,9 @@ import type { Entry } from "#raft/core/entry.ts";
 import { diskSpaceOf } from "../disk/disk-space.ts";
 import { isAnnounced } from "../key-areas.ts";
 import type { AppendOutcome, LogRole, LogUser, OrderedLog } from "../ordered-log.ts";
-import { setLogTime } from "../shared/log-time.ts";
 import type { NodeStatus } from "../shared/node-status.ts";
 import type { CommittedEntry, StateMachine } from "../state/state-machine.ts";
-import { LogClock } from "./log-clock.ts";
+import type { LogClock } from "./log-clock.ts";
 import { MembershipService } from "./membership-service.ts";
 import type { OutcomeListener } from "./pending-proposals.ts";
 import { PendingReads } from "./pending-reads.ts";
@@ -99,7 +98,9 @@ export class ReplicatedNode<L extends OrderedLog> {
     const { clock, status, start } = options;
     this.#options = options;
     this.#publisher = new StatusPublisher(options.id, status);
-    this.clock = new LogClock(clock, start.machine.applied.logTimeMs, (ms) => setLogTime(status, clock, ms));
+    this.clock = options.logClock;
+    this.clock.follow();
+    this.clock.applied(start.machine.applied.logTimeMs);
     this.#applier = this.#makeApplier();
     this.proposals = this.#makeProposals();
     this.membershipChanges = this.#makeMembershipChanges();
@@ -136,7 +137,8 @@ export class ReplicatedNode<L extends OrderedLog> {
     // Sealed, or its state is not checked yet: others should lead.
     this.log.setReluctant(status.get("unsealed") === 0 || !this.isWhole || this.#isClosing);
     this.log.tick();
-    status.set("logTimeWarm", Number(this.clock.isWarm));
+    this.#openIfDue();
+    this.clock.tick(this.proposals.isOpen ? this.log.membership : undefined);
     this.#applier.tick();
     this.proposals.tick();
     this.membershipChanges.tick();
@@ -196,6 +198,7 @@ export class ReplicatedNode<L extends OrderedLog> {
   close(done: () => void): void {
     this.stopServing();
     this.#phase = "closed";
+    this.clock.save();
     const { canServe, isVerified } = this.#applier;
     const finish = (): void => this.checkpoints.begin(this.#options.clock.monotonicMs(), done, isVerified);
     if (canServe) this.#applier.stop(finish);
@@ -235,16 +238,8 @@ export class ReplicatedNode<L extends OrderedLog> {
         if (this.pendingReads.awaitsState) applier.tick();
       },
       timeNote: () => this.clock.note(),
-      timeNoteReceived: (from, note) => {
-        this.clock.heard(from, note, from === this.log.role.leader);
-        if (this.log.role.role === "leader") this.#leadClockIfWarm();
-      },
+      timeNoteReceived: (from, note) => this.clock.heard(from, note, from === this.log.role.leader),
     };
-  }
-
-  /** Standbys may read before this node accepts writes, so they use its time as soon as it has one. */
-  #leadClockIfWarm(): void {
-    if (this.clock.isWarm) this.clock.lead([]);
   }
 
   #applied(index: number, membership: Membership): void {
@@ -260,7 +255,7 @@ export class ReplicatedNode<L extends OrderedLog> {
     this.proposals.close();
     this.membershipChanges.doubt();
     this.pendingReads.rejectAll();
-    if (role.role === "leader") this.#leadClockIfWarm();
+    if (role.role === "leader") this.clock.lead();
     else this.clock.follow();
     this.#publisher.role(role);
     this.#options.meter?.roleChanged(role);
@@ -316,8 +311,7 @@ export class ReplicatedNode<L extends OrderedLog> {
   #openIfDue(): void {
     const { role, term } = this.log.role;
     if (this.proposals.isOpen || role !== "leader" || this.#isClosing || !this.isWhole) return;
-    if (this.machine.applied.term !== term) return;
-    this.clock.lead(allVoters(this.log.membership));
+    if (this.machine.applied.term !== term || !this.clock.open(this.log.membership)) return;
     this.proposals.open();
     this.#publisher.open(term, this.clock.nowMs());
   }

@@ -1,5 +1,7 @@
 // Acquires, renews and releases the lease for a node.
+
 import { Lease } from "./lease.ts";
+import type { LeaseRecord } from "./lease-record.ts";
 import { encodeLease, firstLease, type Opening, type StoredCluster } from "./lease-record.ts";
 import { LEASE_KEY } from "./shared-store.ts";
 import type { StoreAccess } from "./store-access.ts";
@@ -7,7 +9,7 @@ import type { StoreAccess } from "./store-access.ts";
 export interface LeaseHolderOptions {
   readonly id: number;
   readonly access: StoreAccess;
-  readonly logTimeMs: () => number;
+  readonly time: () => Pick<LeaseRecord, "logTimeMs" | "offset">;
   /** Index of the last entry that is visible on this node. */
   readonly applied: () => number;
   /** The first entry of this node's term. */
@@ -63,12 +65,12 @@ export class LeaseHolder {
 
   /** Tries to acquire the lease. @param begins the cluster to create if the store has none */
   acquire(begins: StoredCluster | undefined, taken: () => void): void {
-    const { id, access, logTimeMs, applied, lastTerm } = this.#options;
+    const { id, access, time, applied, lastTerm } = this.#options;
     const { bytes, record } = this.lease;
     const sinceMs = access.nowMs();
     const term = Math.max(record?.term ?? 1, lastTerm(), this.#triedTerm) + 1;
     this.#triedTerm = term;
-    const next = { term, holder: id, logTimeMs: logTimeMs(), applied: applied() };
+    const next = { term, holder: id, ...time(), applied: applied() };
     const value = begins && !bytes ? encodeLease(firstLease(begins, next)) : this.lease.next(next);
     const isWon = bytes
       ? access.writes.replace(LEASE_KEY, bytes, value)
@@ -94,10 +96,10 @@ export class LeaseHolder {
 
   /** Lets `successor` lead immediately, or any node if it is 0. This node has stopped its work before. */
   async release(successor: number): Promise<void> {
-    const { access, logTimeMs, applied } = this.#options;
+    const { access, time, applied } = this.#options;
     const before = this.lease.bytes;
     const next = this.lease.next({
-      logTimeMs: logTimeMs(),
+      ...time(),
       applied: applied(),
       isReleased: true,
       successor,
@@ -137,14 +139,14 @@ export class LeaseHolder {
   }
 
   async #renewed(): Promise<void> {
-    const { access, logTimeMs, applied, opened, lost } = this.#options;
+    const { access, time, applied, opened, lost } = this.#options;
     const before = this.lease.bytes;
     const term = this.#term;
     if (before === undefined || term === undefined) return;
     const sinceMs = access.nowMs();
     const removedThrough = Math.max(this.#removable, this.lease.record?.removedThrough ?? 0);
     const next = this.lease.next({
-      logTimeMs: logTimeMs(),
+      ...time(),
       applied: applied(),
       removedThrough,
       opened: opened(),

@@ -1,6 +1,9 @@
 // The lease: a record in the store that names the leader. It is JSON, so that administrators can read it.
+
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import type { ClockOffset } from "#raft/node/ports.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
+import type { TimeNote } from "../ordered-log.ts";
 
 export interface LeaseRecord {
   readonly clusterId: string;
@@ -18,6 +21,8 @@ export interface LeaseRecord {
   readonly applied: number;
   /** Log time when this was written. */
   readonly logTimeMs: number;
+  /** Releases before 0.5 copy it without confirming it. */
+  readonly offset?: ClockOffset | undefined;
   /** Entries up to here may be removed, and must not be read any more. */
   readonly removedThrough: number;
   /** How long this lease lasts. Earlier releases omit it, which means the store's default. */
@@ -34,6 +39,7 @@ export interface Opening {
 export type StoredCluster = Pick<LeaseRecord, "clusterId" | "lineageId">;
 
 const FORMAT = 1;
+const UNCONFIRMED_MS = 3_600_000;
 
 export function encodeLease(record: LeaseRecord): Uint8Array {
   return utf8(JSON.stringify({ format: FORMAT, ...record }));
@@ -49,9 +55,15 @@ export function decodeLease(bytes: Uint8Array): LeaseRecord {
   return record;
 }
 
+/** @param isRenewed the record has just been written */
+export function timeNoteOf({ logTimeMs, offset }: LeaseRecord, isRenewed: boolean): TimeNote {
+  const isCurrent = offset !== undefined && logTimeMs - offset.confirmedAtMs < UNCONFIRMED_MS;
+  return { logTimeMs, isLogTimeWarm: isRenewed, wallMs: 0, offset: isCurrent ? offset : undefined };
+}
+
 export function firstLease(
   { clusterId, lineageId }: Pick<LeaseRecord, "clusterId" | "lineageId">,
-  holder: Pick<LeaseRecord, "holder" | "term" | "logTimeMs" | "applied">,
+  holder: Pick<LeaseRecord, "holder" | "term" | "logTimeMs" | "offset" | "applied">,
 ): LeaseRecord {
   const rest = { beat: 1, isReleased: false, successor: 0, removedThrough: 0 };
   return { clusterId, lineageId, ...holder, ...rest };

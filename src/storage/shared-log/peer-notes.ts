@@ -72,11 +72,12 @@ export class PeerNotes {
   }
 
   sendMessage(message: Message): void {
-    const { logTimeMs, isLogTimeWarm, wallMs, isEligible } = this.#own();
+    const { logTimeMs, isLogTimeWarm, wallMs, offset, isEligible } = this.#own();
     const note = {
       logTimeMs,
       isLogTimeWarm,
       wallMs,
+      offset,
       isEligible,
       electionWishMs: 0,
       electionMs: 0,

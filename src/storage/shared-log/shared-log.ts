@@ -2,6 +2,7 @@
 // if two nodes believe that they lead, only one succeeds. The holder of the lease (`lease.ts`) leads, and
 // serves reads without the store. Followers read entries first and the lease afterwards, which shows whether
 // those are still valid, and apply only what the leader shows: no client sees newer data on a follower.
+
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { Entry } from "#raft/core/entry.ts";
@@ -20,6 +21,7 @@ import { Election, type ElectionOptions } from "./election.ts";
 import { LeaderView } from "./leader-view.ts";
 import { LeaseHolder } from "./lease-holder.ts";
 import type { StoredCluster } from "./lease-record.ts";
+import { timeNoteOf } from "./lease-record.ts";
 import { LogAppender } from "./log-appender.ts";
 import { LogRepair, type LogRepairOptions } from "./log-repair.ts";
 import { divergedError } from "./lost-entries.ts";
@@ -150,7 +152,10 @@ export class SharedLog implements OrderedLog {
     this.#holder = new LeaseHolder({
       id,
       access: this.#access,
-      logTimeMs: () => user.timeNote().logTimeMs,
+      time: () => {
+        const { logTimeMs, offset } = user.timeNote();
+        return { logTimeMs, offset };
+      },
       applied: () => this.applied,
       opened: () => (this.isLeading ? { term: this.entries.term, index: this.entries.termBegan } : undefined),
       lastTerm: () => Math.max(this.role.term, this.entries.term),
@@ -429,12 +434,7 @@ export class SharedLog implements OrderedLog {
     this.#reportCluster();
     this.#noticeLeader();
     if (record === before) return;
-    const { wallMs } = this.#user.timeNote();
-    this.#user.timeNoteReceived(record.holder, {
-      logTimeMs: record.logTimeMs,
-      isLogTimeWarm: isRenewed,
-      wallMs,
-    });
+    this.#user.timeNoteReceived(record.holder, timeNoteOf(record, isRenewed));
   }
 
   #acquired(): void {

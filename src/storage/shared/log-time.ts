@@ -1,7 +1,16 @@
-// Log time, which decides every TTL: it continues from the last entry by the leader's monotonic clock, so
-// that no jump of a wall clock revives or expires anything.
+// Log time, which decides every TTL, and cluster time, as all threads read them (docs/decisions/time.md).
 import type { Clock } from "#lib/base/clock.ts";
 import type { NodeStatus } from "./node-status.ts";
+
+/** Clocks that differ by less show the same time. */
+export const SKEW_MS = 2000;
+
+interface PublishedTime {
+  readonly logTimeMs: number;
+  /** How far log time is ahead of the majority's wall clock; `undefined`: unknown. */
+  readonly offsetMs: number | undefined;
+  readonly isWarm: boolean;
+}
 
 export function logTimeNow(status: NodeStatus, clock: Clock): number {
   const sinceMs = clock.monotonicMs() - status.get("logTimeSetAtUs") / 1000;
@@ -9,24 +18,43 @@ export function logTimeNow(status: NodeStatus, clock: Clock): number {
 }
 
 /**
- * Log time continues from `logTimeMs`. Stored as its value at monotonic time 0, so that one cell holds it:
- * two cells that change one after the other could be read as a jump.
+ * Each time is stored as its value at monotonic time 0, so that one cell holds it: two cells that change one
+ * after the other could be read as a jump. @param atMs the monotonic time at which `time` was current
  */
-export function setLogTime(status: NodeStatus, clock: Clock, logTimeMs: number): void {
+export function setLogTime(status: NodeStatus, atMs: number, time: PublishedTime): void {
+  const { logTimeMs, offsetMs, isWarm } = time;
+  const originMs = logTimeMs - Math.floor(atMs);
+  // A reader must never take a cold time for a warm one.
+  if (!isWarm) status.set("logTimeWarm", 0);
   status.set("logTimeSetAtUs", 0);
-  status.set("logTimeMs", logTimeMs - Math.floor(clock.monotonicMs()));
+  status.set("logTimeMs", originMs);
+  status.set("clockOffsetMs", offsetMs ?? 0);
+  status.set("clusterTimeMs", isWarm && offsetMs !== undefined ? originMs - offsetMs : 0);
+  if (isWarm) status.set("logTimeWarm", 1);
 }
 
-/** A follower hears its leader several times a second. */
-export const LEADER_SILENCE_MS = 3000;
+/** How far the host's wall clock is ahead of cluster time; 0 while that is unknown. */
+export function hostSkewMs(status: NodeStatus, host: Clock): number {
+  const originMs = status.get("clusterTimeMs");
+  return originMs === 0 ? 0 : host.wallMs() - originMs - Math.floor(host.monotonicMs());
+}
+
+/** Shows cluster time if the host's wall clock is wrong. Otherwise, the host's is the more precise one. */
+export function clusterClock(status: NodeStatus, host: Clock): Clock {
+  return {
+    monotonicMs: () => host.monotonicMs(),
+    wallMs: () => {
+      const skewMs = hostSkewMs(status, host);
+      return host.wallMs() - (Math.abs(skewMs) > SKEW_MS ? skewMs : 0);
+    },
+  };
+}
 
 /**
- * The time against which a request's token expires. Until a leader sets it, log time may be far behind, since
- * it resumes from the last entry after a restart. The later of both clocks counts then.
+ * The time against which a request's token expires. After a restart, log time lacks the outage until a leader
+ * sets it, and only the host's wall clock can tell.
  */
 export function timeForExpiry(logTimeMs: number, status: NodeStatus, clock: Clock): number {
-  if (status.isOpenLeader) return logTimeMs;
-  const heardAtMs = status.get("leaderHeardAtMs");
-  const isLed = heardAtMs > 0 && clock.monotonicMs() - heardAtMs < LEADER_SILENCE_MS;
-  return isLed && status.get("logTimeWarm") === 1 ? logTimeMs : Math.max(logTimeMs, clock.wallMs());
+  if (status.get("logTimeWarm") === 1 || status.isOpenLeader) return logTimeMs;
+  return Math.max(logTimeMs, clock.wallMs() + status.get("clockOffsetMs"));
 }

@@ -45,6 +45,12 @@ const CELLS = [
   "logTimeSetAtUs",
   /** 1: log time comes from a running cluster, so it includes the time that this node was down. */
   "logTimeWarm",
+  /** How far log time is ahead of cluster time. */
+  "clockOffsetMs",
+  /** Cluster time at monotonic time 0; 0: unknown. */
+  "clusterTimeMs",
+  /** 1: this node leads, and no majority of the wall clocks shows the same time. */
+  "clocksUndecided",
   "versionOffset",
   /** Index of the entry by which a snapshot was restored last, or an import was committed; 0: none. */
   "restoredAt",

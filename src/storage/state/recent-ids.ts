@@ -59,6 +59,11 @@ export class RecentIds {
     return id.sentAtMs <= this.#floorMs ? { kind: "forgotten" } : { kind: "new" };
   }
 
+  /** Whether a recent entry was a proposal, and so had a log time. */
+  hasEntry(index: number): boolean {
+    return this.#indexes[index % this.#size] === index;
+  }
+
   get floorMs(): number {
     return this.#floorMs;
   }

@@ -20,8 +20,8 @@ export class FakedClocks {
   }
 
   /** The environment with which a node is started. */
-  environment(name: string): Record<string, string> {
-    this.set(name, 0);
+  environment(name: string, aheadSeconds = 0): Record<string, string> {
+    this.set(name, aheadSeconds);
     return {
       LD_PRELOAD: LIBRARY ?? "",
       FAKETIME_TIMESTAMP_FILE: this.#path(name),

@@ -40,6 +40,7 @@ export async function stubRunner(hooks: StubHooks = {}, halt?: Halt): Promise<St
       },
       transferLeadership: () => true,
     },
+    clock: { forget: () => {} },
     proposals: { figures: { uncertain: 0 } },
     start: () => {
       calls.push(`start ${number}`);

@@ -78,7 +78,7 @@ function unavailable(): never {
 function resourcesOf(node: TestNode): CoreResources {
   // The old server's records have real times.
   node.clock.advanceMs(Date.now() - node.clock.wallMs());
-  setLogTime(node.status, systemClock, Date.now());
+  setLogTime(node.status, systemClock.monotonicMs(), { logTimeMs: Date.now(), offsetMs: 0, isWarm: true });
   return createCoreResources({
     ...node,
     memory: { ...createSharedMemory(), ...node.memory, changes: node.ring },

@@ -94,7 +94,7 @@ export class LogParts {
   readonly holder = new LeaseHolder({
     id: 1,
     access: this.access,
-    logTimeMs: () => this.nowMs,
+    time: () => ({ logTimeMs: this.nowMs }),
     applied: () => this.entries.applied,
     opened: () => undefined,
     lastTerm: () => this.entries.term,

@@ -1,4 +1,5 @@
 // Nodes over one simulated store, in virtual time: the production classes from the leader's checks down to the lease.
+
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 import { utf8 } from "#lib/base/bytes.ts";
@@ -9,6 +10,7 @@ import type { PeerBatch } from "#raft/node/ports.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import type { LogPosition } from "#storage/ordered-log.ts";
 import { ProposalBatch } from "#storage/proposal-codec.ts";
+import { LogClock } from "#storage/replicated/log-clock.ts";
 import { ReplicatedNode } from "#storage/replicated/replicated-node.ts";
 import { DEFAULT_NODE_LIMITS } from "#storage/replicated/replicated-node-options.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
@@ -204,6 +206,7 @@ export class SimulatedNode {
     this.node = new ReplicatedNode({
       id,
       clock,
+      logClock: new LogClock({ id, clock, status }),
       openLog: (user) =>
         new SharedLog(
           {

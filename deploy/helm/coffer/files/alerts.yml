@@ -30,6 +30,13 @@ groups:
         for: 1m
         annotations:
           summary: "The cluster has no leader and cannot accept writes"
+      - alert: CofferClockWrong
+        expr: >-
+          abs(coffer_clock_skew_seconds) > 5 or coffer_clock_undecided == 1
+          or abs(coffer_clock_offset_seconds - coffer_clock_offset_seconds offset 1h) > 60
+        for: 5m
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the cluster's, or has stepped: check NTP"
       - alert: CofferFrequentElections
         expr: max by (job, namespace) (changes(vault_raft_storage_stats_term[30m])) > 5
         annotations:

@@ -11,6 +11,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import { randomBelow } from "#lib/crypto/secure-random.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
+import { LogClock } from "#storage/replicated/log-clock.ts";
 import { NodeStatus, SITE_ROLES } from "#storage/shared/node-status.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
 import type { ConsensusTelemetry } from "../observability/threads/consensus-telemetry.ts";
@@ -23,6 +24,9 @@ import { openSource } from "./open-source.ts";
 import { makeRaftRecovery, type RaftRecovery } from "./raft-recovery.ts";
 import { RaftSource } from "./raft-source.ts";
 import { StateHolder } from "./state-holder.ts";
+import { ClockFile } from "./time/clock-file.ts";
+import { ClockReports } from "./time/clock-reports.ts";
+import { inheritedErrorMs, stateWrittenAtMs } from "./time/inherited-error.ts";
 
 export interface ConsensusServerOptions {
   readonly data: ConsensusThreadData;
@@ -48,15 +52,20 @@ export class ConsensusServer {
   readonly #lifecycle: NodeLifecycle;
   readonly #runner: NodeRunner;
   readonly #loop: ConsensusLoop;
+  readonly #clockFile: ClockFile;
+  readonly #clockReports: ClockReports;
   #opened: Opened | undefined;
 
   constructor(options: ConsensusServerOptions) {
-    const { data, telemetry } = options;
+    const { data, telemetry, logger } = options;
     const status = new NodeStatus(data.memory.status);
     const lifecycle = new NodeLifecycle(status, data.record.halt);
     this.#options = options;
     this.#status = status;
     this.#lifecycle = lifecycle;
+    this.#clockFile = new ClockFile({ ...data, incarnation: data.record.incarnation, logger });
+    this.#clockReports = new ClockReports(status, systemClock, logger);
+    telemetry.gauges(() => this.#clockReports.gauges());
     this.#threads = new ClusterRpc(data.clusterPorts, { status, meters: telemetry.meters });
     this.#runner = new NodeRunner({
       lifecycle,
@@ -109,6 +118,7 @@ export class ConsensusServer {
     this.#options.telemetry.close();
     await cluster.network.close();
     await source.close();
+    await this.#clockFile.close();
     await state.close();
   }
 
@@ -118,6 +128,7 @@ export class ConsensusServer {
     const credentials = await openCredentials(dataDirectory, record.nodeId);
     const hadLog = record.isSettled === true && !(await finishReplacement(dataDirectory, record.halt));
     const mustHaveLog = hadLog && new NodeDisk().exists(stateDirectory(dataDirectory));
+    const writtenAtMs = stateWrittenAtMs(dataDirectory);
     // LevelDB's lock keeps a second process out of the whole data directory: the log has no lock of its own.
     const state = await StateHolder.open({
       dataDirectory,
@@ -126,7 +137,8 @@ export class ConsensusServer {
       notifyThreads: (directory) => this.#threads.replaceState(directory),
     });
     const work = () => this.#loop.turn();
-    const context = { ...this.#options, status: this.#status, threads: this.#threads, state, work };
+    const logClock = await this.#openClock(async () => inheritedErrorMs(state.store, writtenAtMs));
+    const context = { ...this.#options, status: this.#status, threads: this.#threads, state, work, logClock };
     const source = await openSource({
       ...context,
       dataDirectory,
@@ -138,6 +150,18 @@ export class ConsensusServer {
     const nodes = new NodeFactory({ ...parts, source, failed: (error) => this.failed(error) });
     const recovery = source instanceof RaftSource ? makeRaftRecovery({ ...parts, source }) : undefined;
     return { source, state, cluster, nodes, recovery };
+  }
+
+  async #openClock(inheritedError: () => Promise<number | undefined>): Promise<LogClock> {
+    // The start reports or repairs a state that cannot be read.
+    await this.#clockFile.load(() => inheritedError().catch(() => undefined));
+    return new LogClock({
+      id: this.#options.data.record.incarnation,
+      clock: systemClock,
+      status: this.#status,
+      memory: this.#clockFile,
+      onAdjusted: (before, after) => this.#clockReports.adjusted(before, after),
+    });
   }
 
   #trackMembers(source: LogSource, state: StateHolder, credentials: NodeCredentials): MemberTracker {
@@ -177,6 +201,7 @@ export class ConsensusServer {
   #tick(): void {
     const { nodes, recovery } = this.#parts;
     recovery?.lineages.tick();
+    this.#clockReports.tick();
     if (this.#lifecycle.isInRaft && this.#runner.node.isWhole) nodes.tick();
   }
 

@@ -1,8 +1,10 @@
 // Creates the replicated node from the log and the state, and connects it to LevelDB, shared memory and the
 // metrics.
+
 import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
+import type { LogClock } from "#storage/replicated/log-clock.ts";
 import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
@@ -19,6 +21,7 @@ import type { StateHolder } from "./state-holder.ts";
 export interface NodeFactoryOptions {
   readonly data: ConsensusThreadData;
   readonly status: NodeStatus;
+  readonly logClock: LogClock;
   readonly source: LogSource;
   readonly state: StateHolder;
   readonly cluster: MemberTracker;
@@ -81,6 +84,7 @@ export class NodeFactory {
     return source.makeNode({
       id: data.record.incarnation,
       clock: systemClock,
+      logClock: this.#options.logClock,
       state: statePort,
       status,
       changes: this.#changes,

@@ -2,24 +2,22 @@
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
 import { randomBelow } from "#lib/crypto/secure-random.ts";
 import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";
-import { logTimeNow } from "#storage/shared/log-time.ts";
-import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { UNVERIFIED_READS, VERIFY_READS } from "#storage/storage-errors.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
 import { type ConsensusTelemetry, raftReports } from "../observability/threads/consensus-telemetry.ts";
-import { systemClock } from "../system-clock.ts";
 import type { LogSource, SourceContext } from "./log-source.ts";
 import { openStore } from "./open-store.ts";
 import { RaftSource, type RaftSourceOptions } from "./raft-source.ts";
 
-interface SourceOptions extends SourceContext, Pick<RaftSourceOptions, "mustHaveLog" | "threads"> {
+interface SourceOptions
+  extends SourceContext,
+    Pick<RaftSourceOptions, "mustHaveLog" | "threads" | "logClock"> {
   readonly data: ConsensusThreadData;
   readonly telemetry: ConsensusTelemetry;
-  readonly status: NodeStatus;
 }
 
 export async function openSource(options: SourceOptions): Promise<LogSource> {
-  const { data, telemetry, status, mustHaveLog, threads, ...context } = options;
+  const { data, telemetry, logClock, mustHaveLog, threads, ...context } = options;
   const { cluster, logger } = context;
   if (WHY_READS_ARE_UNVERIFIED !== undefined)
     logger.warn(`${UNVERIFIED_READS}. ${VERIFY_READS}`, { reason: WHY_READS_ARE_UNVERIFIED });
@@ -48,6 +46,6 @@ export async function openSource(options: SourceOptions): Promise<LogSource> {
     reports: raftReports(logger, telemetry.meters),
     record: data.record,
     random: randomBelow,
-    logTimeMs: () => Math.max(logTimeNow(status, systemClock), systemClock.wallMs()),
+    logClock,
   });
 }

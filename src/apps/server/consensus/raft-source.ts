@@ -37,6 +37,7 @@ import {
 } from "#storage/raft/recovery/other-lineage.ts";
 import { workToContinueFrom } from "#storage/raft/recovery/plan-recovery.ts";
 import { membershipAtEnd, workToSoleVoter } from "#storage/raft/recovery/sole-voter.ts";
+import type { LogClock } from "#storage/replicated/log-clock.ts";
 import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import { checkLog, scrubLog } from "../disk/log-scrub.ts";
 import type { LogThreadData } from "../main/thread-data.ts";
@@ -111,7 +112,7 @@ export interface RaftSourceOptions extends SourceContext {
   readonly meters: ConsensusMeters;
   readonly reports: Pick<RaftReplicatedNodeOptions, "onAlarm" | "onStuck">;
   readonly random: (bound: number) => number;
-  readonly logTimeMs: () => number;
+  readonly logClock: LogClock;
 }
 
 export class RaftSource implements LogSource {
@@ -191,9 +192,9 @@ export class RaftSource implements LogSource {
   /** Commits all of the log of a halted node. @param writes take effect with the change of the members */
   async becomeSoleVoter(writes: Uint8Array): Promise<void> {
     const { membership } = await this.recover(undefined);
-    const { record, logTimeMs } = this.#options;
+    const { record, logClock } = this.#options;
     const context = Uint8Array.from(writes);
-    stampLogTime(context, logTimeMs());
+    stampLogTime(context, logClock.nowMs());
     const options = { survivor: record.incarnation, keepsOthers: true, context };
     await this.#write(workToSoleVoter(this.#log, membershipAtEnd(this.#log, membership), options));
   }

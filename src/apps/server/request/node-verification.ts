@@ -216,7 +216,8 @@ export class NodeVerification {
       logDamage,
       whyReadsAreUnverified: WHY_READS_ARE_UNVERIFIED,
       stateHashes: hashesOf(mark ? [...marks, mark] : marks),
-      clockMs: thread.clock.wallMs() - thread.logTimeMs(),
+      clockMs: thread.hostClock.wallMs() - thread.logTimeMs(),
+      clockOffsetMs: thread.clockOffsetMs(),
       freeBytes: await freeBytesAt(data.dataDirectory),
       version: data.facts.cofferVersion,
       settings: Object.fromEntries(

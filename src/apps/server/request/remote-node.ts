@@ -103,7 +103,7 @@ export class RemoteNode implements NodePort, JoiningPort {
   }
 
   wallMs(): number {
-    return this.#options.thread.clock.wallMs();
+    return this.#options.thread.hostClock.wallMs();
   }
 
   progress(): Promise<UnsealProgress> {

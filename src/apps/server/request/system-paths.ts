@@ -115,7 +115,7 @@ function clusterWidePaths(options: AssembleOptions, parts: SystemPathServices): 
         snapshots: (await storedSchedules(transaction)).map(({ name, schedule, status }) => ({
           name,
           intervalMs: schedule.interval * 1000,
-          ageMs: status.kept.endedMs === 0 ? undefined : transaction.nowMs - status.kept.endedMs,
+          ageMs: status.kept.endedMs === 0 ? undefined : thread.clock.wallMs() - status.kept.endedMs,
           error: status.error,
           earlierSeries: status.kept.earlierSeries,
           checkMs: checkLimitMs(status.kept),

@@ -1,5 +1,6 @@
 // sys/policies/acl and the older sys/policy.
 
+import type { WallTime } from "#lib/base/clock.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
@@ -161,7 +162,7 @@ function policyFolderOf(call: SystemReadCall, stem: string, given: string | unde
 }
 
 /** A stored policy as the API shows it. @param textKey `policy`, or `rules` under the old path */
-function policyResponse(record: PolicyRecord, textKey: "policy" | "rules"): JsonObject {
+function policyResponse(record: PolicyRecord, textKey: "policy" | "rules", time: WallTime): JsonObject {
   return {
     name: record.name,
     [textKey]: record.text,
@@ -172,8 +173,15 @@ function policyResponse(record: PolicyRecord, textKey: "policy" | "rules"): Json
     allow_slashes_in_identity_templates: record.allowsSlashes === true,
     exact_allowed_parameters: record.matchesExactly === true,
     ...(record.modifiedAtMs > 0 && { modified: new Date(record.modifiedAtMs).toISOString() }),
-    ...(record.expiresAtMs !== undefined && { expiration: new Date(record.expiresAtMs).toISOString() }),
+    ...(record.expiresAtMs !== undefined && {
+      expiration: new Date(time.wallOf(record.expiresAtMs)).toISOString(),
+    }),
   };
+}
+
+function inLogTime(sent: SentPolicy, time: WallTime): SentPolicy {
+  const { expiration } = sent;
+  return typeof expiration === "number" ? { ...sent, expiration: expiration - time.wallOf(0) } : sent;
 }
 
 /** Path up to the policy name, and the member that holds the text. */
@@ -194,7 +202,7 @@ class PolicyHandlers {
   read(call: SystemReadCall, route: PolicyRoute): Response | undefined {
     const name = policyNameOf(call, route.stem, nameIn(call));
     const record = this.#policies.current(call.request.namespace, name);
-    return record && { data: policyResponse(record, route.textKey) };
+    return record && { data: policyResponse(record, route.textKey, call.transaction) };
   }
 
   /** @returns undefined when there are no warnings */
@@ -210,7 +218,12 @@ class PolicyHandlers {
     const stored = readForChange(call.transaction, namespace, name);
     // A recovery replaces whatever is stored.
     const sent = call.request.recovery ? { ...call.fields, cas: stored?.version ?? 0 } : call.fields;
-    const { record, warnings, newFeature } = await change({ name, stored, sent, nowMs: call.nowMs });
+    const { record, warnings, newFeature } = await change({
+      name,
+      stored,
+      sent: inLogTime(sent, call.transaction),
+      nowMs: call.nowMs,
+    });
     const outdated = newFeature ? this.#outdatedMembers() : [];
     if (outdated.length > 0) throwInvalid(`${newFeature}: upgrade ${outdated.join(", ")} first`);
     writePolicy(call.transaction, namespace, record);
@@ -264,7 +277,7 @@ class PolicyHandlers {
       length += policy.bytes.length;
       if (length > MAX_DETAILED_MIB * 2 ** 20)
         throwInvalid(`the policies exceed ${MAX_DETAILED_MIB} MiB: list a prefix, or read them individually`);
-      info[name] = { ...policyResponse(record, "policy"), policy };
+      info[name] = { ...policyResponse(record, "policy", call.transaction), policy };
     }
     return { data: { keys, key_info: info } };
   }

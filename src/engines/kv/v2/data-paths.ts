@@ -33,7 +33,8 @@ async function patchData(path: string, call: PatchCall): Promise<Response | unde
   const info = key && infoOf(storage, key, key.currentVersion);
   if (!key || !info) return nothingToPatch();
   requireWritable(call, key);
-  if (isGone(info, nowMs)) return { status: 404, data: describeVersion(key, key.currentVersion, info) };
+  if (isGone(info, nowMs))
+    return { status: 404, data: describeVersion(key, key.currentVersion, info, storage) };
   const pause = timeSlices();
   const before = parseKeepingNumbers(versionBytes(storage, key, key.currentVersion));
   await pause();
@@ -101,7 +102,8 @@ function responseOf(
   const version = asked > 0 ? asked : key.currentVersion;
   const info = infoOf(storage, key, version);
   if (!info) return undefined;
-  const metadata = version === key.currentVersion ? key.newest : describeVersion(key, version, info);
+  const isDescribed = version === key.currentVersion && info.deletionMs === 0;
+  const metadata = isDescribed ? key.newest : describeVersion(key, version, info, storage);
   if (isGone(info, nowMs)) return { status: 404, data: { data: null, metadata } };
   return { data: { data: new RawJson(versionBytes(storage, key, version)), metadata } };
 }
@@ -109,7 +111,7 @@ function responseOf(
 function writeData(path: string, call: WriteCall<typeof dataFields>, mount: KvMount): Response {
   const { data } = call.fields;
   if (!data) throwInvalid("no data provided");
-  const key = readKey(call.storage, path) ?? mount.newKey(call.nowMs);
+  const key = readKey(call.storage, path) ?? mount.newKey(call.storage.wallOf(call.nowMs));
   return writeNewest(call, { type: "kv-v2/data-write", path, key, value: data.bytes });
 }
 
@@ -141,7 +143,7 @@ function writeNewest(call: WritingCall, { type, path, key, value }: NewValue): R
   requireWritable(call, key);
   const mount = readSettings(cachedStorage);
   const info = {
-    createdMs: nowMs,
+    createdMs: storage.wallOf(nowMs),
     deletionMs: deletionOf(mount, key.settings.deleteAfterSeconds, nowMs),
     isDestroyed: false,
   };
@@ -150,7 +152,7 @@ function writeNewest(call: WritingCall, { type, path, key, value }: NewValue): R
   const by = authorOf(call, operation);
   const writer = by && utf8(JSON.stringify(by));
   const written = addVersion(storage, key, { value, info, maxVersions, writer });
-  const data = describeVersion(written, written.currentVersion, info);
+  const data = describeVersion(written, written.currentVersion, info, storage);
   writeKey(storage, path, written, data);
   call.emitEvent(type, { metadata: eventVersions(written) });
   return { data };
@@ -176,7 +178,7 @@ function readSubkeys(path: string, call: ReadCall<typeof subkeysFields>): Respon
   const version = key && (asked > 0 ? asked : key.currentVersion);
   const info = key && version !== undefined && infoOf(storage, key, version);
   if (!key || version === undefined || !info) return undefined;
-  const metadata = describeVersion(key, version, info);
+  const metadata = describeVersion(key, version, info, storage);
   if (isGone(info, nowMs)) return { status: 404, data: { subkeys: null, metadata } };
   const value = new RawJson(versionBytes(storage, key, version)).parse();
   return { data: { subkeys: namesOf(value, depthOf(fields.depth)), metadata } };
@@ -220,7 +222,7 @@ function recoverSecret(
     const value = versionBytes(source.storage, old, old.currentVersion);
     const { cachedStorage, emitEvent, caller } = call;
     const fields = { options: { cas: key?.currentVersion ?? 0 } };
-    const target = { type, path, key: key ?? mount.newKey(nowMs), value };
+    const target = { type, path, key: key ?? mount.newKey(storage.wallOf(nowMs)), value };
     return writeNewest({ storage, cachedStorage, nowMs, emitEvent, caller, fields }, target);
   }
   const copied = { ...old, id: mount.newKey(nowMs).id };

@@ -18,7 +18,7 @@ export function describeKey(storage: ReadStorageView, key: SecretKey): JsonObjec
       ...(writer && { created_by: new RawJson(writer) }),
       created_time: formatRfc3339(info.createdMs),
       deleted_by: deleters[version] ?? null,
-      deletion_time: deletionTime(info),
+      deletion_time: deletionTime(info, storage),
       destroyed: info.isDestroyed,
     };
   }
@@ -48,7 +48,7 @@ function lastAuthorOf(key: SecretKey): JsonObject | RawJson | undefined {
 /** As in Vault, deleting a version does not change `updated_time`. */
 function timeOfLastChange(storage: ReadStorageView, key: SecretKey): number {
   if (!deletersOf(key)[key.currentVersion]) return key.updatedMs;
-  return Math.max(key.updatedMs, infoOf(storage, key, key.currentVersion)?.deletionMs ?? 0);
+  return Math.max(key.updatedMs, storage.wallOf(infoOf(storage, key, key.currentVersion)?.deletionMs ?? 0));
 }
 
 /** `undefined` after a metadata change or a destroy, which record no author. */
@@ -56,7 +56,9 @@ function authorOfLastChange(storage: ReadStorageView, key: SecretKey): JsonObjec
   const [, info] = [...allInfos(storage, key)].at(-1) ?? [];
   if (!info || info.isDestroyed) return undefined;
   const changedMs = timeOfLastChange(storage, key);
-  return changedMs === info.createdMs || changedMs === info.deletionMs ? lastAuthorOf(key) : undefined;
+  return changedMs === info.createdMs || changedMs === storage.wallOf(info.deletionMs)
+    ? lastAuthorOf(key)
+    : undefined;
 }
 
 export function metadataOf(storage: ReadStorageView, path: string): SecretMetadata | undefined {
@@ -76,7 +78,7 @@ function describeCurrentVersion(storage: ReadStorageView, key: SecretKey): JsonO
   const info = infoOf(storage, key, key.currentVersion);
   return {
     current_version: key.currentVersion,
-    deletion_time: info ? deletionTime(info) : "",
+    deletion_time: info ? deletionTime(info, storage) : "",
     destroyed: info?.isDestroyed === true,
   };
 }

@@ -13,10 +13,15 @@ import { describeVersion, ID_BYTES, NOTHING, type SecretKey } from "./secret-key
 import { VersionInfos } from "./version-infos.ts";
 import { VersionValues } from "./version-values.ts";
 
+/** A read describes a version with a deletion time again, since the offset of log time can change. */
+const AS_STORED = { wallOf: (logTimeMs: number): number => logTimeMs };
+
 /** `undefined`: no version was written yet. */
 function describeNewest(key: SecretKey): JsonObject | undefined {
   const { currentVersion, infos } = key;
-  return currentVersion === 0 ? undefined : describeVersion(key, currentVersion, infos.at(currentVersion));
+  return currentVersion === 0
+    ? undefined
+    : describeVersion(key, currentVersion, infos.at(currentVersion), AS_STORED);
 }
 export interface StoredKey extends SecretKey {
   /** `describeNewest` as JSON text; empty when no version was written yet. */

@@ -80,10 +80,10 @@ function readMetadata(path: string, call: ReadCall<typeof metadataFields>): Resp
 }
 
 function writeMetadata(path: string, call: Call, mount: KvMount): Response | undefined {
-  const before = readKey(call.storage, path) ?? mount.newKey(call.nowMs);
+  const before = readKey(call.storage, path) ?? mount.newKey(call.storage.wallOf(call.nowMs));
   if (!givesSettings(call.fields)) return undefined;
   requireCasOf(call, before);
-  const key = withSettings(before, call.fields, call.nowMs, replaced);
+  const key = withSettings(before, call.fields, call.storage.wallOf(call.nowMs), replaced);
   replaceKey(call, path, before, key);
   call.emitEvent("kv-v2/metadata-write", { metadata: eventVersions(key) });
   return warningsOf(call);
@@ -94,7 +94,7 @@ function patchMetadata(path: string, call: Call): Response | undefined {
   if (!givesSettings(call.fields)) return undefined;
   if (!before) return nothingToPatch();
   requireCasOf(call, before);
-  const key = withSettings(before, call.fields, call.nowMs, patched);
+  const key = withSettings(before, call.fields, call.storage.wallOf(call.nowMs), patched);
   replaceKey(call, path, before, key);
   call.emitEvent("kv-v2/metadata-patch", { metadata: eventVersions(key) });
   return warningsOf(call);

@@ -1,6 +1,8 @@
 // A key of kv v2 with its settings, versions and small values. All of that is one record: reading the newest
 // value is one read, and adding a version is one write.
+
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import type { WallTime } from "#lib/base/clock.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
@@ -72,19 +74,24 @@ export function newSecretKey(id: Uint8Array, nowMs: number): SecretKey {
   };
 }
 
-export function describeVersion(key: SecretKey, version: number, info: VersionInfo): JsonObject {
+export function describeVersion(
+  key: SecretKey,
+  version: number,
+  info: VersionInfo,
+  time: WallTime,
+): JsonObject {
   return {
     created_time: formatRfc3339(info.createdMs),
     custom_metadata: key.settings.customMetadata ?? null,
-    deletion_time: deletionTime(info),
+    deletion_time: deletionTime(info, time),
     destroyed: info.isDestroyed,
     version,
   };
 }
 
 /** "" when it has none. */
-export function deletionTime({ deletionMs }: VersionInfo): string {
-  return deletionMs === 0 ? "" : formatRfc3339(deletionMs);
+export function deletionTime({ deletionMs }: VersionInfo, time: WallTime): string {
+  return deletionMs === 0 ? "" : formatRfc3339(time.wallOf(deletionMs));
 }
 
 /** Limited because every write of the key rewrites its record. */

@@ -99,7 +99,7 @@ function described(call: AcmeCall, authorization: Authorization): JsonObject {
   return {
     identifier: { type: identifier.type, value: identifier.value },
     status,
-    expires: formatRfc3339(expiresMs),
+    expires: formatRfc3339(call.storage.wallOf(expiresMs)),
     ...(isWildcard && { wildcard: true }),
     challenges: challenges.map((challenge) => describeChallenge(call, authorization, challenge)),
   };

@@ -138,7 +138,7 @@ function shown(call: AcmeCall, order: Order, status = 200): AcmeResponse {
   const current = statusOf(storage, accountOf(call).id, order, nowMs);
   const body = {
     status: current,
-    expires: formatRfc3339(order.expiresMs),
+    expires: formatRfc3339(call.storage.wallOf(order.expiresMs)),
     identifiers: order.identifiers.map(({ type, value }) => ({ type, value })),
     authorizations: order.authorizations.map((id) => `${directory.url}/authorization/${id}`),
     finalize: `${directory.url}/${place}/finalize`,

@@ -1,9 +1,10 @@
 // The frames of a stream between peers (proto/cluster.proto), in both directions.
+
 import { coffer } from "#proto/cluster.js";
 import { entriesBytes } from "#raft/core/entry.ts";
 import type { Message } from "#raft/core/message.ts";
 import type { Acknowledgement } from "#raft/node/acknowledged-logs.ts";
-import type { PeerBatch, PeerNote } from "#raft/node/ports.ts";
+import type { ClockOffset, PeerBatch, PeerNote } from "#raft/node/ports.ts";
 import { LANES, type Lane, laneOf } from "../lanes.ts";
 import {
   FRAME_FORMAT,
@@ -197,6 +198,7 @@ function noteProto(note: PeerNote): coffer.cluster.v1.Note.$Properties {
     logTimeMs: Math.floor(logTimeMs),
     logTimeWarm: isLogTimeWarm,
     wallMs: Math.max(0, Math.floor(wallMs)),
+    ...(note.offset && { offset: note.offset }),
     diskRoom,
     neededAfter: neededAfter === Number.MAX_SAFE_INTEGER ? 0 : neededAfter,
     acknowledged: [...acknowledged],
@@ -211,9 +213,19 @@ function noteOf(note: coffer.cluster.v1.Note.$Properties): PeerNote {
     logTimeMs: time(note.logTimeMs ?? 0),
     isLogTimeWarm: note.logTimeWarm ?? false,
     wallMs: time(note.wallMs ?? 0),
+    ...(note.offset && { offset: offsetOf(note.offset) }),
     diskRoom: note.diskRoom ?? 0,
     neededAfter: whole(note.neededAfter ?? 0) || Number.MAX_SAFE_INTEGER,
     acknowledged: acknowledgedOf(note.acknowledged ?? []),
+  };
+}
+
+function offsetOf(offset: coffer.cluster.v1.ClockOffset.$Properties): ClockOffset {
+  return {
+    ms: time(offset.ms ?? 0),
+    undoableMs: time(offset.undoableMs ?? 0),
+    undoableUntilMs: time(offset.undoableUntilMs ?? 0),
+    confirmedAtMs: time(offset.confirmedAtMs ?? 0),
   };
 }
 

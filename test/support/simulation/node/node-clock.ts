@@ -1,8 +1,13 @@
 // A machine's clocks: the monotonic one may run a little fast or slow, the wall clock may be wrong and may jump.
+
 import type { Clock } from "#lib/base/clock.ts";
+import type { ClusterTime } from "#storage/replicated/clock-offset.ts";
+import type { ClockMemory } from "#storage/replicated/log-clock.ts";
 import type { VirtualTime } from "../world/virtual-time.ts";
 
-export class NodeClock implements Clock {
+export class NodeClock implements Clock, ClockMemory {
+  /** As in `clock.json`. */
+  saved: ClusterTime | undefined;
   readonly #time: VirtualTime;
   #rate = 1;
   /** The monotonic clock read `#baseMs` when the world's was `#sinceMs`. */
@@ -32,6 +37,16 @@ export class NodeClock implements Clock {
 
   jump(ms: number): void {
     this.#wallOffsetMs += ms;
+  }
+
+  /** Moves only the monotonic clock. */
+  count(ms: number): void {
+    this.#baseMs += ms;
+    this.#wallOffsetMs -= ms;
+  }
+
+  save(time: ClusterTime | undefined): void {
+    this.saved = time;
   }
 
   drift(rate: number): void {

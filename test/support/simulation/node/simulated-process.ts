@@ -11,6 +11,7 @@ import type { PeerBatch, PeerNote } from "#raft/node/ports.ts";
 import type { RaftLog } from "#storage/raft/raft-log.ts";
 import { makeRaftNode, type RaftReplicatedNode } from "#storage/raft/raft-replicated-node.ts";
 import { decodeNodeMark } from "#storage/raft/recovery/recovery-marks.ts";
+import { LogClock } from "#storage/replicated/log-clock.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
@@ -42,6 +43,7 @@ export class SimulatedProcess {
   #storage: SimulatedStorage | undefined;
   readonly #lifecycle = new NodeLifecycle(this.status, undefined);
   readonly #runner: NodeRunner<RaftLog>;
+  readonly #logClock: LogClock;
   #repair: StateRepair | undefined;
   #progress: NodeProgress | undefined;
   #ticking: { readonly tickMs: number } | undefined;
@@ -56,6 +58,8 @@ export class SimulatedProcess {
     this.machine = machine;
     this.#world = world;
     this.#random = machine.random;
+    const { id, clock } = machine;
+    this.#logClock = new LogClock({ id, clock, status: this.status, memory: clock });
     this.#runner = new NodeRunner({
       lifecycle: this.#lifecycle,
       create: () => this.#createNode(),
@@ -187,6 +191,7 @@ export class SimulatedProcess {
       id,
       random: (bound) => (this.#world.hasEqualTimeouts() && bound < 1000 ? 0 : this.#below(bound)),
       clock,
+      logClock: this.#logClock,
       log: storage.log,
       state: this.#statePort(() => node === this.node),
       transport: { send: (peer, batch) => this.#send(peer, batch) },

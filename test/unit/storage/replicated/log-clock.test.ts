@@ -1,31 +1,113 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { LogClock } from "#storage/replicated/log-clock.ts";
+import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
+import { NO_OFFSET } from "#storage/replicated/clock-offset.ts";
+import { type ClockMemory, LogClock } from "#storage/replicated/log-clock.ts";
+import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
+
+const HOUR = 3_600_000;
+const ALONE = { ...EMPTY_MEMBERSHIP, voters: [1] };
+const THREE = { ...EMPTY_MEMBERSHIP, voters: [1, 2, 3] };
 
 /** Its state has log time 1000, and its wall clock shows 5000. */
-function aClock() {
-  const time = { monotonicMs: 70, publishedMs: 0 };
-  const clock = new LogClock({ wallMs: () => 5000, monotonicMs: () => time.monotonicMs }, 1000, (ms) => {
-    time.publishedMs = ms;
+function aClock(memory: Partial<ClockMemory> = {}) {
+  const time = { monotonicMs: 70, wallMs: 5000 };
+  const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
+  const clock = new LogClock({
+    id: 1,
+    status,
+    clock: { wallMs: () => time.wallMs, monotonicMs: () => time.monotonicMs },
+    memory: { saved: undefined, save: () => {}, ...memory },
   });
-  return { clock, time };
+  clock.applied(1000);
+  return { clock, time, status };
 }
 
+const cold = (wallMs: number) => ({ logTimeMs: 0, isLogTimeWarm: false, wallMs });
+const warm = (logTimeMs: number, wallMs: number) => ({ logTimeMs, isLogTimeWarm: true, wallMs });
+
 test("after a full stop, log time resumes at the voters' median wall clock, and never earlier than it was", () => {
-  for (const [walls, isLogTimeWarm, expected] of [
-    [[], false, 5000],
-    [[9000], false, 5000],
-    [[90_000, 7000], false, 7000],
-    [[2000, 3000, 10], false, 3000],
-    [[10, 20], false, 1000],
-    [[9000, 9000], true, 1000],
+  for (const [walls, expected] of [
+    [[], 5000],
+    [[6000], 5000],
+    [[90_000, 7000], 7000],
+    [[2000, 3000, 10], 3000],
+    [[10, 20], 1000],
   ] as const) {
-    const { clock, time } = aClock();
-    for (const [at, wallMs] of walls.entries())
-      clock.heard(at + 2, { logTimeMs: 0, isLogTimeWarm, wallMs }, false);
-    clock.lead([1, 2, 3]);
-    assert.deepEqual([clock.nowMs(), time.publishedMs, clock.isWarm], [expected, expected, true], `${walls}`);
+    const { clock } = aClock();
+    for (const [at, wallMs] of walls.entries()) clock.heard(at + 2, cold(wallMs), false);
+    clock.lead();
+    assert.deepEqual([clock.open(THREE), clock.nowMs(), clock.isWarm], [true, expected, true], `${walls}`);
   }
+});
+
+test("between two clocks, a new leader waits for a third, then takes the earlier one and says so", () => {
+  const { clock, time, status } = aClock();
+  time.wallMs = 2 * HOUR;
+  clock.lead();
+  clock.heard(2, cold(HOUR), false);
+  assert.equal(clock.open(THREE), false);
+  time.monotonicMs += 5000;
+  clock.heard(2, cold(HOUR), false);
+  assert.deepEqual([clock.open(THREE), clock.nowMs(), status.get("clocksUndecided")], [true, HOUR, 1]);
+});
+
+test("a clock that is behind the saved time does not hide an outage", () => {
+  const { clock, time } = aClock({ saved: { logTimeMs: HOUR, offset: NO_OFFSET } });
+  clock.lead();
+  time.monotonicMs += 5000;
+  clock.heard(2, cold(3 * HOUR), false);
+  clock.open(THREE);
+  assert.equal(clock.nowMs(), 3 * HOUR);
+});
+
+test("delayed notes do not look like clocks that stepped back", () => {
+  const { clock, time, status } = aClock();
+  clock.lead();
+  clock.open(THREE);
+  time.monotonicMs += 60_000;
+  time.wallMs += 60_000;
+  for (const peer of [2, 3]) clock.heard(peer, warm(5000, 5000), false);
+  clock.tick(THREE);
+  assert.deepEqual([status.get("clockOffsetMs"), status.get("clocksUndecided")], [0, 0]);
+});
+
+test("the first upgraded leader keeps an earlier version's error as the offset, whatever it had saved", () => {
+  for (const saved of [undefined, { logTimeMs: 1000, offset: NO_OFFSET }]) {
+    const { clock, time, status } = aClock({ saved });
+    time.wallMs = 3 * HOUR;
+    clock.heard(2, warm(HOUR, 3 * HOUR), false);
+    clock.lead();
+    clock.open(THREE);
+    assert.deepEqual([clock.nowMs(), status.get("clockOffsetMs")], [HOUR, -2 * HOUR]);
+  }
+});
+
+test("an upgrade with a full stop counts the outage, but not the inherited error", () => {
+  const { clock, time, status } = aClock({ inheritedErrorMs: -2 * HOUR });
+  time.wallMs = 3 * HOUR;
+  clock.lead();
+  clock.open(ALONE);
+  assert.deepEqual([clock.nowMs(), status.get("clockOffsetMs")], [HOUR, -2 * HOUR]);
+});
+
+test("a sole voter's clock decides only after the non-voters have been silent for ten minutes", () => {
+  const { clock, time } = aClock();
+  const promoted = { ...ALONE, learners: [2, 3] };
+  clock.heard(2, { ...warm(5000, 5000), offset: NO_OFFSET }, true);
+  time.wallMs = HOUR;
+  clock.lead();
+  clock.open(promoted);
+  assert.equal(clock.nowMs(), 5000);
+  time.monotonicMs += 600_000;
+  clock.tick(promoted);
+  assert.equal(clock.nowMs(), HOUR);
+});
+
+test("a replaced primary does not bring its time into the new epoch", () => {
+  const { clock } = aClock({ saved: { logTimeMs: HOUR, offset: NO_OFFSET } });
+  clock.forget();
+  assert.deepEqual(clock.note(), { ...cold(5000), offset: undefined });
 });
 
 test("any node advances a follower's log time, and only news from the leader slows it", () => {
@@ -35,7 +117,7 @@ test("any node advances a follower's log time, and only news from the leader slo
     [1050, true, 1050],
     [1000, true, 1100],
   ] as const) {
-    const { clock, time } = aClock();
+    const { clock, time } = aClock({ saved: { logTimeMs: 1000, offset: NO_OFFSET } });
     time.monotonicMs += 100;
     clock.heard(2, { logTimeMs, isLogTimeWarm: true, wallMs: 0 }, isFromLeader);
     assert.deepEqual([clock.nowMs(), clock.note().logTimeMs], [expected, logTimeMs]);
@@ -50,7 +132,8 @@ test("an applied entry never sets log time back", () => {
 
 test("a former leader reports the time at which it stopped leading", () => {
   const { clock, time } = aClock();
-  clock.lead([1]);
+  clock.lead();
+  clock.open(ALONE);
   time.monotonicMs += 100;
   clock.follow();
   time.monotonicMs += 100;

@@ -1,4 +1,5 @@
 // A node over another ordered log than Raft's: proposals, conditions, reads and the state are the same (storage/ordered-log.ts).
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
@@ -8,6 +9,7 @@ import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import type { Check, Outcome } from "#storage/consensus.ts";
 import { diskSpaceNumber } from "#storage/disk/disk-space.ts";
 import { ProposalBatch } from "#storage/proposal-codec.ts";
+import { LogClock } from "#storage/replicated/log-clock.ts";
 import { ReplicatedNode } from "#storage/replicated/replicated-node.ts";
 import { DEFAULT_NODE_LIMITS } from "#storage/replicated/replicated-node-options.ts";
 import { ChangeRingReader, ChangeRingWriter } from "#storage/shared/change-ring.ts";
@@ -36,9 +38,11 @@ async function aNode(id: number, list: SharedList, records: readonly StateWrite[
   const due: (() => void | Promise<void>)[] = [];
   const reports: string[] = [];
   const changeRing = new SharedArrayBuffer(RING_BYTES);
+  const clock = { wallMs: () => 1e12 + nowMs, monotonicMs: () => nowMs };
   const node = new ReplicatedNode({
     id,
-    clock: { wallMs: () => 1e12 + nowMs, monotonicMs: () => nowMs },
+    clock,
+    logClock: new LogClock({ id, clock, status }),
     openLog: (user) => new SharedLog(id, list, user),
     state: new SimulatedStatePort({
       store: () => store,

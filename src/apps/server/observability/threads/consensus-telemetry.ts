@@ -2,7 +2,7 @@
 import type { MessagePort } from "node:worker_threads";
 import type { Clock } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import type { Reading } from "#lib/metrics/reading.ts";
+import type { GaugeReading, Reading } from "#lib/metrics/reading.ts";
 import type { NodeRole } from "#raft/node/ports.ts";
 import type { OrderedLog } from "#storage/ordered-log.ts";
 import type { RaftReplicatedNodeOptions } from "#storage/raft/raft-replicated-node.ts";
@@ -39,6 +39,10 @@ export class ConsensusTelemetry {
     this.#peerName = peerName;
     const sinceHeardMs = (peer: number): number | undefined => this.meters.sinceHeardMs(peer);
     this.#meter.gauges(() => raftGauges({ ...figures(), sinceHeardMs, peerName }));
+  }
+
+  gauges(read: () => GaugeReading[]): void {
+    this.#meter.gauges(read);
   }
 
   close(): void {

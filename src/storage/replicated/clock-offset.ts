@@ -1,0 +1,46 @@
+// The rule that ties log time to the majority's wall clock (docs/decisions/time.md). Pure.
+import type { ClockOffset } from "#raft/node/ports.ts";
+import type { Reading } from "./wall-clocks.ts";
+
+export interface ClusterTime {
+  readonly logTimeMs: number;
+  readonly offset: ClockOffset;
+}
+
+export const NO_OFFSET: ClockOffset = { ms: 0, undoableMs: 0, undoableUntilMs: 0, confirmedAtMs: 0 };
+
+/** Log time cannot go back, so following every small error would add them all up. */
+export const TOLERANCE_MS = 1000;
+/** A smaller difference is drift, which no later step undoes. */
+export const STEP_MS = 5000;
+const UNDO_MS = 24 * 3_600_000;
+/** A correction rarely restores the former time exactly. */
+const UNDO_SHARE = 0.9;
+
+/** @returns `time` itself if it agrees with the wall clocks */
+export function reconciled(time: ClusterTime, walls: Reading, toleranceMs = TOLERANCE_MS): ClusterTime {
+  const { logTimeMs, offset } = time;
+  const forwardMs = walls.earliestMs - (logTimeMs - offset.ms);
+  const backMs = logTimeMs - offset.ms - walls.latestMs;
+  const undoableMs = logTimeMs < offset.undoableUntilMs ? offset.undoableMs : 0;
+  if (forwardMs > toleranceMs) {
+    const undoneMs = forwardMs >= undoableMs * UNDO_SHARE ? Math.min(forwardMs, undoableMs) : 0;
+    return {
+      logTimeMs: logTimeMs + forwardMs - undoneMs,
+      offset: { ...offset, ms: offset.ms - undoneMs, undoableMs: undoableMs - undoneMs },
+    };
+  }
+  if (backMs <= TOLERANCE_MS) return time;
+  const step = backMs > STEP_MS && { undoableMs: undoableMs + backMs, undoableUntilMs: logTimeMs + UNDO_MS };
+  return { logTimeMs, offset: { ...offset, ms: offset.ms + backMs, ...step } };
+}
+
+/**
+ * Keeps the remaining TTLs of a cluster whose earlier version had no offset. `undefined`: the clocks leave it
+ * open, and a wrong guess would later look like a step.
+ */
+export function withFirstOffset(logTimeMs: number, walls: Reading): ClusterTime | undefined {
+  if (walls.latestMs - walls.earliestMs > STEP_MS) return undefined;
+  const ms = logTimeMs - walls.earliestMs;
+  return { logTimeMs, offset: Math.abs(ms) > STEP_MS ? { ...NO_OFFSET, ms } : NO_OFFSET };
+}
