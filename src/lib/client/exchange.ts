@@ -88,7 +88,7 @@ export class Exchange {
         if (!("error" in attempted)) return await take(attempted, deadline.clear);
         // The rules for retries and redirects are loaded when one is due, so that clients start fast.
         const { failureOf, waitBeforeRetry } = await import("./resend.ts");
-        const attempt = { number, limit: this.#options.retries, repeatable: request.repeatable };
+        const attempt = { number, limit: this.#options.retries, repeatable: request.repeatable, request };
         const waitMs = waitBeforeRetry(attempt, failureOf(attempted.outcome, attempted.body), Date.now());
         if (waitMs === undefined) throw attempted.error;
         await sleep(waitMs, deadline.signal, attempted.error);

@@ -1,7 +1,9 @@
 // Decides when a request is sent again: after a failure, or to where a redirect leads. A repeated write is
 // worse than an error, so a write is repeated only if it was certainly not executed: no connection was made,
 // or the server says so (412, 429 with Retry-After, 503). A gateway's own status proves nothing: Envoy
-// responds with 503 when a connection breaks, even after the request was delivered.
+// responds with 503 when a connection breaks, even after the request was delivered. After that status,
+// only harmless writes are repeated.
+import { isHarmlessWrite, type SentRequest } from "./harmless-writes.ts";
 import { isServerError } from "./response.ts";
 import { parseServerAddress, type ServerAddress } from "./server-address.ts";
 import { TransportError, type WireResponse } from "./transport.ts";
@@ -12,6 +14,7 @@ export interface Attempt {
   readonly limit: number;
   /** It can be repeated safely: it only reads, or the caller said so. */
   readonly repeatable: boolean;
+  readonly request: SentRequest;
 }
 
 export interface Failure {
@@ -60,11 +63,11 @@ export function waitBeforeRetry(attempt: Attempt, failure: Failure, nowMs: numbe
 }
 
 function mayRepeat(
-  { repeatable }: Attempt,
+  { repeatable, request }: Attempt,
   { status, wasNotSent, retryAfter, isFromServer }: Failure,
 ): boolean {
   if (status === undefined) return wasNotSent || repeatable;
-  if (!repeatable && !isFromServer) return false;
+  if (!repeatable && !isFromServer && !isHarmlessWrite(request)) return false;
   if (status === 412 || status === 503) return true;
   // Without the header, 429 is the sys/health status of a standby.
   if (status === 429) return retryAfter !== undefined;

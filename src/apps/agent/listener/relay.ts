@@ -36,8 +36,8 @@ export function awaitedBy({ socket, method = "GET" }: IncomingMessage): () => bo
 }
 
 /**
- * Retries while the server is unavailable or has no leader, but repeats a write only if it was certainly not
- * executed. @throws TransportError of the last attempt
+ * Retries while the server is unavailable or has no leader, but repeats a write only if it is harmless or was
+ * certainly not executed. @throws TransportError of the last attempt
  */
 export async function relayWithRetries(request: RelayedRequest, rules: RelayOptions): Promise<WireResponse> {
   const limit = OF_NODE.test(request.target) ? 0 : rules.retries;
@@ -47,7 +47,7 @@ export async function relayWithRetries(request: RelayedRequest, rules: RelayOpti
     const { outcome, errorBody } = await relayOnce(request, rules);
     const isFailure = outcome instanceof TransportError || outcome.status >= 400;
     const hasNoLeader = errorBody !== undefined && new TextDecoder().decode(errorBody).trim() === NO_LEADER;
-    const attempt = { number, limit, repeatable: repeatable || hasNoLeader };
+    const attempt = { number, limit, repeatable: repeatable || hasNoLeader, request };
     const waitMs = isFailure
       ? waitBeforeRetry(attempt, failureOf(outcome, errorBody), Date.now())
       : undefined;

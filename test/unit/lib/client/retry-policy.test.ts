@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { failureOf, waitBeforeRetry } from "#lib/client/resend.ts";
 
-const read = { number: 0, limit: 2, repeatable: true };
-const write = { number: 0, limit: 2, repeatable: false };
+const request = { method: "POST", target: "/v1/secret/a", body: undefined };
+const read = { number: 0, limit: 2, repeatable: true, request: { ...request, method: "GET" } };
+const write = { number: 0, limit: 2, repeatable: false, request };
 const responded = (status: number, retryAfter?: string) => ({
   status,
   wasNotSent: false,
