@@ -21,6 +21,8 @@ export interface SourceFile {
 export interface PolicyDirectory {
   readonly files: SourceFile[];
   readonly omissions: Omission[];
+  /** Disabled files and templates, which only cause a warning. */
+  readonly inactive: Omission[];
 }
 
 const BUILT_IN = "(built-in policy)";

@@ -41,6 +41,7 @@ export async function testPolicies(directory: PolicyDirectory, logs: readonly Au
     tests.every(({ expected, actual }) => expected === actual) &&
     Object.values(replay?.findings ?? {}).every(({ requests }) => requests === 0);
   const warnings = [
+    ...directory.inactive.filter((one) => !acceptances.acceptOmission(one)),
     ...testFiles.warnings,
     ...policies.warnings,
     ...lint(policies.rules, routes),

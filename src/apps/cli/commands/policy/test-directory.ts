@@ -13,9 +13,15 @@ import { failToRead } from "./test-input.ts";
 const HEAD_BYTES = 64 * 1024;
 const COMMENTS = /^[ \t]*(?:(?:#|\/\/).*|\/\*[\s\S]*?(?:\*\/|(?![\s\S])))/gm;
 const HCL_START = /^(?:name\s*=.*\s+)?(?:path|test|mount)\s+".*"\s*\{/;
-const JSON_START = /^\{\s*(?:"name"\s*:\s*"[^"]*"\s*,\s*)?"path"\s*:\s*[[{]/;
+const JSON_START = /^\{\s*(?:"name"\s*:\s*"[^"]*"\s*,\s*)?"path"\s*:\s*(?:\{|\[(?!\s*"))/;
 const JSON_RULE = /"\s*:[\s[]*\{[\s]*"[^"]*[/*][^"]*"\s*:[\s[]*\{\s*"capabilities"/;
 const API_BODY = /^\{\s*"(?:policy|rules)"\s*:\s*".*path\s*\\"/;
+/** Recognizes a rule despite syntax errors or template directives around it. */
+const CAPABILITIES = /\bcapabilities\W+(?:create|read|update|patch|delete|list|scan|sudo|deny)\b/;
+const DISABLED =
+  /(?:~|[._-](?:disabled?|off|skip|old|orig|bak|backup|save|unused|deprecated)[\d._-]*|\.(?:hcl|json)[\d._-]+)$/i;
+const TEMPLATE =
+  /\.(?:(?:tf|go|c)?tm?pl|template|j2|jinja2?|erb|epp|ejs|hbs|mustache|envsubst|in|dist|example|sample)$/i;
 
 /** @param isFlat subdirectories only organize files, and are not namespaces @throws CliError */
 export async function readPolicyDirectory(
@@ -23,7 +29,7 @@ export async function readPolicyDirectory(
   directory: string,
   isFlat: boolean,
 ): Promise<PolicyDirectory> {
-  const found: PolicyDirectory = { files: [], omissions: [] };
+  const found: PolicyDirectory = { files: [], omissions: [], inactive: [] };
   const paths = new Set(await Array.fromAsync(filesIn(directory, "", [])));
   for (const path of paths) {
     const file = join(directory, path);
@@ -34,12 +40,21 @@ export async function readPolicyDirectory(
       found.files.push({ file, name, text });
     } else if (kind === "misnamed" && !isCopy(path, paths)) {
       const message = "looks like a policy or test: save its text as NAME.hcl or NAME.test.hcl";
-      found.omissions.push({ file, line: 0, message });
+      const reason = whyInactive(path);
+      if (reason === undefined) found.omissions.push({ file, line: 0, message });
+      else found.inactive.push({ file, line: 0, message: `ignored, because ${reason}` });
     }
   }
   if (found.files.length === 0)
     throw new CliError(`${directory} contains no policy files (NAME.hcl or NAME.json)`);
   return found;
+}
+
+function whyInactive(path: string): string | undefined {
+  if (DISABLED.test(path)) return "it is disabled";
+  // A test of any other missing policy fails, but the built-in `default` would stand in for this one.
+  const isDefault = /(^|\/)default\.[^/]*$/i.test(path);
+  return TEMPLATE.test(path) && !isDefault ? "it is a template" : undefined;
 }
 
 /** Follows links, and skips hidden files such as `.terraform.lock.hcl`. */
@@ -66,11 +81,20 @@ async function kindOf(file: string, path: string): Promise<"source" | "misnamed"
   const head = new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll(COMMENTS, "").trim();
   if (API_BODY.test(head)) return "misnamed";
   if (HCL_START.test(head) || JSON_START.test(head)) return isJson ? "source" : "misnamed";
+  if (whyInactive(path) !== undefined && CAPABILITIES.test(head)) return "misnamed";
   if (!isJson || /"request\\?"\s*:/.test(head)) return "unrelated";
   const isTest = /\.test\.json$/i.test(path) && /^$|"(test|mount|policy|accept)"\s*:\s*[[{]/.test(head);
   const isEmptyDefault = /(^|\/)default\.json$/i.test(path) && /^[{}\s]*$/.test(head);
-  const isBroken = bytes.length < HEAD_BYTES && head.startsWith("{") && !isValidJson(head);
+  const isBroken = bytes.length < HEAD_BYTES && isBrokenSource(head, path);
   return isTest || isEmptyDefault || isBroken || JSON_RULE.test(head) ? "source" : "unrelated";
+}
+
+/** Invalid JSON alone proves nothing, because other tools allow comments and placeholders. */
+function isBrokenSource(text: string, path: string): boolean {
+  if (!text.startsWith("{") || isValidJson(text)) return false;
+  const isTruncated = '{"path":'.startsWith(text.replaceAll(/\s/g, ""));
+  const hasBlock = /\bpath['"]?[\s:=[]*\{\s*['"]|\bexpect\W+(?:allow|deny)\b/.test(text);
+  return isTruncated || hasBlock || CAPABILITIES.test(text) || /((^|\/)default|\.test)\.json$/i.test(path);
 }
 
 /** Allows trailing commas, as the configuration files of many tools do. */
