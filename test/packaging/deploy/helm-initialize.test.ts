@@ -99,6 +99,46 @@ describe("the Helm chart's seals and self-initialization", { skip }, () => {
       assert.match(chartPaths(initialize), /auth\/coffer-admin\/role/);
   });
 
+  type Request = readonly [path: string | object, data: object];
+  const hcl = (value: unknown): string => JSON.stringify(value).replaceAll(/"(\w+)":/g, "$1 = ");
+  const TUNE = "sys/auth/kubernetes/tune";
+  const HARMLESS: readonly Request[] = [
+    [TUNE, { description: 'The "pods"', audit_non_hmac_request_keys: ["role"] }],
+    [TUNE, { default_lease_ttl: "5m", max_lease_ttl: "24h" }],
+    ["auth/kubernetes/role/web", { bound_service_account_names: "web-admin" }],
+    ["sys/quotas/rate-limit/pods", { path: "auth/kubernetes/login", rate: 100 }],
+    ["sys/policies/acl/db-admin", { policy: 'path "database/*" { capabilities = ["read"] }' }],
+    ["team/sys/auth/kubernetes", { type: "kubernetes" }],
+  ];
+  const RESTRICTING: readonly Request[] = [
+    [TUNE, { description: "Pods", max_lease_ttl: "5m" }],
+    [TUNE, { description: "Pods", token_type: "batch" }],
+    [TUNE, { eval_source: "env", eval_type: "map", env_var: "TUNING" }],
+    ["root/auth/kubernetes/role/Admin", { token_bound_cidrs: "10.0.0.0/8" }],
+    ["sys/quotas/lease-count/one", { path: "auth/kubernetes", role: "admin", max_leases: 1 }],
+    ["identity/mfa/login-enforcement/a", { auth_method_types: "kubernetes" }],
+    [{ eval_source: "env", eval_type: "string", env_var: "TARGET" }, {}],
+  ];
+  for (const [place, pathsWith] of Object.entries<(requests: readonly Request[]) => string>({
+    requests: (requests) => chartPaths({ requests: requests.map(([path, data]) => ({ path, data })) }),
+    extraConfig: (requests) => {
+      const blocks = requests.map(
+        ([path, data], at) =>
+          `request "r${at}" {\noperation = "update"\ndata = ${hcl(data)}\npath = ${hcl(path)}\n}`,
+      );
+      return chartPaths({}, { extraConfig: `initialize "own" {\n${blocks.join("\n")}\n}` });
+    },
+  })) {
+    test(`harmless writes in ${place} keep the second login`, () => {
+      assert.match(pathsWith(HARMLESS), /auth\/coffer-admin\/role/);
+    });
+
+    test(`a restriction among harmless writes in ${place} removes the second login`, () => {
+      for (const request of RESTRICTING)
+        assert.doesNotMatch(pathsWith(HARMLESS.toSpliced(1, 0, request)), /coffer-admin/, hcl(request));
+    });
+  }
+
   test("values that assign the second policy keep it without the login", () => {
     const requests = [NARROWED, { path: "auth/oidc/role/a", data: { token_policies: ["coffer-admin"] } }];
     assert.deepEqual(chartPaths({ requests }).match(/\w+\/coffer-admin/g), ["acl/coffer-admin"]);
