@@ -1,13 +1,23 @@
 # Image with the server, agent and CLI. Build it with deploy/docker/build, which prepares the context. The base image
 # can be any Debian 12 or later, including one from debootstrap.
 ARG BASE=debian:bookworm-slim
-FROM ${BASE}
+FROM ${BASE} AS base
 
 # No network is needed if the base image already has them.
 RUN dpkg -s busybox ca-certificates dumb-init libatomic1 libjemalloc2 >/dev/null 2>&1 \
   || { apt-get update \
     && apt-get install -y --no-install-recommends busybox ca-certificates dumb-init libatomic1 libjemalloc2 \
     && rm -rf /var/lib/apt/lists/*; }
+
+# LevelDB's binding. The host's build is used if it loads here, so that a Linux host needs no network.
+FROM base AS binding
+COPY coffer/node_modules/node-linux-*/bin/node /usr/local/bin/node
+COPY binding /binding
+RUN node --no-warnings /binding/deploy/docker/require-binding.ts \
+  || { { dpkg -s g++ patch >/dev/null 2>&1 || { apt-get update && apt-get install -y --no-install-recommends g++ patch; }; } \
+    && node --no-warnings /binding/scripts/build/leveldb/main.ts; }
+
+FROM base
 
 # The preStop hook of Vault's chart runs `kill -SIGTERM`, which Debian's default shell rejects.
 RUN ln -sf busybox /bin/sh && sh -c 'kill -SIGCONT $$'
@@ -22,6 +32,7 @@ RUN groupadd --gid 1000 vault \
 
 # OpenBao's chart uses different names for the command and directories.
 COPY coffer /opt/coffer
+COPY --from=binding /binding/native /opt/coffer/native
 RUN ln -s /opt/coffer/bin/vault /opt/coffer/bin/coffer /usr/local/bin/ \
   && ln -s /opt/coffer/bin/vault /bin/vault \
   && ln -s /opt/coffer/bin/vault /usr/local/bin/bao && ln -s /vault /openbao \
@@ -31,7 +42,8 @@ RUN ln -s /opt/coffer/bin/vault /opt/coffer/bin/coffer /usr/local/bin/ \
 ENV HOME=/home/vault NODE_COMPILE_CACHE=/opt/coffer/.cache/compile
 RUN install -d -o 100 -g 0 -m 0775 /opt/coffer/.cache/compile
 USER 100:1000
-RUN vault version \
+RUN /opt/coffer/scripts/node --no-warnings /opt/coffer/deploy/docker/require-binding.ts \
+  && vault version \
   && { vault status -address=http://127.0.0.1:1 >/dev/null 2>&1 || true; } \
   && { timeout --signal=TERM 300 vault server -dev -dev-no-store-token >/dev/null 2>&1 & } \
   && until vault status -address=http://127.0.0.1:8200 >/dev/null 2>&1; do kill -0 $! && sleep 0.2 || exit 1; done \

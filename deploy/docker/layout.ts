@@ -1,6 +1,5 @@
 // Lays out what the image holds: `layout.ts <folder>`. It has exactly what was tested, and building it needs no registry.
 import { join } from "node:path";
-import { HOST_TOOLCHAIN, installBinding } from "../../scripts/build/leveldb/compile-binding.ts";
 import { type Architecture, copyRuntimePackages, copyTree } from "../../scripts/build/runtime-packages.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -14,4 +13,3 @@ const [folder] = process.argv.slice(2);
 if (folder === undefined) throw new Error("usage: layout.ts <folder>");
 for (const part of PARTS) copyTree(join(root, part), join(folder, part));
 copyRuntimePackages(folder, process.arch as Architecture);
-await installBinding(folder, HOST_TOOLCHAIN);

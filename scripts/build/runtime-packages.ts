@@ -52,11 +52,14 @@ export function copyRuntimePackages(folder: string, architecture: Architecture):
   const leftOut = new RegExp(
     `/(deps|src/.*\\.(cc|h)|prebuilds/(?!linux-${architecture}(/|$)).*|include|share)(/|$)`,
   );
-  for (const wanted of runtimePackages(architecture)) {
-    if (existsSync(join(ROOT, wanted.path)))
-      copyTree(join(ROOT, wanted.path), join(folder, wanted.path), leftOut);
-    else fetchPackage(wanted, (fetched) => copyTree(fetched, join(folder, wanted.path), leftOut));
-  }
+  for (const wanted of runtimePackages(architecture)) copyPackage(wanted, folder, leftOut);
+}
+
+/** @param leftOut is compared with paths inside the package */
+export function copyPackage(wanted: RuntimePackage, folder: string, leftOut: RegExp): void {
+  const copy = (from: string): void => copyTree(from, join(folder, wanted.path), leftOut);
+  if (existsSync(join(ROOT, wanted.path))) copy(join(ROOT, wanted.path));
+  else fetchPackage(wanted, copy);
 }
 
 /** @param leftOut is compared with paths below `from` */

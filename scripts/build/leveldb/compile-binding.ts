@@ -57,6 +57,7 @@ export const BUILD_CACHE = join(homedir(), ".cache/coffer-build");
  * @throws Error if the compiler is missing or fails
  */
 export async function installBinding(root: string, toolchain: Toolchain): Promise<void> {
+  if (process.platform !== "linux") throw new Error("it requires Linux");
   requireBindingVersion();
   const { error, stdout: version } = spawnSync(toolchain.compiler, ["--version"]);
   if (error) throw new Error(`${toolchain.compiler} is not installed`);

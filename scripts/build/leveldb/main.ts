@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { HOST_TOOLCHAIN, installBinding } from "./compile-binding.ts";
 
 try {
-  if (process.platform !== "linux") throw new Error("it requires Linux");
   await installBinding(join(import.meta.dirname, "../../.."), HOST_TOOLCHAIN);
 } catch (error) {
   console.error(`cannot build the LevelDB binding that verifies checksums: ${(error as Error).message}`);

@@ -17,16 +17,16 @@ const FREE_NUMBER = 'sed -i /^haproxy:/d "$1/etc/passwd" "$1/etc/shadow"';
 
 /** @param env names the engine. @returns the base on which it was built. @throws Error with what a command printed */
 export function buildImage(image: string, env: NodeJS.ProcessEnv, source = "."): string {
-  const base = process.env.COFFER_BASE_IMAGE ?? BASE;
-  const hasBase = () => spawnSync("docker", ["image", "inspect", BASE], { env }).status === 0;
-  if (base === BASE && !hasBase()) makeBase(env);
+  const base = makeBase(BASE, PACKAGES, env);
   run(join(source, "deploy/docker/build"), [image], { ...env, BASE: base });
   return base;
 }
 
-/** The archive is cached, because each run starts with an empty engine. */
-function makeBase(env: NodeJS.ProcessEnv): void {
-  const packages = ["--variant=custom", "--include=?essential", `--include=${PACKAGES}`];
+/** The archive is cached, because each run starts with an empty engine. @returns the image to build on */
+export function makeBase(name: string, included: string, env: NodeJS.ProcessEnv): string {
+  const base = process.env.COFFER_BASE_IMAGE ?? name;
+  if (base !== name || spawnSync("docker", ["image", "inspect", name], { env }).status === 0) return base;
+  const packages = ["--variant=custom", "--include=?essential", `--include=${included}`];
   const args = ["--quiet", ...packages, `--hook-dir=${MERGED}`, `--customize-hook=${FREE_NUMBER}`, SUITE];
   const root = join(CACHE, `base-image-${sha256(args.join()).toHex().slice(0, 8)}.tar`);
   if (!existsSync(root)) {
@@ -36,7 +36,8 @@ function makeBase(env: NodeJS.ProcessEnv): void {
     run("mmdebstrap", [...args, partial], env);
     renameSync(partial, root);
   }
-  run("docker", ["import", root, BASE], env);
+  run("docker", ["import", root, name], env);
+  return name;
 }
 
 function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv): void {
