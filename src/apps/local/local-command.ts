@@ -7,6 +7,8 @@ import { integerFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { processStat } from "#lib/process/platform.ts";
+import { selectBinding } from "#storage/level/native-binding.ts";
+import { UNVERIFIED_READS, VERIFY_READS } from "#storage/storage-errors.ts";
 import { LocalServer } from "./local-server.ts";
 import {
   type LocalNode,
@@ -67,6 +69,9 @@ function checkPort(port = 8200): number {
 async function runCluster(settings: LocalSettings): Promise<number> {
   const hasNewKey = prepareFiles(settings);
   if (hasNewKey) say(`created the seal's key: ${settings.sealKeyPath}`);
+  // The nodes warn too, but only in their log files.
+  const reason = selectBinding();
+  if (reason !== undefined) say(`warning: ${UNVERIFIED_READS}: ${reason}. ${VERIFY_READS}`);
   const servers = settings.nodes.map((node) => LocalServer.start(node));
   let isStopping = false;
   const stop = (): void => {

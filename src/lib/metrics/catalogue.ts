@@ -149,6 +149,7 @@ const NODE_GAUGES = {
   "coffer.clock_undecided": "Whether this node leads, and no majority of the members' clocks agrees",
   "coffer.storage_bytes": "Size of a store's files in bytes",
   "coffer.storage_free_bytes": "Free disk space of the data directory in bytes",
+  "coffer.storage_reads_unverified": "Whether this node lacks the LevelDB binding that verifies each read",
   "coffer.state_damaged": "Whether this node has found damage in its state that is not repaired yet",
   "coffer.storage_full":
     "Data disk state: 0 enough space, 1 nearly full (writes are rejected), 2 full or no room for a restored snapshot",

@@ -17,6 +17,7 @@ import type {
   KvStore,
   StoredValue,
 } from "#storage/kv-store.ts";
+import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";
 import { DEFAULT_CHECKPOINT_LIMITS } from "#storage/replicated/state/checkpoints.ts";
 import type { SharedMemory } from "../../threads/shared-memory.ts";
 import type { ThreadMeter } from "../threads/thread-meter.ts";
@@ -138,6 +139,7 @@ export class StorageGauges {
     this.#gauges = [
       ...gauges.flat(),
       gauge("coffer.storage_free_bytes", disk.bavail * disk.bsize),
+      gauge("coffer.storage_reads_unverified", Number(WHY_READS_ARE_UNVERIFIED !== undefined)),
       gauge("logshipper.buffer.max_size", DEFAULT_CHECKPOINT_LIMITS.farBytes),
     ];
   }
