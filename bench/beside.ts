@@ -12,7 +12,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { choose } from "#test/command/choose.ts";
 import { readOptions } from "#test/command/read-options.ts";
-import { gatesOf, RELEASED } from "./beside/beside-gates.ts";
+import { RELEASED } from "../scripts/release/previous-release.ts";
+import { gatesOf } from "./beside/beside-gates.ts";
 import { BESIDE_ROWS, type BesideRow, USUAL_ROWS } from "./beside/beside-requests.ts";
 import {
   type BesideRunOptions,

@@ -1,8 +1,7 @@
 // What a request may cost, as a multiple of what it cost in an earlier commit.
-import { atMost, type Gate, type Report } from "../report/report.ts";
 
-/** The last release: the baseline of the speed check and of the upgrade test. */
-export const RELEASED = "7d624f8";
+import { RELEASED } from "../../scripts/release/previous-release.ts";
+import { atMost, type Gate, type Report } from "../report/report.ts";
 
 /** `ofClusters`: three nodes on one machine disturb each other, and both figures vary by a quarter. */
 const LIMITS = [

@@ -17,8 +17,8 @@ import { readOptions } from "#test/command/read-options.ts";
 import { runCommand } from "#test/run-command.ts";
 import { chosenStore } from "#test/shared-store/servers/chosen-store.ts";
 import { StoreOnTheWay } from "#test/shared-store/servers/store-on-the-way.ts";
-import { RELEASED } from "../../bench/beside/beside-gates.ts";
 import { checkOut } from "../../bench/beside/commit-tree.ts";
+import { RELEASED } from "../release/previous-release.ts";
 
 /** A shared backend serves fewer writes, and its faults count a timeout as a defect. */
 const RATES = { raft: 600, shared: 100 };

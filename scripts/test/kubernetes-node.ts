@@ -23,7 +23,7 @@ import { startManyPods } from "#test/kubernetes/node/many-pods.ts";
 import { PageInCluster } from "#test/kubernetes/node/page-in-cluster.ts";
 import { RepeatedStarts } from "#test/kubernetes/node/repeated-starts.ts";
 import { missingForCluster, WholeCluster } from "#test/kubernetes/node/whole-cluster.ts";
-import { RELEASED } from "../../bench/beside/beside-gates.ts";
+import { RELEASED } from "../release/previous-release.ts";
 
 const IMAGE = `coffer:${COFFER_VERSION}`;
 const startedMs = performance.now();

@@ -1,68 +1,47 @@
-// `npm test -- --released`: runs the previous release's own CLI, API and chart tests against this commit. Only
-// files that have changed since are run, because the other suites cover the rest.
-import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from "node:fs";
+// `npm test -- --released [filter ...]`: compares HEAD with the previous release. A filter is `chart`,
+// `metrics`, or a part of a test file's path.
+import { existsSync, mkdtempDisposableSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { RELEASED } from "../../bench/beside/beside-gates.ts";
-import { CORRECTED, INAPPLICABLE } from "./corrected-results.ts";
-import { readResults } from "./results.ts";
+import { join } from "node:path";
+import { checkOut } from "../../bench/beside/commit-tree.ts";
+import { RELEASED } from "../release/previous-release.ts";
+import { ACCEPTED } from "./released/accepted-differences.ts";
+import { testDifferences } from "./released/changed-tests.ts";
+import { chartDifferences } from "./released/chart-differences.ts";
+import { metricDifferences } from "./released/metric-differences.ts";
+import { judge } from "./released/verdict.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-/** These test what users' programs see. The web UI's markup is no interface. */
-const FOLDERS = [
-  ...["test/integration", "test/compatibility", "test/security", "test/packaging/deploy"],
-  ...[
-    "test/unit/apps/cli",
-    "test/unit/apps/policy-test",
-    ":!test/integration/apps/ui",
-    "test/support/old-vault.ts",
-  ],
-];
-
-const git = (...words: string[]): Buffer =>
-  execFileSync("git", ["-C", ROOT, ...words], { maxBuffer: 2 ** 30 });
-
-using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-released-"));
-const tree = join(folder.path, "coffer");
-mkdirSync(tree);
-execFileSync("tar", ["-x", "-C", tree], { input: git("archive", "HEAD") });
-// The release's tests expect their data beside the checkout.
-for (const name of ["node_modules", "native", "dist", "../shared"])
-  if (existsSync(join(ROOT, name))) symlinkSync(join(ROOT, name), join(tree, name));
-
-const changed = git(
-  "diff",
-  "--name-only",
-  "--no-renames",
-  "--diff-filter=MD",
-  RELEASED,
-  "HEAD",
-  "--",
-  ...FOLDERS,
-);
-const files = String(changed).split("\n").filter(Boolean);
-for (const file of files) {
-  mkdirSync(dirname(join(tree, file)), { recursive: true });
-  writeFileSync(join(tree, file), git("show", `${RELEASED}:${file}`));
-}
+const LIST = "scripts/test/released/accepted-differences.ts";
 
 const filters = process.argv.slice(2);
-const tests = files.filter(
-  (file) =>
-    file.endsWith(".test.ts") && (filters.length === 0 || filters.some((word) => file.includes(word))),
+const isSelected = (source: string): boolean =>
+  filters.length === 0 || filters.some((word) => source.includes(word));
+
+using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-released-"));
+const [released, current] = [join(folder.path, "released"), join(folder.path, "coffer")];
+checkOut(RELEASED, released);
+checkOut("HEAD", current);
+for (const name of ["native", "dist"])
+  if (existsSync(join(ROOT, name))) symlinkSync(join(ROOT, name), join(current, name));
+
+const found = [
+  ...(isSelected("chart") ? chartDifferences(released, current) : []),
+  ...(isSelected("metrics") ? await metricDifferences(released, current) : []),
+  ...testDifferences(current, isSelected),
+];
+const { breaks, unused } = judge(
+  found,
+  ACCEPTED.filter(({ source }) => isSelected(source)),
+  RELEASED,
 );
-if (tests.length === 0) console.log(`no such test of ${RELEASED} has changed`);
-else {
-  const file = join(folder.path, "results");
-  const env = { ...process.env, COFFER_TEST_RESULTS: file };
-  spawnSync("npm", ["test", "--", ...tests], { cwd: tree, env, stdio: "inherit" });
-  const { passed, failed, skipped } = readResults(file);
-  const reasonFor = (test: string): string | undefined =>
-    CORRECTED.find(([title]) => test.includes(title))?.[1];
-  for (const test of failed) console.log(`${test}\n  ${reasonFor(test) ?? "BREAK: restore this behavior"}`);
-  const breaks = failed.filter((test) => reasonFor(test) === undefined).length;
-  console.log(`${RELEASED}: ${failed.length - breaks} corrected results, ${breaks} breaks`);
-  const isComplete = passed > 0 && skipped.every(({ reason }) => INAPPLICABLE.includes(reason));
-  if (breaks > 0 || !isComplete) process.exitCode = 1;
-}
+
+if (breaks.length > 0) console.log(`\nRestore each behavior, or add its entry with a reason to ${LIST}:`);
+for (const one of breaks)
+  console.log(`${JSON.stringify({ baseline: RELEASED, ...one, reason: "" }, null, 2)},`);
+if (unused.length > 0) console.log(`\nThese entries of ${LIST} match nothing, or lack a reason:`);
+for (const { baseline, source, subject } of unused) console.log(`  ${baseline}, ${source}: ${subject}`);
+console.log(
+  `${RELEASED}: ${found.length - breaks.length} accepted differences, ${breaks.length} breaks, ${unused.length} unused entries`,
+);
+if (breaks.length + unused.length > 0) process.exitCode = 1;

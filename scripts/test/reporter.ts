@@ -1,5 +1,6 @@
 // A reporter for Node's test runner that prints progress, and each failure as it happens. It appends the
 // results to the file COFFER_TEST_RESULTS, or prints them if that is not set.
+import type { AssertionError } from "node:assert";
 import { relative, resolve } from "node:path";
 import type { TestEvent } from "node:test/reporters";
 import { inspect } from "node:util";
@@ -12,7 +13,7 @@ const PROGRESS_MS = 15_000;
 
 // biome-ignore lint/style/noDefaultExport: the runner takes a reporter as a default export
 export default async function* reporter(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
-  const results: Results = { passed: 0, failed: [], skipped: [] };
+  const results: Results = { passed: 0, failed: [], errors: [], skipped: [] };
   const processes = { queued: 0, finished: 0 };
   const printed = new Set<string>();
   let progressAt = performance.now();
@@ -33,7 +34,10 @@ export default async function* reporter(events: AsyncIterable<TestEvent>): Async
     if ((type === "test:fail" || (type === "test:complete" && !isProcess(data))) && failedItself(data)) {
       const title = `${data.name} (${fileOf(data)}:${data.line})`;
       const text = `\n✖ ${title}\n${describeError(data)}\n\n`;
-      if (type === "test:fail") results.failed.push(title);
+      if (type === "test:fail") {
+        results.failed.push(title);
+        results.errors.push({ file: fileOf(data), name: data.name, message: messageOf(data) });
+      }
       if (!printed.has(text)) yield text;
       printed.add(text);
     }
@@ -57,6 +61,14 @@ function fileOf({ file = "" }: { file?: string | undefined }): string {
 
 function failedItself({ details: { error }, todo }: Failure): boolean {
   return error !== undefined && !todo && (error as { failureType?: string }).failureType !== "subtestsFailed";
+}
+
+/** An assertion with its own message omits the values, which tell one failure from another. */
+function messageOf(failure: Failure): string {
+  const cause: Partial<AssertionError> | undefined = failure.details.error?.cause;
+  if (cause?.message === undefined) return describeError(failure);
+  const { message, generatedMessage, actual } = cause;
+  return generatedMessage === false ? `${message.trim()}\nactual: ${inspect(actual)}` : message;
 }
 
 function describeError({ details: { error } }: Failure): string {

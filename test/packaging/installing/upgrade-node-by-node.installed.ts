@@ -9,8 +9,8 @@ import { COFFER_VERSION } from "#lib/base/version.ts";
 import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
 import { copyProgram } from "#test/installing/released-program.ts";
 import { until } from "#test/until.ts";
-import { RELEASED } from "../../../bench/beside/beside-gates.ts";
 import { checkOut } from "../../../bench/beside/commit-tree.ts";
+import { RELEASED } from "../../../scripts/release/previous-release.ts";
 
 const WRITERS = 4;
 const WRITES_BETWEEN = 200;

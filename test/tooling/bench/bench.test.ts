@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { gatesOf as besideGatesOf, RELEASED } from "../../../bench/beside/beside-gates.ts";
+import { gatesOf as besideGatesOf } from "../../../bench/beside/beside-gates.ts";
 import { gatesOf as clusterGatesOf } from "../../../bench/cluster/cluster-gates.ts";
 import { gatesOf as failoverGatesOf } from "../../../bench/failover/failover-gates.ts";
 import { gatesOf } from "../../../bench/kv/kv-gates.ts";
@@ -13,6 +13,7 @@ import { gatesOf as openbaoGatesOf } from "../../../bench/openbao/openbao-gates.
 import { newReport, type Report } from "../../../bench/report/report.ts";
 import { gatesOf as transitGatesOf } from "../../../bench/transit/transit-gates.ts";
 import { BESIDE_SIGNATURES } from "../../../bench/transit/transit-run.ts";
+import { RELEASED } from "../../../scripts/release/previous-release.ts";
 
 function bench(...options: string[]): { status: number | null; stdout: string; stderr: string } {
   return spawnSync(process.execPath, ["--no-warnings", "bench/main.ts", ...options], { encoding: "utf8" });

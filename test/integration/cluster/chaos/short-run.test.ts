@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { freePort } from "#test/server/free-port.ts";
-import { RELEASED } from "../../../../bench/beside/beside-gates.ts";
 import { checkOut, hasCommit } from "../../../../bench/beside/commit-tree.ts";
+import { RELEASED } from "../../../../scripts/release/previous-release.ts";
 
 const COFFER = join(import.meta.dirname, "../../../../bin/coffer");
 const FAULTS = ["kill", "one-way-partition", "pause", "disk-full", "restart-without-quorum"];

@@ -1,0 +1,38 @@
+// Matches the differences from the previous release with those that were accepted.
+
+export interface Difference {
+  /** `chart`, `metrics` or a test file. */
+  readonly source: string;
+  /** A field of a manifest, a metric, or a test's name. */
+  readonly subject: string;
+  readonly error: string;
+}
+
+export interface AcceptedDifference extends Difference {
+  /** The commit of the release that behaved differently. */
+  readonly baseline: string;
+  /** Why no correct program breaks. */
+  readonly reason: string;
+}
+
+export interface Verdict {
+  readonly breaks: Difference[];
+  readonly unused: AcceptedDifference[];
+}
+
+export function judge(
+  found: readonly Difference[],
+  accepted: readonly AcceptedDifference[],
+  baseline: string,
+): Verdict {
+  const covers = (entry: AcceptedDifference, { source, subject, error }: Difference): boolean =>
+    entry.baseline === baseline &&
+    entry.reason !== "" &&
+    entry.source === source &&
+    entry.subject === subject &&
+    entry.error === error;
+  return {
+    breaks: found.filter((one) => !accepted.some((entry) => covers(entry, one))),
+    unused: accepted.filter((entry) => !found.some((one) => covers(entry, one))),
+  };
+}

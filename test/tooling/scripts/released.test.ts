@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Exposition } from "#test/exposition.ts";
+import { changesIn } from "../../../scripts/test/released/chart-differences.ts";
+import { changedShapes, shapesIn } from "../../../scripts/test/released/metric-differences.ts";
+import { judge } from "../../../scripts/test/released/verdict.ts";
+
+const FOUND = { source: "a.test.ts", subject: "writes", error: "POST is not PUT" };
+const ENTRY = { ...FOUND, baseline: "abc", reason: "gateways repeat PUT" };
+
+test("an entry accepts exactly its difference", () => {
+  assert.deepEqual(judge([FOUND], [ENTRY], "abc"), { breaks: [], unused: [] });
+});
+
+for (const change of [
+  { baseline: "old" },
+  { error: "POST" },
+  { subject: "write" },
+  { source: "b" },
+  { reason: "" },
+])
+  test(`an entry with ${JSON.stringify(change)} accepts nothing, and is unused`, () => {
+    const entry = { ...ENTRY, ...change };
+    assert.deepEqual(judge([FOUND], [entry], "abc"), { breaks: [FOUND], unused: [entry] });
+  });
+
+test("manifests differ by objects, fields, named items and lines", () => {
+  const was = { pod: {}, job: { ttl: 600, env: [{ name: "B" }], file: "a\nb\n" } };
+  const now = { job: { ttl: 15, env: [{ name: "A" }, { name: "B" }], file: "a\n" } };
+  assert.deepEqual(changesIn(was, now), [
+    { subject: "pod", error: "removed" },
+    { subject: "job.ttl", error: "was 600, is 15" },
+    { subject: "job.env.A", error: 'added {"name":"A"}' },
+    { subject: "job.file", error: "- b" },
+  ]);
+});
+
+test("a lost metric and a new label are differences, but a new metric is not", () => {
+  const was = shapesIn([new Exposition("# TYPE a gauge\na 1\n# TYPE b gauge\nb 1")]);
+  const now = shapesIn([new Exposition('# TYPE a gauge\na{cluster="x"} 1\n# TYPE c gauge\nc 1')]);
+  assert.deepEqual(
+    changedShapes(was, now).map(({ subject, error }) => `${subject} ${error}`),
+    ["a was gauge{}, is gauge{cluster}", "b was gauge{}, is missing"],
+  );
+});
