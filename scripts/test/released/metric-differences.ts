@@ -1,5 +1,6 @@
 // Compares the metrics of two releases: all names and types in their catalogs, and the labels of those that a
 // three-node cluster serves after the same requests. A new metric is no difference, but a new label is.
+import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { DescribedMetric } from "#lib/metrics/catalogue.ts";
@@ -72,8 +73,11 @@ async function catalogOf(tree: string): Promise<Shapes> {
 }
 
 async function servedBy(tree: string, awaited: readonly string[]): Promise<Shapes> {
+  const launcher = join(tree, "bin/coffer");
+  // The first start builds the bundle, which all three nodes would otherwise do at once.
+  execFileSync(launcher, ["version"]);
   const config = 'telemetry { usage_gauge_period = "1s" }';
-  await using cluster = await startCluster({ nodes: 3, config, launcher: join(tree, "bin/coffer") });
+  await using cluster = await startCluster({ nodes: 3, config, launcher });
   const [standby = cluster.node(0)] = await cluster.followers();
   for (const [path, body] of WRITES) (await cluster.root(standby).put(`/v1/${path}`, body)).expect(200, 204);
   (await cluster.root(standby).get("/v1/secret/data/a")).expect(200);
