@@ -6,6 +6,7 @@ import net from "node:net";
 import { join } from "node:path";
 
 const LINUX_PATH = /^\/(proc|sys|dev\/shm|dev\/full|usr\/bin\/setpriv)(\/|$)/;
+const PATCHED_BINDING = /\/native\/classic-level-/;
 const FILE_FUNCTIONS = "access exists lstat mkdir mkdtemp open readdir readFile readlink stat statfs".split(
   " ",
 );
@@ -38,7 +39,7 @@ function hideFiles(): void {
   for (const owner of [fs, fs.promises])
     for (const name of FILE_FUNCTIONS.flatMap((name) => [name, `${name}Sync`]))
       intercept(owner, name, (original, self, [path, ...rest]) => {
-        const isHidden = typeof path === "string" && LINUX_PATH.test(path);
+        const isHidden = typeof path === "string" && (LINUX_PATH.test(path) || PATCHED_BINDING.test(path));
         return Reflect.apply(original, self, [isHidden ? `/proc/absent${path}` : path, ...rest]);
       });
 }

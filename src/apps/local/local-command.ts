@@ -69,9 +69,6 @@ function checkPort(port = 8200): number {
 async function runCluster(settings: LocalSettings): Promise<number> {
   const hasNewKey = prepareFiles(settings);
   if (hasNewKey) say(`created the seal's key: ${settings.sealKeyPath}`);
-  // The nodes warn too, but only in their log files.
-  const reason = selectBinding();
-  if (reason !== undefined) say(`warning: ${UNVERIFIED_READS}: ${reason}. ${VERIFY_READS}`);
   const servers = settings.nodes.map((node) => LocalServer.start(node));
   let isStopping = false;
   const stop = (): void => {
@@ -85,6 +82,9 @@ async function runCluster(settings: LocalSettings): Promise<number> {
     const { leader, isNew } = await startCluster(settings, servers);
     const rootToken = await ensureRootToken(settings, leader.setupClient);
     if (rootToken === "made") say("the root token was revoked; created a new one with the recovery key");
+    // The nodes warn too, but only in their log files.
+    const reason = selectBinding();
+    if (reason !== undefined) say(`warning: ${UNVERIFIED_READS}: ${reason}. ${VERIFY_READS}`);
     const running = { leader: leader.node, isNew, hasRootToken: rootToken !== undefined };
     process.stdout.write(welcome(settings, running));
   } catch (error) {

@@ -14,7 +14,7 @@ const NODE_OPTIONS = `--import=${import.meta.resolve("#test/emulate-macos.ts")}`
 /** A shell on macOS has this limit, and no jemalloc. */
 const SHELL = ["sh", "-c", 'ulimit -Sn 256 && exec env LD_PRELOAD= "$@"', "sh"];
 
-test("three local nodes start and fail over without Linux's capabilities", async () => {
+test("three local nodes start and fail over without Linux's capabilities", async (t) => {
   await using cleanup = new AsyncDisposableStack();
   const data = cleanup.use(mkdtempDisposableSync(join(tmpdir(), "coffer-macos-"))).path;
   const port = await freePort(NEIGHBOURS_OF_LOCAL_CLUSTER);
@@ -22,6 +22,12 @@ test("three local nodes start and fail over without Linux's capabilities", async
   const local = await startLocal([...SHELL, ...command], ".");
   cleanup.defer(async () => void (await local.stop()));
   const read = (name: string): string => readFileSync(join(data, "local", name), "utf8").trim();
+  await t.test("the output and a metric say that reads are not verified", async () => {
+    assert.match(local.output(), /warning: reads are not verified/);
+    using root = new HttpClient({ address: `http://127.0.0.1:${port}`, token: read("root-token") });
+    const { text } = (await root.get("/v1/sys/metrics?format=prometheus")).expect(200);
+    assert.match(text, /^coffer_storage_reads_unverified 1$/m);
+  });
   await assertFailover(
     [0, 1, 2].map((at) => ({
       root: new HttpClient({ address: `http://127.0.0.1:${port + 10 * at}`, token: read("root-token") }),
