@@ -65,7 +65,7 @@ function failedItself({ details: { error }, todo }: Failure): boolean {
 
 /** An assertion with its own message omits the values, which tell one failure from another. */
 function messageOf(failure: Failure): string {
-  const cause: Partial<AssertionError> | undefined = failure.details.error?.cause;
+  const cause = failure.details.error?.cause as Partial<AssertionError> | undefined;
   if (cause?.message === undefined) return describeError(failure);
   const { message, generatedMessage, actual } = cause;
   return generatedMessage === false ? `${message.trim()}\nactual: ${inspect(actual)}` : message;
