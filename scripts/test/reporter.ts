@@ -16,12 +16,16 @@ export default async function* reporter(events: AsyncIterable<TestEvent>): Async
   const results: Results = { passed: 0, failed: [], errors: [], skipped: [] };
   const processes = { queued: 0, finished: 0 };
   const printed = new Set<string>();
+  // A process that crashes reports only its exit code, so the reason comes from its output.
+  const lastErrors = new Map<string, string>();
   let progressAt = performance.now();
 
   for await (const { type, data } of events) {
     if (type === "test:enqueue" && isProcess(data)) processes.queued++;
     if (type === "test:complete" && isProcess(data)) processes.finished++;
     if (type === "test:stdout" || type === "test:stderr") yield data.message;
+    if (type === "test:stderr" && /^\w*Error\b/.test(data.message))
+      lastErrors.set(fileOf(data), data.message);
     // This is how Node reports an exception that is thrown after its test has ended.
     if (type === "test:diagnostic" && data.message.startsWith("Error:")) yield `${data.message}\n`;
 
@@ -36,7 +40,8 @@ export default async function* reporter(events: AsyncIterable<TestEvent>): Async
       const text = `\n✖ ${title}\n${describeError(data)}\n\n`;
       if (type === "test:fail") {
         results.failed.push(title);
-        results.errors.push({ file: fileOf(data), name: data.name, message: messageOf(data) });
+        const crash = isProcess(data) ? lastErrors.get(fileOf(data)) : undefined;
+        results.errors.push({ file: fileOf(data), name: data.name, message: crash ?? messageOf(data) });
       }
       if (!printed.has(text)) yield text;
       printed.add(text);

@@ -13,7 +13,7 @@ type Change = Omit<Difference, "source">;
 
 const CHART = "deploy/helm/coffer";
 /** Checksums follow from other fields, and the annotations of alerts are prose. */
-const IGNORED = /\.annotations\.(checksum\/[\w-]+|coffer\/pod-template)$|\.rules\.\w+\.annotations$/;
+const IGNORED = /\.annotations\.coffer\/(config|pod-template)$|\.rules\.\w+\.annotations$/;
 const ALERT = /^PrometheusRule\/.*\.rules\.\w+$/;
 
 export function chartDifferences(released: string, current: string): Difference[] {
