@@ -37,7 +37,8 @@ export function testDifferences(tree: string, isSelected: (file: string) => bool
   if (tests.length === 0) return [];
   execFileSync("tar", ["-x", "-C", tree], { input: git("archive", RELEASED, "--", ...files) });
   const env = { ...process.env, COFFER_TEST_RESULTS: join(tree, "results") };
-  spawnSync("npm", ["test", "--", ...tests], { cwd: tree, env, stdio: "inherit" });
+  // In a shared process, a file that cannot load would hide the results of the others.
+  spawnSync("npm", ["test", "--", "--unshared", ...tests], { cwd: tree, env, stdio: "inherit" });
   const { passed, failed, errors, skipped } = readResults(env.COFFER_TEST_RESULTS);
   if (failed.length > errors.length || passed + failed.length + skipped.length === 0)
     throw new Error("the test runner stopped early");
