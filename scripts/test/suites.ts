@@ -50,7 +50,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "unit/auth/{aws/login,radius/login}",
     "unit/engines/aws/{aws,aws-failures}",
     "unit/engines/database/{mysql-*,passwords,plugins,tls-faults}",
-    "unit/engines/database/{lagging-replicas,mongodb,redis-persistence,redshift,web-databases}",
+    "unit/engines/database/{lagging-replicas,mongodb,redis-persistence,redshift,slow-*,web-databases}",
     "unit/engines/{config/apollo,gcp/interrupted-changes}",
     "unit/engines/kmip/{large-objects,restrictions,unsupported}",
     "unit/engines/ldap/{ldap,restored-library}",

@@ -3,7 +3,8 @@
 import { utf8 } from "#lib/base/bytes.ts";
 
 const CELLS = 4096;
-const NODE_CELL = CELLS;
+/** Each kind of counter has its own cells, so that a collision cannot make a call wait for itself. */
+const [SLOW_CELLS, GROUP_CELLS, NODE_CELL] = [CELLS, 2 * CELLS, 3 * CELLS];
 const NODE_WIDTH = 256;
 export const DEFAULT_WIDTH = 4;
 
@@ -16,21 +17,39 @@ export class ConnectionSlots {
   }
 
   static memory(): SharedArrayBuffer {
-    return new SharedArrayBuffer((CELLS + 1) * Int32Array.BYTES_PER_ELEMENT);
+    return new SharedArrayBuffer((NODE_CELL + 1) * Int32Array.BYTES_PER_ELEMENT);
   }
 
-  /** Waits for a slot. @returns a function that releases it; undefined: `signal` was aborted */
-  async take(server: string, width: number, signal: AbortSignal): Promise<(() => void) | undefined> {
+  /**
+   * Waits for a slot.
+   * @param slowGroup slow calls leave one slot to other calls, and each group leaves one more to other groups
+   * @returns a function that releases it; undefined: `signal` was aborted
+   */
+  async take(
+    server: string,
+    width: number,
+    signal: AbortSignal,
+    slowGroup?: string,
+  ): Promise<(() => void) | undefined> {
     const own = cellOf(server);
-    if (!(await this.#enter(own, width, signal))) return undefined;
-    if (!(await this.#enter(NODE_CELL, NODE_WIDTH, signal))) {
-      this.#leave(own);
-      return undefined;
-    }
-    return () => {
-      this.#leave(NODE_CELL);
-      this.#leave(own);
+    const limits: [cell: number, width: number][] = [
+      [own, width],
+      [NODE_CELL, NODE_WIDTH],
+    ];
+    if (slowGroup !== undefined)
+      limits.unshift([GROUP_CELLS + cellOf(server + slowGroup), width - 2], [SLOW_CELLS + own, width - 1]);
+    const entered: number[] = [];
+    const release = (): void => {
+      for (const cell of entered) this.#leave(cell);
     };
+    for (const [cell, most] of limits) {
+      if (!(await this.#enter(cell, Math.max(1, most), signal))) {
+        release();
+        return undefined;
+      }
+      entered.unshift(cell);
+    }
+    return release;
   }
 
   async #enter(cell: number, width: number, signal: AbortSignal): Promise<boolean> {

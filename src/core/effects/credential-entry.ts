@@ -1,7 +1,9 @@
 // Stores and describes the record of a password that Coffer rotates in an external system.
+
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
+import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { ABANDONED_AFTER_MS, LATE_MS, markRecord, workKey } from "../model/external-work.ts";
@@ -87,6 +89,17 @@ export function shownCredential(entry: CredentialEntry): Credential {
     changedAtWallMs,
     nextChangeWallMs,
   };
+}
+
+/** While a change waited for a slot, another attempt may have completed it, and a newer one begun. */
+export function isStillPending(
+  call: ExternalCall,
+  kind: string,
+  name: string,
+  value: string | undefined,
+): boolean {
+  const next = call.credentials.find(kind, name)?.next;
+  return next !== undefined && textOf(next) === value;
 }
 
 export function textOf(secret: Secret): string {

@@ -24,6 +24,7 @@ import {
   credentialPrefix,
   credentialRecord,
   isAboutToRotate,
+  isStillPending,
   shownCredential,
   textOf,
   writeCredential,
@@ -77,7 +78,9 @@ export class CredentialWork implements ExternalWorker {
     try {
       const declared = mount.engine.credentials?.find((one) => one.name === kind);
       const apply = async (externalCall: ExternalCall) =>
-        declared?.apply(mount.instance, name, credential, externalCall);
+        isStillPending(externalCall, kind, name, next)
+          ? declared?.apply(mount.instance, name, credential, externalCall)
+          : undefined;
       generated =
         (await this.#options.externalCalls.run(mount, credential, apply, { purpose: "change" })) || undefined;
     } catch (error) {

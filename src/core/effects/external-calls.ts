@@ -48,10 +48,14 @@ export class ExternalCalls implements ExternalCallRunner {
     const limits = new ExternalCallLimits(this.#options, conditions);
     const server = `${mount.entry.accessor}/${where.connection}`;
     try {
-      const give = await this.#options.slots.take(server, where.width ?? DEFAULT_WIDTH, limits.signal);
+      const give = await this.#options.slots.take(
+        server,
+        where.width ?? DEFAULT_WIDTH,
+        limits.signal,
+        conditions.slowGroup,
+      );
       try {
-        limits.begin();
-        if (limits.signal.aborted) throw new EgressError("busy", String(limits.signal.reason.message));
+        limits.begin(conditions);
         // The engine may ignore the signal, and the external system may never respond.
         return await Promise.race([work(this.#createCall(mount, limits)), limits.aborted]);
       } finally {
@@ -93,14 +97,15 @@ class ExternalCallLimits {
   constructor(options: ExternalCallsOptions, { clientWaitsMs, isCleanup }: ExternalCallConditions) {
     this.#options = options;
     void this.#watchNode(isCleanup === true);
-    if (!clientWaitsMs) return;
-    void this.#watchClient(clientWaitsMs);
-    // The wait for a slot counts toward the limit, since the client is waiting.
-    this.#abortAfter(Math.min(EXTERNAL_CALL_MS, clientWaitsMs()));
+    if (clientWaitsMs) void this.#watchClient(clientWaitsMs);
   }
 
-  begin(): void {
-    if (this.#untilMs === Number.POSITIVE_INFINITY) this.#abortAfter(EXTERNAL_CALL_MS);
+  /** Starts the timeout. @throws EgressError if the wait for a slot has outlasted the client or the leader */
+  begin({ timeoutMs = EXTERNAL_CALL_MS, clientWaitsMs }: ExternalCallConditions): void {
+    const ms = Math.min(timeoutMs, clientWaitsMs?.() ?? timeoutMs);
+    if (ms <= 0) throw new EgressError("busy", "the request ended before a connection was free");
+    if (this.signal.aborted) throw new EgressError("busy", String(this.signal.reason.message));
+    this.#abortAfter(ms);
   }
 
   get signal(): AbortSignal {

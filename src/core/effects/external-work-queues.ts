@@ -1,9 +1,11 @@
 // Runs the leader's background work in external systems, from one stored queue for each server. If a server
 // does not respond, its queue backs off and probes with one task at a time. Waiting tasks use no memory.
+import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 import {
+  ABANDONED_AFTER_MS,
   EXTERNAL_WORK_PREFIX,
   type ExternalWorker,
   parseWorkKey,
@@ -11,12 +13,15 @@ import {
   workPrefix,
 } from "../model/external-work.ts";
 import type { CoreThread } from "../state/core-thread.ts";
+import { RunningTasks, taskOf } from "./running-tasks.ts";
 
 const CHECK_INTERVAL_MS = 1000;
 /** Changes that follow each other quickly are handled together. */
 const GATHER_MS = 5;
 const MAX_SERVERS = 10_000;
 const AT_ONCE = 8;
+/** How far a queue looks past the backlog of slow tasks for other work. */
+const LOOK_AHEAD = 10_000;
 const FIRST_PAUSE_MS = 1000;
 const MAX_PAUSE_MS = 60_000;
 /** The retry delay of a task that failed unexpectedly, or is the only one to time out. Others continue. */
@@ -34,6 +39,8 @@ export interface ExternalWorkQueuesOptions
   prepare(): Promise<void>;
 }
 
+type Outcome = "completed" | "postponed" | "interrupted";
+
 /** A server that does not respond. */
 interface Outage {
   failures: number;
@@ -46,6 +53,7 @@ export class ExternalWorkQueues {
   readonly #workers: ReadonlyMap<string, ExternalWorker>;
   /** By the prefix of the server's keys. */
   readonly #running = new Map<string, Promise<void>>();
+  readonly #tasks = new RunningTasks(AT_ONCE);
   readonly #outages = new Map<string, Outage>();
   readonly #failedTasks = new Map<string, number>();
   /** When each server last responded, and when each task last timed out. */
@@ -88,6 +96,7 @@ export class ExternalWorkQueues {
       await this.#rest(signal);
     }
     await Promise.all(this.#running.values());
+    await this.#tasks.finished();
   }
 
   async #check(signal: AbortSignal): Promise<void> {
@@ -139,28 +148,62 @@ export class ExternalWorkQueues {
   async #work(queue: string, signal: AbortSignal): Promise<void> {
     try {
       if (!(await this.#responses(queue))) return;
-      for (let after: string | undefined; !signal.aborted; ) {
+      for (let after: string | undefined; !signal.aborted && !this.#outages.has(queue); ) {
         const due = await this.#dueIn(queue, after);
-        const ended = await Promise.allSettled(due.map((key) => this.#perform(queue, key)));
-        const failed = ended.find((one) => one.status === "rejected");
-        if (failed) throw failed.reason;
-        if (due.length < AT_ONCE) return;
+        // Slow tasks continue on their own, so that they hold up no others.
+        const ended = await this.#within(
+          CHECK_INTERVAL_MS,
+          Promise.all(due.map((key) => this.#start(queue, key))),
+        );
+        if (due.length < AT_ONCE || ended?.includes("interrupted")) return;
         after = due.at(-1);
       }
     } catch (error) {
-      if (error instanceof EgressError) await this.#pauseQueue(queue, error.message);
-      // Otherwise this node is sealed or no longer leads.
-      else if (!signal.aborted)
-        this.#options.logger.debug("a queue of tasks was interrupted", { error: String(error) });
+      await this.#interrupted(queue, error);
     }
   }
 
-  async #dueIn(queue: string, after?: string): Promise<string[]> {
-    const keys = await this.#options.store.keys({ prefix: queue, limit: AT_ONCE, after });
-    return keys.filter((key) => this.#isDue(key));
+  #start(queue: string, key: string): Promise<Outcome> {
+    const outcome = this.#perform(queue, key).catch((error: unknown) => this.#interrupted(queue, error));
+    return this.#tasks.add(queue, key, outcome);
   }
 
-  /** During an outage, probes the server with the next task. @throws EgressError if it is still down */
+  async #interrupted(queue: string, error: unknown): Promise<Outcome> {
+    const { logger } = this.#options;
+    if (!(error instanceof EgressError)) {
+      // This node is sealed or no longer leads.
+      logger.debug("a queue of tasks was interrupted", { error: String(error) });
+      return "interrupted";
+    }
+    this.#pauseQueue(queue, error.message);
+    await this.#abandonForced(queue, error.message).catch((failure: unknown) =>
+      logger.debug("cannot complete forced tasks: the next leader will retry", { error: String(failure) }),
+    );
+    return "interrupted";
+  }
+
+  /** @returns undefined if the work is still running */
+  async #within<T>(ms: number, work: Promise<T>): Promise<T | undefined> {
+    const timer = new AbortController();
+    const late = this.#options.pause(ms, timer.signal).then(() => undefined);
+    return Promise.race([work, late]).finally(() => timer.abort(PAUSE_ABORTED));
+  }
+
+  /** The next tasks that are due and may start. */
+  async #dueIn(queue: string, after?: string): Promise<string[]> {
+    for (let limit = AT_ONCE; ; limit *= AT_ONCE) {
+      const keys = await this.#options.store.keys({
+        prefix: queue,
+        limit: Math.min(limit, LOOK_AHEAD),
+        after,
+      });
+      const due = keys.filter((key) => this.#isDue(key));
+      const ready = this.#tasks.startable(queue, due);
+      if (ready.length >= AT_ONCE || due.length < limit) return ready.slice(0, AT_ONCE);
+    }
+  }
+
+  /** During an outage, probes the server with the next task. @returns whether it responds */
   async #responses(queue: string): Promise<boolean> {
     const outage = this.#outages.get(queue);
     if (!outage) return true;
@@ -169,31 +212,34 @@ export class ExternalWorkQueues {
     const next = isForced || outage.tried === undefined ? [] : await this.#dueIn(queue, outage.tried);
     for (const key of [...next, ...first]) {
       outage.tried = key;
-      if (!(await this.#perform(queue, key))) continue;
+      // A task outlasts this wait only if the server has responded, and is running its statements.
+      const outcome = await this.#within(ABANDONED_AFTER_MS, this.#start(queue, key));
+      if (outcome === "interrupted") return false;
+      if (outcome === "postponed") continue;
       this.#outages.delete(queue);
       return true;
     }
     return false;
   }
 
-  /** @returns whether the task completed. @throws EgressError, VaultError when the queue must pause */
-  async #perform(queue: string, key: string): Promise<boolean> {
+  /** @throws EgressError, VaultError when the queue must pause */
+  async #perform(queue: string, key: string): Promise<Outcome> {
     const { monotonicMs, logger } = this.#options;
-    if (monotonicMs() < (this.#failedTasks.get(key) ?? 0)) return false;
+    if (monotonicMs() < (this.#failedTasks.get(key) ?? 0)) return "postponed";
     const work = parseWorkKey(key);
-    const task = `${queue}${work.kind}/${work.id}`;
+    const task = queue + taskOf(work);
     try {
       await this.#workers.get(work.kind)?.perform(work);
       note(this.#respondedAtMs, queue, monotonicMs());
       this.#silentAtMs.delete(task);
-      return true;
+      return "completed";
     } catch (error) {
       const isAlone = error instanceof EgressError && this.#isAlone(queue, task);
       if (!isAlone && (error instanceof EgressError || error instanceof VaultError)) throw error;
       note(this.#failedTasks, key, monotonicMs() + TASK_RETRY_MS);
       const reason = isAlone ? error.message : String(error);
       logger.error("a task in an external system failed; will retry", { id: work.id, error: reason });
-      return false;
+      return "postponed";
     }
   }
 
@@ -204,9 +250,11 @@ export class ExternalWorkQueues {
     return silentAtMs !== undefined && (this.#respondedAtMs.get(queue) ?? 0) > silentAtMs;
   }
 
-  async #pauseQueue(queue: string, reason: string): Promise<void> {
+  #pauseQueue(queue: string, reason: string): void {
     const { monotonicMs, logger } = this.#options;
     const before = this.#outages.get(queue);
+    // Tasks that fail together count once.
+    if (before && monotonicMs() < before.untilMs) return;
     const failures = (before?.failures ?? 0) + 1;
     const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (failures - 1), MAX_PAUSE_MS);
     this.#outages.set(queue, { ...before, failures, untilMs: monotonicMs() + pauseMs });
@@ -217,11 +265,6 @@ export class ExternalWorkQueues {
       pauseMs,
       reason,
     });
-    try {
-      await this.#abandonForced(queue, reason);
-    } catch (error) {
-      logger.debug("cannot complete forced tasks: the next leader will retry", { error: String(error) });
-    }
   }
 
   /** Forced tasks come first in the queue. */

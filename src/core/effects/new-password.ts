@@ -9,7 +9,7 @@ import type { CommitOutcome, CoreResponse, StartedEffect } from "../model/core-r
 import type { EffectOrigin } from "../model/services.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { Transactor } from "../state/transactor.ts";
-import { textOf } from "./credential-entry.ts";
+import { isStillPending, textOf } from "./credential-entry.ts";
 import { failureOf, wasSent } from "./external-call-failure.ts";
 import { MountCredentials } from "./mount-credentials.ts";
 import type { NewSecretOptions } from "./new-secret.ts";
@@ -46,7 +46,9 @@ export class NewPassword implements StartedEffect {
       received = await this.#options.externalCalls.run(
         mount,
         change,
-        (externalCall) => effect.execute(mount.instance, externalCall, never),
+        async (externalCall) =>
+          isStillPending(externalCall, kind, change.name, entry.next) &&
+          effect.execute(mount.instance, externalCall, never),
         {
           clientWaitsMs,
           purpose: "change",

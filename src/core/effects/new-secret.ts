@@ -1,11 +1,18 @@
 // Creates an account in an external system, once its lease is recorded: steps 2 and 3 of effects.ts.
+import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { NewAccount } from "#sdk/logical/effects/intent.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { CommitOutcome, CoreResponse, GrantedLease, StartedEffect } from "../model/core-response.ts";
-import { dropAccount } from "../model/drop-account.ts";
-import { ABANDONED_AFTER_MS, type ExternalCallRunner } from "../model/external-work.ts";
+import { dropAccount, mayBeSlow } from "../model/drop-account.ts";
+import {
+  ABANDONED_AFTER_MS,
+  EXTERNAL_CALL_MS,
+  type ExternalCallRunner,
+  SLOW_CREATION_MS,
+} from "../model/external-work.ts";
 import { LeaseFailure } from "../model/lease.ts";
 import type { AccountLeases, EffectOrigin } from "../model/services.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -14,7 +21,7 @@ import { failureOf, wasSent } from "./external-call-failure.ts";
 /** Accounts are valid a little longer than their leases, since clocks differ. */
 const SPARE_MS = 5000;
 
-export interface NewSecretOptions extends Pick<CoreThread, "logger" | "monotonicMs"> {
+export interface NewSecretOptions extends Pick<CoreThread, "logger" | "monotonicMs" | "pause"> {
   externalCalls: ExternalCallRunner;
   leases: AccountLeases;
   wallMs(): number;
@@ -32,42 +39,82 @@ export class NewSecret implements StartedEffect {
   readonly #options: NewSecretOptions;
   readonly #leased: LeasedEffect;
   readonly #startedMs: number;
+  /** When the lease was last kept from counting as abandoned. */
+  #heldAtMs: number;
 
   constructor(options: NewSecretOptions, leased: LeasedEffect) {
     this.#options = options;
     this.#leased = leased;
     this.#startedMs = options.monotonicMs();
+    this.#heldAtMs = this.#startedMs;
   }
 
   async perform(commit: (commitOutcome: CommitOutcome) => Promise<CoreResponse>): Promise<CoreResponse> {
     const { externalCalls, wallMs, leases } = this.#options;
-    const { effect, origin, lease, account } = this.#leased;
+    const { effect, origin, lease, account, secret } = this.#leased;
     const { openMount: mount, clientWaitsMs, namespace } = origin;
     let received: unknown;
+    const hold = new AbortController();
+    void this.#holdLease(hold.signal);
     try {
       const validity = { untilWallMs: wallMs() + lease.seconds * 1000 + SPARE_MS };
       received = await externalCalls.run(
         mount,
         account,
-        (externalCall) => effect.execute(mount.instance, externalCall, validity),
+        (externalCall) => {
+          if (this.#options.monotonicMs() - this.#heldAtMs > EXTERNAL_CALL_MS)
+            throw new EgressError("busy", "the lease ended before a connection was free");
+          return effect.execute(mount.instance, externalCall, validity);
+        },
         {
           clientWaitsMs,
           purpose: "create",
+          ...(mayBeSlow(mount, secret) && { timeoutMs: SLOW_CREATION_MS }),
         },
       );
     } catch (error) {
       throw new LeaseFailure(lease.id, await this.#creationError(error));
+    } finally {
+      hold.abort(PAUSE_ABORTED);
     }
     try {
       return await commit(async (call, transaction) => {
         leases.commitOutcome(transaction, namespace, lease.id);
-        return { response: await effect.commitOutcome(mount.instance, received, call), lease };
+        return {
+          response: await effect.commitOutcome(mount.instance, received, call),
+          lease: this.#remainingLease(),
+        };
       });
     } catch (error) {
       // The lease may have been committed. Then its revocation drops the account.
       const isUnknown = error instanceof VaultError && error.code === "outcome_unknown";
       throw new LeaseFailure(lease.id, isUnknown ? error : failureOf(error, await this.#takeBack()));
     }
+  }
+
+  /** A request may wait and run for longer than the leader waits for one that has crashed. */
+  async #holdLease(signal: AbortSignal): Promise<void> {
+    const { leases, monotonicMs, pause } = this.#options;
+    const { origin, lease } = this.#leased;
+    for (;;) {
+      await pause(ABANDONED_AFTER_MS / 2, signal);
+      const atMs = monotonicMs();
+      if (signal.aborted || !(await leases.postpone(origin.namespace, lease.id).catch(() => false))) return;
+      this.#heldAtMs = atMs;
+    }
+  }
+
+  /** The lease began with the request. After a long wait, its full TTL would mislead the client. */
+  #remainingLease(): GrantedLease {
+    const { lease } = this.#leased;
+    const elapsedMs = this.#options.monotonicMs() - this.#startedMs;
+    if (elapsedMs < SPARE_MS) return lease;
+    const seconds = lease.seconds - Math.ceil(elapsedMs / 1000);
+    if (seconds > 0) return { ...lease, seconds };
+    throw new VaultError(
+      "upstream_failed",
+      `creating the account took longer than its TTL of ${lease.seconds} s`,
+    );
   }
 
   async #creationError(error: unknown): Promise<VaultError> {
@@ -86,7 +133,7 @@ export class NewSecret implements StartedEffect {
     const { externalCalls, monotonicMs, logger } = this.#options;
     const { origin, secret, account, lease } = this.#leased;
     // After this time the leader takes over, and the name may belong to another account.
-    const isInTime = monotonicMs() - this.#startedMs < ABANDONED_AFTER_MS;
+    const isInTime = monotonicMs() - this.#heldAtMs < ABANDONED_AFTER_MS;
     let isGone = false;
     let wasThere = false;
     try {

@@ -47,7 +47,11 @@ export class Query implements StartedEffect {
   async #send(): Promise<unknown> {
     const { openMount: mount, clientWaitsMs } = this.#origin;
     const where = { connection: "", width: WIDTH };
+    const { intent } = this.#effect;
     try {
+      // A second slot would be shared by all servers, and its timeout would count the wait for the first.
+      if (intent.kind === "query" && intent.isRelayed)
+        return await this.#effect.execute(mount.instance, undefined as never, NEVER);
       return await this.#externalCalls.run(
         mount,
         where,

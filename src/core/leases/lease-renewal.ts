@@ -13,6 +13,7 @@ import {
   type FindMountOf,
   LATE_MS,
   RetryExternalCall,
+  SLOW_CREATION_MS,
 } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
@@ -80,7 +81,7 @@ export class LeaseRenewal {
     const { namespace, id, entry } = first.lease;
     const issuedAtWallMs = wallMs() - (transaction.nowMs - entry.issuedAtMs);
     return {
-      intent: { kind: "query" },
+      intent: { kind: "query", isRelayed: true },
       execute: () =>
         externalCalls.run(
           mount,
@@ -116,9 +117,10 @@ export class LeaseRenewal {
     const { externalCalls, wallMs } = this.#options;
     const { namespace, id } = first.lease;
     let promised = this.#renewed(transaction, first);
-    changeLease(transaction, first.lease, withStartedRenewal(first.lease.entry, transaction.nowMs));
+    const waitMs = Math.ceil(Math.min(request.remainingMs?.() ?? 0, SLOW_CREATION_MS));
+    changeLease(transaction, first.lease, withStartedRenewal(first.lease.entry, transaction.nowMs, waitMs));
     return {
-      intent: { kind: "query" },
+      intent: { kind: "query", isRelayed: true },
       execute: async () => {
         const { mount, lease } = first;
         // A renewal may shorten a lease. The account keeps the later expiry, in case nothing is committed.
@@ -251,10 +253,10 @@ export class LeaseRenewal {
   }
 }
 
-/** The entry before the statement of a renewal is sent. */
-function withStartedRenewal(entry: LeaseEntry, nowMs: number): LeaseEntry {
+/** The entry before the statement of a renewal is sent. @param waitMs how long it may wait for a slot */
+function withStartedRenewal(entry: LeaseEntry, nowMs: number, waitMs: number): LeaseEntry {
   const isEndDoubtful = entry.isEndDoubtful || (entry.renewingUntilMs ?? 0) > nowMs;
-  const renewingUntilMs = nowMs + ABANDONED_AFTER_MS + LATE_MS;
+  const renewingUntilMs = nowMs + Math.max(waitMs, ABANDONED_AFTER_MS) + LATE_MS;
   return { ...entry, renewingUntilMs, ...(isEndDoubtful && { isEndDoubtful }) };
 }
 

@@ -1,15 +1,17 @@
 import { type ExternalCall, RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
-import { dropAccount, knownAfterMs } from "../model/drop-account.ts";
+import { dropAccount, knownAfterMs, mayBeSlow } from "../model/drop-account.ts";
 import {
   bumpWorkGeneration,
   type ExternalCallRunner,
   type ExternalWork,
   type ExternalWorker,
   type FindMountOf,
+  groupOf,
   LATE_MS,
   parseWorkKey,
   queuePrefix,
   rejectionIn,
+  SLOW_REVOCATION_MS,
   workKey,
 } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
@@ -95,6 +97,8 @@ export class LeaseWork implements ExternalWorker {
       const { entry, namespace } = lease;
       const mount = this.#options.findMount(transaction, namespace, entry.mountAccessor);
       const { nowMs } = transaction;
+      // The task was rescheduled after the queue was read.
+      if (entry.dueAtMs !== work.atMs) return undefined;
       if (entry.state !== "making") return { lease, mount, nowMs };
       const ending: LeaseEntry = { ...entry, state: "ending", mayComeLate: true };
       changeLease(transaction, lease, ending);
@@ -114,7 +118,9 @@ export class LeaseWork implements ExternalWorker {
     const isOurs = async (): Promise<boolean> => (await this.#change(work, () => true)) ?? false;
     const drop = (externalCall: ExternalCall): Promise<boolean> =>
       dropAccount(mount, { secret, internal, mayBeAbsent, isOurs, ageMs }, externalCall);
-    await this.#options.externalCalls.run(mount, server, drop, { purpose: "revoke" });
+    const isSlow = mayBeSlow(mount, secret) && !entry.isForced;
+    const slow = isSlow && { timeoutMs: SLOW_REVOCATION_MS, slowGroup: groupOf(work) };
+    await this.#options.externalCalls.run(mount, server, drop, { purpose: "revoke", ...slow });
     return LATE_MS + knownAfterMs(mount, secret);
   }
 

@@ -1,4 +1,5 @@
 // The lease service, through which other modules issue, renew and revoke the leased secrets of engines.
+
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { NewAccount } from "#sdk/logical/effects/intent.ts";
 import type { SecretGrant } from "#sdk/logical/grants.ts";
@@ -6,7 +7,13 @@ import type { Effect } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ListOptions } from "#sdk/logical/storage-view.ts";
 import type { GrantedLease } from "../model/core-response.ts";
-import { type ExternalWorker, markRecord, retryRejected, waitingServers } from "../model/external-work.ts";
+import {
+  ABANDONED_AFTER_MS,
+  type ExternalWorker,
+  markRecord,
+  retryRejected,
+  waitingServers,
+} from "../model/external-work.ts";
 import type {
   Lease,
   LeaseSource,
@@ -28,7 +35,7 @@ import type { Transaction } from "../state/transaction.ts";
 import { expiryOf, irrevocableKey, leaseKey, leasesElsewhereKey, tokenGenerationKey } from "./lease-entry.ts";
 import { LeaseIssuer } from "./lease-issuer.ts";
 import { LeaseRangeRevocation } from "./lease-range.ts";
-import { findLease, removeLease } from "./lease-records.ts";
+import { changeLease, findLease, removeLease } from "./lease-records.ts";
 import { LeaseRecount, type MountOfAccessor } from "./lease-recount.ts";
 import { LeaseRenewal, type LeaseRenewalOptions } from "./lease-renewal.ts";
 import { LeaseRevoker, type LeaseRevokerOptions, MAX_REVOKED } from "./lease-revoker.ts";
@@ -101,6 +108,17 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
       if (isGone && entry.state !== "live") removeLease(transaction, { namespace, id, entry });
       else await this.#revoker.revoke(transaction, { namespace, id, entry });
     });
+  }
+
+  async postpone(namespace: string, id: string): Promise<boolean> {
+    const { result } = await this.#options.transactor.run((transaction) => {
+      const entry = findLease(transaction, namespace, id);
+      if (entry?.state !== "making") return false;
+      const dueAtMs = transaction.nowMs + ABANDONED_AFTER_MS;
+      changeLease(transaction, { namespace, id, entry }, { ...entry, dueAtMs });
+      return true;
+    });
+    return result;
   }
 
   async isLive(namespace: string, id: string, tokens: Pick<TokenService, "isValidOwner">): Promise<boolean> {

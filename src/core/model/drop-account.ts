@@ -51,6 +51,10 @@ export function knownAfterMs(mount: OpenMount, secret: string): number {
   return externalSecretOf(mount, secret).knownAfterMs ?? KNOWN_AFTER_MS;
 }
 
+export function mayBeSlow(mount: OpenMount, secret: string): boolean {
+  return externalSecretOf(mount, secret).mayBeSlow === true;
+}
+
 function externalSecretOf({ engine }: OpenMount, wanted: string): ExternalSecret<unknown> {
   const secret = engine.secrets?.find(({ name }) => name === wanted);
   if (secret?.isExternal) return secret;

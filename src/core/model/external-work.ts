@@ -64,6 +64,11 @@ export function parseWorkKey(key: string): ExternalWork {
   };
 }
 
+/** Tasks of a group, such as the leases of one role, tend to be slow together. */
+export function groupOf({ kind, id }: ExternalWork): string {
+  return `${kind}/${id.slice(0, id.lastIndexOf("/") + 1)}`;
+}
+
 /** Written with work that is due immediately, so that the leader starts it without delay. */
 export const WORK_GENERATION_KEY = clusterKey("guard", "outside-work");
 
@@ -98,8 +103,11 @@ export async function* waitingServers(
   }
 }
 
-/** The timeout of an external call. */
+/** The timeout of an external call. It starts once the call has a slot. */
 export const EXTERNAL_CALL_MS = 30_000;
+/** For an operator's own statements. A creation must end before the second check for a late account. */
+export const SLOW_CREATION_MS = 90_000;
+export const SLOW_REVOCATION_MS = 300_000;
 /** After this time a call counts as abandoned: a healthy leader would have committed its outcome. */
 export const ABANDONED_AFTER_MS = EXTERNAL_CALL_MS + 10_000;
 /** How long after a call its statement may still reach the external system, since machines can pause. */
@@ -110,6 +118,10 @@ export interface ExternalCallConditions {
   readonly purpose?: "create" | "renew" | "change" | "revoke";
   /** Milliseconds that the client still waits. Absent: no client is waiting. */
   readonly clientWaitsMs?: (() => number) | undefined;
+  /** Default: `EXTERNAL_CALL_MS`. */
+  readonly timeoutMs?: number;
+  /** For a call that may be slow: its `groupOf`. Such calls leave slots for other groups and for clients. */
+  readonly slowGroup?: string;
   /** Continues after this node stops leading, to drop an account that it has just created. */
   readonly isCleanup?: boolean;
 }

@@ -163,6 +163,8 @@ export interface AccountLeases extends LeaseService {
     wanted: { secret: string; account: NewAccount; dueAtMs: number },
     origin: LeaseOrigin,
   ): GrantedLease;
+  /** Keeps a creation from counting as abandoned. @returns false if its lease was revoked */
+  postpone(namespace: string, id: string): Promise<boolean>;
   /** Called once the account exists. @throws VaultError when the lease was revoked in the meantime */
   commitOutcome(transaction: Transaction, namespace: string, id: string): void;
 }

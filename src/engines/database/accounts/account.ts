@@ -97,6 +97,7 @@ export const account = defineExternalSecret<DatabaseMount>()({
   },
   revoke: revokeAccount,
   detectsAbsence: true,
+  mayBeSlow: true,
   async renew(mount, { username, connection, role: name }, { untilWallMs }, externalCall) {
     const role = storedRoles.find(externalCall.cachedStorage, name);
     if (!role) throwInvalid(`error during renew: could not find role with name ${JSON.stringify(name)}`);

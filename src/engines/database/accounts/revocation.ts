@@ -1,8 +1,10 @@
 // Revokes a dynamic credential. The role's statements always run, and only the database's own response to a
 // drop proves that an account is gone: Coffer's user may not be allowed to see it.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { DatabaseMount } from "../database-mount.ts";
+import { promptly } from "../plugins/session-pool.ts";
 import { storedRoles } from "../roles/role.ts";
 import { statementsOf } from "../statements/statement-list.ts";
 
@@ -31,7 +33,9 @@ export async function accountExists(
   facts: AccountFacts,
   call: ExternalCall,
 ): Promise<boolean | "unknown"> {
-  const found = await mount.withDatabase(facts.connection, call, (session) => session.exists(facts.username));
+  const found = await mount.withDatabase(facts.connection, call, (session) =>
+    promptly(session.exists(facts.username)),
+  );
   return found || (isAccount(statementsFor(facts, call)) ? false : "unknown");
 }
 
@@ -44,7 +48,7 @@ export async function revokeAccount(
   const role = statementsFor(facts, call);
   const drop = (statements: readonly string[]) =>
     mount.withDatabase(connection, call, async (session) => {
-      const isAbsent = isAccount(role) && !(await session.exists(username));
+      const isAbsent = isAccount(role) && !(await promptly(session.exists(username)));
       const origin = { scopes, creation: role.creation };
       const outcome = await session.drop(username, statements, call.remainingMs(), origin);
       return isAbsent ? "absent" : (outcome ?? undefined);

@@ -11,6 +11,17 @@ const IDLE_MS = 60_000;
 /** Drivers time out this much before the external call, since their error names the address. */
 const SPARE_MS = 500;
 
+/** A login or a lookup that takes longer means a dead server, however much time the statements have. */
+const RESPONSE_MS = 30_000;
+
+/** @throws EgressError if the server does not respond. Use it only before anything is changed. */
+export function promptly<T>(step: Promise<T>): Promise<T> {
+  const { promise: late, reject } = Promise.withResolvers<never>();
+  const reason = `the database did not respond within ${RESPONSE_MS / 1000} s`;
+  const timer = setTimeout(() => reject(new EgressError("unreachable", reason)), RESPONSE_MS).unref();
+  return Promise.race([step, late]).finally(() => clearTimeout(timer));
+}
+
 export type ExternalCallTime = Pick<ExternalCall, "signal" | "remainingMs">;
 
 export interface PoolOptions {
@@ -86,18 +97,21 @@ export class SessionPool {
 
   async #open({ signal, remainingMs }: ExternalCallTime, sockets: Set<Duplex>): Promise<Kept> {
     let fault: Error | undefined;
+    let loginEndsAtMs = performance.now() + RESPONSE_MS;
     const line: Line = {
       programs: this.#options.programs,
       web: this.#options.egress,
       clock: this.#options.clock,
       signal,
-      remainingMs: () => Math.max(1, remainingMs() - SPARE_MS),
+      remainingMs: () => Math.max(1, Math.min(remainingMs(), loginEndsAtMs - performance.now()) - SPARE_MS),
       get fault() {
         return fault;
       },
       open: (place) => {
         // Stops a driver that tries several addresses in turn.
         signal.throwIfAborted();
+        if (performance.now() > loginEndsAtMs - SPARE_MS)
+          throw new EgressError("unreachable", "the login timed out");
         const socket = this.#options.egress.openSocket(place, () => this.close()) as Duplex;
         socket.on("error", (error) => {
           fault ??= error;
@@ -106,7 +120,8 @@ export class SessionPool {
         return socket;
       },
     };
-    const session = await this.#options.connect(line);
+    const session = await promptly(this.#options.connect(line));
+    loginEndsAtMs = Number.POSITIVE_INFINITY;
     return { session, sockets, openedAtMs: performance.now() };
   }
 

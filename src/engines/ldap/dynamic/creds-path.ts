@@ -152,7 +152,7 @@ async function make(directory: Directory, change: DirectoryChange): Promise<void
 /**
  * Continues after a rejection: a group may have to keep its last member, but the account is still deleted.
  * @param entries created for the account; empty if it only got permissions. @returns whether one is absent
- * @throws EgressError after all changes: an unknown outcome, or the first rejection unless the account is gone
+ * @throws EgressError at the end: an unknown outcome, or the first rejection unless the account is gone
  */
 async function applyAll(
   directory: Directory,

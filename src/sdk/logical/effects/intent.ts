@@ -38,7 +38,7 @@ export interface Validity {
 export type Intent =
   | { readonly kind: "secret"; readonly secret: string; readonly account: NewAccount }
   | { readonly kind: "credential"; readonly credential: string; readonly change: CredentialChange }
-  /** The call leaves nothing to clean up. */
-  | { readonly kind: "query" }
+  /** The call leaves nothing to clean up. `isRelayed`: `execute` makes its own call, for another mount. */
+  | { readonly kind: "query"; readonly isRelayed?: true }
   /** Only the response shows what the call created. */
   | { readonly kind: "delegated" };

@@ -80,6 +80,8 @@ export interface ExternalSecret<E, I extends JsonObject = JsonObject, P = unknow
   revoke(engine: E, internal: I, externalCall: ExternalCall): Promise<void> | Promise<"absent" | undefined>;
   /** `revoke` reports absence itself, so `exists` neither delays it nor excuses its failure. */
   readonly detectsAbsence?: true;
+  /** `create` and `revoke` run an operator's statements and get more time. They detect a dead server. */
+  readonly mayBeSlow?: true;
   /** The replication delay of a new account. Default: `KNOWN_AFTER_MS`. */
   readonly knownAfterMs?: number;
   /** Extends the expiration on the external system. Absent: it has none. @throws RejectedCallError */

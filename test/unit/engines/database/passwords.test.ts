@@ -68,6 +68,15 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
     await server.query("DROP ROLE modest");
   });
 
+  test("a root password is kept if the statements commit it and then fail", async () => {
+    await server.query("CREATE ROLE hasty LOGIN PASSWORD 'first'");
+    const root_rotation_statements = `ALTER ROLE "{{username}}" PASSWORD '{{password}}'; COMMIT; SELECT 1/0`;
+    const core = await withDatabase({ username: "hasty", password: "first", root_rotation_statements });
+    assert.equal((await core.post("database/rotate-root/pg")).status, 409);
+    assert.deepEqual((await core.post("database/config/pg", { root_rotation_statements: "" })).errors, []);
+    await server.query("DROP ROLE hasty");
+  });
+
   for (const [username, isSelfManaged, isReplaced] of [
     ["managed", false, true],
     ["connected", false, false],

@@ -40,7 +40,8 @@ export class DriverConnection {
         ...(certifiedName !== "" && { serverName: certifiedName }),
         ...(login.caPem !== "" && { cryptoCredentialsDetails: trustOnly(login.caPem) }),
         connectTimeout: timeout,
-        requestTimeout: timeout,
+        // The external call's deadline closes the socket.
+        requestTimeout: 0,
         // Cloud servers may redirect clients to other servers. Then this is called again.
         connector: async (...[place]: unknown[]) => {
           const socket = open(place as SocketPlace);

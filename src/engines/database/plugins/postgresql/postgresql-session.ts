@@ -26,7 +26,10 @@ const ONE_AT_A_TIME = "SELECT pg_advisory_xact_lock(7161970018)";
 const CHANGES_OBJECTS = /\b(?:GRANT|REVOKE)\b[\s\S]*\bON\b|\bOWNED\s+BY\b|\bOWNER\s+TO\b/i;
 /** Other clients may change the same rows without the lock. */
 const MAX_TRIES = 5;
-const IN_TRANSACTION = "25001";
+/** The lock only avoids conflicts, so a change goes ahead without it if a slow one holds it. */
+const LOCK_WAIT_MS = 5000;
+const [IN_TRANSACTION, CANCELED] = ["25001", "57014"];
+const COMMITS = /^\s*(?:COMMIT|END)\b/i;
 
 interface AccountChange {
   /** Single statements, with values filled in. */
@@ -48,33 +51,55 @@ class PartialChange extends Error {
 async function changeAccount(client: Client, change: AccountChange): Promise<void> {
   const { statements } = change;
   let lockedFrom = statements.findIndex((statement) => CHANGES_OBJECTS.test(statement));
+  let hasLocks = true;
   for (let tries = 1; ; tries++) {
+    const startedMs = performance.now();
     try {
       // The newline terminates a trailing comment.
       await client.query(transactionOf(change, lockedFrom).join("\n;\n"));
       return;
-    } catch (error) {
-      const { code, severity } = error as Partial<DatabaseError>;
-      const isAgain = severity !== undefined && tries < MAX_TRIES && isConflict(error as DatabaseError);
-      if (!isAgain && code !== IN_TRANSACTION) throw error;
-      // The server rejected the whole transaction, so nothing changed.
+    } catch (thrown) {
+      const error = thrown as DatabaseError;
+      const hasTime = performance.now() - startedMs < change.remainingMs;
+      const remedy = tries < MAX_TRIES && hasTime ? remedyFor(error, lockedFrom >= 0) : undefined;
+      if (!remedy) throw finalError(error, change, tries);
       await client.query("ROLLBACK");
-      if (!isAgain) return changeStepByStep(client, change);
-      lockedFrom = 0;
+      if (remedy === "no transaction") return changeStepByStep(client, change);
+      hasLocks &&= remedy !== "never lock";
+      lockedFrom = remedy === "lock" && hasLocks ? 0 : -1;
     }
   }
 }
 
+function remedyFor(
+  error: DatabaseError,
+  isLocking: boolean,
+): "lock" | "skip lock" | "never lock" | "no transaction" | undefined {
+  if (!provesRollback(error)) return undefined;
+  if (error.code === IN_TRANSACTION) return "no transaction";
+  if (isConflict(error)) return "lock";
+  if (!isLocking) return undefined;
+  // Some compatible databases lack the function, and some administrators revoke it.
+  if (/advisory/i.test(error.message)) return "never lock";
+  return error.code === CANCELED ? "skip lock" : undefined;
+}
+
+/** A rollback does not undo what the statements have committed themselves. */
+function finalError(error: DatabaseError, { statements }: AccountChange, tries: number): Error {
+  const commitsEarly = statements.slice(0, -1).some((statement) => COMMITS.test(statement));
+  const isForeign = tries === 1 && isNameTaken(error);
+  return commitsEarly && provesRollback(error) && !isForeign ? new PartialChange(error) : error;
+}
+
+function isNameTaken({ code, routine }: Partial<DatabaseError>): boolean {
+  return code === "42710" && routine === "CreateRole";
+}
+
 function transactionOf({ statements, remainingMs }: AccountChange, lockedFrom: number): string[] {
-  const [free, locked] =
-    lockedFrom < 0 ? [statements, []] : [statements.slice(0, lockedFrom), statements.slice(lockedFrom)];
-  return [
-    "BEGIN",
-    `SET LOCAL statement_timeout = ${timeoutOf(remainingMs)}`,
-    ...free,
-    ...(locked.length > 0 ? [ONE_AT_A_TIME, ...locked] : []),
-    "COMMIT",
-  ];
+  const limit = (ms: number) => `SET LOCAL statement_timeout = ${timeoutOf(ms)}`;
+  const lock = [limit(Math.min(LOCK_WAIT_MS, remainingMs)), ONE_AT_A_TIME, limit(remainingMs)];
+  const steps = lockedFrom < 0 ? statements : statements.toSpliced(lockedFrom, 0, ...lock);
+  return ["BEGIN", limit(remainingMs), ...steps, "COMMIT"];
 }
 
 /** CREATE DATABASE and similar statements cannot run in a transaction. */
@@ -99,6 +124,10 @@ const SYNTAX = { hasBackslashes: false, isPostgresql: true };
 const SET_PASSWORD = [`ALTER ROLE "{{username}}" WITH PASSWORD '{{password}}'`];
 const EXTEND = [`ALTER ROLE "{{username}}" VALID UNTIL '{{expiration}}'`];
 const LOCK = [`ALTER ROLE "{{username}}" NOLOGIN`];
+/** Reserved for locking an account, however long its revocation statements take. */
+const LOCK_ACCOUNT_MS = 5000;
+const ENDS_LOGIN =
+  /\bDROP\s+(?:ROLE|USER)\s+(?:IF\s+EXISTS\s+)?"?\{\{(?:user)?name\}\}["\s;]|\{\{(?:user)?name\}\}"?\s+(?:WITH\s+)?NOLOGIN\b/i;
 /** No account can be changed now: the server has become a standby, or has no memory or disk left. */
 const UNABLE_CODES = /^(?:25006|53...)$/;
 /** Also detects a proxy that routes reads to standbys and writes to the primary. */
@@ -147,19 +176,22 @@ export class PostgresqlSession implements Session {
 
   async drop(username: string, statements: readonly string[], remainingMs: number): Promise<void> {
     const field = "revocation_statements";
+    // The statements take effect only at their commit, which may be minutes away.
+    if (statements.length === 0 || ENDS_LOGIN.test(`${statements.join(";")};`))
+      await this.#denyLogin(username);
     const change =
       statements.length > 0
         ? { field, statements, values: { name: username, username } }
         : { field, statements: await removalOf(this.#client, username), values: {} };
     try {
-      await this.#run(change, remainingMs);
+      await this.#run(change, Math.max(remainingMs / 2, remainingMs - 2 * LOCK_ACCOUNT_MS));
     } catch (error) {
       if (statements.length > 0 && lacksRole(error, username)) {
         await this.#client.query("ROLLBACK");
         // If a standby serves reads, only the attempt shows that the account is already gone.
         if ((await this.exists(username)) !== true) return this.#dropRest(username, change, remainingMs);
       }
-      const isLocked = error instanceof RejectedCallError && (await this.#lock(username, remainingMs));
+      const isLocked = error instanceof RejectedCallError && (await this.#lock(username));
       throw isLocked
         ? new RejectedCallError("refused", `${error.message}; the account is locked`, { cause: error })
         : error;
@@ -183,18 +215,32 @@ export class PostgresqlSession implements Session {
   }
 
   /** If an account cannot be dropped, for example because it owns a table, it is locked. */
-  async #lock(username: string, remainingMs: number): Promise<boolean> {
+  async #lock(username: string): Promise<boolean> {
     try {
       await this.#client.query("ROLLBACK");
-      if (!(await this.exists(username))) return false;
-      await this.#run({ field: "", statements: LOCK, values: { username } }, remainingMs);
+      if (!(await this.#denyLogin(username))) return false;
     } catch {
       return false;
     }
     const rights = await grantsOf(this.#client, username);
     // Restricts open sessions, one of which may have caused the rejection.
-    await this.#run({ field: "", statements: rights, values: {} }, remainingMs).catch(() => {});
+    await this.#run({ field: "", statements: rights, values: {} }, LOCK_ACCOUNT_MS).catch(() => {});
     return true;
+  }
+
+  /** @returns false if the server rejects it */
+  async #denyLogin(username: string): Promise<boolean> {
+    try {
+      await this.#run(
+        { field: "revocation_statements", statements: LOCK, values: { username } },
+        LOCK_ACCOUNT_MS,
+      );
+      return true;
+    } catch (error) {
+      if (error instanceof EgressError && error.failure === "busy") throw error;
+      await this.#client.query("ROLLBACK");
+      return false;
+    }
   }
 
   async setCredential(
@@ -248,17 +294,16 @@ function lacksRole(error: unknown, username: string): boolean {
 function rejectionOf(error: unknown, field: string, secrets: readonly string[]): unknown {
   const isHalfDone = error instanceof PartialChange;
   const response = (isHalfDone ? error.cause : error) as Partial<DatabaseError>;
-  const { code = "", severity, message = "", detail = "", routine } = response;
+  const { code = "", severity, message = "", detail = "" } = response;
   if (severity === undefined) return error;
   // Only this detail is useful for operators; others contain values.
   const cause = code === DEPENDENT_OBJECTS ? `: ${detail.replaceAll("\n", ", ")}` : "";
   const report = `${field}: the database reports: ${withoutSecrets(message, secrets)}${cause} (${code})`;
   if (!provesRollback(response)) return unknownOutcome(report);
-  if (isHalfDone) return new RejectedCallError("half done", report);
+  if (isHalfDone) return new RejectedCallError("half done", report, { cause: { code } });
   if (UNABLE_CODES.test(code)) return new EgressError("busy", report, { cause: error });
-  const isTaken = code === "42710" && routine === "CreateRole";
   // Without the message, which may hold a secret.
-  return new RejectedCallError(isTaken ? "taken" : "refused", report, { cause: { code } });
+  return new RejectedCallError(isNameTaken(response) ? "taken" : "refused", report, { cause: { code } });
 }
 
 /**
