@@ -23,6 +23,8 @@ const WRITES: readonly (readonly [path: string, body: object])[] = [
   ["auth/userpass/users/app", { password: "password" }],
   ["auth/userpass/login/app", { password: "password" }],
   ["auth/token/create", { ttl: "1s", policies: ["default"] }],
+  // Keeps the gauge of upcoming expirations visible after the first token has expired.
+  ["auth/token/create", { ttl: "2h", policies: ["default"] }],
   ["sys/mounts/ssh", { type: "ssh" }],
   ["ssh/roles/hosts", { key_type: "otp", default_user: "app", cidr_list: "10.0.0.0/8" }],
   ["ssh/creds/hosts", { ip: "10.1.1.1" }],
