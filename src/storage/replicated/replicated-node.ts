@@ -311,7 +311,8 @@ export class ReplicatedNode<L extends OrderedLog> {
   #openIfDue(): void {
     const { role, term } = this.log.role;
     if (this.proposals.isOpen || role !== "leader" || this.#isClosing || !this.isWhole) return;
-    if (this.machine.applied.term !== term || !this.clock.open(this.log.membership)) return;
+    if (this.machine.applied.term !== term) return;
+    if (!this.clock.open(this.log.membership)) return;
     this.proposals.open();
     this.#publisher.open(term, this.clock.nowMs());
   }
