@@ -788,6 +788,9 @@ export namespace coffer {
                 /** Note offset. */
                 offset: coffer.cluster.v1.ClockOffset;
 
+                /** Note appliedVoters. */
+                appliedVoters: coffer.cluster.v1.AppliedVoters;
+
                 /**
                  * Creates a new Note instance using the specified properties.
                  * @param [properties] Properties to set
@@ -849,6 +852,9 @@ export namespace coffer {
 
                     /** Note offset */
                     offset?: coffer.cluster.v1.ClockOffset.$Properties;
+
+                    /** Note appliedVoters */
+                    appliedVoters?: coffer.cluster.v1.AppliedVoters.$Properties;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -939,6 +945,95 @@ export namespace coffer {
 
                 /** Shape of a ClockOffset. */
                 type $Shape = coffer.cluster.v1.ClockOffset.$Properties;
+            }
+
+            /**
+             * Properties of an AppliedVoters.
+             * @deprecated Use coffer.cluster.v1.AppliedVoters.$Properties instead.
+             */
+            interface IAppliedVoters extends coffer.cluster.v1.AppliedVoters.$Properties {
+            }
+
+            /** Represents an AppliedVoters. */
+            class AppliedVoters {
+
+                /**
+                 * Constructs a new AppliedVoters.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: coffer.cluster.v1.AppliedVoters.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** AppliedVoters index. */
+                index: number;
+
+                /** AppliedVoters term. */
+                term: number;
+
+                /** AppliedVoters senderTerm. */
+                senderTerm: number;
+
+                /** AppliedVoters voters. */
+                voters: number[];
+
+                /** AppliedVoters votersOutgoing. */
+                votersOutgoing: number[];
+
+                /**
+                 * Creates a new AppliedVoters instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns AppliedVoters instance
+                 */
+                static create(properties: coffer.cluster.v1.AppliedVoters.$Shape): coffer.cluster.v1.AppliedVoters & coffer.cluster.v1.AppliedVoters.$Shape;
+                static create(properties?: coffer.cluster.v1.AppliedVoters.$Properties): coffer.cluster.v1.AppliedVoters;
+
+                /**
+                 * Encodes the specified AppliedVoters message. Does not implicitly {@link coffer.cluster.v1.AppliedVoters.verify|verify} messages.
+                 * @param message AppliedVoters message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: coffer.cluster.v1.AppliedVoters.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an AppliedVoters message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {coffer.cluster.v1.AppliedVoters & coffer.cluster.v1.AppliedVoters.$Shape} AppliedVoters
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): coffer.cluster.v1.AppliedVoters & coffer.cluster.v1.AppliedVoters.$Shape;
+            }
+
+            namespace AppliedVoters {
+
+                /** Properties of an AppliedVoters. */
+                interface $Properties {
+
+                    /** AppliedVoters index */
+                    index?: number;
+
+                    /** AppliedVoters term */
+                    term?: number;
+
+                    /** AppliedVoters senderTerm */
+                    senderTerm?: number;
+
+                    /** AppliedVoters voters */
+                    voters?: number[];
+
+                    /** AppliedVoters votersOutgoing */
+                    votersOutgoing?: number[];
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an AppliedVoters. */
+                type $Shape = coffer.cluster.v1.AppliedVoters.$Properties;
             }
 
             /**

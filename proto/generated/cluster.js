@@ -1181,6 +1181,8 @@ export const coffer = $root.coffer = (() => {
 
                 Note.prototype.offset = null;
 
+                Note.prototype.appliedVoters = null;
+
                 Note.create = function(properties) {
                     return new Note(properties);
                 };
@@ -1213,6 +1215,8 @@ export const coffer = $root.coffer = (() => {
                             $root.coffer.cluster.v1.Acknowledgement.encode(message.acknowledged[i], writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                     if (message.offset != null && $Object.hasOwnProperty.call(message, "offset"))
                         $root.coffer.cluster.v1.ClockOffset.encode(message.offset, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
+                    if (message.appliedVoters != null && $Object.hasOwnProperty.call(message, "appliedVoters"))
+                        $root.coffer.cluster.v1.AppliedVoters.encode(message.appliedVoters, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -1330,6 +1334,12 @@ export const coffer = $root.coffer = (() => {
                                 if (wireType !== 2)
                                     break;
                                 message.offset = $root.coffer.cluster.v1.ClockOffset.decode(reader, reader.size(), $undefined, _depth + 1, message.offset);
+                                continue;
+                            }
+                        case 11: {
+                                if (wireType !== 2)
+                                    break;
+                                message.appliedVoters = $root.coffer.cluster.v1.AppliedVoters.decode(reader, reader.size(), $undefined, _depth + 1, message.appliedVoters);
                                 continue;
                             }
                         }
@@ -1475,6 +1485,156 @@ export const coffer = $root.coffer = (() => {
                 };
 
                 return ClockOffset;
+            })();
+
+            v1.AppliedVoters = (function() {
+
+                const AppliedVoters = function (properties) {
+                    this.voters = [];
+                    this.votersOutgoing = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                AppliedVoters.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                AppliedVoters.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                AppliedVoters.prototype.senderTerm = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                AppliedVoters.prototype.voters = $util.emptyArray;
+
+                AppliedVoters.prototype.votersOutgoing = $util.emptyArray;
+
+                AppliedVoters.create = function(properties) {
+                    return new AppliedVoters(properties);
+                };
+
+                AppliedVoters.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.index);
+                    if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.term);
+                    if (message.senderTerm != null && $Object.hasOwnProperty.call(message, "senderTerm") && (typeof message.senderTerm === "object" ? message.senderTerm.low || message.senderTerm.high : message.senderTerm !== 0))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.senderTerm);
+                    if (message.voters != null && message.voters.length)
+                        writer.uint32(/* id 4, wireType 2 =*/34).uint64s(message.voters);
+                    if (message.votersOutgoing != null && message.votersOutgoing.length)
+                        writer.uint32(/* id 5, wireType 2 =*/42).uint64s(message.votersOutgoing);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                AppliedVoters.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.coffer.cluster.v1.AppliedVoters();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.index = value;
+                                else
+                                    delete message.index;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.term = value;
+                                else
+                                    delete message.term;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.senderTerm = value;
+                                else
+                                    delete message.senderTerm;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType === 2) {
+                                    if (!(message.voters && message.voters.length))
+                                        message.voters = [];
+                                    reader.uint64s(message.voters);
+                                    continue;
+                                }
+                                if (wireType !== 0)
+                                    break;
+                                if (!(message.voters && message.voters.length))
+                                    message.voters = [];
+                                message.voters.push(reader.uint64());
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType === 2) {
+                                    if (!(message.votersOutgoing && message.votersOutgoing.length))
+                                        message.votersOutgoing = [];
+                                    reader.uint64s(message.votersOutgoing);
+                                    continue;
+                                }
+                                if (wireType !== 0)
+                                    break;
+                                if (!(message.votersOutgoing && message.votersOutgoing.length))
+                                    message.votersOutgoing = [];
+                                message.votersOutgoing.push(reader.uint64());
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return AppliedVoters;
             })();
 
             v1.Acknowledgement = (function() {

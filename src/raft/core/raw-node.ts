@@ -6,6 +6,7 @@ import { encodeConfChange } from "./confchange/conf-change-codec.ts";
 import type { Membership } from "./confchange/membership.ts";
 import type { Entry } from "./entry.ts";
 import { handleAppended, handleApplied } from "./inputs/acknowledgements.ts";
+import { type AppliedVoters, appliedVoters, learnVoters } from "./inputs/applied-voters.ts";
 import { applyConfChange } from "./inputs/reconfigure.ts";
 import { type StepRejection, step } from "./inputs/step.ts";
 import { type ProposalOutcome, propose } from "./leading/proposals.ts";
@@ -80,6 +81,16 @@ export class RawNode {
   /** For the application of a committed configuration change. Returns the membership from this entry on. */
   applyConfChange(entry: Entry): Membership {
     return applyConfChange(this.#state, entry);
+  }
+
+  /** What peers pass to `learnVoters`. */
+  appliedVoters(): AppliedVoters | undefined {
+    return appliedVoters(this.#state);
+  }
+
+  /** Without a leader: puts a membership change into effect that a peer has applied. */
+  learnVoters(peer: AppliedVoters): void {
+    learnVoters(this.#state, peer);
   }
 
   /** Asks for the index that the state machine must have applied before a read that starts now. */

@@ -1,5 +1,7 @@
 // Collects a turn's messages by peer, so that each peer gets one batch a turn. A new commit index alone
 // causes no batch: it is sent with the next entries, or at the next tick.
+
+import type { AppliedVoters } from "#raft/core/inputs/applied-voters.ts";
 import type { Message } from "#raft/core/message.ts";
 import type { Acknowledgement } from "./acknowledged-logs.ts";
 import type { PeerNote, Transport } from "./ports.ts";
@@ -9,14 +11,25 @@ export function isReplication({ kind }: Message): boolean {
   return kind === "append" || kind === "append-response";
 }
 
+function isElection({ kind }: Message): boolean {
+  return kind === "pre-vote" || kind === "vote" || kind === "pre-vote-response" || kind === "vote-response";
+}
+
 export class Outgoing {
   readonly #transport: Transport;
   readonly #note: () => PeerNote;
   readonly #acknowledged: () => readonly Acknowledgement[];
+  readonly #voters: () => AppliedVoters | undefined;
   #batches = new Map<number, Message[]>();
   readonly #news = new Map<number, Message>();
 
-  constructor(transport: Transport, note: () => PeerNote, acknowledged: () => readonly Acknowledgement[]) {
+  constructor(
+    transport: Transport,
+    note: () => PeerNote,
+    acknowledged: () => readonly Acknowledgement[],
+    voters: () => AppliedVoters | undefined,
+  ) {
+    this.#voters = voters;
     this.#transport = transport;
     this.#note = note;
     this.#acknowledged = acknowledged;
@@ -51,8 +64,13 @@ export class Outgoing {
     const note = this.#note();
     let whole: PeerNote | undefined;
     for (const [peer, messages] of batches) {
-      if (!messages.every(isReplication)) whole ??= { ...note, acknowledged: this.#acknowledged() };
-      this.#transport.send(peer, { messages, note: messages.every(isReplication) ? note : (whole ?? note) });
+      if (messages.every(isReplication)) {
+        this.#transport.send(peer, { messages, note });
+        continue;
+      }
+      whole ??= { ...note, acknowledged: this.#acknowledged() };
+      const told = messages.some(isElection) ? { ...whole, appliedVoters: this.#voters() } : whole;
+      this.#transport.send(peer, { messages, note: told });
     }
   }
 

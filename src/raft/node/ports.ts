@@ -1,6 +1,7 @@
 // The ports of a Raft node. Log writes are asynchronous; reads are synchronous.
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { Entry } from "#raft/core/entry.ts";
+import type { AppliedVoters } from "#raft/core/inputs/applied-voters.ts";
 import type { HardState, Snapshot } from "#raft/core/log-storage.ts";
 import type { Message } from "#raft/core/message.ts";
 import type { ReadState, Role } from "#raft/core/ready.ts";
@@ -133,6 +134,14 @@ export interface NodeObserver {
   alarm(alarm: NodeAlarm): void;
   /** It steps down: for `stillMs` no entry was acknowledged, while writes wait and members respond. */
   stuck(stillMs: number): void;
+  /** It has been without a leader for long. Called once per outage and state. */
+  waiting(wait: ElectionWait): void;
+}
+
+export interface ElectionWait {
+  /** `log-unconfirmed`: too few peers have reported on its log since it started, so it does not vote. */
+  readonly state: "log-unconfirmed" | "no-majority";
+  readonly voters: readonly number[];
 }
 
 /** How log time relates to the majority's wall clock (docs/decisions/time.md). */
@@ -166,4 +175,6 @@ export interface PeerNote {
   readonly neededAfter?: number;
   /** How far each member has acknowledged the log. Absent from batches that only replicate entries. */
   readonly acknowledged?: readonly Acknowledgement[];
+  /** Only beside vote requests and their responses. Versions before 0.5 send none. */
+  readonly appliedVoters?: AppliedVoters | undefined;
 }

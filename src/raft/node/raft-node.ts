@@ -7,7 +7,7 @@
 // §10.2.1). A broken invariant throws through to the owner, which exits the process.
 import { assert } from "#lib/base/assert.ts";
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
-import type { Membership } from "#raft/core/confchange/membership.ts";
+import { allVoters, type Membership } from "#raft/core/confchange/membership.ts";
 import type { ProposalOutcome } from "#raft/core/leading/proposals.ts";
 import { raftOptions } from "#raft/core/raft-options.ts";
 import { RawNode, type ReadOutcome } from "#raft/core/raw-node.ts";
@@ -19,7 +19,7 @@ import { ChangeReasons } from "./change-reasons.ts";
 import { LeaderMaintenance } from "./leading/leader-maintenance.ts";
 import { type LogNeeds, NO_NEEDS } from "./leading/log-needs.ts";
 import { Outgoing } from "./outgoing.ts";
-import type { NodeRole, PeerBatch } from "./ports.ts";
+import type { ElectionWait, NodeRole, PeerBatch } from "./ports.ts";
 import { CORE_DEFAULTS, DEFAULT_TIMING, type NodeTiming, type RaftNodeOptions } from "./raft-node-options.ts";
 import { Inbox } from "./receiving/inbox.ts";
 import { LeaderLoss } from "./receiving/leader-loss.ts";
@@ -28,6 +28,7 @@ import { SnapshotPulls } from "./receiving/snapshot-pulls.ts";
 import { NodeStorage, type NodeStorageOptions } from "./storage/node-storage.ts";
 import { NodeTime } from "./timing/node-time.ts";
 import { Readiness } from "./timing/readiness.ts";
+import { WaitReport } from "./wait-report.ts";
 
 const CACHE_BYTES = 32 * 1024 * 1024;
 
@@ -49,6 +50,7 @@ export class RaftNode {
     () => this.#time.nowMs,
     () => this.#readiness.timing.agreedMs,
   );
+  readonly #waits = new WaitReport((wait) => this.#options.observer.waiting(wait));
   #role: NodeRole;
   #committed: number;
   #isWorking = false;
@@ -75,6 +77,7 @@ export class RaftNode {
       options.transport,
       () => this.#note(),
       () => this.acknowledged,
+      () => this.#raw.appliedVoters(),
     );
     this.#pulls = new SnapshotPulls({
       port: options.snapshots,
@@ -164,6 +167,7 @@ export class RaftNode {
     this.#storage.replicated(this.logNeeds().slowest);
     for (const question of this.#check.questions(nowMs, this.#timing.heartbeatMs))
       this.#outgoing.add(question);
+    this.#waits.tick(nowMs, this.#wait());
     const isSettled = !this.#outgoing.hasNews && !this.#loss.isPending && this.#storage.isSettled;
     this.#outgoing.tick();
     const needsLeader = this.#role.role !== "leader" && this.membership.voters.length > 0;
@@ -266,6 +270,12 @@ export class RaftNode {
   #countLeaseTime(): void {
     const isLeased = this.#options.limits?.readMode === "lease" && this.#role.role === "leader";
     if (isLeased) this.#time.count(this.#time.nowMs);
+  }
+
+  #wait(): ElectionWait | undefined {
+    if (this.#role.leader !== 0 || this.membership.voters.length === 0) return undefined;
+    if (!this.#check.isPassed) return { state: "log-unconfirmed", voters: this.#check.voters };
+    return { state: "no-majority", voters: allVoters(this.membership) };
   }
 
   #handle(ready: Ready): void {

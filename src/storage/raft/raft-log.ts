@@ -1,6 +1,6 @@
 // Raft as the log of a node: its members vote for a leader and keep the entries on their own disks.
 import type { Clock } from "#lib/base/clock.ts";
-import type { NodeAlarm, PeerBatch, StateMachinePort, Transport } from "#raft/node/ports.ts";
+import type { ElectionWait, NodeAlarm, PeerBatch, StateMachinePort, Transport } from "#raft/node/ports.ts";
 import { RaftNode } from "#raft/node/raft-node.ts";
 import type { CoreLimits, NodeTiming, RaftNodeOptions } from "#raft/node/raft-node-options.ts";
 import { diskSpaceNumber } from "../disk/disk-space.ts";
@@ -23,6 +23,7 @@ export interface RaftLogOptions
    * The leader steps down: no entry was acknowledged for `stillMs`, though writes wait and members respond.
    */
   readonly onStuck?: (stillMs: number) => void;
+  readonly onWaiting?: (wait: ElectionWait) => void;
 }
 
 export interface RaftLimits extends NodeLimits {
@@ -107,6 +108,7 @@ function nodeOptions(options: RaftLogOptions, user: LogUser, diskSpace: ClusterD
       noteHeard: (from, note) => user.timeNoteReceived(from, note),
       alarm: (alarm) => options.onAlarm(alarm),
       stuck: (stillMs) => options.onStuck?.(stillMs),
+      waiting: (wait) => options.onWaiting?.(wait),
     },
     logTimeNote: () => ({ ...user.timeNote(), diskRoom: diskSpaceNumber(diskSpace.own) }),
     start: {

@@ -22,6 +22,7 @@ export class LoneNode {
   readonly log: SlowLog;
   readonly raft: RaftNode;
   readonly sent: Message[] = [];
+  readonly waits: string[] = [];
   readonly alarms: string[] = [];
   /** Indexes of all entries applied, in order. */
   readonly applied: number[] = [];
@@ -155,6 +156,7 @@ export class LoneNode {
       noteHeard: () => {},
       alarm: ({ kind }) => this.alarms.push(kind),
       stuck: () => this.alarms.push("stuck"),
+      waiting: ({ state, voters }) => this.waits.push(`${state} ${voters}`),
     };
   }
 }

@@ -5,6 +5,7 @@ import { allMembers } from "#raft/core/confchange/membership.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
 import { isQuorum } from "./checkers/quorums.ts";
 import { ACTIONS, type Plan } from "./plan/draw-plan.ts";
+import { healMajority, mustWait } from "./plan/healed-majority.ts";
 import { Operator } from "./plan/operator.ts";
 import { Cluster } from "./world/cluster.ts";
 import type { FaultCounts } from "./world/fault-counts.ts";
@@ -80,6 +81,8 @@ class Simulation {
     await cluster.run(quietAtMs);
     if (healMs > quietAtMs) for (const client of cluster.clients) client.thinkMs = 4000;
     await cluster.run(healMs);
+    this.#stopTrouble();
+    if (this.#plan.healsMajorityFirst) await this.#expectWriteOfMajority();
     this.#heal();
     await this.#expectQuorum();
     await this.#expectLeader();
@@ -101,23 +104,34 @@ class Simulation {
     }
   }
 
-  #heal(): void {
+  #stopTrouble(): void {
     const cluster = this.#cluster;
     cluster.isHealing = true;
-    const { network, trace, time, snapshots } = cluster.world;
+    cluster.world.snapshots.breakShare = 0;
+    cluster.world.snapshots.corruptShare = 0;
+    for (const client of cluster.clients) client.stop();
+  }
+
+  #heal(): void {
+    const cluster = this.#cluster;
+    const { network, trace, time } = cluster.world;
     trace.line(() => `${time.nowMs.toFixed(3)} -- all heals`);
     network.healAll();
-    snapshots.breakShare = 0;
-    snapshots.corruptShare = 0;
     for (const machine of cluster.machines.values()) {
-      machine.clock.drift(1);
-      machine.isSealed = false;
-      machine.requestsStalled = false;
-      machine.diskFaults.heal();
-      machine.process?.threads.goOn();
+      machine.heal();
       cluster.start(machine);
     }
-    for (const client of cluster.clients) client.stop();
+  }
+
+  async #expectWriteOfMajority(): Promise<void> {
+    const { trace, time, faults } = this.#cluster.world;
+    const majority = healMajority(this.#cluster);
+    if (majority === undefined) return;
+    const ids = majority.map(({ id }) => id).join(", ");
+    trace.line(() => `${time.nowMs.toFixed(3)} -- only ${ids} heal`);
+    if (await this.#commitsWrite()) faults["only a majority healed"]++;
+    else if (!mustWait(majority))
+      throw new Violation("a majority commits", `no write with ${ids} healed: ${this.#situation()}`);
   }
 
   /** Liveness: a damaged majority repairs itself without a leader. */
@@ -147,6 +161,11 @@ class Simulation {
 
   /** A leader that takes no writes is none. */
   async #expectWrite(): Promise<void> {
+    if (await this.#commitsWrite()) return;
+    throw new Violation("liveness", `no write after healing: ${this.#situation()}`);
+  }
+
+  async #commitsWrite(): Promise<boolean> {
     const { time } = this.#cluster.world;
     let isTaken = false;
     const ask = (): void => {
@@ -162,7 +181,7 @@ class Simulation {
     };
     ask();
     await this.#cluster.run(time.nowMs + CALM_MS, () => isTaken);
-    if (!isTaken) throw new Violation("liveness", `no write after healing: ${this.#situation()}`);
+    return isTaken;
   }
 
   async #expectAgreement(): Promise<void> {

@@ -43,7 +43,7 @@ export async function openSource(options: SourceOptions): Promise<LogSource> {
     mustHaveLog,
     threads,
     meters: telemetry.meters,
-    reports: raftReports(logger, telemetry.meters),
+    reports: raftReports(logger, telemetry.meters, (member) => context.cluster().nameOf(member)),
     record: data.record,
     random: randomBelow,
     logClock,

@@ -110,7 +110,7 @@ export interface RaftSourceOptions extends SourceContext {
   readonly mustHaveLog: boolean;
   readonly threads: ClusterRpc;
   readonly meters: ConsensusMeters;
-  readonly reports: Pick<RaftReplicatedNodeOptions, "onAlarm" | "onStuck">;
+  readonly reports: Pick<RaftReplicatedNodeOptions, "onAlarm" | "onStuck" | "onWaiting">;
   readonly random: (bound: number) => number;
   readonly logClock: LogClock;
 }

@@ -16,6 +16,8 @@ export interface Membership {
   readonly autoLeave: boolean;
 }
 
+export type Voters = Pick<Membership, "voters" | "votersOutgoing">;
+
 export const EMPTY_MEMBERSHIP: Membership = Object.freeze({
   voters: Object.freeze([]),
   votersOutgoing: Object.freeze([]),
@@ -29,7 +31,7 @@ export function isJoint(membership: Membership): boolean {
 }
 
 /** Both halves' voters, without repetition, ascending. */
-export function allVoters(membership: Membership): number[] {
+export function allVoters(membership: Voters): number[] {
   return ascending([...membership.voters, ...membership.votersOutgoing]);
 }
 

@@ -2,6 +2,7 @@
 
 import { coffer } from "#proto/cluster.js";
 import { entriesBytes } from "#raft/core/entry.ts";
+import type { AppliedVoters } from "#raft/core/inputs/applied-voters.ts";
 import type { Message } from "#raft/core/message.ts";
 import type { Acknowledgement } from "#raft/node/acknowledged-logs.ts";
 import type { ClockOffset, PeerBatch, PeerNote } from "#raft/node/ports.ts";
@@ -202,6 +203,7 @@ function noteProto(note: PeerNote): coffer.cluster.v1.Note.$Properties {
     diskRoom,
     neededAfter: neededAfter === Number.MAX_SAFE_INTEGER ? 0 : neededAfter,
     acknowledged: [...acknowledged],
+    ...(note.appliedVoters && { appliedVoters: votersProto(note.appliedVoters) }),
   };
 }
 
@@ -217,6 +219,23 @@ function noteOf(note: coffer.cluster.v1.Note.$Properties): PeerNote {
     diskRoom: note.diskRoom ?? 0,
     neededAfter: whole(note.neededAfter ?? 0) || Number.MAX_SAFE_INTEGER,
     acknowledged: acknowledgedOf(note.acknowledged ?? []),
+    ...(note.appliedVoters && { appliedVoters: votersOf(note.appliedVoters) }),
+  };
+}
+
+function votersProto(applied: AppliedVoters): coffer.cluster.v1.AppliedVoters.$Properties {
+  return { ...applied, voters: [...applied.voters], votersOutgoing: [...applied.votersOutgoing] };
+}
+
+function votersOf(applied: coffer.cluster.v1.AppliedVoters.$Properties): AppliedVoters {
+  const { index = 0, term = 0, senderTerm = 0, voters = [], votersOutgoing = [] } = applied;
+  if (voters.length + votersOutgoing.length > MAX_MEMBERS) throw new FrameError("too many members are named");
+  return {
+    index: whole(index),
+    term: whole(term),
+    senderTerm: whole(senderTerm),
+    voters: voters.map(whole),
+    votersOutgoing: votersOutgoing.map(whole),
   };
 }
 

@@ -33,7 +33,8 @@ export class Inbox {
   }
 
   receive(from: number, { messages, note }: PeerBatch, arrival: Arrival): void {
-    const { readiness, observer, role } = this.#options;
+    const { raw, readiness, observer, role } = this.#options;
+    if (note.appliedVoters) raw.learnVoters(note.appliedVoters);
     for (const message of messages) this.#step(from, message, arrival);
     readiness.heard(from, note, from === role().leader);
     observer.noteHeard(from, note);

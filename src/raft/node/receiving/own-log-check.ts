@@ -1,7 +1,8 @@
 // A data directory restored from an older copy silently lacks entries and votes that others rely on. So a
 // starting node participates only after enough peers to form a majority with it have reported how far it had
 // acknowledged the log.
-import { allVoters, type Membership } from "#raft/core/confchange/membership.ts";
+import { allVoters, type Voters } from "#raft/core/confchange/membership.ts";
+import type { AppliedVoters } from "#raft/core/inputs/applied-voters.ts";
 import type { Message } from "#raft/core/message.ts";
 import { LostEntriesError } from "#raft/core/raft-log.ts";
 import type { RawNode } from "#raft/core/raw-node.ts";
@@ -11,23 +12,30 @@ import type { PeerBatch } from "../ports.ts";
 
 export class OwnLogCheck {
   readonly #raw: Pick<RawNode, "status">;
-  readonly #voters: readonly number[];
-  /** How many others must be heard. */
-  readonly #needed: number;
+  readonly #atStart: Voters;
+  /** The latest voters that this node or a peer has applied: some of those at the start may have left. */
+  #newest: Voters & { readonly index: number };
+  #isPassed: boolean;
   readonly #heard = new Set<number>();
   #hasHeardLeader = false;
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param membership with which the node starts */
-  constructor(raw: Pick<RawNode, "status">, membership: Membership) {
+  constructor(raw: Pick<RawNode, "status">, membership: Voters) {
     this.#raw = raw;
-    this.#voters = allVoters(membership);
-    this.#needed = Math.floor(Math.max(membership.voters.length, membership.votersOutgoing.length) / 2);
+    this.#atStart = membership;
+    this.#newest = { ...membership, index: 0 };
+    this.#isPassed = peersNeeded(membership) === 0;
   }
 
   /** Enough others have been heard: the node may vote, and acknowledge entries. */
   get isPassed(): boolean {
-    return this.#heard.size >= this.#needed;
+    return this.#isPassed;
+  }
+
+  /** The voters whose reports it waits for, and this node if it is one. */
+  get voters(): readonly number[] {
+    return allVoters(this.#newest);
   }
 
   /** @returns whether to handle the messages @throws LostEntriesError if acknowledged entries are lost */
@@ -38,18 +46,23 @@ export class OwnLogCheck {
       if (this.isPassed) return true;
       this.#heard.add(from);
       this.#hasHeardLeader ||= messages.some(({ kind }) => kind === "heartbeat");
+      this.#noteVoters(note.appliedVoters);
+      // A grown cluster does not raise the number: this node may be unable to reach the new voters yet.
+      this.#isPassed = this.#heard.size >= Math.min(peersNeeded(this.#atStart), peersNeeded(this.#newest));
     }
     return this.isPassed;
   }
 
   /** Messages that prompt peers to report, if due: term 1 pre-vote requests, which every version rejects. */
   questions(nowMs: number, everyMs: number): readonly Message[] {
-    const { id, role } = this.#raw.status();
+    if (this.isPassed || nowMs - this.#askedAtMs < everyMs) return [];
+    this.#noteVoters(undefined);
+    const { id, role, membership } = this.#raw.status();
     // A candidate sends requests anyway, and the rejections would count against its campaign. But peers that
     // have a leader ignore those requests.
-    const getsReports = role !== "follower" && !this.#hasHeardLeader;
-    if (this.isPassed || getsReports || nowMs - this.#askedAtMs < everyMs) return [];
-    this.#askedAtMs = nowMs;
+    const reporting = role !== "follower" && !this.#hasHeardLeader ? allVoters(membership) : [];
+    const asked = this.voters.filter((voter) => voter !== id && !reporting.includes(voter));
+    if (asked.length > 0) this.#askedAtMs = nowMs;
     const request = {
       kind: "pre-vote",
       from: id,
@@ -58,7 +71,13 @@ export class OwnLogCheck {
       lastTerm: 0,
       transfer: false,
     } as const;
-    return this.#voters.filter((voter) => voter !== id).map((to) => ({ ...request, to }));
+    return asked.map((to) => ({ ...request, to }));
+  }
+
+  #noteVoters(ofPeer: AppliedVoters | undefined): void {
+    const { applied, membership } = this.#raw.status();
+    if (applied > this.#newest.index) this.#newest = { ...membership, index: applied };
+    if (ofPeer && ofPeer.index > this.#newest.index) this.#newest = ofPeer;
   }
 
   #compare(acknowledged: readonly Acknowledgement[]): void {
@@ -68,4 +87,8 @@ export class OwnLogCheck {
     if (own !== undefined && isBehind({ term, index: lastIndex }, own))
       throw new LostEntriesError(own.index, lastIndex, own.term > term);
   }
+}
+
+function peersNeeded({ voters, votersOutgoing }: Voters): number {
+  return Math.floor(Math.max(voters.length, votersOutgoing.length) / 2);
 }

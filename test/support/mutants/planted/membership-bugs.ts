@@ -14,6 +14,17 @@ export const MEMBERSHIP_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
+    name: "start waits for removed voters",
+    story: "a node that missed a removal never votes, so a running majority elects no leader",
+    patches: [
+      {
+        file: "src/raft/node/receiving/own-log-check.ts",
+        find: "Math.min(peersNeeded(this.#atStart), peersNeeded(this.#newest))",
+        replace: "peersNeeded(this.#atStart)",
+      },
+    ],
+  },
+  {
     name: "learner counted",
     story: "learners' copies commit entries that no quorum of voters holds",
     patches: [

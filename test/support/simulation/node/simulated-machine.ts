@@ -95,6 +95,15 @@ export class SimulatedMachine {
     if (kind === "lasting") this.store.isUnreadable = true;
   }
 
+  /** Ends the faults of its clock, seal, threads and disk. */
+  heal(): void {
+    this.clock.drift(1);
+    this.isSealed = false;
+    this.requestsStalled = false;
+    this.diskFaults.heal();
+    this.process?.threads.goOn();
+  }
+
   /** Starts a process, if the machine is there and down. */
   async start(): Promise<void> {
     if (this.state !== "down") return;

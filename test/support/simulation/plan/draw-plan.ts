@@ -3,12 +3,17 @@ import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { drawSettings, type Settings } from "../world/settings.ts";
 import type { Action, PlannedAction } from "./action.ts";
 import { dataActions } from "./data-actions.ts";
+import { majorityActions } from "./healed-majority.ts";
 import { networkActions } from "./network-actions.ts";
 import { processActions } from "./process-actions.ts";
 import { repairActions } from "./repair-actions.ts";
 
 const COMMON_ACTIONS = { ...networkActions, ...processActions, ...dataActions };
-export const ACTIONS: Readonly<Record<string, Action>> = { ...COMMON_ACTIONS, ...repairActions };
+export const ACTIONS: Readonly<Record<string, Action>> = {
+  ...COMMON_ACTIONS,
+  ...repairActions,
+  ...majorityActions,
+};
 
 export interface Plan {
   readonly seed: number;
@@ -18,6 +23,8 @@ export interface Plan {
   readonly quietAtMs: number;
   /** When everything heals. */
   readonly healMs: number;
+  /** At that time only a majority heals, and the rest once that has committed a write. */
+  readonly healsMajorityFirst?: boolean;
 }
 
 /** Done in every run. */
@@ -33,6 +40,7 @@ const ALWAYS = [
 
 /** A damaged node counts against the faults that a cluster tolerates, so other runs go without. */
 const REPAIR_SHARE = 0.35;
+const MAJORITY_SHARE = 0.35;
 
 export function drawPlan(seed: number, nodes: number | undefined): Plan {
   const random = new SeededRandom(seed);
@@ -64,7 +72,18 @@ export function drawPlan(seed: number, nodes: number | undefined): Plan {
   }
   if (random.chance(REPAIR_SHARE)) actions.push(...drawRepairs(random, stormsMs));
   actions.sort((a, b) => a.atMs - b.atMs);
-  return { seed, settings, actions, quietAtMs, healMs };
+  const plan = { seed, settings, actions, quietAtMs, healMs };
+  return settings.quietMs === 0 && random.chance(MAJORITY_SHARE) ? endingInMajority(plan, random) : plan;
+}
+
+/** Ends the plan at a random moment, while its faults are still in force. */
+function endingInMajority(plan: Plan, random: SeededRandom): Plan {
+  const healMs = random.between(3000, plan.healMs);
+  const missed = { atMs: random.between(400, healMs), name: "missed removal", seed: random.next() };
+  const actions = [...plan.actions, missed]
+    .filter(({ atMs }) => atMs < healMs)
+    .sort((a, b) => a.atMs - b.atMs);
+  return { ...plan, actions, quietAtMs: healMs, healMs, healsMajorityFirst: true };
 }
 
 /** Many in one run, since a repair also meets what the one before has left in the log and the state. */

@@ -148,7 +148,7 @@ function idsOf(cluster: Cluster): number[] {
   return [...cluster.machines.keys()];
 }
 
-function pairs(from: readonly number[], to: readonly number[]): Pair[] {
+export function pairs(from: readonly number[], to: readonly number[]): Pair[] {
   return from.flatMap((a) => to.map((b): Pair => [a, b]));
 }
 
@@ -157,7 +157,7 @@ function split(ids: readonly number[], random: SeededRandom): [number[], number[
   return [left, ids.filter((id) => !left.includes(id))];
 }
 
-function shuffled(ids: readonly number[], random: SeededRandom): number[] {
+export function shuffled(ids: readonly number[], random: SeededRandom): number[] {
   const left = [...ids];
   const order: number[] = [];
   while (left.length > 0) order.push(...left.splice(random.below(left.length), 1));

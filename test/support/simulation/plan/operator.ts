@@ -7,6 +7,7 @@ import { allMembers, isJoint, type Membership } from "#raft/core/confchange/memb
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import type { Cluster } from "../world/cluster.ts";
 import type { FaultKind } from "../world/fault-counts.ts";
+import { shuffled } from "./network-actions.ts";
 
 export type MembershipChange =
   | "add"
@@ -56,6 +57,20 @@ export class Operator {
 
   request(change: MembershipChange): void {
     if (this.#requested.length < 4) this.#requested.push(change);
+  }
+
+  /** Kills one follower and removes another. @returns false if the cluster cannot spare them now */
+  removeBehindOneVoter(random: SeededRandom): boolean {
+    const leader = this.#cluster.leader();
+    const node = leader?.process?.node;
+    if (leader === undefined || node?.proposals.isOpen !== true || this.#uncertain.length > 0) return false;
+    const { membership } = node.log.status();
+    if (isJoint(membership) || membership.voters.length < 4 || !this.#areAllWell(membership)) return false;
+    const followers = membership.voters.filter((id) => id !== leader.id);
+    const [absent = 0, nodeId = 0] = shuffled(followers, random);
+    this.#cluster.machines.get(absent)?.kill();
+    this.#propose(leader, { transition: "auto", steps: [{ action: "remove", nodeId }] });
+    return true;
   }
 
   /** Whether nothing is left to repair. */

@@ -57,6 +57,8 @@ export const FAULTS = [
   "joint change",
   "leader removed",
   "leadership transferred",
+  "removal missed",
+  "only a majority healed",
   "mixed versions",
   "sealed",
   "unsealed",

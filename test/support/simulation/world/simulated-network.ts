@@ -60,6 +60,7 @@ export class SimulatedNetwork {
   readonly #connections = new Map<string, number>();
   #remembered: Remembered[] = [];
   #sent = 0;
+  #areCutsFixed = false;
 
   constructor(options: NetworkOptions) {
     this.#options = options;
@@ -90,7 +91,15 @@ export class SimulatedNetwork {
     this.#narrow.set(`${from}>${to}`, bytes);
   }
 
+  /** Heals the links among `ids`. All other cuts stay until `healAll`. */
+  healAmong(ids: readonly number[]): void {
+    for (const from of ids) for (const to of ids) this.#cut.delete(`${from}>${to}`);
+    this.#areCutsFixed = true;
+    this.weather = CALM;
+  }
+
   healAll(): void {
+    this.#areCutsFixed = false;
     this.#cut.clear();
     this.#farMs.clear();
     this.#narrow.clear();
@@ -193,6 +202,7 @@ export class SimulatedNetwork {
   }
 
   #change(from: number, to: number, by: number): void {
+    if (this.#areCutsFixed) return;
     const pair = `${from}>${to}`;
     this.#cut.set(pair, Math.max(0, (this.#cut.get(pair) ?? 0) + by));
   }

@@ -16,6 +16,7 @@ function anOutgoing() {
     },
     () => ({}) as PeerNote,
     () => [],
+    () => undefined,
   );
   return { outgoing, sent };
 }

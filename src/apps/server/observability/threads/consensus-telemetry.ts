@@ -71,12 +71,24 @@ export function nodeReports({ logger, nameOf, onVerified }: NodeReportsOptions):
   };
 }
 
+const WAITS = {
+  "log-unconfirmed":
+    "waiting for voters: this node cannot vote until a majority confirms that its log is complete",
+  "no-majority": "waiting for voters: electing a leader needs a majority",
+};
+
 /** Logs the events that only Raft has. */
 export function raftReports(
   logger: Logger,
   meters: Pick<ConsensusMeters, "alarm">,
-): Pick<RaftReplicatedNodeOptions, "onAlarm" | "onStuck"> {
+  nameOf: NodeReportsOptions["nameOf"],
+): Pick<RaftReplicatedNodeOptions, "onAlarm" | "onStuck" | "onWaiting"> {
   return {
+    onWaiting: ({ state, voters }) =>
+      logger.warn(
+        `${WAITS[state]}; start or reconnect the missing voters, including any that was just removed, or, if they are permanently lost, run "coffer operator raft recover"`,
+        { voters: voters.map(nameOf).join(", ") },
+      ),
     onAlarm: (alarm) => {
       meters.alarm(alarm);
       logger.error("raft alarm", { ...alarm });

@@ -1,7 +1,7 @@
 // A node that starts on older data than others know it to have had.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
+import { EMPTY_MEMBERSHIP, type Membership } from "#raft/core/confchange/membership.ts";
 import type { Message } from "#raft/core/message.ts";
 import { LostEntriesError } from "#raft/core/raft-log.ts";
 import type { Status } from "#raft/core/status.ts";
@@ -12,6 +12,7 @@ import { LoneNode } from "#test/raft-node/lone-node.ts";
 import { SlowLog } from "#test/raft-node/slow-log.ts";
 
 const VOTE: Message = { kind: "vote", from: 2, to: 1, term: 8, lastIndex: 9, lastTerm: 7, transfer: false };
+const FIVE: Membership = { ...EMPTY_MEMBERSHIP, voters: [1, 2, 3, 4, 5] };
 
 /** Node 1 of three; its data end at entry 3, and it last knew of term 5. */
 function started(): LoneNode {
@@ -87,7 +88,7 @@ describe("a node that starts", () => {
 test("of five voters two others must be heard, also while the members change; alone none", () => {
   const raw = { status: () => ({ id: 1, term: 5, lastIndex: 3 }) as Status };
   const check = (voters: number[], votersOutgoing: number[] = []) =>
-    new OwnLogCheck(raw, { ...EMPTY_MEMBERSHIP, voters, votersOutgoing });
+    new OwnLogCheck(raw, { voters, votersOutgoing });
   const note = { acknowledged: [] as Acknowledgement[] } as unknown as PeerNote;
   for (const five of [check([1, 2, 3, 4, 5]), check([1, 2, 3], [1, 3, 4, 5, 6])]) {
     assert.equal(five.hear(2, { messages: [VOTE], note }), false);
@@ -99,11 +100,33 @@ test("of five voters two others must be heard, also while the members change; al
 });
 
 test("a candidate that hears only the leader of five voters keeps asking, since they ignore its campaign", () => {
-  const raw = { status: () => ({ id: 1, role: "pre-candidate" }) as Status };
-  const check = new OwnLogCheck(raw, { ...EMPTY_MEMBERSHIP, voters: [1, 2, 3, 4, 5] });
+  const raw = { status: () => ({ id: 1, role: "pre-candidate", membership: FIVE }) as Status };
+  const check = new OwnLogCheck(raw, FIVE);
   const asked = () => check.questions(0, 100).map(({ to }) => to);
   assert.deepEqual(asked(), []);
   const heartbeat: Message = { kind: "heartbeat", from: 2, to: 1, term: 8, commit: 0, round: 1 };
   check.hear(2, { messages: [heartbeat], note: {} as PeerNote });
   assert.deepEqual(asked(), [2, 3, 4, 5]);
+});
+
+describe("a node that starts with five voters and hears of three", () => {
+  const hear = (index: number, acknowledged = told(5, 3)) => {
+    const raw = { status: () => ({ id: 1, term: 5, lastIndex: 3, applied: 3, membership: FIVE }) as Status };
+    const appliedVoters = { index, term: 5, senderTerm: 5, voters: [1, 2, 3], votersOutgoing: [] };
+    const note = { ...acknowledged, appliedVoters } as PeerNote;
+    return new OwnLogCheck(raw, FIVE).hear(2, { messages: [VOTE], note });
+  };
+  test("needs one peer if that membership is newer", () => assert.equal(hear(4), true));
+  test("needs two if it is older", () => assert.equal(hear(2), false));
+  test("still detects lost entries", () => assert.throws(() => hear(4, told(5, 4)), LostEntriesError));
+});
+
+test("a long wait is reported once per state, with the voters", () => {
+  const node = started();
+  node.pass(10_000);
+  assert.deepEqual(node.waits, []);
+  node.pass(30_000);
+  node.hear({ kind: "pre-vote-response", from: 3, to: 1, term: 5, rejected: true });
+  node.pass(40_000);
+  assert.deepEqual(node.waits, ["log-unconfirmed 1,2,3", "no-majority 1,2,3"]);
 });
