@@ -28,6 +28,8 @@ const TESTS: Readonly<Record<string, readonly string[]>> = {
     "unit/cluster/membership/lineage",
     ...SIMULATIONS,
   ],
+  "src/core/sealing/": ["unit/core/sealing"],
+  "src/seals/": ["unit/seals/", "unit/core/sealing"],
   "src/core/policies/": ["unit/core/policies", "unit/core/model", "unit/core/events", ...AUTHORIZATION],
   "src/core/tokens/": ["unit/core/tokens", "unit/core/leases", "unit/core/wrapping", ...AUTHORIZATION],
 };

@@ -1,6 +1,6 @@
 // Decides which copies of the root key a rewrap must keep. A seal that still decrypts its earlier copy was
 // rotated, and the copy can go. Otherwise its key was replaced, and may yet be restored from a backup.
-import { sameBytes } from "#lib/base/bytes.ts";
+import type { OpenedCopies } from "./opened-copies.ts";
 import { asReplaced, currentCopies, replacementOf } from "./replaced-copies.ts";
 import type { Seal, SealMember } from "./seal.ts";
 import { copiesIn, type SealedCopy } from "./sealed-copies.ts";
@@ -12,47 +12,35 @@ export interface Rewrap {
   readonly mayBeForeign: boolean;
 }
 
-/** Enough for the cluster's and the site's copies, which every health check decrypts again. */
-const MAX_REMEMBERED = 16;
+interface RewrappingMember extends SealMember {
+  readonly isOnlyOfType: boolean;
+}
 
-export class ReplacementDetector {
-  readonly #known = new WeakMap<Seal, readonly Uint8Array[]>();
-
-  /** Records that `seal` has wrapped or unwrapped `blob`. */
-  noteOwn(seal: Seal, blob: Uint8Array): void {
-    const others = (this.#known.get(seal) ?? []).filter((known) => !sameBytes(known, blob));
-    this.#known.set(seal, [Uint8Array.from(blob), ...others].slice(0, MAX_REMEMBERED));
-  }
-
-  isOwn(seal: Seal, blob: Uint8Array): boolean {
-    return this.#known.get(seal)?.some((known) => sameBytes(known, blob)) ?? false;
-  }
-
-  /**
-   * @param fresh the member's new copy; `undefined`: it is unreachable
-   * @returns the member's replaced copies; `undefined` if its key changed again meanwhile
-   */
-  async copiesToKeep(
-    member: SealMember & { readonly isOnlyOfType: boolean },
-    fresh: Uint8Array | undefined,
-    { before, nowMs, mayBeForeign }: Rewrap,
-  ): Promise<readonly SealedCopy[] | undefined> {
-    const { name, seal, isOnlyOfType } = member;
-    const isOfType = ({ type }: SealedCopy): boolean => type === seal.type;
-    const earlier = copiesIn(before).filter((copy) => isOfType(copy) && replacementOf(copy)?.seal === name);
-    if (!fresh) return earlier;
-    const current = currentCopies(before).filter(isOfType);
-    const kept = await undecryptable(seal, earlier);
-    const failed = await undecryptable(seal, current);
-    const wasRestored = kept.length < earlier.length;
-    // After a restart, only the name tells whose copy it was.
-    const trustsName = failed.length === current.length && (wasRestored || !mayBeForeign);
-    const isOwn = (copy: SealedCopy): boolean =>
-      this.isOwn(seal, copy.blob) || (trustsName && (copy.name ? copy.name === name : isOnlyOfType));
-    const lost = failed.filter(isOwn).map((copy) => asReplaced(copy, { seal: name, atMs: nowMs }));
-    // Last, to prove that the key that decrypted the dropped copies also decrypts the new one.
-    return (await decrypts(seal, fresh)) ? [...kept, ...lost] : undefined;
-  }
+/**
+ * @param fresh the member's new copy; `undefined`: it is unreachable
+ * @returns the member's replaced copies; `undefined` if its key changed again meanwhile
+ */
+export async function copiesToKeep(
+  member: RewrappingMember,
+  fresh: Uint8Array | undefined,
+  { before, nowMs, mayBeForeign }: Rewrap,
+  opened: OpenedCopies,
+): Promise<readonly SealedCopy[] | undefined> {
+  const { name, seal, isOnlyOfType } = member;
+  const isOfType = ({ type }: SealedCopy): boolean => type === seal.type;
+  const earlier = copiesIn(before).filter((copy) => isOfType(copy) && replacementOf(copy)?.seal === name);
+  if (!fresh) return earlier;
+  const current = currentCopies(before).filter(isOfType);
+  const kept = await undecryptable(seal, earlier);
+  const failed = await undecryptable(seal, current);
+  const wasRestored = kept.length < earlier.length;
+  // After a restart, only the name tells whose copy it was.
+  const trustsName = failed.length === current.length && (wasRestored || !mayBeForeign);
+  const isOwn = (copy: SealedCopy): boolean =>
+    opened.hasOpened(seal, copy.blob) || (trustsName && (copy.name ? copy.name === name : isOnlyOfType));
+  const lost = failed.filter(isOwn).map((copy) => asReplaced(copy, { seal: name, atMs: nowMs }));
+  // Last, to prove that the key that decrypted the dropped copies also decrypts the new one.
+  return (await decrypts(seal, fresh)) ? [...kept, ...lost] : undefined;
 }
 
 async function undecryptable(seal: Seal, copies: readonly SealedCopy[]): Promise<SealedCopy[]> {

@@ -4,8 +4,9 @@
 import { sameBytes } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { Secret } from "#lib/base/secret.ts";
+import { OpenedCopies, type Opener } from "./opened-copies.ts";
 import { currentCopies, isReplaced, withReplaced } from "./replaced-copies.ts";
-import { ReplacementDetector, type Rewrap } from "./replacement-detector.ts";
+import { copiesToKeep, type Rewrap } from "./replacement-detector.ts";
 import type {
   Seal,
   SealHealth,
@@ -34,6 +35,14 @@ export interface CopySurvey {
   readonly others: readonly SealedCopy[];
 }
 
+export interface Inspection {
+  /** `undefined`: a member decrypts it. */
+  readonly failure: Exclude<UnwrapOutcome, { kind: "unwrapped" }> | undefined;
+  readonly opener: Opener;
+  readonly lacksCopy: boolean;
+  readonly needsRewrap: boolean;
+}
+
 /** How long an unresponsive seal delays trying the next one. */
 const HEAD_START_MS = 1000;
 const NO_MEMBERS: Unreachable = { kind: "unreachable", reason: "the seal is closed" };
@@ -47,9 +56,7 @@ export class SealSet implements Seal {
    * denies access to a disabled key or to another site's key.
    */
   readonly #down = new Set<Seal>();
-  /** The copy that each member failed to unwrap: its key was replaced, so the copy must be rewrapped. */
-  readonly #rejected = new WeakMap<Seal, Uint8Array>();
-  readonly #detector = new ReplacementDetector();
+  readonly #opened = new OpenedCopies();
 
   /** @param members in the order in which they are tried for unwrapping */
   constructor(members: readonly SealMember[], pause: Pause) {
@@ -81,14 +88,20 @@ export class SealSet implements Seal {
    */
   async rewrap(rootKey: Secret, rewrap: Rewrap, others?: readonly SealedCopy[]): Promise<WrapOutcome> {
     const made = await this.#wrapByEach(rootKey, "root-key");
-    const combined = this.#combine(made, others ? undefined : rewrap.before);
+    const before = others ? rewrap.before : await this.#withOwnerNamed(rewrap.before, made);
+    const combined = this.#combine(made, others ? undefined : before);
     if (combined.kind !== "wrapped") return combined;
     const replaced: SealedCopy[] = [];
     for (const { member, outcome } of made) {
       const { name, seal } = member;
       const fresh = outcome.kind === "wrapped" ? outcome.blob : undefined;
       const isOnlyOfType = this.#isOnlyOfType(seal);
-      const kept = await this.#detector.copiesToKeep({ name, seal, isOnlyOfType }, fresh, rewrap);
+      const kept = await copiesToKeep(
+        { name, seal, isOnlyOfType },
+        fresh,
+        { ...rewrap, before },
+        this.#opened,
+      );
       if (!kept) return { kind: "unreachable", reason: `${name} cannot decrypt its new copy` };
       replaced.push(...kept);
     }
@@ -97,13 +110,32 @@ export class SealSet implements Seal {
     return { kind: "wrapped", blob: withReplaced(blob, replaced) };
   }
 
+  /**
+   * A single seal stores no name, so once a second of its type is added, its copy would belong to neither and
+   * be dropped. If no member has opened it, an unreachable one is the likeliest owner.
+   */
+  async #withOwnerNamed(record: Uint8Array, made: readonly MemberWrap[]): Promise<Uint8Array> {
+    const [copy, second] = currentCopies(record);
+    const ofType = made.filter(({ member }) => member.seal.type === copy?.type);
+    if (!copy || copy.name || second || ofType.length < 2) return record;
+    for (const { member, outcome } of ofType) {
+      const tried = outcome.kind === "wrapped" ? await this.#open(member, copy, "root-key") : undefined;
+      if (tried?.kind === "unwrapped") tried.secret.wipe();
+    }
+    const owner =
+      ofType.find(({ member }) => this.#opened.hasOpened(member.seal, copy.blob)) ??
+      ofType.find(({ outcome }) => outcome.kind !== "wrapped") ??
+      ofType[0];
+    return encodeCopies([{ ...copy, name: owner?.member.name }, ...copiesIn(record).filter(isReplaced)]);
+  }
+
   #wrapByEach(secret: Secret, purpose: SealPurpose): Promise<MemberWrap[]> {
     return Promise.all(
       this.#members.map(async (member) => {
         const outcome = await member.seal.wrap(secret, purpose);
         this.#note(member.seal, outcome.kind === "wrapped");
         if (outcome.kind === "wrapped" && purpose === "root-key")
-          this.#detector.noteOwn(member.seal, outcome.blob);
+          this.#opened.noteOpened(member.seal, outcome.blob);
         return { member, outcome };
       }),
     );
@@ -206,10 +238,17 @@ export class SealSet implements Seal {
     return !copies.every(isKnown) || !this.#members.every(isDone);
   }
 
-  /** A member has wrapped or unwrapped a copy in this root key, even if it no longer can. */
-  hasOpened(blob: Uint8Array): boolean {
-    const copies = copiesIn(blob);
-    return this.#members.some(({ seal }) => copies.some((copy) => this.#detector.isOwn(seal, copy.blob)));
+  /** Lets every member try the cluster's wrapped root key. */
+  async inspect(record: Uint8Array): Promise<Inspection> {
+    const outcome = await this.unwrapByEach(record, "root-key");
+    if (outcome.kind === "unwrapped") outcome.secret.wipe();
+    const seals = this.#members.map(({ seal }) => seal);
+    return {
+      failure: outcome.kind === "unwrapped" ? undefined : outcome,
+      opener: this.#opened.noteRecord(record, seals),
+      lacksCopy: this.lacksCopy(record),
+      needsRewrap: this.needsRewrap(record),
+    };
   }
 
   /** Every member has wrapped `blob` under its newest key. */
@@ -239,12 +278,11 @@ export class SealSet implements Seal {
 
   #hasFreshCopy(member: SealMember, copies: readonly SealedCopy[]): boolean {
     const copy = copies.find((one) => this.#isNamedAs(member, one));
-    return copy !== undefined && !member.seal.needsRewrap(copy.blob) && !this.#isRejected(member, copy);
-  }
-
-  #isRejected({ seal }: SealMember, { blob }: SealedCopy): boolean {
-    const rejected = this.#rejected.get(seal);
-    return rejected !== undefined && sameBytes(rejected, blob);
+    return (
+      copy !== undefined &&
+      !member.seal.needsRewrap(copy.blob) &&
+      !this.#opened.hasRejected(member.seal, copy.blob)
+    );
   }
 
   async #open(member: SealMember, copy: SealedCopy, purpose: SealPurpose): Promise<UnwrapOutcome> {
@@ -253,10 +291,9 @@ export class SealSet implements Seal {
     if (outcome.kind === "unreachable") return outcome;
     // A seal with a lost key responds, but still cannot wrap.
     if (outcome.kind === "unwrapped") this.#down.delete(seal);
-    if (outcome.kind === "unwrapped" && purpose === "root-key") this.#detector.noteOwn(seal, copy.blob);
+    if (outcome.kind === "unwrapped" && purpose === "root-key") this.#opened.noteOpened(seal, copy.blob);
     if (isReplaced(copy) || !this.#isOwn(member, copy)) return outcome;
-    if (outcome.kind === "unwrapped") this.#rejected.delete(seal);
-    else this.#rejected.set(seal, copy.blob);
+    this.#opened.noteOwnCopy(seal, copy.blob, outcome.kind === "unwrapped" ? "opened" : "rejected");
     return outcome;
   }
 

@@ -67,7 +67,12 @@ export function replacedKeysPath(store: KvReader, probe: SealProbe): AnyPath<unk
   });
 }
 
-async function retire(transaction: Transaction, store: KvReader, probe: SealProbe): Promise<undefined> {
+/** Removes the copies under replaced keys. @throws VaultError if none of the others can be decrypted */
+export async function retire(
+  transaction: Pick<Transaction, "require" | "putPlain">,
+  store: KvReader,
+  probe: SealProbe,
+): Promise<undefined> {
   const sites = await sitesWithRootKey(store);
   if (replacedKeys(store, sites).length === 0) return;
   const records = rootKeyRecords(store, sites).map((one) => ({ ...one, value: withoutReplaced(one.value) }));

@@ -10,6 +10,7 @@ import type { Check, Outcome } from "#storage/consensus.ts";
 import type { StoredValue, Write } from "#storage/kv-store.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { describeUnwrapFailure } from "./pending-join.ts";
+import { planRewrap, type RewrapFacts, type RewrapPlan } from "./plan-rewrap.ts";
 import { opensStoredKeyring } from "./private-barrier.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, sealConfigRecord } from "./seal-records.ts";
 import { wrappedRootKeys } from "./site-root-key.ts";
@@ -39,12 +40,16 @@ export interface SealWatchOptions extends Pick<CoreThread, "store" | "status" | 
 type Wrap = (rootKey: Secret) => Promise<WrapOutcome>;
 
 export const MIGRATION_COMPLETE = "seal migration complete: moved the root key to the new seal";
+const KEY_REPLACED =
+  "the seal's key was replaced: existing snapshots need the old key, which can unseal until it is retired; run coffer operator verify";
+const CANNOT_DECRYPT =
+  "the configured seal cannot decrypt the root key: after a restart this node would stay sealed";
 
 /** First health check after the start, which also returns the newest key version. */
 const FIRST_MS = 2000;
 const HEALTHY_INTERVAL_MS = 60_000;
 const FAILING_INTERVAL_MS = 10_000;
-/** A new wrapped root key is checked this soon: `#mayWrap` must decrypt it before its key can be lost. */
+/** A new wrapped root key is checked this soon: a seal must decrypt it before its key can be lost. */
 const CHANGE_POLL_MS = 250;
 
 export class SealWatch {
@@ -56,12 +61,8 @@ export class SealWatch {
   #isHealthy = true;
   /** The wrapped root key at the start of the last check, or the one that it stored. */
   #checked: Uint8Array | undefined;
-  /** The wrapped root key that was last decrypted or stored. A restore changes only its version. */
-  #opened: Uint8Array | undefined;
-  /** The number of seals at that time. */
-  #openedSealCount = 0;
-  /** Version of the wrapped root key that was last logged as undecryptable. */
-  #foreignVersion = 0;
+  /** The finding that was last logged, with the version of its record. */
+  #logged = "";
 
   constructor(options: SealWatchOptions) {
     this.#options = options;
@@ -150,20 +151,25 @@ export class SealWatch {
     this.#isHealthy = health.healthy;
     const stored = this.#options.store.get(ROOT_KEY_KEY);
     if (!health.healthy) return;
-    if (stored) await (mayRewrap ? this.#checkClusterCopy(stored) : this.#mayWrap(stored));
+    if (stored) {
+      const facts = await this.#observe(stored);
+      const plan = planRewrap(facts);
+      this.#report(plan, facts, stored);
+      if (mayRewrap && plan.action !== "keep") await this.#carryOut(plan, stored);
+    }
     // Last, because the seal's status reflects its latest decryption, and the cluster's copy may belong to
     // another site's seal.
     await this.#options.checkSiteCopy?.();
   }
 
-  async #checkClusterCopy(stored: StoredValue): Promise<void> {
+  async #carryOut({ action }: RewrapPlan, stored: StoredValue): Promise<void> {
     const { seal, logger, site, previousSeal, wallMs } = this.#options;
     const before = stored.value;
     const mayBeForeign = site !== undefined || previousSeal !== undefined;
     const rewrap: Wrap = (rootKey) => seal.rewrap(rootKey, { before, mayBeForeign, nowMs: wallMs() });
     const migrate: Wrap = (rootKey) => seal.wrap(rootKey, "root-key", before);
-    if (await this.#mayWrap(stored)) {
-      if (seal.needsRewrap(stored.value) && (await this.#wrapAgain(stored, rewrap)))
+    if (action === "rewrap") {
+      if (await this.#wrapAgain(stored, rewrap))
         logger.info("wrapped the root key with the seal's latest key", { seal: seal.type });
     } else if ((await this.#mustCompleteMigration(stored)) && (await this.#wrapAgain(stored, migrate))) {
       logger.info(MIGRATION_COMPLETE, { seal: seal.type });
@@ -189,62 +195,21 @@ export class SealWatch {
     }
   }
 
-  /**
-   * During a seal migration, the root key may be wrapped by a seal that only other nodes are configured for.
-   * Then it must not be wrapped again here.
-   */
-  async #mayWrap({ version, value }: StoredValue): Promise<boolean> {
-    const { seal, store, site, logger, isMigrating } = this.#options;
-    const outcome = await seal.unwrapByEach(value, "root-key");
-    if (outcome.kind === "unwrapped") outcome.secret.wipe();
-    // The node may have unsealed since the last check.
-    if (outcome.kind === "unwrapped" || (!this.#wasOpened(value) && seal.hasOpened(value)))
-      this.#noteOpened(Uint8Array.from(value));
-    // These seals have already decrypted this value, even if the key of one was replaced since then.
-    if (this.#wasOpened(value)) {
-      // A DR site removes the primary's seal after joining, which replaces no key.
-      const hasRemovedSeal = seal.memberTypes.length < this.#openedSealCount;
-      if (outcome.kind === "wrong-key" && !hasRemovedSeal && version !== this.#foreignVersion) {
-        this.#foreignVersion = version;
-        logger.warn(
-          "the seal's key was replaced: existing snapshots need the old key, which can unseal until it is retired; run coffer operator verify",
-          {
-            seal: seal.type,
-          },
-        );
-      }
-      return true;
-    }
-    // Checked again later, since the migration may be canceled.
-    if (isMigrating?.()) return false;
-    // An unsealed node has the root key, so a new seal can wrap it without the lost ones.
-    if (seal.lacksCopy(value)) return true;
-    // This site's seals decrypt the site's own copy, which `SiteRootKeyTask` maintains.
+  async #observe({ value }: StoredValue): Promise<RewrapFacts> {
+    const { seal, store, site, isMigrating } = this.#options;
+    const inspection = await seal.inspect(value);
     const [own, ofCluster] = wrappedRootKeys(store, site);
-    if (own && ofCluster && mayOpen(seal, own.value)) return false;
-    // The health check has just succeeded, so an unreachable older key is disabled or destroyed.
-    const mayBeOutage = outcome.kind === "unreachable" && !seal.needsRewrap(value);
-    if (outcome.kind !== "unwrapped" && !mayBeOutage && version !== this.#foreignVersion) {
-      this.#foreignVersion = version;
-      logger.error(
-        "the configured seal cannot decrypt the root key: after a restart this node would stay sealed",
-        {
-          seal: seal.type,
-          reason: describeUnwrapFailure(outcome),
-        },
-      );
-    }
-    return false;
+    const hasSiteCopy = own !== undefined && ofCluster !== undefined && mayOpen(seal, own.value);
+    return { ...inspection, hasSiteCopy, isMigrating: isMigrating?.() ?? false };
   }
 
-  #wasOpened(wrapped: Uint8Array): boolean {
-    return this.#opened !== undefined && sameBytes(wrapped, this.#opened);
-  }
-
-  #noteOpened(wrapped: Uint8Array): void {
-    this.#foreignVersion = 0;
-    this.#opened = wrapped;
-    this.#openedSealCount = this.#options.seal.memberTypes.length;
+  #report({ finding }: RewrapPlan, { failure }: RewrapFacts, { version }: StoredValue): void {
+    const { seal, logger } = this.#options;
+    if (!failure) this.#logged = "";
+    if (!failure || !finding || this.#logged === `${finding} ${version}`) return;
+    this.#logged = `${finding} ${version}`;
+    if (finding === "key-replaced") logger.warn(KEY_REPLACED, { seal: seal.type });
+    else logger.error(CANNOT_DECRYPT, { seal: seal.type, reason: describeUnwrapFailure(failure) });
   }
 
   /** Runs only on the leader, since it writes. @returns whether it did */
@@ -264,10 +229,8 @@ export class SealWatch {
         checks: [{ key: ROOT_KEY_KEY, version: stored.version }, ...config.checks],
         writes: [{ key: ROOT_KEY_KEY, value: made.blob }, ...config.writes],
       });
-      if (outcome === "committed") {
-        this.#checked = made.blob;
-        this.#noteOpened(made.blob);
-      } else logger.warn("cannot wrap the root key with the seal's latest key; will retry", { outcome });
+      if (outcome === "committed") this.#checked = made.blob;
+      else logger.warn("cannot wrap the root key with the seal's latest key; will retry", { outcome });
       return outcome === "committed";
     } finally {
       rootKey.wipe();

@@ -277,3 +277,14 @@ test("it stops immediately, even during a wait", async () => {
   await watch.stop();
   assert.equal(guarded.node.clock.monotonicMs(), nowMs);
 });
+
+test("an added seal wraps a root key that the lost seal never decrypted on this node", async () => {
+  await using stage = await watched();
+  const { guarded, seal, seals } = stage;
+  guarded.peer.isDown = true;
+  const added = { name: "b", seal: new FakeRemoteSeal(new FakePeer()) };
+  seals.replace([{ name: "a", seal }, added]);
+  await stage.looks(1);
+  guarded.node.seal();
+  assert.equal(await guarded.sealManager(seals).unsealItself(), undefined);
+});
