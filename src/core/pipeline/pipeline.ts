@@ -204,11 +204,12 @@ export class Pipeline {
 
   /**
    * Serves a read on a standby whose state is as new as the leader's. @returns undefined if the leader must
-   * serve it: it would write, consume a token use, count toward a rate limit, or be rejected here.
+   * serve it: it would write, consume a token use, count toward a rate limit, or be rejected here. A stale
+   * read has no leader to go to, so this node counts it toward its rate limit.
    * @throws VaultError
    */
   async readAsFollower(incoming: Request): Promise<CoreResponse | undefined> {
-    const { isSealed, cache, findRoute, meter, locate } = this.#dependencies;
+    const { isSealed, cache, findRoute, meter, locate, rateLimits } = this.#dependencies;
     if (isSealed()) return undefined;
     cache.refresh();
     const located = locate(incoming);
@@ -217,17 +218,22 @@ export class Pipeline {
     const request = withOwnToken(this.#dependencies, located);
     const pending = this.#pending(request, findRoute(request.namespace, request.path));
     if (!this.#suitsFollower(pending)) return undefined;
+    const admission =
+      request.staleSeconds === undefined ? undefined : rateLimits?.admit(request, pending.route);
+    if (admission?.rejection && !admission.isAudited) throw admission.rejection;
+    if (admission?.rejection) return this.#handleLater({ ...pending, rejection: admission.rejection });
     const attempt = await this.#authorizeRead(pending);
     if (!attempt) return undefined;
     const serve = (): MaybePromise<CoreResponse> =>
       (this.#isAudited(pending) ? undefined : attempt.runSync()) ?? this.#handleLater(pending, attempt);
-    return meter ? meter.measure(pending, serve) : serve();
+    const result = meter ? meter.measure(pending, serve) : serve();
+    return admission ? withHeaders(result, admission.headers) : result;
   }
 
   #suitsFollower({ request, route }: PendingRequest): boolean {
     const { audit, rateLimits } = this.#dependencies;
-    if (audit.lacksLeaderDevices) return false;
-    return route?.match?.path.runsOn === "any" && !rateLimits?.limitOf(request, route);
+    if (audit.lacksLeaderDevices || route?.match?.path.runsOn !== "any") return false;
+    return request.staleSeconds !== undefined || !rateLimits?.limitOf(request, route);
   }
 
   async #authorizeRead(pending: PendingRequest): Promise<Attempt | undefined> {

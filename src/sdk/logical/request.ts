@@ -87,6 +87,8 @@ export interface Request {
   parentId?: string;
   /** For a sub-request whose value is only compared, and never reaches the caller. */
   isComparison?: true;
+  /** Set if no leader confirms the state that serves the request: the seconds since one did. */
+  staleSeconds?: number;
   /** For a sub-request: its nesting depth. */
   depth?: number;
   /** Milliseconds that the client still waits. 0: it has disconnected, or was told of a timeout. */

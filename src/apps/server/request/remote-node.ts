@@ -29,7 +29,7 @@ export interface RemoteNodeOptions {
   members: Pick<ClusterMembers, "member">;
   verifier: Pick<MemberVerifier, "isGenuine">;
   forwarding: Pick<RequestForwarding, "reaches">;
-  confirmed: Pick<ConfirmedState, "servesWithoutLeader">;
+  confirmed: Pick<ConfirmedState, "withoutLeader">;
 }
 
 export class RemoteNode implements NodePort, JoiningPort {
@@ -171,7 +171,7 @@ export class RemoteNode implements NodePort, JoiningPort {
   }
 
   respondsWithoutLeader(): boolean {
-    return this.#options.confirmed.servesWithoutLeader;
+    return this.#options.confirmed.withoutLeader !== undefined;
   }
 
   isReplaced(): boolean {

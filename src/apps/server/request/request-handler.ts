@@ -208,7 +208,7 @@ export class RequestHandler {
         status.get("auditBlocked") === 0,
       isRead: (request) => paths.isReadOfAnyNode(request),
       gate: () => consensus.followerGate(),
-      staleMs: () => (status.get("auditBlocked") === 0 ? confirmed.staleMs : undefined),
+      staleMs: () => confirmed.staleMs,
       knowsLeader: () => status.get("leader") !== 0,
       nowMs: () => clock.monotonicMs(),
       generation: () => status.get("generation"),

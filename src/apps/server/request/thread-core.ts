@@ -128,10 +128,10 @@ export function createThreadCore(options: ThreadCoreOptions) {
   const forwarding = new RequestForwarding({ data, thread, peers, verifier, meter: instruments.forwards });
   const siteSteps = new SiteSteps({ thread, main, peers, forwarding });
   const failover = new Failover({ data, thread, cluster: peers, verifier, steps: siteSteps });
-  const confirmed = confirmedStateOf(thread, data);
+  const audit = createAuditBroker(thread, data, instruments.audit);
+  const confirmed = confirmedStateOf(thread, data, { audit, forwarding });
   const node = new RemoteNode({ data, thread, main, members, verifier, forwarding, confirmed });
 
-  const audit = createAuditBroker(thread, data, instruments.audit);
   /** Changed by SIGHUP. */
   const auditRules = { ...data.audit };
   const activity = new ActivitySearch({ data, thread, peers, forwarding, audit, keyThreads });

@@ -97,3 +97,15 @@ test("the audit log has the request before its answer; what the leader serves is
   await readHere(core, { method: "GET", path: "kv/a", token: "hvs.unknown" });
   assert.equal(entries.length, 2);
 });
+
+function readStale(core: TestCore, path: string, token = core.rootToken) {
+  const request = { ...asRequest({ method: "GET", path }, token), staleSeconds: 7 };
+  return core.node.turns.during(core.thread.pipeline.readAsFollower(request));
+}
+
+test("stale reads count toward their rate limit on this node", async () => {
+  const core = await aFollower();
+  assert.equal((await core.post("sys/quotas/rate-limit/kv", { rate: 1, path: "kv/" })).status, 204);
+  assert.ok(await readStale(core, "kv/a"));
+  await assert.rejects(readStale(core, "kv/a"), { code: "too_many_requests" });
+});

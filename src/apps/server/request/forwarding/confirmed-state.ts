@@ -1,9 +1,11 @@
 // Tracks when a leader last confirmed this node's state. A disconnected DR secondary, or a node without a
 // quorum, keeps serving reads for as long as `stale_reads` allows.
+import type { AuditLog } from "#core/model/audit-log.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { confirmCurrentState } from "#core/state/current-state.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
+import type { RequestForwarding } from "./request-forwarding.ts";
 
 /**
  * - `none`: the node may not serve stale reads.
@@ -13,12 +15,27 @@ import type { RequestThreadData } from "../../main/thread-data.ts";
  */
 export type StaleStanding = "none" | "led" | "cut-off";
 
+export interface StaleService {
+  /** `waiting`: reads wait for a leader or for stale reads to begin, so the node stays in its load balancer. */
+  readonly phase: "waiting" | "serving";
+  readonly ageMs: number;
+}
+
+interface Confirmation {
+  readonly atMs: number;
+  readonly ask: number;
+  readonly couldForward: boolean;
+}
+
 export interface ConfirmedStateOptions {
   /** The configured limit; 0: no stale reads. */
   readonly limitMs: number;
   readonly standing: () => StaleStanding;
   /** Settles once the state is as recent as the leader's was. `false`: this could not be confirmed. */
   readonly gate: () => MaybePromise<boolean>;
+  /** This node leads, or reaches the leader's forwarding port. */
+  readonly canForward: () => boolean;
+  readonly canAudit: () => boolean;
   readonly nowMs: () => number;
 }
 
@@ -33,13 +50,26 @@ type Settings = Pick<RequestThreadData, "staleReadsMs" | "staleReadsWithoutQuoru
 export function confirmedStateOf(
   thread: Pick<CoreResources, "status" | "consensus" | "clock">,
   settings: Settings,
+  { audit, forwarding }: { audit: AuditLog; forwarding: Pick<RequestForwarding, "reaches"> },
 ): ConfirmedState {
+  const { status } = thread;
   return new ConfirmedState({
     limitMs: settings.staleReadsMs,
     standing: () => staleStanding(thread, settings),
     gate: () => confirmCurrentState(thread),
+    canForward: () => status.isOpenLeader || forwarding.reaches(status.get("leader")),
+    canAudit: () => status.get("unsealed") === 1 && status.get("auditBlocked") === 0 && hasAllDevices(audit),
     nowMs: () => thread.clock.monotonicMs(),
   });
+}
+
+function hasAllDevices(audit: AuditLog): boolean {
+  try {
+    return !audit.lacksLeaderDevices;
+  } catch {
+    // The devices cannot be read, as when another thread has just sealed the node.
+    return false;
+  }
 }
 
 export function staleStanding(
@@ -59,45 +89,38 @@ export class ConfirmedState {
   readonly #options: ConfirmedStateOptions;
   readonly #timer: NodeJS.Timeout | undefined;
   /** `undefined` after a start: the state may be of any age. */
-  #confirmedAtMs: number | undefined;
+  #confirmation: Confirmation | undefined;
   #asks = 0;
-  #confirmedAsk = 0;
 
   constructor(options: ConfirmedStateOptions) {
     this.#options = options;
     if (options.limitMs > 0) this.#timer = setInterval(() => void this.ask(), ASK_MS).unref();
   }
 
-  /** The age of the state that is served without a leader; `undefined`: there is one, or it is too old. */
+  /** Decides both readiness and whether reads are served. `undefined`: the node needs a leader to serve. */
+  get withoutLeader(): StaleService | undefined {
+    const { limitMs, nowMs, standing, canAudit } = this.#options;
+    if (this.#confirmation === undefined) return undefined;
+    const { atMs, ask, couldForward } = this.#confirmation;
+    const ageMs = nowMs() - atMs;
+    const phase = this.#asks - ask >= CUT_ASKS ? "serving" : "waiting";
+    // A leader that confirms the state, but takes no requests from this node, keeps stale reads from starting.
+    const isAllowed = phase === "serving" ? standing() === "cut-off" : standing() !== "none" && couldForward;
+    return isAllowed && ageMs <= limitMs && canAudit() ? { phase, ageMs } : undefined;
+  }
+
+  /** The age of the state, if reads are served from it now. */
   get staleMs(): number | undefined {
-    return this.#isUnanswered ? this.#usableAgeMs : undefined;
-  }
-
-  /** Also true while reads wait for the first stale one, so that the node stays in its load balancer. */
-  get servesWithoutLeader(): boolean {
-    return this.#usableAgeMs !== undefined;
-  }
-
-  get #isUnanswered(): boolean {
-    return this.#asks - this.#confirmedAsk >= CUT_ASKS;
-  }
-
-  get #usableAgeMs(): number | undefined {
-    const { limitMs, nowMs, standing } = this.#options;
-    if (this.#confirmedAtMs === undefined) return undefined;
-    const ageMs = nowMs() - this.#confirmedAtMs;
-    if (ageMs > limitMs) return undefined;
-    const isUsable = this.#isUnanswered ? standing() === "cut-off" : standing() !== "none";
-    return isUsable ? ageMs : undefined;
+    const service = this.withoutLeader;
+    return service?.phase === "serving" ? service.ageMs : undefined;
   }
 
   async ask(): Promise<void> {
-    const { gate, nowMs, standing } = this.#options;
-    const askedAtMs = nowMs();
+    const { gate, nowMs, standing, canForward } = this.#options;
+    const atMs = nowMs();
     const ask = ++this.#asks;
     if (standing() === "none" || !(await gate())) return;
-    this.#confirmedAtMs = askedAtMs;
-    this.#confirmedAsk = ask;
+    this.#confirmation = { atMs, ask, couldForward: canForward() };
   }
 
   close(): void {

@@ -39,6 +39,8 @@ const PAUSE_MS = 1000;
 
 export class StandbyReads {
   readonly #options: StandbyReadsOptions;
+  /** A request that waits for a leader comes here repeatedly, but must be counted and audited once. */
+  readonly #declined = new WeakSet<Request>();
   #pausesUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: StandbyReadsOptions) {
@@ -72,11 +74,19 @@ export class StandbyReads {
   }
 
   async #readStale(request: Request, ageMs: number): Promise<CoreResponse | undefined> {
-    const { isRead, generation, knowsLeader } = this.#options;
-    const result = !isForLeader(request) && isRead(request) && (await this.#serve(request, generation()));
-    if (result) return { ...result, headers: { ...result.headers, Age: String(Math.ceil(ageMs / 1000)) } };
+    const { isRead, knowsLeader } = this.#options;
+    if (!isForLeader(request) && isRead(request) && !this.#declined.has(request)) {
+      const result = await this.#serveStale(asStale(request, ageMs));
+      if (result) return result;
+      this.#declined.add(request);
+    }
     if (knowsLeader()) return undefined;
     throw new VaultError("no_leader", ONLY_READS);
+  }
+
+  async #serveStale(request: Request): Promise<CoreResponse | undefined> {
+    const result = await this.#serve(request, this.#options.generation());
+    return result && { ...result, headers: { ...result.headers, Age: String(request.staleSeconds) } };
   }
 
   /** @param before the generation from which on the state has to be the same */
@@ -92,6 +102,10 @@ export class StandbyReads {
       return undefined;
     }
   }
+}
+
+export function asStale(request: Request, ageMs: number): Request {
+  return { ...request, staleSeconds: Math.ceil(ageMs / 1000) };
 }
 
 /** A wrapped response has to be stored. Clients of Vault Enterprise ask for the leader by a header. */

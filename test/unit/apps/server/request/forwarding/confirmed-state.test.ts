@@ -9,11 +9,19 @@ import {
 import { NODE_STATUS_BYTES, NodeStatus, SITE_ROLES, type StatusCell } from "#storage/shared/node-status.ts";
 
 function aState(limitMs: number) {
-  const world = { nowMs: 0, isLinked: true, standing: "cut-off" as StaleStanding };
+  const world = {
+    nowMs: 0,
+    isLinked: true,
+    canForward: true,
+    canAudit: true,
+    standing: "cut-off" as StaleStanding,
+  };
   const state = new ConfirmedState({
     limitMs,
     standing: () => world.standing,
     gate: () => world.isLinked,
+    canForward: () => world.canForward,
+    canAudit: () => world.canAudit,
     nowMs: () => world.nowMs,
   });
   state.close();
@@ -66,9 +74,31 @@ test("a node is healthy from the loss of its leader until the limit", async () =
   const { world, state } = aState(600_000);
   await state.ask();
   const served = [1000, 5001, 600_001].map(
-    (nowMs) => Object.assign(world, { nowMs }) && state.servesWithoutLeader,
+    (nowMs) => Object.assign(world, { nowMs }) && state.withoutLeader !== undefined,
   );
   assert.deepEqual(served, [true, true, false]);
+});
+
+test("a standby that its leader confirms, but that cannot forward, is not healthy", async () => {
+  const { world, state } = aState(600_000);
+  world.canForward = false;
+  await state.ask();
+  assert.equal(state.withoutLeader, undefined);
+});
+
+async function cutOff() {
+  const made = aState(600_000);
+  await made.state.ask();
+  Object.assign(made.world, { nowMs: 6000, isLinked: false });
+  for (let asks = 0; asks < 6; asks++) await made.state.ask();
+  return made;
+}
+
+test("a node that cannot audit is neither healthy nor serves", async () => {
+  const { world, state } = await cutOff();
+  assert.deepEqual(state.withoutLeader, { phase: "serving", ageMs: 6000 });
+  world.canAudit = false;
+  assert.deepEqual([state.withoutLeader, state.staleMs], [undefined, undefined]);
 });
 
 for (const [name, cells, settings, expected] of [

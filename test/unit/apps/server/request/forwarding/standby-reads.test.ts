@@ -115,3 +115,15 @@ test("while stale reads are served and no leader is known, other requests fail i
   const standby = aStandby({ isRead: () => false, knowsLeader: () => false, staleMs: () => 6000 });
   await assert.rejects(async () => standby.respond(aRead()), { code: "no_leader" });
 });
+
+test("a stale read that waits for a leader is tried once", async () => {
+  const ages: unknown[] = [];
+  const standby = aStandby({
+    staleMs: () => 6000,
+    serve: async ({ staleSeconds }) => void ages.push(staleSeconds),
+  });
+  const request = aRead();
+  await standby.respond(request);
+  await standby.respondStale(request);
+  assert.deepEqual(ages, [6]);
+});
