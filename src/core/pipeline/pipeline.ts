@@ -205,7 +205,7 @@ export class Pipeline {
   /**
    * Serves a read on a standby whose state is as new as the leader's. @returns undefined if the leader must
    * serve it: it would write, consume a token use, count toward a rate limit, or be rejected here. A stale
-   * read has no leader to go to, so this node counts it toward its rate limit.
+   * read has no leader to go to, so this node counts it toward its rate limit, and audits a denial.
    * @throws VaultError
    */
   async readAsFollower(incoming: Request): Promise<CoreResponse | undefined> {
@@ -246,8 +246,9 @@ export class Pipeline {
       const attempt = await new Attempt(this.#dependencies, pending).authorize();
       return attempt.onlyReads ? attempt : undefined;
     } catch (error) {
-      if (error instanceof VaultError) return undefined;
-      throw error;
+      if (!(error instanceof VaultError)) throw error;
+      if (pending.request.staleSeconds !== undefined) await this.#trailOf(pending)?.rejection(error);
+      return undefined;
     }
   }
 

@@ -344,6 +344,7 @@ export function subRequest(parent: Request, target: Target): Request {
     connection,
     headers: NO_HEADERS,
     depth: depth + 1,
+    ...(parent.staleSeconds !== undefined && { staleSeconds: parent.staleSeconds }),
     ...(remainingMs && { remainingMs }),
     ...(target.isComparison && { isComparison: true }),
   };

@@ -66,6 +66,7 @@ export function sealPaths(node: NodePort): AnyPath<unknown>[] {
     systemPath({
       ...NODE,
       seals: true,
+      withoutLeader: "with-stale-reads",
       pattern: "seal",
       access: "sudo",
       writeEffect: "destroys",

@@ -183,9 +183,10 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   runsOn?: ServingNode;
   /**
    * For `runsOn: "asked"`: without a leader, tokens are checked against the node's own state, which may miss
-   * revocations. "after-contact": only if the node has known a leader since it started. Default: 503.
+   * revocations. "after-contact": only if the node has known a leader since it started. "with-stale-reads":
+   * only while that state also authorizes reads. Default: 503.
    */
-  withoutLeader?: "always" | "after-contact";
+  withoutLeader?: "always" | "after-contact" | "with-stale-reads";
   /** Default "refuse". A path that serves while sealed cannot use encrypted storage. */
   whenSealed?: "refuse" | "serve";
   /** Makes a write of something new a "create" for policies. Otherwise every write is an "update". */

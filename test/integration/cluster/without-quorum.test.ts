@@ -60,6 +60,8 @@ test("the last voter serves reads until the limit, and nothing else", async () =
   (await leader.as(auth.client_token).get("/v1/kv/app")).expect(503);
   const { text } = await root.get("/v1/sys/metrics?format=prometheus");
   assert.equal(text.match(/^coffer_member_connected\{node_id="node\d"\} 0$/gm)?.length, 2);
+  assert.match(text, /^coffer_stale_reads_total\{outcome="served"\} 2$/m);
+  await leader.printed(/serving stale reads/);
 
   await until("the limit", async () => (await root.get(HEALTH)).status === 474, 2000 * LIMIT_SECONDS);
 });

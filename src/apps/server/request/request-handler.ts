@@ -21,7 +21,6 @@ import {
 } from "#core/pipeline/proof-of-leadership.ts";
 import { responseIn, useIn } from "#core/pipeline/receipt.ts";
 import { isSelfInitPending, SELF_INIT_PENDING } from "#core/sealing/self-init-record.ts";
-import { confirmCurrentState } from "#core/state/current-state.ts";
 import type { Outcome } from "#http-api/write-response.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
@@ -29,21 +28,18 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { fillRandom } from "#lib/crypto/secure-random.ts";
 import { faultText } from "#lib/http/app.ts";
 import type { MessageSocket } from "#lib/http/websocket.ts";
-import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { RequestProgress } from "#sdk/logical/request-progress.ts";
-import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
-import type { Consensus } from "#storage/consensus.ts";
 import { EventRingReader } from "#storage/shared/event-ring.ts";
-import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { Receipts } from "#storage/shared/receipts.ts";
 import { rejectionFor } from "#storage/shared-log/store-health.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { ConfigClients } from "./config-clients/config-clients.ts";
 import type { EventDelivery } from "./events/event-delivery.ts";
 import type { ConfirmedState } from "./forwarding/confirmed-state.ts";
+import { admitLocally } from "./forwarding/local-requests.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
-import { StandbyReads } from "./forwarding/standby-reads.ts";
+import { StandbyReads, type StandbyReadsOptions } from "./forwarding/standby-reads.ts";
 import { StandbyWarmUp } from "./forwarding/standby-warm-up.ts";
 import type { ListenerAccess } from "./listener-access.ts";
 import type { Login, LoginQueue, Sender } from "./login-queue.ts";
@@ -57,7 +53,8 @@ export interface RequestHandlerOptions {
   readonly snapshots: Pick<SnapshotPort, "save">;
   readonly events: EventDelivery;
   readonly configClients: ConfigClients;
-  readonly confirmed: Pick<ConfirmedState, "staleMs">;
+  readonly confirmed: Pick<ConfirmedState, "staleMs" | "withoutLeader">;
+  readonly countStale: StandbyReadsOptions["countStale"];
   readonly logins: LoginQueue;
 }
 
@@ -118,8 +115,7 @@ export class RequestHandler {
     if (!this.#isConfigured) this.#requireConfigured(request);
     // An unsealed node serves node-local paths itself.
     const path = parts.paths.ofSystem(request.path);
-    if (path?.runsOn === "asked")
-      return andThen(requireCurrentState(thread, request, path), () => this.#handle(request));
+    if (path?.runsOn === "asked") return andThen(admitLocally(this.#options, request, path), this.#handle);
     // 3. The leader serves the rest, here (step 4) or by forwarding. A standby may serve reads.
     const { configClients } = this.#options;
     if (configClients.concerns(request)) {
@@ -209,6 +205,7 @@ export class RequestHandler {
       isRead: (request) => paths.isReadOfAnyNode(request),
       gate: () => consensus.followerGate(),
       staleMs: () => confirmed.staleMs,
+      countStale: this.#options.countStale,
       knowsLeader: () => status.get("leader") !== 0,
       nowMs: () => clock.monotonicMs(),
       generation: () => status.get("generation"),
@@ -282,28 +279,4 @@ export async function saveLocalSnapshot(
   if (result.status !== 200 || result.body === undefined) return result;
   const { data } = JSON.parse(utf8Text(result.body)) as { data: { ticket: number; allow_damaged?: true } };
   return systemResponse(request, archiveResponse(await save(data.ticket, data.allow_damaged)));
-}
-
-interface NodeState {
-  readonly status: Pick<NodeStatus, "get" | "openLeaderTerm">;
-  readonly consensus: Pick<Consensus, "readGate" | "followerGate">;
-}
-
-/**
- * Node-local requests, such as sys/loggers, are never forwarded. The node still checks their tokens, so it
- * must first confirm that it has applied every acknowledged revocation. @throws VaultError no_leader if the
- * token cannot be checked against current state
- */
-function requireCurrentState(
-  { status, consensus }: NodeState,
-  request: Request,
-  path: AnyPath<unknown>,
-): MaybePromise<void> {
-  const isOpen = (path.access === "none" || request.isFromNode === true) && !concernsSnapshot(request);
-  if (isOpen || !(request.token || path.callerToken)) return;
-  return andThen(confirmCurrentState({ status, consensus }), (isCurrent) => {
-    if (isCurrent || path.withoutLeader === "always") return;
-    if (path.withoutLeader === "after-contact" && status.get("hasKnownLeader") === 1) return;
-    throw new VaultError("no_leader", "local node not active but active cluster node not found");
-  });
 }

@@ -90,7 +90,18 @@ export class RequestServer {
     const { thread, parts, members, verifier, forwarding, confirmed, snapshots, audit, lastUses } = core;
     const events = new EventDelivery({ thread, tokens: parts.tokens, members, verifier });
     const configClients = new ConfigClients(thread, () => verifier.addresses ?? [], data.facts);
-    const serving = { data, thread, parts, forwarding, confirmed, snapshots, events, configClients };
+    const { countStale } = core;
+    const serving = {
+      data,
+      thread,
+      parts,
+      forwarding,
+      confirmed,
+      countStale,
+      snapshots,
+      events,
+      configClients,
+    };
     this.admission = new ThreadAdmission(new MemoryBudget(data.requestBudgetBytes, data.memory.requests));
     const life = new RequestHandler({ ...serving, logins: loginQueueOf(core, this.admission, data.index) });
     const largeBodies = largeBodiesOf({ data, thread, parts, forwarding });

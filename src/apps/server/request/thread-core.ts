@@ -31,6 +31,7 @@ import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
 import { openSeal } from "../main/open-seals.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
+import { meterStaleReads } from "../observability/metrics/stale-reads.ts";
 import { RequestInstruments } from "../observability/threads/request-instruments.ts";
 import { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import { ActivitySearch } from "./activity-search.ts";
@@ -164,6 +165,7 @@ export function createThreadCore(options: ThreadCoreOptions) {
     verifier,
     forwarding,
     confirmed,
+    countStale: meterStaleReads(instruments.meter),
     siteSteps,
     figures,
     snapshots,

@@ -127,7 +127,7 @@ export class AuditEntry {
     const dataMember = data === undefined ? "" : `,"data":${data}`;
     return {
       head: `{"id":${JSON.stringify(request.id)},${clientId}`,
-      tail: `${mount.request}${this.#tokenMembers(subject)}${whereMembers(request)}${dataMember}${originMembers(request)}${this.#headers(request)}}`,
+      tail: `${mount.request}${this.#tokenMembers(subject)}${whereMembers(request)}${dataMember}${originMembers(request)}${staleMember(request)}${this.#headers(request)}}`,
     };
   }
 
@@ -153,6 +153,10 @@ export class AuditEntry {
 function whereMembers({ namespace, namespacePath, path }: Request): string {
   const own = namespacePath ? `,"path":${JSON.stringify(namespacePath)}` : "";
   return `"namespace":{"id":${JSON.stringify(namespace)}${own}},"path":${JSON.stringify(path)}`;
+}
+
+function staleMember({ staleSeconds }: Request): string {
+  return staleSeconds === undefined ? "" : `,"stale_seconds":${staleSeconds}`;
 }
 
 function originMembers({ connection, wrapTtlSeconds, parentId, isComparison, recovery }: Request): string {

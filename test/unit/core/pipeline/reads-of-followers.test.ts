@@ -5,6 +5,7 @@ import type { AuditLog, AuditSubject } from "#core/model/audit-log.ts";
 import { quotaPaths } from "#core/quotas/quota-paths.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { transitEngine } from "#engines/transit/transit-engine.ts";
+import type { VaultError } from "#lib/base/vault-error.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts";
@@ -108,4 +109,28 @@ test("stale reads count toward their rate limit on this node", async () => {
   assert.equal((await core.post("sys/quotas/rate-limit/kv", { rate: 1, path: "kv/" })).status, 204);
   assert.ok(await readStale(core, "kv/a"));
   await assert.rejects(readStale(core, "kv/a"), { code: "too_many_requests" });
+});
+
+test("stale reads are audited with their age, also if the token or its policies are rejected", async () => {
+  const entries: unknown[] = [];
+  const core = await aFollower({
+    isEnabled: true,
+    request: () => {},
+    response: ({ request, policies }, { error }) =>
+      void entries.push([
+        request.staleSeconds,
+        policies.includes("readers"),
+        (error as VaultError | undefined)?.code,
+      ]),
+  });
+  const reader = await childOf(core, { policies: ["readers"] });
+  entries.length = 0;
+  assert.ok(await readStale(core, "kv/a", reader));
+  assert.equal(await readStale(core, "transit/keys/k", reader), undefined);
+  assert.equal(await readStale(core, "kv/a", "hvs.unknown"), undefined);
+  assert.deepEqual(entries, [
+    [7, true, undefined],
+    [7, true, "permission_denied"],
+    [7, false, "permission_denied"],
+  ]);
 });

@@ -3,6 +3,7 @@
 import type { AuditLog } from "#core/model/audit-log.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { confirmCurrentState } from "#core/state/current-state.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
 import type { RequestForwarding } from "./request-forwarding.ts";
@@ -37,7 +38,12 @@ export interface ConfirmedStateOptions {
   readonly canForward: () => boolean;
   readonly canAudit: () => boolean;
   readonly nowMs: () => number;
+  /** Only one request thread logs. */
+  readonly logger: Logger | undefined;
 }
+
+const STALE_READS_BEGIN =
+  "serving stale reads: no leader confirms this node's data, so revoked tokens may still work; restore the quorum or the network, or seal this node";
 
 const ASK_MS = 1000;
 /** Longer than an election and its probes. Until then, requests wait for the leader. */
@@ -48,8 +54,8 @@ const CUT_ASKS = CUT_MS / ASK_MS;
 type Settings = Pick<RequestThreadData, "staleReadsMs" | "staleReadsWithoutQuorum" | "sharesStore">;
 
 export function confirmedStateOf(
-  thread: Pick<CoreResources, "status" | "consensus" | "clock">,
-  settings: Settings,
+  thread: Pick<CoreResources, "status" | "consensus" | "clock" | "logger">,
+  settings: Settings & Pick<RequestThreadData, "index">,
   { audit, forwarding }: { audit: AuditLog; forwarding: Pick<RequestForwarding, "reaches"> },
 ): ConfirmedState {
   const { status } = thread;
@@ -60,6 +66,7 @@ export function confirmedStateOf(
     canForward: () => status.isOpenLeader || forwarding.reaches(status.get("leader")),
     canAudit: () => status.get("unsealed") === 1 && status.get("auditBlocked") === 0 && hasAllDevices(audit),
     nowMs: () => thread.clock.monotonicMs(),
+    logger: settings.index === 0 ? thread.logger : undefined,
   });
 }
 
@@ -91,6 +98,7 @@ export class ConfirmedState {
   /** `undefined` after a start: the state may be of any age. */
   #confirmation: Confirmation | undefined;
   #asks = 0;
+  #wasServing = false;
 
   constructor(options: ConfirmedStateOptions) {
     this.#options = options;
@@ -119,8 +127,18 @@ export class ConfirmedState {
     const { gate, nowMs, standing, canForward } = this.#options;
     const atMs = nowMs();
     const ask = ++this.#asks;
+    this.#logChange();
     if (standing() === "none" || !(await gate())) return;
     this.#confirmation = { atMs, ask, couldForward: canForward() };
+  }
+
+  #logChange(): void {
+    const { logger, limitMs } = this.#options;
+    const isServing = this.staleMs !== undefined;
+    if (isServing === this.#wasServing) return;
+    this.#wasServing = isServing;
+    if (isServing) logger?.warn(STALE_READS_BEGIN, { limit_seconds: limitMs / 1000 });
+    else logger?.info("no longer serving stale reads");
   }
 
   close(): void {

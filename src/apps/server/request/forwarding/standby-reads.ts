@@ -15,6 +15,7 @@ export interface StandbyReadsOptions {
   readonly gate: () => MaybePromise<boolean>;
   /** The age of the state while no leader is reachable and stale reads are allowed. */
   readonly staleMs: () => number | undefined;
+  readonly countStale: (outcome: "served" | "rejected") => void;
   readonly knowsLeader: () => boolean;
   readonly nowMs: () => number;
   /** Increases when a replacement of the whole state starts, and when it ends. */
@@ -85,8 +86,15 @@ export class StandbyReads {
   }
 
   async #serveStale(request: Request): Promise<CoreResponse | undefined> {
-    const result = await this.#serve(request, this.#options.generation());
-    return result && { ...result, headers: { ...result.headers, Age: String(request.staleSeconds) } };
+    const { generation, countStale } = this.#options;
+    const age = { Age: String(request.staleSeconds) };
+    let result: CoreResponse | undefined;
+    try {
+      result = await this.#serve(request, generation());
+      return result && { ...result, headers: { ...result.headers, ...age } };
+    } finally {
+      countStale(result ? "served" : "rejected");
+    }
   }
 
   /** @param before the generation from which on the state has to be the same */

@@ -243,3 +243,9 @@ test("a direct request logs its token even if a sub-request of that token was lo
   const { auth, request } = JSON.parse(entry.line("request", direct, {}, TIME));
   assert.deepEqual([auth.client_token, request.client_token], [AUTH.client_token, AUTH.client_token]);
 });
+
+test("a stale read has the age of its data", () => {
+  const subject = aSubject({});
+  const stale = { ...subject, request: { ...subject.request, staleSeconds: 7 } };
+  assert.equal(made("request", stale, {}).request.stale_seconds, 7);
+});

@@ -7,6 +7,7 @@ import {
   staleStanding,
 } from "#apps/server/request/forwarding/confirmed-state.ts";
 import { NODE_STATUS_BYTES, NodeStatus, SITE_ROLES, type StatusCell } from "#storage/shared/node-status.ts";
+import { RecordingLogger } from "#test/core-harness/recording-logger.ts";
 
 function aState(limitMs: number) {
   const world = {
@@ -16,8 +17,10 @@ function aState(limitMs: number) {
     canAudit: true,
     standing: "cut-off" as StaleStanding,
   };
+  const logger = new RecordingLogger();
   const state = new ConfirmedState({
     limitMs,
+    logger,
     standing: () => world.standing,
     gate: () => world.isLinked,
     canForward: () => world.canForward,
@@ -25,7 +28,7 @@ function aState(limitMs: number) {
     nowMs: () => world.nowMs,
   });
   state.close();
-  return { world, state };
+  return { world, state, logger };
 }
 
 test("stale reads begin after an election timeout without a leader, and stop at the limit", async () => {
@@ -99,6 +102,16 @@ test("a node that cannot audit is neither healthy nor serves", async () => {
   assert.deepEqual(state.withoutLeader, { phase: "serving", ageMs: 6000 });
   world.canAudit = false;
   assert.deepEqual([state.withoutLeader, state.staleMs], [undefined, undefined]);
+});
+
+test("the start and the end of stale reads are logged once", async () => {
+  const { world, state, logger } = await cutOff();
+  world.isLinked = true;
+  for (let asks = 0; asks < 3; asks++) await state.ask();
+  assert.deepEqual(
+    logger.lines.map(({ message }) => message.split(":")[0]),
+    ["serving stale reads", "no longer serving stale reads"],
+  );
 });
 
 for (const [name, cells, settings, expected] of [

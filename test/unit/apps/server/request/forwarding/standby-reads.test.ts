@@ -14,6 +14,7 @@ function aStandby(options: Partial<StandbyReadsOptions> = {}): StandbyReads {
     isRead: () => true,
     gate: async () => true,
     staleMs: () => undefined,
+    countStale: () => {},
     knowsLeader: () => true,
     nowMs: () => 0,
     generation: () => 1,
@@ -126,4 +127,13 @@ test("a stale read that waits for a leader is tried once", async () => {
   await standby.respond(request);
   await standby.respondStale(request);
   assert.deepEqual(ages, [6]);
+});
+
+test("stale reads are counted by outcome, and current ones are not", async () => {
+  const outcomes: string[] = [];
+  const countStale = (outcome: string) => void outcomes.push(outcome);
+  await aStandby({ countStale }).respond(aRead());
+  await aStandby({ countStale, staleMs: () => 6000 }).respond(aRead());
+  await aStandby({ countStale, staleMs: () => 6000, serve: async () => undefined }).respond(aRead());
+  assert.deepEqual(outcomes, ["served", "rejected"]);
 });
