@@ -23,7 +23,7 @@ import type { MemberVerifier } from "./member-verifier.ts";
 import { MembershipChanges, type MembershipSteps } from "./membership-changes.ts";
 import { replicationBody } from "./replication-status.ts";
 import { SiteOperations } from "./site-operations.ts";
-import { transferLeadership } from "./transfer-leadership.ts";
+import type { HandOver } from "./transfer-leadership.ts";
 
 export interface MembershipOperationsOptions {
   /** This node's Raft ID. */
@@ -33,17 +33,20 @@ export interface MembershipOperationsOptions {
   readonly verifier: MemberVerifier;
   /** External storage without a cluster port: every member seems unreachable, and commits need no quorum. */
   readonly reachesNoMembers: boolean;
+  readonly handOver: HandOver;
   readonly makeJoinSecret: AdmissionOptions["makeJoinSecret"];
 }
 
 export class MembershipOperations {
   readonly changes: MembershipChanges;
   readonly sites: SiteOperations;
+  readonly handOver: HandOver;
   readonly #options: MembershipOperationsOptions;
   readonly #admission: Admission;
 
   constructor(options: MembershipOperationsOptions) {
     this.#options = options;
+    this.handOver = options.handOver;
     this.sites = new SiteOperations(options.cluster.consensus, options.thread);
     this.changes = new MembershipChanges(options.thread, options.cluster.consensus);
     this.#admission = new Admission({ ...options, changes: this.changes });
@@ -183,13 +186,13 @@ export class MembershipOperations {
 
   /** @param serverId the next leader. Default: any eligible one. @throws VaultError if the transfer fails */
   async stepDown(serverId = ""): Promise<void> {
-    const { thread, cluster } = this.#options;
-    if (serverId === "") return await transferLeadership(thread.status, cluster.consensus);
+    const { thread, handOver } = this.#options;
+    if (serverId === "") return await handOver();
     const { status, members } = await this.#read();
     const member = members.find(({ nodeId }) => nodeId === serverId);
     if (!member) throw unknownMember(serverId, members);
     if (member.incarnation === status.leader) return;
-    if (member.isVoter) await transferLeadership(thread.status, cluster.consensus, member.incarnation);
+    if (member.isVoter) await handOver(member.incarnation);
     if (thread.status.role !== "leader") return;
     const reason = member.isVoter ? "it is down, or lags behind" : "it is not a voter";
     throw new VaultError("invalid_request", `node ${serverId} did not become the leader: ${reason}`);

@@ -206,7 +206,12 @@ export class OwnMembership {
   /** Before the process exits, a leader transfers leadership if another member can lead. */
   async transferLeadership(): Promise<void> {
     await this.#rotation?.close();
-    await transferLeadership(this.#options.status, this.#consensus);
+    await this.stepDown(undefined);
+  }
+
+  /** @param to Raft ID of the next leader; `undefined`: any eligible member */
+  stepDown(to: number | undefined): Promise<void> {
+    return transferLeadership(this.#options.status, this.#consensus, to);
   }
 
   /** Called when the cluster has removed this node. */

@@ -23,3 +23,6 @@ export async function transferLeadership(
     await delay(POLL_MS);
   }
 }
+
+/** Like `transferLeadership`, but lets the external calls of requests finish first. */
+export type HandOver = (to?: number) => Promise<void>;

@@ -112,7 +112,7 @@ export class Exchange {
       return {
         outcome: response,
         body: bytes,
-        error: apiErrorOf(requestLineOf(request), response.status, bytes),
+        error: apiErrorOf(requestLineOf(request), response.status, bytes, response.headers.age),
       };
     } catch (error) {
       if (!(error instanceof TransportError) || isPermanent(error)) throw error;

@@ -15,6 +15,8 @@ export interface ApiErrorOptions extends RequestLine {
   readonly data: Json | undefined;
   /** A 404 that is not from the server, but from a load balancer, for instance. */
   readonly isMisrouted?: boolean;
+  /** The response has an `Age`: a node without a leader has judged the request by old data. */
+  readonly isStale?: boolean;
 }
 
 /** The server returned an error status. */
@@ -27,6 +29,7 @@ export class ApiError extends Error {
   readonly rawBody: string | undefined;
   readonly data: Json | undefined;
   readonly isMisrouted: boolean;
+  readonly isStale: boolean;
 
   constructor(options: ApiErrorOptions) {
     super(
@@ -41,6 +44,7 @@ export class ApiError extends Error {
     this.rawBody = options.rawBody;
     this.data = options.data;
     this.isMisrouted = options.isMisrouted ?? false;
+    this.isStale = options.isStale ?? false;
   }
 
   /** Whether a later attempt may succeed. */
@@ -103,7 +107,7 @@ export function readJson(bytes: Uint8Array, request: RequestLine): Json {
   }
 }
 
-export function apiErrorOf(request: RequestLine, status: number, bytes: Uint8Array): ApiError {
+export function apiErrorOf(request: RequestLine, status: number, bytes: Uint8Array, age?: unknown): ApiError {
   const text = new TextDecoder().decode(bytes);
   const body = jsonOrUndefined(text);
   const { errors, warnings, data } = objectOf(body);
@@ -116,6 +120,8 @@ export function apiErrorOf(request: RequestLine, status: number, bytes: Uint8Arr
     rawBody: Array.isArray(errors) || Array.isArray(warnings) ? undefined : text,
     data,
     isMisrouted: status === 404 && kindOf404(bytes) === "misrouted",
+    // Some proxies add an age of 0 to every response.
+    isStale: Number(age) > 0,
   });
 }
 

@@ -45,6 +45,9 @@ export class PeerNodes {
   }
 }
 
+/** A node that serves stale reads may lack a new key or key version that the others have. */
 export function isUnavailable(error: unknown): boolean {
-  return error instanceof TransportError || (error instanceof ApiError && error.isTemporary);
+  return (
+    error instanceof TransportError || (error instanceof ApiError && (error.isTemporary || error.isStale))
+  );
 }

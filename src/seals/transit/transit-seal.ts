@@ -67,7 +67,7 @@ class TransitKey implements RemoteKey<TransitSettings> {
       );
       if (plaintext) return plaintext;
     } catch (error) {
-      const isRejected = error instanceof ApiError && error.status === 400;
+      const isRejected = error instanceof ApiError && error.status === 400 && !error.isStale;
       throw isRejected ? new ForeignCiphertextError(describePeerFailure(error)) : error;
     }
     throw new UnusableResponseError("the peer's response contains no plaintext");

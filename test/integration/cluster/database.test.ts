@@ -77,6 +77,20 @@ describe("databases", { skip: postgresqlMissing() }, async () => {
     await until("no lease", async () => (await leases()).length === 0 || undefined, ABANDONED_AFTER_MS);
   });
 
+  test("a step-down lets the creation of an account finish", async () => {
+    const leader = await cluster.leader();
+    const client = cluster.root(leader);
+    const slow = { ...ROLE, creation_statements: [ROLE.creation_statements, "SELECT pg_sleep(2)"] };
+    await writeUntilTaken(client, "/v1/database/roles/slow", slow);
+    const creating = client.get("/v1/database/creds/slow");
+    const sleeping = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+    await until("the statement", async () => (await server.query(sleeping)).length > 0);
+    (await client.put("/v1/sys/step-down")).expect(204);
+    const { lease_id } = (await creating).expect(200).json;
+    assert.notEqual(await cluster.leader(), leader);
+    await writeUntilTaken(client, "/v1/sys/leases/revoke", { lease_id });
+  });
+
   test("subscribers hear of passwords that change, by a request or automatically", async () => {
     await server.query("CREATE ROLE singer LOGIN");
     const client = cluster.root(await cluster.leader());

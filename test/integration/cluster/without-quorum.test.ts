@@ -56,6 +56,8 @@ test("the last voter serves reads until the limit, and nothing else", async () =
     (await root.put("/v1/transit/decrypt/seal", { ciphertext })).expect(200).data.plaintext,
     "YQ==",
   );
+  const newer = { ciphertext: ciphertext.replace(":v1:", ":v2:") };
+  assert.ok(Number((await root.put("/v1/transit/decrypt/seal", newer)).expect(400).headers.age) >= 5);
   assert.match((await root.put("/v1/kv/app", { password: "second" })).expect(503).text, /serves only reads/);
   (await leader.as(auth.client_token).get("/v1/kv/app")).expect(503);
   const { text } = await root.get("/v1/sys/metrics?format=prometheus");

@@ -39,6 +39,8 @@ export class FakeTransitPeer implements AsyncDisposable {
   /** Of AppRole by role id, of userpass by user name: secret and the life of the tokens that it gives. */
   readonly accounts = new Map<string, { secret: string; token: FakeToken }>();
   fault: PeerFault | undefined;
+  /** It is cut off from its cluster, and says so when it cannot decrypt. */
+  servesStaleReads = false;
   /** The lifetime after a renewal, instead of the token's own. */
   renewedTtl: number | undefined;
   /** How often it has sent a little more of a response without end. */
@@ -178,7 +180,9 @@ export class FakeTransitPeer implements AsyncDisposable {
     const key = this.keys[Number(version) - 1];
     const sealed = new Uint8Array(Buffer.from(base64 ?? "", "base64"));
     const plaintext = key && sealed.length >= 28 ? open(key, sealed, NOTHING) : undefined;
-    if (!plaintext) return { status: 400, json: { errors: ["cipher: message authentication failed"] } };
+    const headers = this.servesStaleReads ? { Age: "7" } : {};
+    if (!plaintext)
+      return { status: 400, headers, json: { errors: ["cipher: message authentication failed"] } };
     const encoded = Buffer.from(plaintext).toString("base64");
     this.seen.push(encoded);
     return { json: { data: { plaintext: encoded } } };

@@ -32,6 +32,8 @@ export type MainMethods = QuorumMethods & {
   submitKey(argument: { key: string; use: KeyUse }): Promise<void>;
   resetUnseal(): void;
   seal(): Promise<void>;
+  /** Transfers leadership once the external calls of all request threads have finished. */
+  stepDown(argument: { to: number | undefined }): Promise<void>;
   /** A request thread cannot follow a new root key. The node is sealed if no thread can. */
   rootKeyLost(): Promise<void>;
   /** Creates a cluster and its first records. */

@@ -25,6 +25,7 @@ export interface MainMethodOptions {
   /** Rejected connections of all request threads. */
   rejections: RejectionLog;
   callHsm: CallHsm;
+  stepDown: MainMethods["stepDown"];
 }
 
 /** The parts of the server that exist once its state is open. */
@@ -59,6 +60,7 @@ export function mainMethods(server: OpenedServer, options: MainMethodOptions): M
     },
     resetUnseal: () => server.sealManager.reset(),
     seal: () => server.sealManager.seal(),
+    stepDown: options.stepDown,
     rootKeyLost: () => server.cluster.rootKeyLost(),
     join: (target) => server.joining.join(target),
     pledge: ({ pledge }) => server.cluster.membership.pledge(pledge),

@@ -105,9 +105,18 @@ export class RunningServer {
     return sealOutcome;
   }
 
-  /** Transfers leadership before a stop, without aborting the external calls of requests. */
-  async handOver(): Promise<void> {
-    const transfer = (): Promise<void> => this.cluster.membership.transferLeadership();
+  /** Transfers leadership before a stop. */
+  handOver(): Promise<void> {
+    return this.#afterExternalCalls(() => this.cluster.membership.transferLeadership());
+  }
+
+  /** Transfers leadership for an operator or for autopilot. */
+  stepDown(to: number | undefined): Promise<void> {
+    return this.#afterExternalCalls(() => this.cluster.membership.stepDown(to));
+  }
+
+  /** The loss of leadership would abort the external calls of requests. */
+  async #afterExternalCalls(transfer: () => Promise<void>): Promise<void> {
     const hasSuccessor = this.status.role === "leader" && this.status.get("votersBeside") > 0;
     await (hasSuccessor ? this.#parts.threads.betweenExternalCalls(EXTERNAL_CALLS_MS, transfer) : transfer());
   }

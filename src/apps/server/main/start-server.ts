@@ -98,6 +98,7 @@ export async function startServer(
         observability,
         rejections: rejectionLog(logger),
         callHsm: hsmCaller(() => server),
+        stepDown: ({ to }) => server.stepDown(to),
       }),
       beforeListening: async () => {
         if (!identity.isRemoved) await seal.begin(sealManager);

@@ -30,6 +30,7 @@ export function createMembership(
     cluster: peers,
     verifier,
     reachesNoMembers: data.sharesStore && !data.addresses.isClustered,
+    handOver: (to) => main.call("stepDown", { to }),
     makeJoinSecret: () => clusterJoinSecret({ ...thread, sealJoinSecret }),
   });
   return { verifier, membership };

@@ -112,6 +112,7 @@ export class NodeTasks {
       cluster: peers,
       changes: membership.changes,
       verifier,
+      handOver: membership.handOver,
       intervalMs: data.autopilotIntervalMs,
       readSize: sizeReader(data.serviceRegistration),
       logger: thread.logger.named("autopilot"),

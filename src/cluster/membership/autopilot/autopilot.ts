@@ -19,7 +19,7 @@ import {
 import { markRemoved, memberKey, memberRecord, updatedRecord, writeMember } from "../member.ts";
 import type { MemberVerifier } from "../member-verifier.ts";
 import type { MembershipChanges, MembershipSteps } from "../membership-changes.ts";
-import { transferLeadership } from "../transfer-leadership.ts";
+import type { HandOver } from "../transfer-leadership.ts";
 import { AUTOPILOT_KEY, autopilotRecord, DEFAULT_AUTOPILOT } from "./autopilot-config.ts";
 import { type AutopilotStep, autopilotStep, healthOf, observedMembers } from "./autopilot-plan.ts";
 import { ScaleDown, type ScaleDownOptions } from "./scale-down.ts";
@@ -30,6 +30,7 @@ export interface AutopilotOptions {
   readonly thread: MembershipDependencies;
   readonly cluster: ClusterDependencies;
   readonly changes: MembershipChanges;
+  readonly handOver: HandOver;
   readonly verifier: MemberVerifier;
   /** Interval of the rounds, unless a member waits for its vote. */
   readonly intervalMs: number;
@@ -171,7 +172,7 @@ export class Autopilot {
   }
 
   async #take(step: Step): Promise<void> {
-    const { changes, logger, cluster, thread } = this.#options;
+    const { changes, logger, cluster, handOver } = this.#options;
     if (step.kind === "wait") return;
     if (step.kind === "transfer" || step.kind === "demote" || step.kind === "release")
       return await this.#scaleDown?.take(step);
@@ -180,7 +181,7 @@ export class Autopilot {
       logger.info("transferring leadership to another site", {
         member: cluster.members.member(step.incarnation)?.nodeId,
       });
-      return await transferLeadership(thread.status, cluster.consensus, step.incarnation);
+      return await handOver(step.incarnation);
     }
     if (step.kind === "promote") {
       await changes.run(async () =>

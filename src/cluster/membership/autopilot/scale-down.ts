@@ -4,7 +4,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import type { ClusterDependencies, MembershipDependencies } from "../dependencies.ts";
 import { markRemoved } from "../member.ts";
 import type { MembershipChanges } from "../membership-changes.ts";
-import { transferLeadership } from "../transfer-leadership.ts";
+import type { HandOver } from "../transfer-leadership.ts";
 import type { MemberHealth } from "./autopilot-plan.ts";
 import {
   departingMembers,
@@ -17,6 +17,7 @@ export interface ScaleDownOptions {
   readonly thread: MembershipDependencies;
   readonly cluster: ClusterDependencies;
   readonly changes: MembershipChanges;
+  readonly handOver: HandOver;
   /** @throws Error with the cause */
   readonly readSize: () => Promise<StatefulSetSize>;
   readonly logger: Logger;
@@ -75,7 +76,7 @@ export class ScaleDown {
   }
 
   async take(step: ScaleDownStep): Promise<void> {
-    const { thread, cluster, changes, logger } = this.#options;
+    const { cluster, changes, logger, handOver } = this.#options;
     if (step.kind === "demote") {
       await changes.run(async () =>
         step.incarnations.map((nodeId) => ({ action: "add-learner" as const, nodeId })),
@@ -87,7 +88,7 @@ export class ScaleDown {
     if (!member) return;
     if (step.kind === "transfer") {
       logger.info("scaling down: transferring leadership to a remaining member", { member: member.nodeId });
-      return await transferLeadership(thread.status, cluster.consensus, member.incarnation);
+      return await handOver(member.incarnation);
     }
     await changes.run(async (transaction) => {
       markRemoved(transaction, member);

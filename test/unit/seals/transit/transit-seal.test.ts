@@ -205,3 +205,19 @@ test("a rejected login is repeated as soon as the peer is restored", async (t) =
   await seal.checkHealth();
   assert.deepEqual(await seal.checkHealth(), { healthy: true });
 });
+
+test("a peer node that has missed a key rotation is passed over, and proves no wrong key", async (t) => {
+  await using current = await FakeTransitPeer.start();
+  await using lagging = await FakeTransitPeer.start();
+  lagging.keys.splice(0, 1, ...current.keys);
+  lagging.servesStaleReads = true;
+  current.rotate();
+  const seal = openSeal(current.address);
+  t.after(() => seal.close());
+  const made = await seal.wrap(Secret.ofText("root key"), "root-key");
+  assert.ok(made.kind === "wrapped");
+  seal.reload({ ...settingsFor(lagging.address), otherAddresses: [current.address] });
+  assert.equal((await seal.unwrap(made.blob, "root-key")).kind, "unwrapped");
+  seal.reload(settingsFor(lagging.address));
+  assert.equal((await seal.unwrap(made.blob, "root-key")).kind, "unreachable");
+});

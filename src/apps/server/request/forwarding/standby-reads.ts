@@ -92,6 +92,10 @@ export class StandbyReads {
     try {
       result = await this.#serve(request, generation());
       return result && { ...result, headers: { ...result.headers, ...age } };
+    } catch (error) {
+      // With the age, a client can tell that another node may know better.
+      const { code, message, data, warnings, headers } = error as VaultError;
+      throw new VaultError(code, message, { data, warnings, headers: { ...headers, ...age } });
     } finally {
       countStale(result ? "served" : "rejected");
     }

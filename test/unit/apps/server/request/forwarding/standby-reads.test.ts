@@ -137,3 +137,9 @@ test("stale reads are counted by outcome, and current ones are not", async () =>
   await aStandby({ countStale, staleMs: () => 6000, serve: async () => undefined }).respond(aRead());
   assert.deepEqual(outcomes, ["served", "rejected"]);
 });
+
+test("the rejection of a stale read has the age too", async () => {
+  const serve = () => Promise.reject(new VaultError("invalid_request", "no"));
+  const standby = aStandby({ serve, staleMs: () => 6000 });
+  await assert.rejects(async () => standby.respond(aRead()), { message: "no", headers: { Age: "6" } });
+});
