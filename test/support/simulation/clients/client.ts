@@ -10,8 +10,9 @@ import type { Write } from "#storage/kv-store.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import type { World } from "../world/world.ts";
 import type { ClientHistory } from "./client-history.ts";
-import { ForwardedWrite } from "./forwarded-write.ts";
 import type { ReadResponse } from "./request-service.ts";
+import { ServedWrite, type WriteResult } from "./served-write.ts";
+import { SimulatedForwarding } from "./simulated-forwarding.ts";
 
 export interface ClientOptions {
   readonly number: number;
@@ -122,14 +123,21 @@ export class Client {
 
   /** Does not wait for the outcome, so that lost requests do not reduce the load. */
   #forward({ proposal, operations }: Attempts): void {
-    const { history, number: origin } = this.#options;
-    const standby = this.#anyMachine()?.process;
-    const done = (result: string): void => {
+    const { world, history, machines, number: origin } = this.#options;
+    const asked = this.#anyMachine()?.process;
+    const nextId = () => ({ origin, sequence: ++this.#sequence, sentAtMs: 0 });
+    const write = new ServedWrite({
+      world,
+      writes: proposal.writes,
+      hasLimitedToken: this.#random.chance(0.4),
+      nextId,
+    });
+    history.forwarded(write);
+    const done = (result: WriteResult): void => {
+      write.result = result;
       if (result !== "unknown") history.end(operations, result === "committed" ? history.next() : undefined);
     };
-    const nextId = () => ({ origin, sequence: ++this.#sequence, sentAtMs: 0 });
-    if (standby)
-      new ForwardedWrite({ ...this.#options, standby, random: this.#random, proposal, nextId, done }).send();
+    if (asked) SimulatedForwarding.of(asked, machines).handle(write, done);
     else done("not-executed");
     this.#think();
   }

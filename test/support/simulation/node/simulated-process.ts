@@ -150,6 +150,14 @@ export class SimulatedProcess {
     });
   }
 
+  /** Runs `run` on the request thread, and the promise callbacks that it causes before the next event. */
+  resumeRequest(ms: number, run: () => void): void {
+    this.threads.later("request", ms, () => {
+      run();
+      return settled();
+    });
+  }
+
   #makeRepair(log: CheckedLogPort): StateRepair {
     return new StateRepair({
       ...repairPorts(this, log),

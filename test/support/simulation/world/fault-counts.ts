@@ -64,6 +64,7 @@ export const FAULTS = [
   "unsealed",
   "request sent again",
   "forwarded write resent",
+  "write resumed after a token use",
   "response read from a receipt",
 ] as const;
 
