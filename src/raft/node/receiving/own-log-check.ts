@@ -40,6 +40,8 @@ export class OwnLogCheck {
 
   /** @returns whether to handle the messages @throws LostEntriesError if acknowledged entries are lost */
   hear(from: number, { messages, note }: PeerBatch): boolean {
+    // It was elected alone, so it has become the only voter. Members with a higher term send it no report.
+    this.#isPassed ||= this.#raw.status().role === "leader";
     // Pure replication batches omit the acknowledgements. Older versions send none at all.
     if (!messages.every(isReplication)) {
       this.#compare(note.acknowledged ?? []);

@@ -130,3 +130,9 @@ test("a long wait is reported once per state, with the voters", () => {
   node.pass(40_000);
   assert.deepEqual(node.waits, ["log-unconfirmed 1,2,3", "no-majority 1,2,3"]);
 });
+
+test("a node that leads alone after a DR failover hears a member with a higher term", () => {
+  const check = new OwnLogCheck({ status: () => ({ id: 1, role: "leader" }) as Status }, FIVE);
+  const response = { kind: "append-response", from: 2, to: 1, term: 9 } as Message;
+  assert.ok(check.hear(2, { messages: [response], note: {} as PeerNote }));
+});
