@@ -5,8 +5,7 @@ import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { type SitesResult, simulateSites } from "#test/simulation/sites/simulate-sites.ts";
 import { INCIDENTS } from "#test/simulation/sites/site-incidents.ts";
 
-/** In the seventh, nodes that still know the voters of the lost site find each other before the new leader. */
-const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 63_067];
+const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13];
 
 test("what a site has answered is there after a take-over, or in its list", async () => {
   const results: SitesResult[] = [];
@@ -18,6 +17,10 @@ test("what a site has answered is there after a take-over, or in its list", asyn
   assert.ok(sum(({ received }) => received) > 500);
   assert.ok(sum(({ lost }) => lost) > 0, "some site went on after the link was cut");
   assert.ok(sum(({ kept }) => kept) > 0 && sum(({ renewed }) => renewed) > 0, "both ways to follow");
+  assert.ok(sum(({ interrupted }) => interrupted) > 0, "some change was resumed after a power loss");
   const incidents = new Set(results.flatMap((result) => result.incidents));
-  assert.deepEqual(incidents, new Set([...INCIDENTS, "restart without a leader"]));
+  assert.deepEqual(
+    incidents,
+    new Set([...INCIDENTS, "restart without a leader", "canceled failover", "repair during a failover"]),
+  );
 });

@@ -3,7 +3,6 @@
 // cluster/membership/node-file.ts).
 import { rm } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import {
   FAILOVER_KEYS_KEY,
   isAuthentic,
@@ -19,31 +18,20 @@ import {
   relationOf,
 } from "#cluster/membership/lineage/lineage.ts";
 import { FAILOVER_PENDING } from "#cluster/membership/lineage/plan-failover.ts";
-import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import { type Halt, haltAfterWithdrawal, type NodeRecord } from "#cluster/membership/node-file.ts";
 import type { PulledState, SnapshotRequest } from "#cluster/state-transfer/state-pulls.ts";
 import type { Barrier } from "#core/barrier/barrier.ts";
+import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import type { LogPlace } from "#raft/core/entry.ts";
 import type { Lineage, ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import type { LogEnd } from "#storage/raft/recovery/other-lineage.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
+import type { LineageCluster, LineageLog } from "./lineage-ports.ts";
 import type { NodeLifecycle } from "./node-lifecycle.ts";
 import type { NodeRunner } from "./node-runner.ts";
-
-/** The log of a halted node. */
-interface LineageLog {
-  readonly end: LogEnd;
-  readonly committed: LogPlace;
-  readonly waitingBytes: number;
-  leadsFrom: number;
-  becomeSoleVoter(writes: Uint8Array): Promise<void>;
-  dropUncommitted(): Promise<void>;
-  renewLog(): Promise<void>;
-}
 
 export interface LineageChangesOptions {
   readonly lifecycle: NodeLifecycle;
@@ -54,7 +42,7 @@ export interface LineageChangesOptions {
     readonly store: Pick<KvReader, "get">;
     adopt(directory: string): Promise<unknown>;
   };
-  readonly cluster: MemberTracker;
+  readonly cluster: LineageCluster;
   readonly threads: {
     /** Resolves when node.json is durable. */
     recordLineage(record: Pick<NodeRecord, "cluster" | "halt" | "leadsFrom">): Promise<void>;
@@ -63,10 +51,13 @@ export interface LineageChangesOptions {
   };
   /** Saves the writes that the new epoch lacks. @throws VaultError sealed; errors of the disk */
   readonly keepReplacedData: (end: ReplacedLineage) => Promise<void>;
-  readonly barrier: Barrier;
+  readonly discardState: (directory: string) => Promise<void>;
+  readonly barrier: Pick<Barrier, "withRootKey" | "withFirstKey">;
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly pause: Pause;
   readonly status: NodeStatus;
   readonly fail: (error: unknown) => void;
-  readonly logger: Logger;
+  readonly logger: Pick<Logger, "debug" | "info" | "warn" | "error">;
 }
 
 /** Delay before requesting the state from another member. */
@@ -96,9 +87,7 @@ export class LineageChanges {
 
   /** A node has recently reported a failover whose signature this node cannot verify. */
   get hasUnverifiedFailover(): boolean {
-    return (
-      this.#unverified !== undefined && performance.now() - this.#unverified.loggedAtMs < 2 * REMINDER_MS
-    );
+    return this.#unverified !== undefined && this.#nowMs - this.#unverified.loggedAtMs < 2 * REMINDER_MS;
   }
 
   get end(): LogEnd {
@@ -186,6 +175,10 @@ export class LineageChanges {
     await this.#lead(changes);
   }
 
+  get #nowMs(): number {
+    return this.#options.clock.monotonicMs();
+  }
+
   get #halt(): Halt | undefined {
     return this.#options.lifecycle.halt;
   }
@@ -246,7 +239,7 @@ export class LineageChanges {
     // A halted Raft node would neither install nor delete the state that it is downloading.
     this.#options.threads.cancelPull();
     await this.#options.runner.stop();
-    while (this.#options.source.waitingBytes > 0) await delay(POLL_MS);
+    while (this.#options.source.waitingBytes > 0) await this.#options.pause(POLL_MS);
   }
 
   /** No halt is recorded any more, so after a failure the next start runs the node, or repairs its state. */
@@ -280,7 +273,7 @@ export class LineageChanges {
         await source.dropUncommitted();
         break;
       }
-      if (!(await this.#pullState(former))) await delay(AGAIN_MS);
+      if (!(await this.#pullState(former))) await this.#options.pause(AGAIN_MS);
     }
     this.#following = "switching";
     this.#options.runner.forgetTime();
@@ -298,16 +291,16 @@ export class LineageChanges {
    */
   async #reachNewPrimary(): Promise<void> {
     const { cluster, logger } = this.#options;
-    let logAtMs = performance.now() + UNREACHED_MS;
+    let logAtMs = this.#nowMs + UNREACHED_MS;
     // A node that has not learned of the successor yet may still name the members.
     const isOutdated = (): boolean =>
       this.hasUnverifiedFailover && this.#unverified?.lineageId !== cluster.lineage?.lineageId;
     while (!cluster.network.table.knowsSuccessors || isOutdated()) {
-      if (performance.now() >= logAtMs) {
+      if (this.#nowMs >= logAtMs) {
         logger.warn(NEW_PRIMARY_UNREACHED);
         logAtMs += REMINDER_MS;
       }
-      await delay(REACH_POLL_MS);
+      await this.#options.pause(REACH_POLL_MS);
     }
   }
 
@@ -327,7 +320,7 @@ export class LineageChanges {
         else if (reason !== logged)
           logger.error("cannot save the data that the failover replaces; retrying", { reason });
         logged = reason;
-        await delay(isSealed ? AGAIN_MS : SAVE_AGAIN_MS);
+        await this.#options.pause(isSealed ? AGAIN_MS : SAVE_AGAIN_MS);
       }
     }
   }
@@ -347,7 +340,7 @@ export class LineageChanges {
       });
       if (!pulled) continue;
       if (request.ids.lineageId !== cluster.lineage?.lineageId) {
-        await rm(pulled.directory, { recursive: true, force: true });
+        await this.#options.discardState(pulled.directory);
         return true;
       }
       this.#following = "switching";
@@ -373,7 +366,7 @@ export class LineageChanges {
       return isAuthentic(theirs, undefined, record);
     }
     if (!isFailover) return false;
-    const nowMs = performance.now();
+    const nowMs = this.#nowMs;
     if (this.#unverified === undefined || nowMs - this.#unverified.loggedAtMs > REMINDER_MS) {
       logger.error(
         "a node reports a DR failover that this node cannot verify: there may be two primaries. If another site has failed over, stop this node, copy its data directory, and restart it with an empty one",

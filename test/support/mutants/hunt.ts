@@ -19,13 +19,15 @@ export async function hunt(copy: SourceCopy, bug: PlantedBug, seeds: number): Pr
   const startedAt = performance.now();
   const undo = copy.apply(bug.patches);
   try {
-    const args = ["scripts/test/sim.ts", "--seeds", String(seeds), "--until-violation", "--workers", "1"];
+    const args = [...programOf(bug), "--seeds", String(seeds), "--until-violation"];
     const { output } = await runProgram(copy.root, args, MAX_SECONDS);
     const match = /^✗ seed (\d+): (.*)$/m.exec(output);
     const invariant = match?.[2] ?? "";
     // A mutant that cannot even run was not found by any invariant.
     const isFound =
-      match !== null && invariant !== "the simulation itself" && (await passesUnchanged(Number(match[1])));
+      match !== null &&
+      invariant !== "the simulation itself" &&
+      (await passesUnchanged(bug, Number(match[1])));
     return {
       bug,
       found: isFound ? { seeds: Number(match[1]), invariant } : undefined,
@@ -37,8 +39,12 @@ export async function hunt(copy: SourceCopy, bug: PlantedBug, seeds: number): Pr
   }
 }
 
+function programOf({ simulation }: PlantedBug): readonly string[] {
+  return simulation === "sites" ? ["scripts/test/sim-sites.ts"] : ["scripts/test/sim.ts", "--workers", "1"];
+}
+
 /** A seed that also fails without the planted bug has found a real one instead. */
-async function passesUnchanged(seed: number): Promise<boolean> {
-  const args = ["scripts/test/sim.ts", "--from", String(seed), "--seeds", "1"];
+async function passesUnchanged(bug: PlantedBug, seed: number): Promise<boolean> {
+  const args = [...programOf(bug), "--from", String(seed), "--seeds", "1"];
   return (await runProgram(process.cwd(), args, MAX_SECONDS)).status === 0;
 }

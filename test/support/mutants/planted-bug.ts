@@ -4,6 +4,8 @@ export interface PlantedBug {
   /** The consequence of the bug, or a project in which it has occurred. */
   readonly story: string;
   readonly patches: readonly Patch[];
+  /** Default: the simulation of one site. */
+  readonly simulation?: "sites";
 }
 
 /** Replaces the only place in `file` that reads `find`. */

@@ -1,5 +1,6 @@
 // All bugs of `npm run sim -- mutants`.
 import { ELECTION_BUGS } from "./planted/election-bugs.ts";
+import { FAILOVER_BUGS } from "./planted/failover-bugs.ts";
 import { FORWARDING_BUGS } from "./planted/forwarding-bugs.ts";
 import { LOG_BUGS } from "./planted/log-bugs.ts";
 import { MEMBERSHIP_BUGS } from "./planted/membership-bugs.ts";
@@ -14,4 +15,5 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...STATE_BUGS,
   ...FORWARDING_BUGS,
   ...REPAIR_BUGS,
+  ...FAILOVER_BUGS,
 ];

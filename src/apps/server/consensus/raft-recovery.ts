@@ -1,5 +1,6 @@
 // Connects the repair of the state and the DR failover to this node's disk, threads and peers. A node with a
 // shared store needs neither.
+import { rm } from "node:fs/promises";
 import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import { LineageChanges } from "#cluster/repair/lineage-changes.ts";
 import type { NodeLifecycle } from "#cluster/repair/node-lifecycle.ts";
@@ -60,5 +61,11 @@ function makeLineages(options: RaftRecoveryOptions): LineageChanges {
   const barrier = new Barrier({ keys, status, store: { get: (key) => state.store.get(key) } });
   const { dataDirectory } = data;
   const parts = { ...options, dataDirectory, barrier, logger: options.logger.named("cluster") };
-  return new LineageChanges({ ...parts, keepReplacedData: (end) => keepReplacedData(parts, end) });
+  return new LineageChanges({
+    ...parts,
+    keepReplacedData: (end) => keepReplacedData(parts, end),
+    discardState: (directory) => rm(directory, { recursive: true, force: true }),
+    clock: systemClock,
+    pause,
+  });
 }

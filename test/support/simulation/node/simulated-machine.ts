@@ -1,6 +1,7 @@
 // A machine and what survives on it: disk, state store, clocks. Processes come and go; what they die of decides over
 // what the next one finds.
 
+import type { Halt } from "#cluster/membership/node-file.ts";
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { LostEntriesError } from "#raft/core/raft-log.ts";
 import { LogDamageError, LogFailure } from "#storage/log/log-errors.ts";
@@ -23,6 +24,19 @@ import { SimulatedStateStore } from "./simulated-state-store.ts";
 
 /** Down: may be started. Lost: its data is gone or refused; only another member can take its place. */
 export type MachineState = "up" | "starting" | "down" | "lost";
+
+/** What a machine of a cluster with DR sites has in addition. */
+export interface SiteMember {
+  /** As in the node's record. */
+  readonly halt: Halt | undefined;
+  /** Its Raft node belongs to a replaced lineage, and sends nothing. */
+  readonly isSuperseded: boolean;
+  /** Its log and state are changing to another lineage, so the checkers of neither apply. */
+  readonly isBetweenLineages: boolean;
+  /** Before a process opens log and state. */
+  starting(): void;
+  started(process: SimulatedProcess): void;
+}
 
 export interface MachineOptions {
   readonly id: number;
@@ -62,8 +76,9 @@ export class SimulatedMachine {
   compactedThrough = 0;
   /** Runs once, when a repair has prepared the log and has not switched to the new state yet. */
   beforeAdopting: (() => void) | undefined;
-  /** Another one when the machine goes over to another lineage of its cluster, while it is down. */
+  /** Another one when the machine goes over to another lineage of its cluster. */
   world: World;
+  site: SiteMember | undefined;
   readonly #onEnd: (machine: SimulatedMachine) => void;
 
   constructor(world: World, options: MachineOptions) {
@@ -108,9 +123,8 @@ export class SimulatedMachine {
   async start(): Promise<void> {
     if (this.state !== "down") return;
     this.state = "starting";
-    const process: SimulatedProcess = new SimulatedProcess(this, this.world, (run) =>
-      this.#guard(process, run),
-    );
+    this.site?.starting();
+    const process: SimulatedProcess = new SimulatedProcess(this, (run) => this.#guard(process, run));
     this.process = process;
     if (this.hasLog) this.world.faults.restart++;
     await this.#guard(process, () =>
@@ -119,6 +133,7 @@ export class SimulatedMachine {
         // The damage was where nothing lies any more.
         this.isLogDamaged = false;
         process.note("is up");
+        this.site?.started(process);
       }),
     );
   }

@@ -22,7 +22,6 @@ import type { NodeProgress } from "../checkers/node-checks.ts";
 import type { ReadChecks } from "../checkers/read-checks.ts";
 import { RequestService } from "../clients/request-service.ts";
 import type { World } from "../world/world.ts";
-import type { CheckedLogPort } from "./checked-log-port.ts";
 import { ProcessThreads } from "./process-threads.ts";
 import type { SimulatedMachine } from "./simulated-machine.ts";
 import { repairPorts } from "./simulated-repair.ts";
@@ -38,10 +37,9 @@ export class SimulatedProcess {
   readonly receiptMemory = new SharedArrayBuffer(512);
   readonly requestService = new RequestService(this);
   readonly status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
-  readonly #world: World;
   readonly #random: SeededRandom;
   #storage: SimulatedStorage | undefined;
-  readonly #lifecycle = new NodeLifecycle(this.status, undefined);
+  readonly #lifecycle: NodeLifecycle;
   readonly #runner: NodeRunner<RaftLog>;
   readonly #logClock: LogClock;
   #repair: StateRepair | undefined;
@@ -50,13 +48,9 @@ export class SimulatedProcess {
   #isTurnDue = false;
   #responsesDue: (() => void)[] = [];
 
-  constructor(
-    machine: SimulatedMachine,
-    world: World,
-    guard: (run: () => void | Promise<void>) => void | Promise<void>,
-  ) {
+  constructor(machine: SimulatedMachine, guard: (run: () => void | Promise<void>) => void | Promise<void>) {
     this.machine = machine;
-    this.#world = world;
+    this.#lifecycle = new NodeLifecycle(this.status, machine.site?.halt);
     this.#random = machine.random;
     const { id, clock } = machine;
     this.#logClock = new LogClock({ id, clock, status: this.status, memory: clock });
@@ -69,7 +63,7 @@ export class SimulatedProcess {
       pause: (ms) => this.pause(ms),
     });
     // Changes of the mode continue in promise callbacks, which must run before the world's next event.
-    this.threads = new ProcessThreads(world.time, (run) => {
+    this.threads = new ProcessThreads(machine.world.time, (run) => {
       const running = guard(run);
       if (this.#lifecycle.is("running")) return running;
       return Promise.resolve(running).then(() => settled());
@@ -79,6 +73,25 @@ export class SimulatedProcess {
   /** `undefined` while it takes no part in Raft. */
   get node(): RaftReplicatedNode | undefined {
     return this.#lifecycle.isInRaft ? this.#node : undefined;
+  }
+
+  /** The node whose state other members may fetch. */
+  get stateSource(): RaftReplicatedNode | undefined {
+    return this.#lifecycle.maySendState ? this.#node : undefined;
+  }
+
+  /** What a DR failover works on. */
+  get parts() {
+    const fail = (error: unknown): void => this.#fail(error);
+    return { lifecycle: this.#lifecycle, runner: this.#runner, status: this.status, fail };
+  }
+
+  get storage(): SimulatedStorage {
+    return this.#storage as SimulatedStorage;
+  }
+
+  get #world(): World {
+    return this.machine.world;
   }
 
   get isRepairing(): boolean {
@@ -111,11 +124,8 @@ export class SimulatedProcess {
 
   /** Opens log and state. Returns when the node is up, or has begun a repair after which it will be. */
   async start(onUp: () => void): Promise<void> {
-    this.#storage = await SimulatedStorage.open(this, (ms) => {
-      this.#node?.log.measuredSync(ms);
-      this.#turn();
-    });
-    this.#repair = this.#makeRepair(this.#storage.log);
+    await this.openLog();
+    this.#repair = this.#makeRepair();
     const up = (): void => {
       this.#checked();
       this.#tickLater();
@@ -124,6 +134,20 @@ export class SimulatedProcess {
     const started = this.#repair.atStart(() => this.#runner.start(undefined));
     started.then(up).catch((error) => this.#fail(error));
     await settled();
+  }
+
+  async openLog(): Promise<void> {
+    this.#storage = await SimulatedStorage.open(this, (ms) => {
+      this.#node?.log.measuredSync(ms);
+      this.#turn();
+    });
+  }
+
+  /** Delivers a message or an event of a peer, if the node's lifecycle allows that. */
+  fromPeer(deliver: (raft: RaftLog) => void): void {
+    this.input(() => {
+      if (this.#lifecycle.hearsPeers) deliver(this.#runner.node.log);
+    });
   }
 
   /** A request thread reports damage, or a read on the consensus thread fails. */
@@ -158,9 +182,9 @@ export class SimulatedProcess {
     });
   }
 
-  #makeRepair(log: CheckedLogPort): StateRepair {
+  #makeRepair(): StateRepair {
     return new StateRepair({
-      ...repairPorts(this, log),
+      ...repairPorts(this),
       status: this.status,
       lifecycle: this.#lifecycle,
       runner: this.#runner,
@@ -186,7 +210,7 @@ export class SimulatedProcess {
 
   /** @throws what production code throws when it cannot start */
   async #createNode(): Promise<RaftReplicatedNode> {
-    const storage = this.#storage as SimulatedStorage;
+    const { storage } = this;
     const start = await storage.recover();
     const { id, clock, isSealed, leadsFrom } = this.machine;
     const { snapshots } = this.#world;
@@ -201,7 +225,7 @@ export class SimulatedProcess {
       clock,
       logClock: this.#logClock,
       log: storage.log,
-      state: this.#statePort(() => node === this.node),
+      state: this.#statePort(() => node === (this.#lifecycle.halt ? this.#node : this.node)),
       transport: { send: (peer, batch) => this.#send(peer, batch) },
       snapshots: snapshots.portOf(this),
       status: this.status,
@@ -224,7 +248,8 @@ export class SimulatedProcess {
 
   #verified(): void {
     const { machine } = this;
-    if (!this.isRepairing) machine.isStateDamaged = machine.store.isUnreadable;
+    if (this.status.get("stateDamaged") === 0 && !this.isRepairing)
+      machine.isStateDamaged = machine.store.isUnreadable;
   }
 
   #rememberPeers(membership: Membership): void {
@@ -282,6 +307,7 @@ export class SimulatedProcess {
   }
 
   #send(peer: number, batch: PeerBatch): void {
+    if (this.machine.site?.isSuperseded) return;
     for (const message of batch.messages) {
       this.#world.logChecks.sent(this.machine.id, message);
       if (this.machine.isOutdated) checkSilence(this.machine.id, message);

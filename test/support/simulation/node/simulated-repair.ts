@@ -1,7 +1,6 @@
 // What the production repair needs of a simulated process: its peers, its log and virtual time.
 import type { FetchedState, StateRepairOptions } from "#cluster/repair/state-repair.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
-import type { LogPort, LogWork } from "#raft/node/ports.ts";
 import { workToContinueFrom } from "#storage/raft/recovery/plan-recovery.ts";
 import { Violation } from "../world/violation.ts";
 import type { SimulatedProcess } from "./simulated-process.ts";
@@ -10,13 +9,8 @@ import { SimulatedStateStore } from "./simulated-state-store.ts";
 
 type RepairPorts = Pick<StateRepairOptions, "peers" | "log" | "state" | "clock" | "pause" | "logger">;
 
-export function repairPorts(process: SimulatedProcess, log: LogPort): RepairPorts {
+export function repairPorts(process: SimulatedProcess): RepairPorts {
   const { machine } = process;
-  const write = (work: LogWork): Promise<void> =>
-    new Promise((resolve) => {
-      log.write(work, resolve);
-      log.flush();
-    });
   return {
     peers: {
       sources: () =>
@@ -30,17 +24,18 @@ export function repairPorts(process: SimulatedProcess, log: LogPort): RepairPort
     },
     log: {
       get firstIndex() {
-        return log.firstIndex;
+        return process.storage.log.firstIndex;
       },
-      settle: () => write({}),
+      settle: () => process.storage.write({}),
       continueFrom: (snapshot) => {
+        const { log } = process.storage;
         const { faults } = machine.world;
         if (snapshot.index < (log.mark?.index ?? 0)) faults["repair: source behind the checkpoint"]++;
         if (snapshot.index > log.lastIndex) faults["repair: source ahead of the log"]++;
         const current = machine.world.history.reference.membership;
         if (allMembers(current).some((id) => id !== machine.id && !machine.peers.includes(id)))
           faults["repair: members changed"]++;
-        return write(workToContinueFrom(log, snapshot));
+        return process.storage.write(workToContinueFrom(log, snapshot));
       },
     },
     state: {

@@ -63,9 +63,9 @@ export class SimulatedSnapshots {
     };
   }
 
-  /** For a repair. Only a current member sends its state, and only to a node that it knows as one. */
+  /** For a repair or a DR failover. Only a current member sends its state, and only to a node that it knows as one. */
   async fetch(puller: SimulatedProcess, from: number, atLeast: number): Promise<SimulatedStaged | undefined> {
-    const membership = this.#machine(from)?.process?.node?.log.membership;
+    const membership = this.#machine(from)?.process?.stateSource?.log.membership;
     const members = membership ? allMembers(membership) : [];
     await puller.pause(1);
     if (!members.includes(from) || !members.includes(puller.machine.id)) return undefined;
@@ -83,10 +83,10 @@ export class SimulatedSnapshots {
   }
 
   /** All records of a node's state, as a member gets them; `undefined` when it cannot give them away now. */
-  contentOf(source: SimulatedProcess | undefined, atLeast = 0) {
-    const node = source?.node;
+  #contentOf(source: SimulatedProcess | undefined, atLeast: number) {
+    const node = source?.stateSource;
     if (source === undefined || node === undefined || source.threads.isDead) return undefined;
-    if (source.isRepairing || source.machine.store.isUnreadable) return undefined;
+    if (source.machine.world !== this.#world() || source.machine.store.isUnreadable) return undefined;
     const { index, term, setHash } = node.machine.applied;
     if (!node.isWhole || index < atLeast || index !== node.log.applied) return undefined;
     const snapshot = { index, term, membership: node.log.membership };
@@ -123,7 +123,7 @@ export class SimulatedSnapshots {
     atLeast: number,
     done: Done,
   ): Transfer | undefined {
-    const found = this.contentOf(source, atLeast);
+    const found = this.#contentOf(source, atLeast);
     if (found === undefined) return undefined;
     const { entries, ...origin } = found;
     const chunks: [string, Uint8Array][][] = [];

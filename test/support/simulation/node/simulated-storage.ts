@@ -1,4 +1,5 @@
 // The log and the state of one process, opened by the production code and watched by the checkers.
+import type { LogWork } from "#raft/node/ports.ts";
 import { ReaderLogPort } from "#storage/raft/reader-log-port.ts";
 import { openState } from "#storage/raft/recovery/open-state.ts";
 import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
@@ -23,23 +24,32 @@ export class SimulatedStorage {
   /** @param onSettled a group of writes is durable @throws LogDamageError, LogFailure, SimulatedCrash */
   static async open(process: SimulatedProcess, onSettled: (ms: number) => void): Promise<SimulatedStorage> {
     const { machine } = process;
-    const { settings, logChecks, snapshots } = machine.world;
+    const { settings } = machine.world;
+    const checks = () => (machine.site?.isBetweenLineages ? undefined : machine.world.logChecks);
     const thread = openLogThread(process, onSettled);
     machine.hasLog = true;
-    if (machine.isOutdated) logChecks.openedOutdated(machine.id, thread.log.state);
-    else logChecks.opened(machine.id, thread.log.state);
+    if (machine.isOutdated) checks()?.openedOutdated(machine.id, thread.log.state);
+    else checks()?.opened(machine.id, thread.log.state);
     const link = await thread.open();
     const log = new CheckedLogPort(
       new ReaderLogPort({ reader: link.reader, writer: link, segmentBytes: settings.log.segmentBytes }),
       (work) => {
-        if (work.compactTo !== undefined) snapshots.compacted(machine.id);
+        if (work.compactTo !== undefined) machine.world.snapshots.compacted(machine.id);
         const through = (work.install ?? work.compactTo)?.index ?? 0;
         machine.compactedThrough = Math.max(machine.compactedThrough, through);
-        logChecks.write(machine.id, work, process.node?.log.role.role === "leader");
+        checks()?.write(machine.id, work, process.node?.log.role.role === "leader");
       },
-      (work) => logChecks.written(machine.id, work),
+      (work) => checks()?.written(machine.id, work),
     );
     return new SimulatedStorage(machine, thread, log);
+  }
+
+  /** Resolves when `work` is durable. */
+  write(work: LogWork): Promise<void> {
+    return new Promise((resolve) => {
+      this.log.write(work, resolve);
+      this.log.flush();
+    });
   }
 
   /** Reconciles the state with the log. @throws StateDamageError, LogFailure, SimulatedCrash */

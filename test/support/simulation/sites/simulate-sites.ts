@@ -11,7 +11,7 @@ import { drawSettings } from "../world/settings.ts";
 import { Violation } from "../world/violation.ts";
 import type { LineageWorld } from "./lineage-worlds.ts";
 import { INCIDENTS, type Incident, planOf } from "./site-incidents.ts";
-import { SiteMachines } from "./site-machines.ts";
+import { Sites } from "./sites.ts";
 
 export interface SitesResult {
   readonly failovers: number;
@@ -23,7 +23,9 @@ export interface SitesResult {
   /** Machines that kept their data when they went over, and that got new ones. */
   readonly kept: number;
   readonly renewed: number;
-  /** What happened at a primary that was cut off, and restarts of DR secondaries without a leader. */
+  /** Power losses between the steps of a change of lineage. */
+  readonly interrupted: number;
+  /** What happened at a primary that was cut off, and at the DR secondaries. */
   readonly incidents: readonly string[];
 }
 
@@ -31,8 +33,8 @@ type Site = readonly SimulatedMachine[];
 
 const SITE = 3;
 const CALM_MS = 60_000;
-/** Members that can reach each other have a connection by then. */
-const GREETED_MS = 1000;
+/** Members that can reach each other have a connection by then, also after a power loss. */
+const GREETED_MS = 5000;
 
 /** @throws Violation */
 export async function simulateSites(
@@ -52,7 +54,7 @@ export async function simulateSites(
 class SitesSimulation {
   readonly #random: SeededRandom;
   readonly #cluster: Cluster;
-  readonly #machines: SiteMachines;
+  readonly #sites: Sites;
   /** By name of the proposal: the lineage whose leader answered. */
   readonly #received = new Map<string, LineageWorld>();
   /** Lineages that have heard of each other, and serve no more. */
@@ -74,9 +76,9 @@ class SitesSimulation {
       seed,
       settings,
       keepsTrace: true,
-      admits: (from, to) => this.#machines.admits(from, to),
+      admits: (from, to) => this.#sites.admits(from, to),
     });
-    this.#machines = new SiteMachines(this.#cluster, random);
+    this.#sites = new Sites(this.#cluster, random);
   }
 
   get events(): readonly string[] {
@@ -89,22 +91,21 @@ class SitesSimulation {
     const others = Array.from({ length: this.#random.between(1, 2) }, () =>
       Array.from({ length: this.#random.between(1, SITE) }, () => cluster.addMachine()),
     );
-    for (const machine of cluster.machines.values()) cluster.start(machine);
+    this.#sites.start();
     this.#write();
     for (const { id } of others.flat()) await this.#change({ action: "add-learner", nodeId: id });
     await this.#pass(300, 2000);
     let sites: readonly Site[] = [main, ...others];
     for (let round = this.#random.between(1, 3); round > 0; round--) sites = await this.#round(sites);
     this.#check();
-    const { lineages, newest, kept, renewed } = this.#machines;
+    const { lineages, newest, counts } = this.#sites;
     const { executed } = newest.world.history.reference;
     return {
       failovers: lineages.length - 1,
       rivalries: this.#rivalries,
       received: this.#received.size,
       lost: [...this.#received.keys()].filter((name) => !executed.has(name)).length,
-      kept,
-      renewed,
+      ...counts,
       incidents: this.#incidents,
     };
   }
@@ -116,13 +117,38 @@ class SitesSimulation {
     const heal = await this.#lose(sites, rivals ? 1 : 0.6);
     const chosen = rivals ? await this.#rivalry(rivals) : (left[0] ?? []);
     const main = left.find((site) => site.includes(chosen[0] as SimulatedMachine)) ?? [];
-    await this.#machines.failover([...chosen, ...main.filter((machine) => !chosen.includes(machine))]);
+    if (!rivals) await this.#disturb(main);
+    await this.#sites.failover([...chosen, ...main.filter((machine) => !chosen.includes(machine))]);
     await this.#pass(0, 3000);
     heal();
     for (const machine of lost) this.#cluster.start(machine);
     await this.#settled();
-    for (const { id } of main) await this.#change({ action: "add-voter", nodeId: id });
-    return [main, ...sites.filter((site) => site !== main)];
+    const remaining = main.filter(({ state }) => state !== "lost");
+    for (const { id } of remaining) await this.#change({ action: "add-voter", nodeId: id });
+    return [remaining, ...sites.filter((site) => site !== main)];
+  }
+
+  /** At the site that is about to fail over. */
+  async #disturb(site: Site): Promise<void> {
+    if (this.#random.chance(0.25)) {
+      this.#incidents.push("canceled failover");
+      await this.#sites.cancelFailover(site);
+    }
+    const [, victim] = site;
+    if (!victim || !this.#random.chance(0.6)) return;
+    this.#incidents.push("repair during a failover");
+    this.#cluster.world.time.after(this.#random.below(60), () => victim.process?.findDamage("reported"));
+    await this.#pass(0, 60);
+  }
+
+  /** No peer of another lineage can repair a node, so its log tells the operator to replace it. */
+  #retireStranded(): void {
+    const machines = [...this.#cluster.machines.values()];
+    for (const machine of machines) {
+      if (!machine.process?.isRepairing || machine.world === this.#sites.newest.world) continue;
+      if (machines.every((other) => other === machine || other.world !== machine.world))
+        this.#cluster.retire(machine);
+    }
   }
 
   /** The whole site ends, or its link, or one after the other. @returns mends the link */
@@ -144,15 +170,15 @@ class SitesSimulation {
   }
 
   async #happens(incident: Incident, sites: readonly Site[]): Promise<void> {
-    const own = this.#machines.newest;
-    const leader = this.#machines.leaderOf(own);
+    const own = this.#sites.newest;
+    const leader = this.#sites.leaderOf(own);
     if (!leader || !sites[0]?.includes(leader)) return;
     this.#incidents.push(incident);
     const plan = planOf(incident, { leader, sites, random: this.#random });
     if ("writes" in plan) this.#propose(own, plan.writes);
     else {
       for (const step of plan.steps) {
-        if (step.action === "remove") this.#machines.removes(leader, step.nodeId);
+        if (step.action === "remove") this.#sites.removes(leader, step.nodeId);
         this.#proposeChange(step);
         await this.#pass(100, 200);
       }
@@ -170,23 +196,18 @@ class SitesSimulation {
   /** Both take over, and hear of each other later: neither serves until one is chosen. @returns that one */
   async #rivalry([one, other]: readonly [Site, Site]): Promise<Site> {
     const heal = this.#cut(one, other);
-    await this.#machines.failover(one);
-    await this.#machines.failover(other);
+    await this.#sites.failover(one);
+    await this.#sites.failover(other);
     this.#rivalries++;
     await this.#pass(0, 3000);
     heal();
     const both = [...one, ...other];
-    // Some are still on their way to the lineage that their site began.
-    for (let ms = 0; ms < GREETED_MS; ms += GREETED_MS / 10) {
-      for (const a of both) for (const b of both) this.#machines.greet(a, b);
-      await this.#pass(GREETED_MS / 10, GREETED_MS / 10);
-    }
-    this.#silent = this.#machines.lineages.slice(-2);
-    if (this.#machines.haltedCount !== both.length)
-      throw new Violation(
-        "two sites that hear each other stop",
-        `only ${this.#machines.haltedCount} nodes have`,
-      );
+    const running = (): Site =>
+      both.filter(({ site }) => site?.halt?.kind !== "rival" && site?.halt?.kind !== "follows");
+    await this.#cluster.run(this.#nowMs + GREETED_MS, () => running().length === 0);
+    if (running().length > 0)
+      throw new Violation("two sites that hear each other stop", `node ${running()[0]?.id} has not`);
+    this.#silent = this.#sites.lineages.slice(-2);
     await this.#pass(0, 3000);
     return this.#random.chance(0.5) ? one : other;
   }
@@ -201,7 +222,7 @@ class SitesSimulation {
 
   /** A write at each lineage's leader every few milliseconds. */
   #write(): void {
-    for (const own of this.#machines.lineages) {
+    for (const own of this.#sites.lineages) {
       const value = new Uint8Array(this.#random.below(60));
       this.#propose(own, [{ key: `logical/k${this.#random.below(5)}`, value }]);
     }
@@ -209,13 +230,14 @@ class SitesSimulation {
   }
 
   #propose(own: LineageWorld, writes: readonly Write[]): void {
-    const leader = this.#machines.leaderOf(own);
+    const leader = this.#sites.leaderOf(own);
     const process = leader?.process;
     if (!leader || !process?.node) return;
     const id = { origin: 1, sequence: ++this.#sequence, sentAtMs: process.node.clock.nowMs() };
+    const wasHalted = process.status.isHalted;
     process.requestService.propose({ epoch: 0, checks: [], writes, id }, ({ kind }) => {
       if (kind !== "committed") return;
-      if (leader.world !== own.world || !this.#machines.mayResponse(leader))
+      if (leader.world !== own.world || wasHalted)
         throw new Violation("a replaced site does not answer", `node ${leader.id}`);
       if (this.#silent.includes(own))
         throw new Violation("two sites that hear each other do not answer", `node ${leader.id}`);
@@ -224,7 +246,7 @@ class SitesSimulation {
   }
 
   #proposeChange(step: ConfChangeStep): void {
-    const process = this.#machines.leaderOf(this.#machines.newest)?.process;
+    const process = this.#sites.leaderOf(this.#sites.newest)?.process;
     process?.input(() => {
       process.node?.log.proposeMembership({ transition: "auto", steps: [step], context: new Uint8Array(0) });
     });
@@ -232,7 +254,7 @@ class SitesSimulation {
 
   async #change(step: ConfChangeStep): Promise<void> {
     const isDone = (): boolean => {
-      const { voters, learners } = this.#machines.newest.world.history.reference.membership;
+      const { voters, learners } = this.#sites.newest.world.history.reference.membership;
       return (step.action === "add-voter" ? voters : learners).includes(step.nodeId);
     };
     for (let tries = 0; !isDone(); tries++) {
@@ -244,16 +266,20 @@ class SitesSimulation {
 
   /** All machines are equal in the newest lineage. */
   async #settled(): Promise<void> {
-    const { world } = this.#machines.newest;
+    const { world } = this.#sites.newest;
     const machines = [...this.#cluster.machines.values()];
     const isSettled = (): boolean =>
       machines.every((machine) => {
-        const node = machine.process?.node;
+        if (machine.state === "lost") return true;
+        const node = machine.isDoomed ? undefined : machine.process?.node;
         return machine.world === world && node?.isWhole && world.history.committed - node.log.applied < 50;
       });
-    await this.#cluster.run(this.#nowMs + CALM_MS, isSettled);
+    for (let ms = 0; ms < CALM_MS && !isSettled(); ms += 1000) {
+      this.#retireStranded();
+      await this.#cluster.run(this.#nowMs + 1000, isSettled);
+    }
     if (isSettled()) return;
-    const primaries = this.#machines.lineages.flatMap((own) => this.#machines.leaderOf(own)?.id ?? []);
+    const primaries = this.#sites.lineages.flatMap((own) => this.#sites.leaderOf(own)?.id ?? []);
     if (primaries.length > 1)
       throw new Violation(
         "one primary",
@@ -271,15 +297,15 @@ class SitesSimulation {
 
   /** What was answered is there, or in a list: as surely committed, if the old site told so. */
   #check(): void {
-    const { executed } = this.#machines.newest.world.history.reference;
-    const { incomplete } = this.#machines;
+    const { executed } = this.#sites.newest.world.history.reference;
+    const { incomplete } = this.#sites;
     for (const [name, own] of this.#received) {
-      if (executed.has(name) || incomplete.has(own)) continue;
+      if (executed.has(name) || incomplete.has(own.world)) continue;
       // The write may have survived one failover, and been lost with a later lineage.
-      if (incomplete.values().some(({ world }) => world.history.reference.executed.has(name))) continue;
-      if (own === this.#machines.newest)
+      if (incomplete.values().some((world) => world.history.reference.executed.has(name))) continue;
+      if (own === this.#sites.newest)
         throw new Violation("answered writes stay", `${name} is lost in the newest lineage`);
-      if (!this.#machines.listed.has(name))
+      if (!this.#sites.listed.has(name))
         throw new Violation(
           "lost writes are listed",
           `${name}, answered in lineage ${own.lineage.lineageId}, is not`,

@@ -1,11 +1,7 @@
 // The keys of a simulated cluster. They are replicated like all other records, so a DR secondary has those
 // that reached it before the partition, and signs its failover with them.
-import {
-  type ClusterKeys,
-  isAuthentic,
-  signed,
-  withFailoverKey,
-} from "#cluster/membership/lineage/failover-signature.ts";
+import { type ClusterKeys, signed, withFailoverKey } from "#cluster/membership/lineage/failover-signature.ts";
+import type { Barrier } from "#core/barrier/barrier.ts";
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 import type { Write } from "#storage/kv-store.ts";
@@ -63,8 +59,12 @@ export function signedWith(keys: SiteKeys, lineage: Lineage): Lineage {
   return signed(clusterKeysOf(keys), lineage);
 }
 
-export function isAcceptedBy(machine: SimulatedMachine, lineage: Lineage): boolean {
-  return isAuthentic(lineage, clusterKeysOf(keysOf(machine)), recordedKeysOf(machine));
+/** What a node verifies a failover with. */
+export function barrierOf(machine: SimulatedMachine): Pick<Barrier, "withRootKey" | "withFirstKey"> {
+  return {
+    withRootKey: (use) => use(keysOf(machine).rootKey),
+    withFirstKey: (use) => use(clusterKeysOf(keysOf(machine)).firstKey),
+  };
 }
 
 function clusterKeysOf({ rootKey, keyring }: SiteKeys): ClusterKeys {
@@ -72,7 +72,7 @@ function clusterKeysOf({ rootKey, keyring }: SiteKeys): ClusterKeys {
 }
 
 /** Autopilot records the first key as soon as the cluster has a site. */
-function recordedKeysOf(machine: SimulatedMachine): Uint8Array | undefined {
+export function recordedKeysOf(machine: SimulatedMachine): Uint8Array | undefined {
   return read(machine, FAILOVER_KEYS) ?? withFailoverKey(undefined, INITIAL.keyring);
 }
 

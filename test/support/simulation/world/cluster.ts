@@ -152,7 +152,7 @@ export class Cluster {
       time.after(4 + peer.random.below(3), () => {
         const { process } = peer;
         if (ended.isUp) return;
-        process?.input(() => process.node?.log.peerConnectionLost(ended.id));
+        process?.fromPeer((raft) => raft.peerConnectionLost(ended.id));
       });
     }
   }
@@ -167,7 +167,7 @@ export class Cluster {
     trace.number(from);
     trace.number(to);
     for (const message of batch.messages) trace.text(message.kind);
-    process.input(() => process.node?.log.receive(from, batch));
+    process.fromPeer((raft) => raft.receive(from, batch));
   }
 }
 

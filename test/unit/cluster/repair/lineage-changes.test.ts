@@ -1,7 +1,7 @@
 // What a node does with its log and its state while sites take over from each other.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setImmediate as turn } from "node:timers/promises";
+import { setTimeout as delay, setImmediate as turn } from "node:timers/promises";
 import { signed } from "#cluster/membership/lineage/failover-signature.ts";
 import { proven } from "#cluster/membership/lineage/lineage.ts";
 import type { Halt } from "#cluster/membership/node-file.ts";
@@ -17,7 +17,14 @@ const RIVAL = proven(KEY, { ...successor(FIRST, 60), lineageId: "rival" });
 /** @param node the dependencies that the test reaches */
 async function changesOf<Node extends object>(node: Node & StubHooks, halt?: Halt) {
   const stub = await stubRunner(node, halt);
-  const options = { keepReplacedData: async () => {}, ...node, ...stub };
+  const options = {
+    clock: { monotonicMs: () => performance.now() },
+    pause: (ms: number) => delay(ms),
+    discardState: async () => {},
+    keepReplacedData: async () => {},
+    ...node,
+    ...stub,
+  };
   return { ...stub, changes: new LineageChanges(options as never as LineageChangesOptions) };
 }
 

@@ -59,6 +59,8 @@ async function member(hooks: StubHooks = {}, halt?: Halt) {
     source: { waitingBytes: 0, committed: { index: 60, term: 2 }, dropUncommitted: async () => {} },
     state: { directory: "/absent/own", store: { get: () => undefined } },
     threads: { cancelPull: () => {}, recordLineage: async () => {} },
+    clock: { monotonicMs: () => 0 },
+    pause: () => turn(),
     keepReplacedData: async () => {},
     barrier: { withRootKey: withKey, withFirstKey: withKey },
   } as never as LineageChangesOptions);
