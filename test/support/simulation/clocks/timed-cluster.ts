@@ -4,7 +4,7 @@ import type { ConfChangeStep } from "#raft/core/confchange/conf-change.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import { CALM_SETTINGS } from "../calm-settings.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
-import { SiteMachines } from "../sites/site-machines.ts";
+import { Sites } from "../sites/sites.ts";
 import { Cluster } from "../world/cluster.ts";
 import { Violation } from "../world/violation.ts";
 
@@ -13,7 +13,7 @@ const LOG_LIMITS = { ...CALM_SETTINGS.log, segmentBytes: 256 * 1024, entryBytes:
 
 export class TimedCluster {
   readonly #cluster: Cluster;
-  readonly #sites: SiteMachines;
+  readonly #sites: Sites;
   #skippedMs: number;
   #sequence = 0;
   voters: readonly SimulatedMachine[];
@@ -28,8 +28,9 @@ export class TimedCluster {
       keepsTrace: false,
       admits: (from, to) => this.#sites.admits(from, to),
     });
-    this.#sites = new SiteMachines(this.#cluster, random);
+    this.#sites = new Sites(this.#cluster, random);
     this.voters = [...this.#cluster.machines.values()];
+    for (const machine of this.voters) this.#sites.add(machine);
     this.synchronize();
   }
 
@@ -98,7 +99,7 @@ export class TimedCluster {
 
   async addLearner(skewMs: number): Promise<SimulatedMachine> {
     const machine = this.#cluster.addMachine();
-    machine.world = this.#sites.newest.world;
+    this.#sites.add(machine);
     this.synchronize([machine]);
     machine.clock.jump(skewMs);
     this.#cluster.start(machine);

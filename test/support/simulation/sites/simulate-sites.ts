@@ -91,7 +91,10 @@ class SitesSimulation {
     const others = Array.from({ length: this.#random.between(1, 2) }, () =>
       Array.from({ length: this.#random.between(1, SITE) }, () => cluster.addMachine()),
     );
-    this.#sites.start();
+    for (const machine of cluster.machines.values()) {
+      this.#sites.add(machine);
+      cluster.start(machine);
+    }
     this.#write();
     for (const { id } of others.flat()) await this.#change({ action: "add-learner", nodeId: id });
     await this.#pass(300, 2000);

@@ -209,7 +209,9 @@ export class SiteNode implements SiteMember {
       },
       network: {
         table: {
-          peers: [...nodes.keys()],
+          get peers() {
+            return [...nodes.keys()];
+          },
           get knowsSuccessors() {
             return connected().some((peer) => !peer.isSuperseded && peer.halt?.kind !== "leads");
           },

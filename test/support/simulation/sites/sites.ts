@@ -43,14 +43,12 @@ export class Sites implements SiteLedger {
     return this.lineages.at(-1) as LineageWorld;
   }
 
-  /** Call once all machines exist. */
-  start(): void {
-    for (const machine of this.#cluster.machines.values()) {
-      const node = new SiteNode(machine, FIRST, this);
-      this.nodes.set(machine.id, node);
-      this.#cluster.start(machine);
-      this.#dial(node);
-    }
+  /** Puts a machine that has not started yet into the newest lineage. */
+  add(machine: SimulatedMachine): void {
+    machine.world = this.newest.world;
+    const node = new SiteNode(machine, this.newest.lineage, this);
+    this.nodes.set(machine.id, node);
+    this.#dial(node);
   }
 
   leaderOf({ world }: LineageWorld): SimulatedMachine | undefined {
@@ -141,6 +139,7 @@ export class Sites implements SiteLedger {
 
   /** A node keeps dialing the peers of other lineages, and names its own each time. */
   #dial(node: SiteNode): void {
+    if (node.machine.state === "lost") return;
     this.#cluster.world.time.after(this.#random.between(20, 200), () => {
       for (const peer of this.nodes.values())
         if (node.machine.isUp && node.reaches(peer) && !this.admits(node.machine, peer.machine))

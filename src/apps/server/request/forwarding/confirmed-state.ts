@@ -17,7 +17,7 @@ import type { RequestForwarding } from "./request-forwarding.ts";
 export type StaleStanding = "none" | "led" | "cut-off";
 
 export interface StaleService {
-  /** `waiting`: reads wait for a leader or for stale reads to begin, so the node stays in its load balancer. */
+  /** `waiting`: reads wait for a leader or for stale reads to begin, so the node stays ready. */
   readonly phase: "waiting" | "serving";
   readonly ageMs: number;
 }
@@ -112,7 +112,7 @@ export class ConfirmedState {
     const { atMs, ask, couldForward } = this.#confirmation;
     const ageMs = nowMs() - atMs;
     const phase = this.#asks - ask >= CUT_ASKS ? "serving" : "waiting";
-    // A leader that confirms the state, but takes no requests from this node, keeps stale reads from starting.
+    // A leader that confirms the state, but cannot be forwarded to, keeps stale reads from starting.
     const isAllowed = phase === "serving" ? standing() === "cut-off" : standing() !== "none" && couldForward;
     return isAllowed && ageMs <= limitMs && canAudit() ? { phase, ageMs } : undefined;
   }
