@@ -63,7 +63,9 @@ export class OwnLogCheck {
     // A candidate sends requests anyway, and the rejections would count against its campaign. But peers that
     // have a leader ignore those requests.
     const reporting = role !== "follower" && !this.#hasHeardLeader ? allVoters(membership) : [];
-    const asked = this.voters.filter((voter) => voter !== id && !reporting.includes(voter));
+    // A leader that this node does not know as a voter names the new voters only when it is asked.
+    const peers = new Set([...this.voters, ...this.#heard]);
+    const asked = [...peers].filter((peer) => peer !== id && !reporting.includes(peer));
     if (asked.length > 0) this.#askedAtMs = nowMs;
     const request = {
       kind: "pre-vote",

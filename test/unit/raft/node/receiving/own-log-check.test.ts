@@ -136,3 +136,10 @@ test("a node that leads alone after a DR failover hears a member with a higher t
   const response = { kind: "append-response", from: 2, to: 1, term: 9 } as Message;
   assert.ok(check.hear(2, { messages: [response], note: {} as PeerNote }));
 });
+
+test("after a DR failover from five voters, a node also asks the new leader, which was none of them", () => {
+  const check = new OwnLogCheck({ status: () => ({ id: 7, role: "follower" }) as Status }, FIVE);
+  const heartbeat: Message = { kind: "heartbeat", from: 6, to: 7, term: 8, commit: 0, round: 1 };
+  assert.equal(check.hear(6, { messages: [heartbeat], note: {} as PeerNote }), false);
+  assert.ok(check.questions(0, 100).some(({ to }) => to === 6));
+});
