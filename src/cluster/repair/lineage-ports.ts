@@ -15,7 +15,8 @@ export interface LineageLog {
 }
 
 /** The node's epoch, and its connections to the members. */
-export interface LineageCluster extends Pick<MemberTracker, "lineage" | "belongTo" | "snapshotRequest" | "nameOf"> {
+export interface LineageCluster
+  extends Pick<MemberTracker, "lineage" | "belongTo" | "snapshotRequest" | "nameOf"> {
   readonly network: {
     readonly table: { readonly knowsSuccessors: boolean; readonly peers: readonly number[] };
     view(peer: number): { readonly isConnected: boolean } | undefined;

@@ -42,7 +42,7 @@ export const STATE_BUGS: readonly PlantedBug[] = [
         find: "  if (hasCommittedInTerm(state)) serveRead(state, request);\n  else state.reads.postpone(request);",
         replace: "  serveRead(state, request);",
       },
-      { file: NODE, find: "this.machine.applied.term !== term || ", replace: "" },
+      { file: NODE, find: "    if (this.machine.applied.term !== term) return;\n", replace: "" },
       {
         file: NODE,
         find: "    this.#publisher.role(role);\n",
