@@ -4,6 +4,7 @@ import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import {
   ABANDONED_AFTER_MS,
@@ -29,6 +30,7 @@ import {
   textOf,
   writeCredential,
 } from "./credential-entry.ts";
+import { wasSent } from "./external-call-failure.ts";
 import { MountCredentials } from "./mount-credentials.ts";
 import {
   attempted,
@@ -39,6 +41,7 @@ import {
   rejected,
   responded,
   superseded,
+  takenOver,
   uncertain,
 } from "./rotation.ts";
 
@@ -84,12 +87,25 @@ export class CredentialWork implements ExternalWorker {
       generated =
         (await this.#options.externalCalls.run(mount, credential, apply, { purpose: "change" })) || undefined;
     } catch (error) {
+      // A lost response locks clients out, as a lost leader does. Later attempts keep their usual interval.
+      if (error instanceof EgressError && wasSent(error) && !mayBeLate) await this.takeOver(work);
       await this.#rejected(work, rejectionIn(error), mayBeLate);
       return;
     }
     await this.#with(work, (credentials) =>
       credentials.settle(kind, name, next, generated && textOf(generated)),
     );
+  }
+
+  /** Only for static accounts: a connection tries both of its passwords, and a leased one has no user. */
+  async takeOver(work: ExternalWork): Promise<void> {
+    const [kind, name] = placeOf(work);
+    await this.#with(work, (credentials) => {
+      const entry = credentials.entry(kind, name);
+      const due = entry && takenOver(entry, credentials.nowMs);
+      if (due && credentials.isResettable(kind, name) && !credentials.kindOf(kind)?.isLeased)
+        credentials.write(kind, name, due);
+    });
   }
 
   /** Credentials stay in the queue, since they are still needed. */

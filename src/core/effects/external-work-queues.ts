@@ -10,6 +10,7 @@ import {
   type ExternalWorker,
   parseWorkKey,
   WORK_GENERATION_KEY,
+  workKey,
   workPrefix,
 } from "../model/external-work.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -27,6 +28,7 @@ const MAX_PAUSE_MS = 60_000;
 /** The retry delay of a task that failed unexpectedly, or is the only one to time out. Others continue. */
 const TASK_RETRY_MS = 60_000;
 const MAX_FAILED_TASKS = 10_000;
+const TAKEOVER_PAGE = 256;
 
 export interface ExternalWorkQueuesOptions
   extends Pick<CoreThread, "store" | "cache" | "logger" | "logTimeMs" | "monotonicMs" | "pause"> {
@@ -60,6 +62,7 @@ export class ExternalWorkQueues {
   readonly #respondedAtMs = new Map<string, number>();
   readonly #silentAtMs = new Map<string, number>();
   #hasNewWork = false;
+  #hasTakenOver = false;
   /** Applied index at which there was no work at all. */
   #emptyAtIndex: number | undefined;
 
@@ -75,6 +78,7 @@ export class ExternalWorkQueues {
   async run(signal: AbortSignal): Promise<void> {
     const { logger, prepare } = this.#options;
     this.#outages.clear();
+    this.#hasTakenOver = false;
     for (const times of [this.#failedTasks, this.#respondedAtMs, this.#silentAtMs]) times.clear();
     let logged: string | undefined;
     while (!signal.aborted) {
@@ -87,6 +91,7 @@ export class ExternalWorkQueues {
         logged = held;
         if (held === undefined) {
           await prepare();
+          if (!this.#hasTakenOver) await this.#takeOver();
           await this.#check(signal);
         }
       } catch (error) {
@@ -97,6 +102,32 @@ export class ExternalWorkQueues {
     }
     await Promise.all(this.#running.values());
     await this.#tasks.finished();
+  }
+
+  /** Runs once per term. If it fails, interrupted work is still retried when it is due. */
+  async #takeOver(): Promise<void> {
+    const { store, logTimeMs } = this.#options;
+    const nowMs = Math.ceil(logTimeMs());
+    this.#hasTakenOver = true;
+    for (const mount of await this.#mountsWithWork())
+      for (const server of await store.children({ prefix: mount, limit: MAX_SERVERS }))
+        await this.#takeOverQueue(mount + server, nowMs);
+  }
+
+  async #takeOverQueue(queue: string, nowMs: number): Promise<void> {
+    let after: string | undefined = workKey({ ...parseWorkKey(`${queue}0/lease/`), atMs: nowMs });
+    while (after !== undefined) {
+      const keys: readonly string[] = await this.#options.store.keys({
+        prefix: queue,
+        limit: TAKEOVER_PAGE,
+        after,
+      });
+      for (const work of keys.map(parseWorkKey)) {
+        if (work.atMs > nowMs + ABANDONED_AFTER_MS) return;
+        await this.#workers.get(work.kind)?.takeOver?.(work);
+      }
+      after = keys[TAKEOVER_PAGE - 1];
+    }
   }
 
   async #check(signal: AbortSignal): Promise<void> {

@@ -132,17 +132,17 @@ export class MountCredentials implements Credentials {
     const entry = this.entry(kind, name);
     if (entry?.next !== value) return;
     // Each request that joins a change postpones the leader, which might never see the rejection itself.
-    if (isRejected && this.#isResettable(kind, name))
+    if (isRejected && this.isResettable(kind, name))
       this.write(kind, name, { ...uncertain(entry), refusals: entry.refusals ?? 1 });
     else if (!entry.isDoubtful) this.write(kind, name, uncertain(entry));
   }
 
   /** Whether to replace the pending value. A password history that has accepted it rejects it forever. */
   isStuck(kind: string, name: string, entry: CredentialEntry): boolean {
-    return phaseOf(entry) !== "idle" && attemptOf(entry) === "rejected" && this.#isResettable(kind, name);
+    return phaseOf(entry) !== "idle" && attemptOf(entry) === "rejected" && this.isResettable(kind, name);
   }
 
-  #isResettable(kind: string, name: string): boolean {
+  isResettable(kind: string, name: string): boolean {
     return this.kindOf(kind)?.isResettable?.(name, this.views) === true;
   }
 

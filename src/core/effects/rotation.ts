@@ -77,6 +77,16 @@ export function attempted(entry: CredentialEntry, nowMs: number): CredentialEntr
   return { ...entry, ...(attemptOf(entry) === "rejected" && { retryingUntilMs: dueAtMs }), dueAtMs };
 }
 
+/**
+ * The leader repeats an interrupted rotation now, because clients cannot log in if the server already has
+ * `next`. Other changes wait as if the first attempt had timed out. @returns undefined if there is none
+ */
+export function takenOver(entry: CredentialEntry, nowMs: number): CredentialEntry | undefined {
+  const isRunning = phaseOf(entry) === "rotating" && ["first", "uncertain"].includes(attemptOf(entry));
+  if (!isRunning || entry.current === undefined || entry.repeatAtMs !== undefined) return undefined;
+  return { ...uncertain(entry), dueAtMs: nowMs, quietUntilMs: (entry.dueAtMs ?? nowMs) + LATE_MS };
+}
+
 export function rejected(entry: CredentialEntry, dueAtMs: number): CredentialEntry {
   return { ...without(entry, "retryingUntilMs"), refusals: (entry.refusals ?? 0) + 1, dueAtMs };
 }
@@ -115,7 +125,7 @@ export function accepted(
   return {
     ...without(active, "next", "isDoubtful", "quietUntilMs"),
     ...(phaseOf(entry) === "rotating" && { changedAtWallMs: wallMs }),
-    ...(entry.isDoubtful && { quietUntilMs: nowMs + LATE_MS }),
+    ...(entry.isDoubtful && { quietUntilMs: Math.max(nowMs + LATE_MS, entry.quietUntilMs ?? 0) }),
   };
 }
 

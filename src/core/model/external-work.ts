@@ -163,6 +163,8 @@ export interface ExternalWorker {
   readonly kind: WorkKind;
   /** Removes the work's key, or moves it to a later time. @throws if the system does not respond */
   perform(work: ExternalWork): Promise<void>;
+  /** Called on a new leader for work that is due soon, which its predecessor may have begun. */
+  takeOver?(work: ExternalWork): Promise<void>;
   /** Called when the system does not respond. Drops the work if an operator forced it. */
   abandon(work: ExternalWork, reason: string): Promise<void>;
 }

@@ -1,6 +1,7 @@
 // Statements that reach their server late, after others that were sent later.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { accountsCore } from "#test/effects/accounts-core.ts";
 
 test("after a renewal without a response, the server hears the end of the next one twice", async () => {
@@ -65,4 +66,42 @@ test("a restored password is applied again later, also if a client has asked for
   const { password } = (await restored.get("app/static/robot")).body.data;
   assert.equal(server.accounts.get("robot"), password);
   await restored.node.turns.during(restored.stopLeaderTasks());
+});
+
+test("a new leader completes a static account's rotation immediately, and postpones the next", async () => {
+  const { core, server } = await accountsCore({ isResettable: true });
+  server.accounts.set("robot", "first");
+  await core.post("app/static/robot");
+  const setPassword = server.setPassword.bind(server);
+  server.setPassword = async (name, next) => {
+    server.setPassword = setPassword;
+    await setPassword(name, next);
+    core.consensus.stepDown();
+  };
+  assert.equal((await core.post("app/static/robot")).status, 409);
+  const successor = await core.succeeded(core.node.disk);
+  successor.startLeaderTasks();
+  await successor.node.turns.during(successor.clock.pause(2000));
+  assert.equal((await successor.get("app/static/robot")).data.password, server.accounts.get("robot"));
+  successor.clock.advanceSeconds(90);
+  assert.equal((await successor.post("app/static/robot")).status, 503);
+  await successor.node.turns.during(successor.stopLeaderTasks());
+});
+
+test("a scheduled rotation whose response is lost is repeated within seconds", async () => {
+  const { core, server } = await accountsCore({ isResettable: true, periodMs: 600_000 });
+  server.accounts.set("robot", "first");
+  await core.post("app/static/robot");
+  const setPassword = server.setPassword.bind(server);
+  server.setPassword = async (name, next) => {
+    server.setPassword = setPassword;
+    await setPassword(name, next);
+    throw new EgressError("unusable answer", "the connection was closed");
+  };
+  core.startLeaderTasks();
+  core.clock.advanceSeconds(600);
+  await core.until(() => server.statements.length === 2, "the rotation was sent");
+  await core.node.turns.during(core.clock.pause(5000));
+  assert.equal((await core.get("app/static/robot")).data.password, server.accounts.get("robot"));
+  await core.node.turns.during(core.stopLeaderTasks());
 });
