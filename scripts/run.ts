@@ -22,6 +22,7 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
   },
   chaos: {
     "": ["scripts/test/chaos.ts"],
+    applications: ["scripts/test/chaos-applications.ts"],
     compare: ["scripts/test/chaos-compare.ts"],
     sites: ["scripts/test/chaos-sites.ts"],
     "kill-loop": ["scripts/test/kill-loop.ts"],

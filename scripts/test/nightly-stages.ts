@@ -54,6 +54,7 @@ export function stagesOf(profile: Profile): Stage[] {
       stage("guard", `npm run guard -- --minutes ${size(10, 1)}`),
       stage("openbao", "npm test -- --openbao", missing(process.env.COFFER_OPENBAO ?? "bao")),
     ]),
+    stage("applications", `npm run chaos -- applications --seeds ${size(10, 3)}`, missing("pgbouncer")),
     stage("containers", "npm test -- --containers", missing("docker") ?? noData),
     stage("packages", "npm test -- --packages", missing("docker", "mmdebstrap", "rpm")),
     ...beside("packages", [stage("fresh-clone", "npm test -- --fresh-clone")]),

@@ -1,0 +1,53 @@
+// What happens while the applications run. Each incident returns once the affected process is back.
+import { setTimeout as delay } from "node:timers/promises";
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
+import { until } from "#test/until.ts";
+import type { Environment } from "./environment.ts";
+
+type Incident = readonly [name: string, run: () => Promise<void>];
+
+/** After an interrupted rotation, Coffer rejects the next one for a minute. */
+const REQUEST_MS = 90_000;
+
+/** Every seed has all incidents, in its own order. */
+export function incidentsOf(environment: Environment, random: SeededRandom): Incident[] {
+  const { cluster, peer, pooler, database, clocks, root } = environment;
+  const stepSeconds = random.pick([3600, -3600]);
+  const post = async (path: string): Promise<void> => {
+    await until(path, () => root.post(path).then(() => true), REQUEST_MS, 1000);
+  };
+  const restartLeader = async (signal: "SIGKILL" | "SIGTERM"): Promise<void> => {
+    const leader = await cluster.leader();
+    await leader.end(signal);
+    await cluster.leader();
+    await leader.start();
+    await cluster.whole();
+  };
+  const restart = async (server: typeof pooler | typeof database): Promise<void> => {
+    await server.kill();
+    await delay(random.between(200, 1500));
+    await server.startAgain();
+  };
+  const rotateKeys = async (): Promise<void> => {
+    await peer.rotateKey();
+    await post("sys/rotate");
+    await post("sys/rotate/root");
+  };
+  const incidents: Incident[] = [
+    ["kill the leader", () => restartLeader("SIGKILL")],
+    ["kill the leader", () => restartLeader("SIGKILL")],
+    ["restart the leader", () => restartLeader("SIGTERM")],
+    ["restart PgBouncer", () => restart(pooler)],
+    ["restart PostgreSQL", () => restart(database)],
+    ["rotate the seal, barrier and root keys", rotateKeys],
+    ["rotate the root password", () => post("database/rotate-root/app")],
+    [
+      `step the leader's clock by ${stepSeconds} s`,
+      async () => clocks.set((await cluster.leader()).name, stepSeconds),
+    ],
+  ];
+  return incidents
+    .map((incident) => ({ incident, rank: random.next() }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ incident }) => incident);
+}
