@@ -139,6 +139,16 @@ describe("the Helm chart's seals and self-initialization", { skip }, () => {
     });
   }
 
+  test("a comment does not bring back the second login", () => {
+    for (const request of [
+      'path = "auth/kubernetes/role/admin" # path = "auth/coffer-admin/role/admin"',
+      'path = "auth/kubernetes/config"\ndata = { kubernetes_host = "https://b" } # https://kubernetes.default',
+    ]) {
+      const extraConfig = `initialize "own" {\nrequest "r" {\noperation = "update"\n${request}\n}\n}`;
+      assert.doesNotMatch(chartPaths({}, { extraConfig }), /coffer-admin/);
+    }
+  });
+
   test("values that assign the second policy keep it without the login", () => {
     const requests = [NARROWED, { path: "auth/oidc/role/a", data: { token_policies: ["coffer-admin"] } }];
     assert.deepEqual(chartPaths({ requests }).match(/\w+\/coffer-admin/g), ["acl/coffer-admin"]);

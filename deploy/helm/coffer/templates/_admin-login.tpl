@@ -61,7 +61,8 @@ It errs toward yes.
 {{- if not (include "coffer.isHarmlessTuning" (list .text $server.initialize.admin.tokenTTL)) }}true{{ end }}
 {{- else if eq "auth/kubernetes/config" $path }}
 {{- /* With another issuer, the administrator is another cluster's service account. */}}
-{{- if or (not (contains "://kubernetes.default" .text)) (regexMatch `\b(pem_keys|issuer)\b` .text) }}true{{ end }}
+{{- $rest := regexReplaceAll `\bkubernetes_host"?\s*[=:]\s*"https?://kubernetes\.default(\.svc[\w.-]*)?(:\d+)?/?"` .text "" }}
+{{- if or (eq $rest .text) (regexMatch `\b(kubernetes_host|pem_keys|issuer)\b` $rest) }}true{{ end }}
 {{- else if regexMatch `(^|/)sys/remount` $path }}
 {{- if contains "auth/kubernetes" .text }}true{{ end }}
 {{- else if hasPrefix "sys/quotas/" $path }}
@@ -80,7 +81,8 @@ whatever the values do to the administrator. Values that configure the separate 
 {{- $server := .Values.server }}
 {{- $wanted := toString $server.initialize.admin.separateLogin }}
 {{- if not (has $wanted (list "true" "false" "-")) }}{{ fail "server.initialize.admin.separateLogin must be true, false or \"-\"" }}{{ end }}
-{{- $isConfigured := regexMatch `path"?\s*[=:]\s*"[\w/]*auth/coffer-admin[/"]` (print $server.extraConfig $server.ha.raft.config) }}
+{{- $code := regexReplaceAll `("(?:\\.|[^"\\\n])*")|(?:#|//).*|/\*(?s:.*?)\*/` (print $server.extraConfig "\n" $server.ha.raft.config) "${1}" }}
+{{- $isConfigured := regexMatch `path"?\s*[=:]\s*"[\w/]*auth/coffer-admin[/"]` $code }}
 {{- $isTaken := false }}
 {{- range $server.initialize.requests }}
 {{- $path := toString .path | trimAll "/" }}
