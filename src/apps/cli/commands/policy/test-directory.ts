@@ -19,9 +19,8 @@ const API_BODY = /^\{\s*"(?:policy|rules)"\s*:\s*".*path\s*\\"/;
 /** Recognizes a rule despite syntax errors or template directives around it. */
 const CAPABILITIES = /\bcapabilities\W+(?:create|read|update|patch|delete|list|scan|sudo|deny)\b/;
 const DISABLED =
-  /(?:~|[._-](?:disabled?|off|skip|old|orig|bak|backup|save|unused|deprecated)[\d._-]*|\.(?:hcl|json)[\d._-]+)$/i;
-const TEMPLATE =
-  /\.(?:(?:tf|go|c)?tm?pl|template|j2|jinja2?|erb|epp|ejs|hbs|mustache|envsubst|in|dist|example|sample)$/i;
+  /(?:~|[._-](?:disabled?|off|skip|old|orig|bak|backup|save|unused|deprecated|dist|example|sample)[\d._-]*|\.(?:hcl|json)[\d._-]+)$/i;
+const TEMPLATE = /\.(?:(?:tf|go|c)?tm?pl|template|j2|jinja2?|erb|epp|ejs|hbs|mustache|envsubst|in)$/i;
 
 /** @param isFlat subdirectories only organize files, and are not namespaces @throws CliError */
 export async function readPolicyDirectory(
@@ -81,7 +80,7 @@ async function kindOf(file: string, path: string): Promise<"source" | "misnamed"
   const head = new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll(COMMENTS, "").trim();
   if (API_BODY.test(head)) return "misnamed";
   if (HCL_START.test(head) || JSON_START.test(head)) return isJson ? "source" : "misnamed";
-  if (whyInactive(path) !== undefined && CAPABILITIES.test(head)) return "misnamed";
+  if ((DISABLED.test(path) || TEMPLATE.test(path)) && CAPABILITIES.test(head)) return "misnamed";
   if (!isJson || /"request\\?"\s*:/.test(head)) return "unrelated";
   const isTest = /\.test\.json$/i.test(path) && /^$|"(test|mount|policy|accept)"\s*:\s*[[{]/.test(head);
   const isEmptyDefault = /(^|\/)default\.json$/i.test(path) && /^[{}\s]*$/.test(head);
@@ -94,7 +93,7 @@ function isBrokenSource(text: string, path: string): boolean {
   if (!text.startsWith("{") || isValidJson(text)) return false;
   const isTruncated = '{"path":'.startsWith(text.replaceAll(/\s/g, ""));
   const hasBlock = /\bpath['"]?[\s:=[]*\{\s*['"]|\bexpect\W+(?:allow|deny)\b/.test(text);
-  return isTruncated || hasBlock || CAPABILITIES.test(text) || /((^|\/)default|\.test)\.json$/i.test(path);
+  return isTruncated || hasBlock || CAPABILITIES.test(text) || /\.test\.json$/i.test(path);
 }
 
 /** Allows trailing commas, as the configuration files of many tools do. */
