@@ -1,14 +1,16 @@
 // Replicates an archive's state through the log, in pieces that are not read until the switch. A new restore
 // supersedes an earlier one, whose remaining pieces are rejected.
+
 import { SEAL_CONFIG_KEY } from "#core/state/seal-keys.ts";
 import { concatBytes, encodeHex, utf8 } from "#lib/base/bytes.ts";
+import type { Clock } from "#lib/base/clock.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Check } from "#storage/consensus.ts";
 import { type DiskSpaceLevel, diskSpaceOf } from "#storage/disk/disk-space.ts";
 import { isArchived } from "#storage/key-areas.ts";
 import type { Write } from "#storage/kv-store.ts";
-import { requireOwnMeta } from "#storage/snapshot/archive-format.ts";
+import { clockOffsetOf, requireOwnMeta } from "#storage/snapshot/archive-format.ts";
 import { ContentReader } from "#storage/snapshot/content-reader.ts";
 import { type ArchiveVisitor, type ReadArchive, readArchive } from "#storage/snapshot/read-archive.ts";
 import {
@@ -18,6 +20,7 @@ import {
   pieceKey,
   switchWrite,
 } from "#storage/snapshot/restore-progress.ts";
+import { withCurrentTime } from "#storage/snapshot/restored-time.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
 import { proposeConfirmed } from "./propose-confirmed.ts";
 import { deleteClaim, deletePieces, lockClaim, type PieceNeeds } from "./staged-pieces.ts";
@@ -155,18 +158,24 @@ export async function stage(
   archive: AsyncIterable<Uint8Array>,
   staging: Pick<ArchiveStaging, "add">,
   size?: ArchiveVisitor["size"],
+  clock?: Clock,
 ): Promise<ReadArchive & { readonly sealConfig: Uint8Array | undefined }> {
   let sealConfig: Uint8Array | undefined;
   const content = new ContentReader();
+  let staged = (part: Uint8Array): Uint8Array => part;
   const read = await readArchive(archive, {
-    meta: requireOwnMeta,
+    meta: (text) => {
+      requireOwnMeta(text);
+      const offset = clockOffsetOf(text);
+      if (offset && clock) staged = withCurrentTime(offset, clock.wallMs());
+    },
     size,
     state: async (part) => {
       for (const { key, value } of content.take(part)) {
         if (!isArchived(key)) throw new ArchiveError("state.bin does not contain the data of a cluster");
         if (key === SEAL_CONFIG_KEY) sealConfig = Uint8Array.from(value);
       }
-      await staging.add(part);
+      await staging.add(staged(part));
     },
   });
   content.end();

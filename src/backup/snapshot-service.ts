@@ -1,4 +1,5 @@
 // Saves all data to an archive, and restores it from one.
+
 import { Readable } from "node:stream";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
@@ -12,6 +13,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import { hasCorruptTable } from "#storage/level/table-damage.ts";
+import { offsetAhead } from "#storage/shared/log-time.ts";
 import { isSealOfSums, sealSums } from "#storage/snapshot/archive-sums.ts";
 import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
 import { writeArchive } from "#storage/snapshot/write-archive.ts";
@@ -76,7 +78,8 @@ export class SnapshotService implements SnapshotPort {
         allowsDamage,
         freeze: () => peers.state.freeze(),
       });
-      const archive = writeArchive({ state, createdMs: thread.clock.wallMs(), seal });
+      const clockOffset = offsetAhead(thread.status);
+      const archive = writeArchive({ state, createdMs: thread.clock.wallMs(), clockOffset, seal });
       archive.once("close", () => this.#saves--);
       // The response has begun, so the client sees only an aborted download.
       archive.once("error", (error) => {
@@ -155,7 +158,7 @@ export class SnapshotService implements SnapshotPort {
     { isForced, authorizeAgain }: RestoreOptions,
   ): Promise<void> {
     const { data, thread, verifier, membership, effectsOwner } = this.#options;
-    const staged = await stage(archive, staging, (bytes) => requireSpaceToStage(data, bytes));
+    const staged = await stage(archive, staging, (bytes) => requireSpaceToStage(data, bytes), thread.clock);
     const { sums, sealedSums = "", stateBytes, sealConfig: archivedConfig } = staged;
     const isArchivedKey = (key: Uint8Array): boolean => isSealOfSums(key, sums, sealedSums);
     const hasOwnKey = thread.barrier.withRootKey(isArchivedKey);

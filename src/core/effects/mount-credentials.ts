@@ -51,7 +51,15 @@ export class MountCredentials implements Credentials {
   find(kind: string, name: string): Credential | undefined {
     const entry = this.entry(kind, name);
     const isRetrying = isBeingRetried(entry, this.nowMs);
-    return entry && { ...shownCredential(entry), ...(isRetrying && { isRetrying }) };
+    return entry && { ...shownCredential(this.#afterClockStep(entry)), ...(isRetrying && { isRetrying }) };
+  }
+
+  /** If the last change seems to lie ahead, the next one is scheduled again as soon as its work is due. */
+  #afterClockStep(entry: CredentialEntry): CredentialEntry {
+    const { changedAtWallMs, nextChangeWallMs, dueAtMs } = entry;
+    if (nextChangeWallMs === undefined || dueAtMs === undefined) return entry;
+    const dueWallMs = this.#options.wallMs + Math.max(0, dueAtMs - this.nowMs);
+    return changedAtWallMs > dueWallMs ? { ...entry, nextChangeWallMs: dueWallMs } : entry;
   }
 
   put(kind: string, name: string, { value, connection, width, ...given }: CredentialInForce): void {

@@ -27,8 +27,8 @@ export function ofClockOffset(reports: readonly NodeReport[]): readonly Check[] 
   const message = `log time is ${differenceText(offsetMs)} the clocks, because they were once wrong`;
   const advice =
     offsetMs > 0
-      ? "TTLs allow for it. A restore in a new cluster can extend them by that much."
-      : "TTLs allow for it. A restore in a new cluster, or a full restart with version 0.4, shortens them by that much.";
+      ? "TTLs allow for it. Check that the clocks are right now."
+      : "It is catching up. Until then, a restore in a new cluster, or a full restart with version 0.4, shortens TTLs by that much.";
   return [{ name: "clocks", status: "warn", message, advice }];
 }
 

@@ -16,6 +16,19 @@ export const STEP_MS = 5000;
 const UNDO_MS = 24 * 3_600_000;
 /** A correction rarely restores the former time exactly. */
 const UNDO_SHARE = 0.9;
+/** Clients renew long before the last percent of a TTL. */
+const CATCH_UP_SHARE = 0.01;
+
+export function isClockOffset(value: unknown): value is ClockOffset {
+  return Object.keys(NO_OFFSET).every((key) => Number.isSafeInteger(Object(value)[key]));
+}
+
+/** Log time that is behind must catch up, because a restore or a rollback cannot go back to it. */
+export function caughtUp(time: ClusterTime): ClusterTime {
+  const { logTimeMs, offset } = time;
+  const gainMs = Math.min(-offset.ms, Math.floor((logTimeMs - offset.confirmedAtMs) * CATCH_UP_SHARE));
+  return gainMs > 0 ? { logTimeMs: logTimeMs + gainMs, offset: { ...offset, ms: offset.ms + gainMs } } : time;
+}
 
 /** @returns `time` itself if it agrees with the wall clocks */
 export function reconciled(time: ClusterTime, walls: Reading, toleranceMs = TOLERANCE_MS): ClusterTime {

@@ -8,7 +8,14 @@ import type { ClockOffset } from "#raft/node/ports.ts";
 import type { TimeNote } from "../ordered-log.ts";
 import { setLogTime } from "../shared/log-time.ts";
 import type { NodeStatus } from "../shared/node-status.ts";
-import { type ClusterTime, NO_OFFSET, reconciled, TOLERANCE_MS, withFirstOffset } from "./clock-offset.ts";
+import {
+  type ClusterTime,
+  caughtUp,
+  NO_OFFSET,
+  reconciled,
+  TOLERANCE_MS,
+  withFirstOffset,
+} from "./clock-offset.ts";
 import { bestGuessOf, majorityOf, type Poll, WallClocks } from "./wall-clocks.ts";
 
 /** What the previous process knew of the time. */
@@ -135,9 +142,13 @@ export class LogClock {
   tick(led: Membership | undefined): void {
     if (led !== undefined && this.#clock.monotonicMs() - this.#comparedAtMs >= COMPARE_MS)
       this.#compare(this.#walls.poll(this.#options.id, led));
-    const saved = this.#saved;
-    if (this.#offset?.ms !== saved?.offset.ms || (saved && this.nowMs() - saved.logTimeMs >= SAVE_MS))
-      this.save();
+    if (this.#isSaveDue) this.save();
+  }
+
+  get #isSaveDue(): boolean {
+    const [saved, offset] = [this.#saved, this.#offset];
+    if (!saved || !offset) return saved?.offset !== offset;
+    return Math.abs(offset.ms - saved.offset.ms) > TOLERANCE_MS || this.nowMs() - saved.logTimeMs >= SAVE_MS;
   }
 
   save(): void {
@@ -196,7 +207,7 @@ export class LogClock {
     status.set("clocksUndecided", Number(walls?.isDecided === false));
     if (walls === undefined) return;
     const before = { logTimeMs, offset: this.#offset ?? NO_OFFSET };
-    const after = this.#offset ? reconciled(before, walls) : withFirstOffset(logTimeMs, walls);
+    const after = this.#offset ? reconciled(caughtUp(before), walls) : withFirstOffset(logTimeMs, walls);
     if (after === undefined) return;
     this.#adopt(after);
     if (after !== before) onAdjusted?.(before, after);
@@ -224,7 +235,7 @@ export class LogClock {
   }
 
   #publish(): void {
-    const time = { logTimeMs: this.#baseMs, offsetMs: this.#offset?.ms, isWarm: this.#isWarm };
+    const time = { logTimeMs: this.#baseMs, offset: this.#offset, isWarm: this.#isWarm };
     setLogTime(this.#options.status, this.#baseAtMs, time);
   }
 }

@@ -1,5 +1,7 @@
 // Log time, which decides every TTL, and cluster time, as all threads read them (docs/decisions/time.md).
+
 import type { Clock } from "#lib/base/clock.ts";
+import type { ClockOffset } from "#raft/node/ports.ts";
 import type { NodeStatus } from "./node-status.ts";
 
 /** Clocks that differ by less show the same time. */
@@ -7,8 +9,7 @@ export const SKEW_MS = 2000;
 
 interface PublishedTime {
   readonly logTimeMs: number;
-  /** How far log time is ahead of the majority's wall clock; `undefined`: unknown. */
-  readonly offsetMs: number | undefined;
+  readonly offset: ClockOffset | undefined;
   readonly isWarm: boolean;
 }
 
@@ -22,15 +23,24 @@ export function logTimeNow(status: NodeStatus, clock: Clock): number {
  * after the other could be read as a jump. @param atMs the monotonic time at which `time` was current
  */
 export function setLogTime(status: NodeStatus, atMs: number, time: PublishedTime): void {
-  const { logTimeMs, offsetMs, isWarm } = time;
+  const { logTimeMs, offset, isWarm } = time;
   const originMs = logTimeMs - Math.floor(atMs);
   // A reader must never take a cold time for a warm one.
   if (!isWarm) status.set("logTimeWarm", 0);
   status.set("logTimeSetAtUs", 0);
   status.set("logTimeMs", originMs);
-  status.set("clockOffsetMs", offsetMs ?? 0);
-  status.set("clusterTimeMs", isWarm && offsetMs !== undefined ? originMs - offsetMs : 0);
+  status.set("clockOffsetMs", offset?.ms ?? 0);
+  status.set("undoableMs", offset?.undoableMs ?? 0);
+  status.set("undoableUntilMs", offset?.undoableUntilMs ?? 0);
+  status.set("clusterTimeMs", isWarm && offset ? originMs - offset.ms : 0);
   if (isWarm) status.set("logTimeWarm", 1);
+}
+
+/** For a snapshot. `undefined`: log time is not ahead of the wall clock. */
+export function offsetAhead(status: NodeStatus): ClockOffset | undefined {
+  const ms = status.get("clockOffsetMs");
+  const undoable = { undoableMs: status.get("undoableMs"), undoableUntilMs: status.get("undoableUntilMs") };
+  return ms > 0 ? { ms, ...undoable, confirmedAtMs: 0 } : undefined;
 }
 
 /** How far the host's wall clock is ahead of cluster time; 0 while that is unknown. */

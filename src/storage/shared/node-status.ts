@@ -45,8 +45,10 @@ const CELLS = [
   "logTimeSetAtUs",
   /** 1: log time comes from a running cluster, so it includes the time that this node was down. */
   "logTimeWarm",
-  /** How far log time is ahead of cluster time. */
+  /** How far log time is ahead of cluster time, and the other members of `ClockOffset`. */
   "clockOffsetMs",
+  "undoableMs",
+  "undoableUntilMs",
   /** Cluster time at monotonic time 0; 0: unknown. */
   "clusterTimeMs",
   /** 1: this node leads, and no majority of the wall clocks shows the same time. */

@@ -1,4 +1,7 @@
-// meta.json of an archive. The names are Vault's, for tools that read them; Format and Created are Coffer's.
+// meta.json of an archive. The names are Vault's, for tools that read them. Format, Created and ClockOffset
+// are Coffer's.
+import type { ClockOffset } from "#raft/node/ports.ts";
+import { isClockOffset } from "../replicated/clock-offset.ts";
 import { ArchiveError } from "../storage-errors.ts";
 import { CONTENT_FORMAT, CONTENT_NAME } from "./state-content.ts";
 
@@ -10,16 +13,17 @@ export interface ArchiveMeta {
   readonly stateBytes: number;
   /** By the wall clock. */
   readonly createdMs: number;
+  readonly clockOffset?: ClockOffset | undefined;
 }
 
 const FORMAT = `${CONTENT_NAME}/${CONTENT_FORMAT}`;
 /** Includes the format of earlier releases. */
 const READ = [`${CONTENT_NAME}/1`, FORMAT];
 
-export function encodeMeta({ id, index, term, stateBytes, createdMs }: ArchiveMeta): string {
+export function encodeMeta({ id, index, term, stateBytes, createdMs, clockOffset }: ArchiveMeta): string {
   const created = new Date(createdMs).toISOString();
   const meta = { Version: 1, ID: id, Index: index, Term: term, Size: stateBytes, Format: FORMAT };
-  return `${JSON.stringify({ ...meta, Created: created })}\n`;
+  return `${JSON.stringify({ ...meta, Created: created, ClockOffset: clockOffset })}\n`;
 }
 
 /** @throws ArchiveError when the archive is not one of Coffer's; the message names its origin */
@@ -36,6 +40,11 @@ export function requireOwnMeta(text: string): void {
 /** When the snapshot was taken; `undefined` if its metadata has no valid time. */
 export function createdMsOf(text: string): number | undefined {
   return Date.parse(String(parsed(text).Created)) || undefined;
+}
+
+export function clockOffsetOf(text: string): ClockOffset | undefined {
+  const offset = parsed(text).ClockOffset;
+  return isClockOffset(offset) ? offset : undefined;
 }
 
 function parsed(text: string): Record<string, unknown> {

@@ -6,7 +6,7 @@ import { createGzip } from "node:zlib";
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
 import { sha256Stream } from "#lib/crypto/sha256.ts";
 import type { RawRecord } from "../state/applied-state.ts";
-import { encodeMeta } from "./archive-format.ts";
+import { type ArchiveMeta, encodeMeta } from "./archive-format.ts";
 import { encodeSums } from "./archive-sums.ts";
 import { META, SEALED_SUMS, STATE, SUMS } from "./read-archive.ts";
 import {
@@ -39,7 +39,7 @@ export interface LogTail {
   readonly writes: ReadonlyMap<string, Uint8Array | undefined>;
 }
 
-export interface WriteArchiveOptions {
+export interface WriteArchiveOptions extends Pick<ArchiveMeta, "clockOffset"> {
   readonly state: ArchivedState;
   readonly createdMs: number;
   /** Proves that a holder of the root key wrote the sums. */
@@ -77,7 +77,12 @@ async function pour(parts: AsyncIterable<Uint8Array>, gzip: ReturnType<typeof cr
   }
 }
 
-async function* tarOf({ state, createdMs, seal }: WriteArchiveOptions): AsyncGenerator<Uint8Array> {
+async function* tarOf({
+  state,
+  createdMs,
+  clockOffset,
+  seal,
+}: WriteArchiveOptions): AsyncGenerator<Uint8Array> {
   await using _closedAtTheEnd = state;
   const { id, index, term } = state;
   const stateBytes = await sizeOf(state);
@@ -90,7 +95,7 @@ async function* tarOf({ state, createdMs, seal }: WriteArchiveOptions): AsyncGen
     }
     sums.set(name, encodeHex(hash.digest()));
   };
-  const meta = utf8(encodeMeta({ id, index, term, stateBytes, createdMs }));
+  const meta = utf8(encodeMeta({ id, index, term, stateBytes, createdMs, clockOffset }));
   yield* encodeTarFile({ name: META, size: meta.length }, createdMs, hashed(META, [meta]));
   yield* encodeTarFile({ name: STATE, size: stateBytes }, createdMs, hashed(STATE, contentOf(state)));
   const list = encodeSums(sums);

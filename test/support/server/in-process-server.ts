@@ -78,7 +78,11 @@ function unavailable(): never {
 function resourcesOf(node: TestNode): CoreResources {
   // The old server's records have real times.
   node.clock.advanceMs(Date.now() - node.clock.wallMs());
-  setLogTime(node.status, systemClock.monotonicMs(), { logTimeMs: Date.now(), offsetMs: 0, isWarm: true });
+  setLogTime(node.status, systemClock.monotonicMs(), {
+    logTimeMs: Date.now(),
+    offset: undefined,
+    isWarm: true,
+  });
   return createCoreResources({
     ...node,
     memory: { ...createSharedMemory(), ...node.memory, changes: node.ring },

@@ -83,7 +83,7 @@ test("a restore discards its data if the caller loses access while it is replica
 function aService(thread: object, noteRestore = (): void => {}): SnapshotService {
   return new SnapshotService({
     data: { dataDirectory: tmpdir(), record: { nodeId: "n1" } } as never,
-    thread: thread as never,
+    thread: { status: { get: () => 0 }, ...thread } as never,
     effectsOwner: () => ({ originalDataId: () => "data", noteRestore }) as never,
     peers,
     verifier: { forgeries: 0, genuine: [] },

@@ -33,7 +33,7 @@ groups:
       - alert: CofferClockWrong
         expr: >-
           abs(coffer_clock_skew_seconds) > 5 or coffer_clock_undecided == 1
-          or abs(coffer_clock_offset_seconds - coffer_clock_offset_seconds offset 1h) > 60
+          or coffer_clock_offset_seconds - coffer_clock_offset_seconds offset 1h > 60
         for: 5m
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from the cluster's, or has stepped: check NTP"

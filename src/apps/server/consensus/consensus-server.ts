@@ -1,8 +1,10 @@
 // Assembles the consensus thread: opens log and state, starts the node, and closes everything in order.
+
 import { siteRoleOf } from "#cluster/membership/main-site.ts";
 import { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import { type NodeCredentials, openCredentials } from "#cluster/membership/network/node-credentials.ts";
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
+import { readPeers } from "#cluster/membership/peer-list.ts";
 import { finishReplacement } from "#cluster/repair/lineage-changes.ts";
 import { NodeLifecycle } from "#cluster/repair/node-lifecycle.ts";
 import { NodeRunner } from "#cluster/repair/node-runner.ts";
@@ -128,7 +130,9 @@ export class ConsensusServer {
     const credentials = await openCredentials(dataDirectory, record.nodeId);
     const hadLog = record.isSettled === true && !(await finishReplacement(dataDirectory, record.halt));
     const mustHaveLog = hadLog && new NodeDisk().exists(stateDirectory(dataDirectory));
-    const writtenAtMs = stateWrittenAtMs(dataDirectory);
+    const hasPeers = readPeers(dataDirectory).length > 0;
+    const hasClock = await this.#clockFile.load();
+    const writtenAtMs = hasClock ? undefined : stateWrittenAtMs(stateDirectory(dataDirectory), hasPeers);
     // LevelDB's lock keeps a second process out of the whole data directory: the log has no lock of its own.
     const state = await StateHolder.open({
       dataDirectory,
@@ -137,7 +141,8 @@ export class ConsensusServer {
       notifyThreads: (directory) => this.#threads.replaceState(directory),
     });
     const work = () => this.#loop.turn();
-    const logClock = await this.#openClock(async () => inheritedErrorMs(state.store, writtenAtMs));
+    if (!hasClock) await this.#clockFile.create(async () => inheritedErrorMs(state.store, writtenAtMs));
+    const logClock = this.#makeClock();
     const context = { ...this.#options, status: this.#status, threads: this.#threads, state, work, logClock };
     const source = await openSource({
       ...context,
@@ -152,9 +157,7 @@ export class ConsensusServer {
     return { source, state, cluster, nodes, recovery };
   }
 
-  async #openClock(inheritedError: () => Promise<number | undefined>): Promise<LogClock> {
-    // The start reports or repairs a state that cannot be read.
-    await this.#clockFile.load(() => inheritedError().catch(() => undefined));
+  #makeClock(): LogClock {
     return new LogClock({
       id: this.#options.data.record.incarnation,
       clock: systemClock,

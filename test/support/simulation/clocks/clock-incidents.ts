@@ -1,5 +1,11 @@
 // What happens to a cluster and its clocks in a year. At most a minority of the clocks differs from the rest.
+
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
+import { NO_OFFSET } from "#storage/replicated/clock-offset.ts";
+import { offsetAhead } from "#storage/shared/log-time.ts";
+import { ContentReader } from "#storage/snapshot/content-reader.ts";
+import { withCurrentTime } from "#storage/snapshot/restored-time.ts";
+import { encodeContentHeader } from "#storage/snapshot/state-content.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import { DAY_MS, HOUR_MS, type Lifetimes, MAX_DRIFT } from "./lifetimes.ts";
 import { TimedCluster } from "./timed-cluster.ts";
@@ -154,18 +160,22 @@ export const INCIDENTS = {
     await cluster.until("the site to follow", () => cluster.isLed(site));
     await cluster.replace(cluster.voters, site);
   },
-  /** Simulated states cannot hold an archive, so the new nodes get only its log time. */
+  /** Simulated states cannot hold an archive, so the new nodes get only its header. */
   async "a snapshot is restored in a new cluster"(year: Year) {
     const { cluster: lost, random } = year;
     const { logTimeMs, trueMs } = await lost.write();
+    const status = lost.voters[0]?.process?.status;
+    const offset = (status && offsetAhead(status)) ?? NO_OFFSET;
     const cluster = new TimedCluster(random, lost.voters.length, trueMs + random.pick(STEPS_MS));
     year.cluster = cluster;
     cluster.errorMs = lost.errorMs;
     cluster.synchronize();
     await cluster.serve();
-    const offsetMs = logTimeMs - trueMs - lost.errorMs;
-    year.lifetimes.concede(Math.min(offsetMs, cluster.trueMs - trueMs));
-    for (const { process } of cluster.voters) process?.node?.clock.applied(logTimeMs);
+    const archive = new ContentReader();
+    archive.take(
+      withCurrentTime(offset, Math.floor(cluster.trueMs) + lost.errorMs)(encodeContentHeader(logTimeMs)),
+    );
+    for (const { process } of cluster.voters) process?.node?.clock.applied(archive.logTimeMs);
     await settle(year);
     await passDays(year, 2);
   },

@@ -146,6 +146,18 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
     await server.query("DROP ROLE hermit");
   });
 
+  test("a clock that steps back does not lengthen the TTL of a static role's password", async () => {
+    const core = await withDatabase();
+    await server.query("CREATE ROLE stepped LOGIN");
+    await core.post("database/static-roles/stepped", {
+      db_name: "history",
+      username: "stepped",
+      rotation_period: "1h",
+    });
+    core.clock.jumpWallSeconds(-7200);
+    assert.equal((await core.get("database/static-creds/stepped")).data.ttl, 3600);
+  });
+
   test("the password of a static role changes when it is made, on request, and when its time has come", async () => {
     const core = await withDatabase();
     await server.query("CREATE ROLE robot LOGIN PASSWORD 'by hand'");

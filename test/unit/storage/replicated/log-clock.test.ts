@@ -91,6 +91,20 @@ test("an upgrade with a full stop counts the outage, but not the inherited error
   assert.deepEqual([clock.nowMs(), status.get("clockOffsetMs")], [HOUR, -2 * HOUR]);
 });
 
+test("log time makes up an inherited error by 1% of the time that passes, and no further", () => {
+  const { clock, time, status } = aClock({ inheritedErrorMs: -HOUR });
+  time.wallMs = 3 * HOUR;
+  clock.lead();
+  clock.open(ALONE);
+  const offsets = [50 * HOUR, 500 * HOUR].map((ms) => {
+    time.wallMs += ms;
+    time.monotonicMs += ms;
+    clock.tick(ALONE);
+    return status.get("clockOffsetMs");
+  });
+  assert.deepEqual([...offsets, clock.nowMs()], [-HOUR / 2, 0, time.wallMs]);
+});
+
 test("a sole voter's clock decides only after the non-voters have been silent for ten minutes", () => {
   const { clock, time } = aClock();
   const promoted = { ...ALONE, learners: [2, 3] };

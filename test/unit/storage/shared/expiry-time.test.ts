@@ -1,7 +1,9 @@
 // Which clock decides whether a token has expired.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "#lib/base/clock.ts";
+import { NO_OFFSET } from "#storage/replicated/clock-offset.ts";
 import { setLogTime, timeForExpiry } from "#storage/shared/log-time.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 
@@ -9,7 +11,11 @@ const clock: Clock = { monotonicMs: () => 60_000, wallMs: () => 9000 };
 
 function follower(isWarm: boolean, offsetMs = 0): NodeStatus {
   const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
-  setLogTime(status, clock.monotonicMs(), { logTimeMs: 1000, offsetMs, isWarm });
+  setLogTime(status, clock.monotonicMs(), {
+    logTimeMs: 1000,
+    offset: { ...NO_OFFSET, ms: offsetMs },
+    isWarm,
+  });
   return status;
 }
 

@@ -3,7 +3,7 @@
 import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
-import { type ClusterTime, NO_OFFSET } from "#storage/replicated/clock-offset.ts";
+import { type ClusterTime, isClockOffset } from "#storage/replicated/clock-offset.ts";
 import type { ClockMemory } from "#storage/replicated/log-clock.ts";
 
 export interface ClockFileOptions {
@@ -29,13 +29,19 @@ export class ClockFile implements ClockMemory {
     this.#path = join(options.dataDirectory, "clock.json");
   }
 
-  /** @param inheritedError runs only if there is no file */
-  async load(inheritedError: () => Promise<number | undefined>): Promise<void> {
+  /** @returns whether there is a file */
+  async load(): Promise<boolean> {
     const content = await this.#read();
     this.saved = content?.saved;
-    this.inheritedErrorMs = content ? content.inheritedErrorMs : await inheritedError();
-    // This start changes the file times that the result came from.
-    if (!content) this.#write({ saved: undefined, inheritedErrorMs: this.inheritedErrorMs });
+    this.inheritedErrorMs = content?.inheritedErrorMs;
+    return content !== undefined;
+  }
+
+  /** Keeps the error, because this start changes the files that it was read from. */
+  async create(inheritedError: () => Promise<number | undefined>): Promise<void> {
+    // The start reports or repairs a state that cannot be read.
+    this.inheritedErrorMs = await inheritedError().catch(() => undefined);
+    this.#write({ saved: undefined, inheritedErrorMs: this.inheritedErrorMs });
   }
 
   save(time: ClusterTime | undefined): void {
@@ -51,8 +57,8 @@ export class ClockFile implements ClockMemory {
   async #read(): Promise<Content | undefined> {
     try {
       const { format, incarnation, saved, inheritedErrorMs } = JSON.parse(await readFile(this.#path, "utf8"));
-      const times = saved ? [saved.logTimeMs, ...Object.keys(NO_OFFSET).map((key) => saved.offset[key])] : [];
-      const isValid = format === FORMAT && [...times, inheritedErrorMs ?? 0].every(Number.isSafeInteger);
+      const isTime = !saved || (Number.isSafeInteger(saved.logTimeMs) && isClockOffset(saved.offset));
+      const isValid = format === FORMAT && isTime && Number.isSafeInteger(inheritedErrorMs ?? 0);
       return isValid && incarnation === this.#options.incarnation ? { saved, inheritedErrorMs } : undefined;
     } catch {
       return undefined;
