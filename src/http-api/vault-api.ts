@@ -2,7 +2,7 @@
 import type { Http2ServerRequest } from "node:http2";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { overloaded } from "#lib/http/admission/memory-budget.ts";
+import { PROBE_PATHS } from "#lib/http/admission/probe-paths.ts";
 import { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 import { type App, type AppOptions, buildApp } from "#lib/http/app.ts";
 import { type ConnectionRules, Connections } from "#lib/http/client-connection.ts";
@@ -10,7 +10,7 @@ import { Deadlines } from "#lib/http/deadlines.ts";
 import type { Exchange, HttpResponse } from "#lib/http/exchange.ts";
 import { declaredLength, hasBody, SMALL_BODY_BYTES } from "#lib/http/read-body.ts";
 import type { RequestLog } from "#lib/http/request-log.ts";
-import { awaitRoom } from "#sdk/framework/await-room.ts";
+import { awaitRoom, requireReader } from "#sdk/framework/await-room.ts";
 import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { RequestLimits } from "./limits.ts";
@@ -38,10 +38,6 @@ export interface VaultApiOptions extends ConnectionRules {
  * A half-close counts as a disconnect, unless it comes right after the request, as with `nc -N` and socat.
  */
 const HALF_CLOSED_MS = 2000;
-/** Monitoring and operators must reach an overloaded node. */
-const PROBE_PATHS: ReadonlySet<string> = new Set(
-  ["health", "leader", "metrics", "seal", "seal-status", "step-down", "unseal"].map((name) => `sys/${name}`),
-);
 /** The objects of a request in progress, without its content. */
 const REQUEST_BYTES = 8 * 1024;
 
@@ -90,7 +86,8 @@ export class VaultApi {
   #requireRoom({ connection }: Request, isProbe: boolean): void {
     if (isProbe) this.#admission.noteMonitor(connection.remoteAddress);
     const shortage = this.#admission.budget.shortage(isProbe ? "probe" : "request");
-    if (shortage !== undefined) throw overloaded(shortage);
+    if (shortage !== undefined)
+      throw this.#admission.refuse("request", { reason: "memory", detail: shortage });
   }
 
   #remainingTimeOf({ incoming }: Exchange, { rawBody }: Request): () => number {
@@ -118,10 +115,10 @@ export class VaultApi {
 
 /** Encodes an outcome once there is memory for it. @throws VaultError too_many_requests */
 export function writeInTurn(request: Request, outcome: Outcome, target?: string): MaybePromise<HttpResponse> {
-  const granted = "requestId" in outcome ? awaitRoom(request, outcome) : undefined;
-  return isPromise(granted)
-    ? granted.then(() => writeOutcome(outcome, target))
-    : writeOutcome(outcome, target);
+  if (!("requestId" in outcome)) return writeOutcome(outcome, target);
+  return andThen(awaitRoom(request, outcome), () =>
+    writeOutcome(outcome, target, () => requireReader(request, outcome)),
+  );
 }
 
 /** Large bodies have their own budget. */

@@ -60,13 +60,20 @@ export type Outcome = CoreResponse | RelayedResponse | Redirection;
 /** Smaller data is encoded within a few milliseconds. */
 const LARGE_DATA_BYTES = 128 * 1024;
 
-/** Large data is encoded in time slices. @param target of the request line */
-export function writeOutcome(outcome: Outcome, target = "/"): MaybePromise<HttpResponse> {
+/**
+ * Large data is encoded in time slices.
+ * @param target of the request line @param onResume may throw to abandon the encoding
+ */
+export function writeOutcome(
+  outcome: Outcome,
+  target = "/",
+  onResume?: () => void,
+): MaybePromise<HttpResponse> {
   if (outcome instanceof RelayedResponse) return outcome;
   if (outcome instanceof Redirection) return redirect(outcome, target);
   const data = outcome.response?.data;
   if (!data || !isLarge([data], LARGE_DATA_BYTES)) return writeResponse(outcome);
-  return largeBody(outcome, data).then((body) => withHeaders(outcome, writeBody(outcome, body)));
+  return largeBody(outcome, data, onResume).then((body) => withHeaders(outcome, writeBody(outcome, body)));
 }
 
 /** Without a body, as in Vault. */
@@ -165,9 +172,9 @@ function envelope(result: CoreResponse): Uint8Array {
 }
 
 /** The same bytes as `bare` or `envelope`. */
-async function largeBody(result: CoreResponse, data: JsonObject): Promise<Uint8Array> {
+async function largeBody(result: CoreResponse, data: JsonObject, onResume?: () => void): Promise<Uint8Array> {
   await nextSlice();
-  const [output, pause] = [new ByteChunks(), timeSlices()];
+  const [output, pause] = [new ByteChunks(), timeSlices(onResume)];
   const add = (text: JsonText): void => {
     for (const piece of text.pieces()) output.add(piece);
   };

@@ -1,4 +1,5 @@
 // The `server` command: reads the configuration, starts the node, and runs until a signal stops it.
+
 import { type LoadedConfig, loadConfigHere } from "#config/load-config.ts";
 import { sanitizedConfig } from "#config/sanitized.ts";
 import type { ServerConfig } from "#config/server-config.ts";
@@ -8,10 +9,11 @@ import { ServiceManager } from "#integrations/systemd/service-manager.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VAULT_VERSION } from "#lib/base/version.ts";
 import { formatProblem } from "#lib/config-reader/config-problem.ts";
+import { thisMachine } from "#lib/process/machine.ts";
 import { type DataDirectory, prepareDataDirectory, startFailure } from "./disk/data-directory.ts";
 import { type RunningLog, startLogging } from "./logging/start-logging.ts";
 import { DevMode } from "./main/dev-mode.ts";
-import { nodeSettings, thisMachine } from "./main/node-settings.ts";
+import { nodeSettings } from "./main/node-settings.ts";
 import { openSeals } from "./main/open-seals.ts";
 import { exitNow, writePidFile } from "./main/process.ts";
 import { Reloader } from "./main/reload.ts";
@@ -76,7 +78,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   }
   const settings = nodeSettings(config, await thisMachine(), directory.path);
   const ended = Promise.withResolvers<number>();
-  const memory = createSharedMemory();
+  const memory = createSharedMemory(settings.plan);
   const failure = failedStart(directory);
   let log: RunningLog;
   let server: RunningServer;

@@ -3,7 +3,7 @@
 
 import { EMPTY_BYTES, utf8 } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
-import { awaitRoom } from "#sdk/framework/await-room.ts";
+import { awaitRoom, requireReader } from "#sdk/framework/await-room.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { AuditLog, AuditOutcome, AuditSubject } from "../model/audit-log.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -161,22 +161,30 @@ export class AuditBroker implements AuditLog {
   }
 
   async #recordLarge(kind: EntryKind, subject: AuditSubject, outcome: AuditOutcome): Promise<void> {
+    let fitsOneTurn: boolean;
     try {
       if (outcome.response) await awaitRoom(subject.request, outcome.response);
+      fitsOneTurn = await this.#prepare(subject, outcome);
     } catch (error) {
-      await this.#record(kind, subject, { error });
+      if (outcome.response) await this.#record(kind, subject, { error });
       throw error;
     }
-    const pause = timeSlices();
+    if (fitsOneTurn) return await this.#append(kind, subject, outcome);
+    const decided = Promise.withResolvers<void>();
+    await this.#appendSingly(kind, subject, outcome, decided.promise).finally(decided.resolve);
+  }
+
+  /** @returns whether the entries of all devices fit into one turn @throws VaultError for an abandoned read */
+  async #prepare(subject: AuditSubject, outcome: AuditOutcome): Promise<boolean> {
+    const requireUseful = (): void => outcome.response && requireReader(subject.request, outcome.response);
+    const pause = timeSlices(requireUseful);
     let length = 0;
     for (const { entry } of this.#set.devices) {
-      // A failure here recurs in `#line`, which reports it.
-      length += (await entry?.prepare(subject, outcome, pause).catch(() => 0)) ?? 0;
-      if (length <= MAX_TURN_LENGTH) continue;
-      const decided = Promise.withResolvers<void>();
-      return await this.#appendSingly(kind, subject, outcome, decided.promise).finally(decided.resolve);
+      // Any other failure recurs in `#line`, which reports it.
+      length += (await entry?.prepare(subject, outcome, pause).catch(requireUseful)) ?? 0;
+      if (length > MAX_TURN_LENGTH) return false;
     }
-    await this.#append(kind, subject, outcome);
+    return true;
   }
 
   /** One device at a time, so that neither the stall nor the memory in use grows with their number. */

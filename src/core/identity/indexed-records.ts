@@ -75,7 +75,7 @@ export class IndexedRecords<T extends { readonly id: string }> {
     after: string,
     read: (key: string) => Row | undefined,
   ): AsyncIterable<Row> {
-    const pause = timeSlices();
+    const pause = timeSlices(this.#transaction.onListing);
     for await (const page of this.#transaction.allKeys(prefix, after ? prefix + after : undefined)) {
       for (const key of page) {
         await pause();

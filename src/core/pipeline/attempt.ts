@@ -23,6 +23,7 @@ import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.t
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
 import { noteThreadProgress } from "#lib/base/thread-progress.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { runForCaller } from "#lib/queues/current-caller.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { Effect } from "#sdk/logical/path.ts";
@@ -352,7 +353,8 @@ export class Attempt {
     if (this.#previous?.commitOutcome) return this.#commitOutcome(call, this.#previous.commitOutcome);
     const isRead = isReadOperation(this.operation) && !declaration.writes;
     if (isRead) requireRoom(this.request);
-    const returned = declaration.run(route.mount.instance, call);
+    const caller = { mount: route.mount.entry.accessor, remainingMs: this.request.remainingMs };
+    const returned = runForCaller(caller, () => declaration.run(route.mount.instance, call));
     if (isRead && returned && !isPromise(returned) && !("intent" in returned))
       requireRoom(this.request, returned);
     return isPromise(returned)

@@ -3,6 +3,7 @@
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import type { QueueHost } from "#lib/queues/queue-host.ts";
 import type { KeyWork, MountLimits, PasswordHasher } from "#sdk/logical/mount-context.ts";
 import type { Consensus, ProposalId } from "#storage/consensus.ts";
 import type { KvStore } from "#storage/kv-store.ts";
@@ -43,6 +44,9 @@ export interface ThreadDependencies {
   pause: Pause;
   passwords: PasswordHasher;
   keyWork: KeyWork;
+  cacheBytes?: number;
+  /** Where calls to external systems wait, and how many run for each mount and server. */
+  outbound?: { readonly host: QueueHost; readonly maxCalls: number };
   loginFailures: FailureCounters;
   callHsm: CallHsm;
   lockouts: DefaultLockouts;
@@ -69,7 +73,10 @@ export function createCoreResources(dependencies: ThreadDependencies) {
     onEncrypted: () => encryptions.add(),
     onDamaged: dependencies.recordDamaged,
   });
-  const cache = new StateCache({ store, barrier, ring: new ChangeRingReader(memory.changes), status });
+  const cache = new StateCache(
+    { store, barrier, ring: new ChangeRingReader(memory.changes), status },
+    dependencies.cacheBytes,
+  );
   cache.onChange("core", (key) => {
     // An undefined key means that any record may have changed.
     if ((key !== undefined && key !== KEYRING_KEY) || barrier.isSealed) return;

@@ -306,6 +306,8 @@ export class Pipeline {
       if (attempt.onlyReads && !attempt.hasStarted && attempt.isOutdated)
         attempt = await onCurrentState(attempt);
       result = await this.#perform(attempt);
+      // Auditing must not abandon a response that had an effect.
+      result.hasEffect = progress.hasEffect;
       await this.#recordResponse(pending, result, trail);
       this.#noteLogin(result, pending.request);
     } catch (error) {

@@ -18,14 +18,15 @@ export interface CachedRecord<T> {
   value: T | undefined;
 }
 
-/** Absent records count too. The oldest entries are dropped first. */
-const MAX_RECORDS = 65_536;
-/** Of keys and stored values. */
-const MAX_BYTES = 32 * 1024 * 1024;
+const DEFAULT_BYTES = 128 * 1024 * 1024;
+/** For keys and stored values. The rest is for identities, ACLs and other data that is computed from them. */
+const RECORD_SHARE = 1 / 4;
+/** Limits the number of small and absent records. The oldest entries are dropped first. */
+const BYTES_PER_RECORD = 512;
 /** Any client can name absent keys, and a few long ones must not displace the records in use. */
 const MAX_ABSENT_KEY_LENGTH = 512;
-/** Of identities, ACLs and other data that is computed from records. */
-const MAX_DERIVED_BYTES = 96 * 1024 * 1024;
+/** A small cache grows to hold a few very large ACLs, which would otherwise be compiled for each request. */
+const OVERSIZED = { count: 4, maxBytes: DEFAULT_BYTES * (1 - RECORD_SHARE) };
 /** The memory of a record's bytes, its value and the keys parsed from it, as a multiple of its size. */
 const DECODED_FACTOR = 8;
 
@@ -48,10 +49,12 @@ interface CacheTally {
   drops: number;
   /** How often everything was dropped because changes were missed. */
   overflows: number;
+  /** How often everything was dropped to make room. */
+  evictions: number;
 }
 
 export class StateCache {
-  readonly tally: CacheTally = { hits: 0, misses: 0, drops: 0, overflows: 0 };
+  readonly tally: CacheTally = { hits: 0, misses: 0, drops: 0, overflows: 0, evictions: 0 };
   readonly #options: StateCacheOptions;
   readonly #records = new Map<string, Entry>();
   readonly #decoded = new Map<string, { readonly bytes: Uint8Array; readonly value: unknown }>();
@@ -60,8 +63,13 @@ export class StateCache {
   #generation: number;
   #bytes = 0;
   #derivedBytes = 0;
+  #largestCharge = 0;
+  readonly #maxRecordBytes: number;
+  readonly #maxDerivedBytes: number;
 
-  constructor(options: StateCacheOptions) {
+  constructor(options: StateCacheOptions, maxBytes = DEFAULT_BYTES) {
+    this.#maxRecordBytes = maxBytes * RECORD_SHARE;
+    this.#maxDerivedBytes = maxBytes - this.#maxRecordBytes;
     this.#options = options;
     this.#generation = options.status.get("generation");
   }
@@ -82,7 +90,12 @@ export class StateCache {
    * @param bytes an estimate
    */
   charge(bytes: number): void {
-    if (this.#derivedBytes + bytes > MAX_DERIVED_BYTES) this.#release();
+    const forLargest = Math.min(OVERSIZED.count * Math.max(this.#largestCharge, bytes), OVERSIZED.maxBytes);
+    if (this.#derivedBytes + bytes > Math.max(this.#maxDerivedBytes, forLargest)) {
+      this.tally.evictions++;
+      this.#release();
+    }
+    this.#largestCharge = Math.max(this.#largestCharge, bytes);
     this.#derivedBytes += bytes;
   }
 
@@ -171,6 +184,7 @@ export class StateCache {
     this.#decoded.clear();
     this.#bytes = 0;
     this.#derivedBytes = 0;
+    this.#largestCharge = 0;
     for (const release of this.#releasers) release();
   }
 
@@ -186,7 +200,7 @@ export class StateCache {
   }
 
   #hasRoomFor({ bytes }: Entry): boolean {
-    return this.#records.size < MAX_RECORDS && this.#bytes + bytes <= MAX_BYTES;
+    return Math.max((this.#records.size + 1) * BYTES_PER_RECORD, this.#bytes + bytes) <= this.#maxRecordBytes;
   }
 
   #drop(key: string): boolean {

@@ -1,9 +1,12 @@
 // LDAP sessions. Each has a dedicated connection, since a bind changes the connection's identity.
+
 import { connect, isIP, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
 import { Attribute, BerWriter, Change, Client, ProtocolError, ResultCodeError } from "ldapts";
 import { cleanPem } from "#lib/base/pem.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
+import { currentCaller } from "#lib/queues/current-caller.ts";
+import { SWEEP_MS } from "#lib/queues/waiting-line.ts";
 import {
   type Directory,
   type DirectoryChange,
@@ -60,10 +63,17 @@ export async function withDirectory<T>(
   work: (directory: Directory) => Promise<T>,
 ): Promise<T> {
   const connection = new DirectoryConnection(server);
+  // A silent server would hold the place of an abandoned login until `request_timeout`.
+  const caller = currentCaller();
+  const abandoned = Promise.withResolvers<never>();
+  const watch = setInterval(() => {
+    if (caller.remainingMs && caller.remainingMs() <= 0)
+      abandoned.reject(new EgressError("given up", `${server.url} did not respond while the client waited`));
+  }, SWEEP_MS);
   try {
-    await connection.secure();
-    return await work(connection);
+    return await Promise.race([connection.secure().then(() => work(connection)), abandoned.promise]);
   } finally {
+    clearInterval(watch);
     connection.close();
   }
 }

@@ -1,4 +1,5 @@
 // The outbound connections of one mount: pooled HTTP with limits on time, queueing and response size.
+
 import { readFile } from "node:fs/promises";
 import { isIP, Socket } from "node:net";
 import { join } from "node:path";
@@ -13,6 +14,9 @@ import type { ProxySettings } from "#lib/client/proxy-settings.ts";
 import { readBody } from "#lib/client/response.ts";
 import { parseServerAddress } from "#lib/client/server-address.ts";
 import { TransportError, type WireResponse } from "#lib/client/transport.ts";
+import { RUNNING_PER_MOUNT } from "#lib/queues/admission-queue.ts";
+import { HandlerQueue, type WaitOptions } from "#lib/queues/handler-queue.ts";
+import { QueueHost } from "#lib/queues/queue-host.ts";
 import {
   type ClientIdentity,
   type DatagramExchange,
@@ -75,9 +79,6 @@ const TIMEOUT_MS = 10_000;
 /** Local services respond immediately, or do not exist. */
 const NEARBY_TIMEOUT_MS = 1000;
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
-/** Per server. Further requests wait. */
-const MAX_CONNECTIONS = 64;
-const MAX_WAITING = 2048;
 const IDLE_MS = 30_000;
 const MAX_REDIRECTS = 3;
 /** Some providers' firewalls block requests without it. */
@@ -89,6 +90,9 @@ const NO_PROXY: ProxySettings = {};
 export interface MountEgressOptions {
   readonly proxy?: ProxySettings;
   readonly timeoutMs?: number;
+  readonly host?: QueueHost | undefined;
+  /** Concurrent calls to one server. Renewals address another mount than logins, so they have their own. */
+  readonly maxCalls?: number | undefined;
   /** Ports of ACME challenges; default 80 and 443. */
   readonly proofPorts?: ProofPorts;
   /** The directory of `token` and `ca.crt`. */
@@ -112,7 +116,7 @@ export class MountEgress implements Egress {
   readonly #pools = new Map<string, NodeTransport>();
   /** With the function that releases each. */
   readonly #sockets = new Map<Socket, () => void>();
-  #running = 0;
+  #queue: HandlerQueue | undefined;
   #isClosed = false;
 
   constructor(options: MountEgressOptions = {}) {
@@ -126,15 +130,15 @@ export class MountEgress implements Egress {
   }
 
   exchange(request: EgressExchangeRequest): Promise<EgressExchangeResponse> {
-    return this.#counted(async () => {
-      const usualMs = request.timeoutMs ?? this.#options.timeoutMs ?? TIMEOUT_MS;
-      const timeoutMs = request.isNearby ? NEARBY_TIMEOUT_MS : usualMs;
+    const usualMs = request.timeoutMs ?? this.#options.timeoutMs ?? TIMEOUT_MS;
+    const timeoutMs = request.isNearby ? NEARBY_TIMEOUT_MS : usualMs;
+    const place = URL.parse(request.url)?.origin ?? "the address";
+    return this.#inTurn({ server: place, maxWaitMs: timeoutMs, signal: request.signal }, async () => {
       const timeout = AbortSignal.timeout(timeoutMs);
       const { signal: caller } = request;
       try {
         return await this.#follow(request, caller ? AbortSignal.any([timeout, caller]) : timeout);
       } catch (error) {
-        const place = URL.canParse(request.url) ? new URL(request.url).origin : "the address";
         if (caller?.aborted) throw new EgressError("given up", `the request to ${place} was aborted`);
         if (!timeout.aborted) throw egressErrorOf(error, place);
         throw new EgressError("timed out", `${place} did not respond within ${timeoutMs / 1000} s`);
@@ -143,7 +147,7 @@ export class MountEgress implements Egress {
   }
 
   withDirectory<T>(server: DirectoryServer, work: (directory: Directory) => Promise<T>): Promise<T> {
-    return this.#counted(async () => {
+    return this.#inTurn({ server: server.url, maxWaitMs: TIMEOUT_MS }, async () => {
       // Loaded on first use, since few servers need LDAP.
       const { withDirectory } = await import("./directory.ts");
       return await withDirectory(server, work);
@@ -151,7 +155,7 @@ export class MountEgress implements Egress {
   }
 
   exchangeDatagrams(exchange: DatagramExchange): Promise<Uint8Array> {
-    return this.#counted(() => exchangeDatagrams(exchange));
+    return this.#inTurn({ maxWaitMs: TIMEOUT_MS }, () => exchangeDatagrams(exchange));
   }
 
   openSocket(place: SocketPlace, release?: () => void): DriverSocket {
@@ -163,7 +167,7 @@ export class MountEgress implements Egress {
   }
 
   readProof(proof: HostProof, rules: ProofRules): Promise<readonly Uint8Array[]> {
-    return this.#counted(() => readProof(proof, rules, this.#options.proofPorts));
+    return this.#inTurn({}, () => readProof(proof, rules, this.#options.proofPorts));
   }
 
   async readPodFile(name: PodFile): Promise<string | undefined> {
@@ -182,19 +186,18 @@ export class MountEgress implements Egress {
     for (const release of this.#sockets.values()) release();
   }
 
-  /** @throws EgressError when too many others are under way */
-  async #counted<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#running >= MAX_WAITING) {
-      throw new EgressError(
-        "busy",
-        `${MAX_WAITING} requests from this mount are already waiting for external systems`,
-      );
-    }
-    this.#running++;
+  /** @throws EgressError "busy" without starting the call, and what `call` throws */
+  async #inTurn<T>(wait: WaitOptions, call: () => Promise<T>): Promise<T> {
+    const { host, maxCalls = RUNNING_PER_MOUNT } = this.#options;
+    this.#queue ??= new HandlerQueue(host ?? new QueueHost(), "outbound", maxCalls);
+    let hasStarted = false;
     try {
-      return await work();
-    } finally {
-      this.#running--;
+      return await this.#queue.run(() => {
+        hasStarted = true;
+        return call();
+      }, wait);
+    } catch (error) {
+      throw hasStarted ? error : new EgressError("busy", (error as Error).message, { cause: error });
     }
   }
 
@@ -252,7 +255,8 @@ export class MountEgress implements Egress {
         ...(identity && { certificateBytes: utf8(certificatePem), keyBytes: utf8(keyPem) }),
       },
       proxy,
-      connections: { limit: MAX_CONNECTIONS, idleMs: IDLE_MS },
+      // The queue limits them. A wait inside the pool would count toward the call's timeout.
+      connections: { limit: Number.POSITIVE_INFINITY, idleMs: IDLE_MS },
       ...(isForPublicHosts && { lookup: publicLookup }),
     });
     // A request that began before its mount was closed still completes; its connection is not kept long.

@@ -18,6 +18,15 @@ export class SharedSlots {
     return memory;
   }
 
+  async run<T>(work: () => Promise<T>): Promise<T> {
+    await this.take();
+    try {
+      return await work();
+    } finally {
+      this.give();
+    }
+  }
+
   /** Resolves when a slot is taken. Give it back with `give`. */
   async take(): Promise<void> {
     const number = Atomics.add(this.#words, DRAWN, 1);

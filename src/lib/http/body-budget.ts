@@ -1,7 +1,12 @@
 // A memory budget, shared by all threads, for the large bodies of requests in flight. When it is exhausted,
 // requests queue with their bodies unread, which applies backpressure to clients.
+
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
+import type { VaultError } from "#lib/base/vault-error.ts";
+import { AdmissionQueue } from "#lib/queues/admission-queue.ts";
+import { QueueHost } from "#lib/queues/queue-host.ts";
+import { ABANDONED } from "#lib/queues/queue-observer.ts";
+import { MAX_WAIT_MS, SWEEP_MS } from "#lib/queues/waiting-line.ts";
 
 /** Returns the bytes to the budget. Idempotent. */
 export type Release = () => void;
@@ -13,21 +18,13 @@ const RETURNS = 1;
 const WORDS = 2;
 
 const KIB = 1024;
-/**
- * Parsing and serving a body takes up to five times its size. This budget keeps a 130 MiB node below the
- * usual container limit of 512 MiB.
- */
-const BUDGET_BYTES = 48 * KIB * KIB;
-const WAIT_MS = 30_000;
-/** Each waiting request holds a connection. */
-const MAX_WAITING = 1024;
-/** Enough for some of the requests ahead to finish. */
-const RETRY_AFTER_SECONDS = 5;
 
 export interface BodyBudgetOptions {
   /** Created by `memory`, and shared by all threads. */
   readonly memory: SharedArrayBuffer;
-  readonly bytes?: number;
+  readonly bytes: number;
+  /** Bodies also count toward its budget for all clients. */
+  readonly host?: QueueHost;
   readonly waitMs?: number;
 }
 
@@ -35,13 +32,17 @@ export class BodyBudget {
   readonly #words: Int32Array;
   readonly #kib: number;
   readonly #waitMs: number;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #host: QueueHost;
+  /** Only the first in line competes with other threads for the bytes. */
+  readonly #queue: AdmissionQueue;
   #waiting = 0;
 
-  constructor({ memory, bytes = BUDGET_BYTES, waitMs = WAIT_MS }: BodyBudgetOptions) {
+  constructor({ memory, bytes, host = new QueueHost(), waitMs = MAX_WAIT_MS }: BodyBudgetOptions) {
     this.#words = new Int32Array(memory);
     this.#kib = Math.floor(bytes / KIB);
     this.#waitMs = waitMs;
+    this.#host = host;
+    this.#queue = new AdmissionQueue(host, { name: "large_body", maxWaitMs: waitMs, maxRunning: () => 1 });
   }
 
   static memory(): SharedArrayBuffer {
@@ -50,34 +51,40 @@ export class BodyBudget {
 
   /**
    * A body larger than the budget takes all of it. @param isGone whether the client has disconnected
-   * @throws VaultError too_many_requests if the wait times out
+   * @param bufferedBytes how much of it can arrive while it waits
+   * @throws VaultError too_many_requests
    */
-  take(bytes: number, isGone: () => boolean): MaybePromise<Release> {
+  take(bytes: number, isGone: () => boolean, bufferedBytes = 0): MaybePromise<Release> {
     const kib = this.#sizeOf(bytes);
     if (this.#waiting === 0 && this.#tryTake(kib)) return this.#releaseOf(kib);
-    if (this.#waiting >= MAX_WAITING) throw this.#usedUp();
     this.#waiting++;
-    const endsAtMs = performance.now() + this.#waitMs;
-    const turn = this.#last.then(() => this.#inTurn(kib, endsAtMs, isGone)).finally(() => this.#waiting--);
-    this.#last = turn.catch(() => {});
-    return turn;
+    const endsAtMs = this.#host.monotonicMs() + this.#waitMs;
+    const remainingMs = (): number => (isGone() ? 0 : Number.POSITIVE_INFINITY);
+    return this.#queue
+      .run({ line: "", bytes: bufferedBytes, remainingMs }, () => this.#inTurn(kib, endsAtMs, isGone))
+      .finally(() => this.#waiting--);
   }
 
-  /** For bytes already received. @returns `undefined` if they do not fit */
+  /** For forwarded bytes, which have already arrived. @returns `undefined` if they do not fit */
   takeNow(bytes: number): Release | undefined {
     const kib = this.#sizeOf(bytes);
-    return this.#tryTake(kib) ? this.#releaseOf(kib) : undefined;
+    if (this.#tryTake(kib)) return this.#releaseOf(kib);
+    this.#host.observer?.refused("forwarded_body", "memory");
+    return undefined;
   }
 
-  /** All waits are equally long, so no request times out before those ahead of it. */
+  static usedBytes(memory: SharedArrayBuffer): number {
+    return Atomics.load(new Int32Array(memory), TAKEN) * KIB;
+  }
+
   async #inTurn(kib: number, endsAtMs: number, isGone: () => boolean): Promise<Release> {
     for (;;) {
       const seen = Atomics.load(this.#words, RETURNS);
-      if (isGone()) throw new VaultError("invalid_request", "the request body ended early");
+      if (isGone()) throw this.#host.refuse("large_body", ABANDONED);
       if (this.#tryTake(kib)) return this.#releaseOf(kib);
-      const leftMs = endsAtMs - performance.now();
+      const leftMs = endsAtMs - this.#host.monotonicMs();
       if (leftMs <= 0) throw this.#usedUp();
-      await Atomics.waitAsync(this.#words, RETURNS, seen, leftMs).value;
+      await Atomics.waitAsync(this.#words, RETURNS, seen, Math.min(leftMs, SWEEP_MS)).value;
     }
   }
 
@@ -94,10 +101,12 @@ export class BodyBudget {
   }
 
   #releaseOf(kib: number): Release {
+    this.#host.budget.take("work", kib * KIB);
     let isHeld = true;
     return () => {
       if (!isHeld) return;
       isHeld = false;
+      this.#host.budget.release("work", kib);
       Atomics.sub(this.#words, TAKEN, kib);
       Atomics.add(this.#words, RETURNS, 1);
       Atomics.notify(this.#words, RETURNS);
@@ -106,10 +115,7 @@ export class BodyBudget {
 
   #usedUp(): VaultError {
     const mib = Math.floor(this.#kib / KIB);
-    return new VaultError(
-      "too_many_requests",
-      `the limit of ${mib} MiB for concurrent large requests is reached: try again in ${RETRY_AFTER_SECONDS} seconds`,
-      { headers: { "Retry-After": String(RETRY_AFTER_SECONDS) } },
-    );
+    const detail = `the limit of ${mib} MiB for concurrent large requests is reached`;
+    return this.#host.refuse("large_body", { reason: "timeout", detail });
   }
 }

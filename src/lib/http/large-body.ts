@@ -1,9 +1,11 @@
 // A body over SMALL_BODY_BYTES stays unread until the body budget has room; its time limit starts then. It
 // holds that room until the response is sent, since the parsed body takes memory too.
+
 import type { Http2ServerRequest } from "node:http2";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { BodyBudget } from "./body-budget.ts";
 import type { Exchange } from "./exchange.ts";
+import { WINDOW_BYTES } from "./limits.ts";
 import {
   type BodyLimit,
   checkDeclaredLength,
@@ -24,7 +26,7 @@ export function waitForRoom(exchange: Exchange, bytes: number, budget: BodyBudge
   const { stream } = incoming as unknown as Partial<Http2ServerRequest>;
   const channel = stream ?? incoming.socket;
   return andThen(
-    budget.take(bytes, () => channel.destroyed),
+    budget.take(bytes, () => channel.destroyed, Math.min(bytes, stream ? WINDOW_BYTES : SMALL_BODY_BYTES)),
     (release) => {
       if (channel.destroyed) release();
       else outgoing.once("close", release);

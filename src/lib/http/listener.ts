@@ -19,12 +19,13 @@ import type { TLSSocket } from "node:tls";
 import { getRequestListener } from "@hono/node-server";
 import { canSharePorts } from "#lib/process/platform.ts";
 import { countClients } from "./admission/count-clients.ts";
+import { PROBE_TARGET } from "./admission/probe-paths.ts";
 import { queueHandshakes } from "./admission/queue-handshakes.ts";
 import { ThreadAdmission } from "./admission/thread-admission.ts";
 import type { App } from "./app.ts";
 import type { Exchange } from "./exchange.ts";
 import { shortenHostAddress } from "./framing.ts";
-import { MAX_HEADER_BYTES, MAX_HEADERS } from "./limits.ts";
+import { MAX_CONNECTIONS, MAX_HEADER_BYTES, MAX_HEADERS, WINDOW_BYTES } from "./limits.ts";
 import { acceptListMethod, proveListMethod } from "./list-method.ts";
 import { listen } from "./listen.ts";
 import { acceptLongChains } from "./long-client-chains.ts";
@@ -58,7 +59,7 @@ export interface ListenerOptions {
   onProxyHeader?: () => void;
   /** Absent: the listener shares nothing with others, and never closes a connection to free memory. */
   admission?: ThreadAdmission;
-  /** Lowers the limit of open connections. */
+  /** The limit of open connections. */
   maxConnections?: number;
   /** Instead of host and port. */
   socketPath?: string;
@@ -68,11 +69,6 @@ export interface ListenerOptions {
 
 /** The default maximum of Linux. A client that finds the backlog full tries again only after a second. */
 const BACKLOG = 4096;
-/**
- * Bytes that a client may send before they are acknowledged, per stream and per connection. With the default
- * of 64 KiB (RFC 9113 §6.9.2) a snapshot over a round trip of 60 ms would arrive at 1 MB/s.
- */
-const WINDOW_BYTES = 1024 * 1024;
 /** Concurrent requests of one HTTP/2 connection. */
 const MAX_STREAMS = 256;
 /**
@@ -80,12 +76,8 @@ const MAX_STREAMS = 256;
  * largest secret on every stream.
  */
 const MAX_SESSION_MIB = 2 * MAX_STREAMS;
-/** Per listener and thread. Further connections are closed unread. */
-const MAX_CONNECTIONS = 16_384;
 /** A burst starts over several turns, so that timers, commits and pings from other nodes run in between. */
 const PACE = { perTurn: 256, turnMs: 25, maxWaiting: 8192, monotonicMs: (): number => performance.now() };
-/** These overtake a burst that is waiting to start. */
-const PROBE = /^\/v1\/sys\/(?:health|metrics)(?:\?|$)/;
 /** Idle time before TCP keep-alive probes. Without them a vanished client would hold its stream forever. */
 const KEEP_ALIVE_MS = 60_000;
 /** How long a half-closed connection may stall while sending its last bytes. */
@@ -114,10 +106,8 @@ export class Listener {
     this.#attend(app, admission);
     this.#watchSessions();
     this.#endHalfClosed();
-    (this.#server as Server).maxConnections = Math.min(
-      MAX_CONNECTIONS,
-      options.maxConnections ?? MAX_CONNECTIONS,
-    );
+    (this.#server as Server).maxConnections = options.maxConnections ?? MAX_CONNECTIONS;
+    this.#server.on("drop", () => admission.observer?.refused("connection", "limit"));
     acceptListMethod(this.#server as Server, MAX_HEADER_BYTES);
     const { proxyProtocol, readHeaderTimeoutMs, onProxyHeader } = options;
     const handshakes = { timeoutMs: readHeaderTimeoutMs, isProxied: proxyProtocol !== undefined };
@@ -177,7 +167,7 @@ export class Listener {
     const begin = (exchange: Exchange): void => {
       const { headers, url = "" } = exchange.incoming;
       // The size of the first chunk can only be read now (read-body.ts).
-      if (headers["transfer-encoding"] !== undefined || (arrived.isBehind && PROBE.test(url)))
+      if (headers["transfer-encoding"] !== undefined || (arrived.isBehind && PROBE_TARGET.test(url)))
         respond(exchange);
       else arrived.add(exchange);
     };

@@ -36,7 +36,9 @@ const COUNTERS = {
   "coffer.commits": "Writes by outcome",
   "coffer.commit_conflicts": "Writes retried because of a concurrent write to the same data",
   "coffer.cache_overflows": "Times a thread cleared its cache because it missed changes",
-  "coffer.password_hash_refused": "Password checks rejected because too many were waiting",
+  "coffer.password_hash_refused": "Password checks rejected because the node was overloaded",
+  "coffer.overload_rejections": "Requests and connections dropped because of overload, by queue and reason",
+  "coffer.cache_evictions": "Times a thread cleared its cache because it was full",
   "coffer.logins_rejected": "Logins rejected because the node was overloaded",
   "coffer.audit_device_entries": "Audit entries by device and outcome",
   "coffer.log_lines": "Log lines by level",
@@ -133,6 +135,10 @@ const NODE_GAUGES = {
   "coffer.threads": "Threads by type",
   "coffer.heap_bytes": "Heap usage of a thread in bytes",
   "coffer.event_loop_utilization": "Utilization of a thread's event loop since the last scrape, 0 to 1",
+  "coffer.queue_length": "Work that is waiting to start, by queue",
+  "coffer.memory_budget_used_bytes": "Memory that clients occupy, by budget",
+  "coffer.memory_budget_limit_bytes": "Size of each memory budget",
+  "coffer.lease_overdue_seconds": "Age of the oldest token or lease revocation that is due, on the leader",
   "coffer.password_hash_queue": "Password hashes waiting or in progress",
   "coffer.proposals_under_way": "Writes waiting for their outcome, as counted by the request threads",
   "coffer.raft_pending_proposals": "Accepted writes not applied yet",
@@ -186,6 +192,10 @@ export const HISTOGRAMS = {
   "coffer.mount_request_duration_seconds": {
     help: "Duration of requests by mount",
     bounds: SECONDS,
+  },
+  "coffer.queue_wait_seconds": {
+    help: "Time that work waited before it started, by queue",
+    bounds: [0.01, 0.1, 0.5, 1, 2.5, 5, 10, 20, 40, 60],
   },
   "coffer.commit_duration_seconds": {
     help: "Duration of writes until they are applied on this node, without attempts that conflicted",

@@ -13,6 +13,8 @@ interface Series<N extends string, I> {
   readonly instrument: I;
 }
 
+type SeriesFilter = (name: string, labels: Labels) => boolean;
+
 interface SeriesSetOptions<N extends string, I> {
   make(name: N): I;
   /** Maximum series per name; the excess is merged. */
@@ -42,6 +44,16 @@ class SeriesSet<N extends string, I> {
     this.#options.onDropped();
     const others = Object.fromEntries(Object.keys(labels).map((label) => [label, OTHERS]));
     return this.#series.get(seriesKey(name, others))?.instrument ?? this.#add(name, others, count);
+  }
+
+  remove(isObsolete: SeriesFilter): void {
+    for (const [key, { name, labels }] of this.#series) {
+      if (!isObsolete(name, labels)) continue;
+      this.#series.delete(key);
+      const left = (this.#counts.get(name) ?? 0) - 1;
+      if (left > 0) this.#counts.set(name, left);
+      else this.#counts.delete(name);
+    }
   }
 
   [Symbol.iterator](): IterableIterator<Series<N, I>> {
@@ -103,6 +115,11 @@ export class Meter {
 
   histogram(name: HistogramName, labels = NO_LABELS): Histogram {
     return this.#histograms.of(name, labels);
+  }
+
+  /** Handles of the removed series must not be used again. */
+  remove(isObsolete: SeriesFilter): void {
+    for (const set of [this.#counters, this.#timers, this.#histograms]) set.remove(isObsolete);
   }
 
   /** Gauges that are computed at each reading. */

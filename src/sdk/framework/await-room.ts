@@ -1,6 +1,8 @@
 // Makes a large response wait for memory before it is audited or encoded.
+
 import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { HUGE_BYTES } from "#lib/base/response-room.ts";
+import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -25,6 +27,11 @@ export function awaitRoom({ responseRoom, operation }: Request, result: Result):
   const mayFail = isRead && !result.hasEffect;
   const granted = responseRoom.grow(responseSize(result.response), isRead ? undefined : WRITE_WAIT_MS);
   return isPromise(granted) && !mayFail ? granted.catch(() => {}) : granted;
+}
+
+/** Stops the work on a large response that no client will read. @throws VaultError, for a read without effects */
+export function requireReader(request: Request, { newLease, auth, hasEffect }: Result): void {
+  if (isReadOperation(request.operation) && !newLease && !auth && !hasEffect) requireAwaited(request);
 }
 
 export function responseSize(response: Response | undefined): number {

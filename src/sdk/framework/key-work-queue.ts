@@ -1,17 +1,13 @@
-// Queues private key operations: one at a time per thread, and one per slot in the process, because libuv's
-// pool has few threads and LevelDB's writes need one. Generating a 4096-bit RSA key takes seconds, so key
-// generation has a separate queue and threads.
+// Queues private key operations, one per slot in the process, because libuv's pool has few threads and
+// LevelDB's writes need one. Generating a 4096-bit RSA key takes seconds, so key generation has a separate
+// queue and threads.
 
 import { SharedSlots } from "#lib/base/shared-slots.ts";
 import { generateRsaOnPool, type RsaGenerator } from "#lib/crypto/rsa-generation.ts";
+import { HandlerQueue } from "#lib/queues/handler-queue.ts";
+import { QueueHost } from "#lib/queues/queue-host.ts";
 import { requireAwaited, type Waiting } from "#sdk/logical/awaited-request.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
-import { slotsForCores, WorkQueue } from "./work-queue.ts";
-
-/** About a second of signatures. */
-const MAX_WAITING_USES = 512;
-const MAX_WAITING_MAKES = 32;
-const MAX_MAKES = 4;
 
 /** Memory shared by all threads of the process (`SharedSlots.forSlots`). */
 export interface KeyWorkSlots {
@@ -24,12 +20,15 @@ export interface KeyWorkQueueOptions {
   readonly generateRsa: RsaGenerator;
   /** Whether requests keep this thread busy now. */
   readonly isBusy: () => boolean;
+  readonly host?: QueueHost;
+  /** Concurrent generations of one mount on this thread. Default: 1. */
+  readonly keyThreads?: number;
 }
 
 export class KeyWorkQueue implements KeyWork {
-  readonly #uses: WorkQueue;
-  readonly #makes: WorkQueue;
-  readonly #makesBesideRequests: WorkQueue;
+  readonly #uses: HandlerQueue;
+  readonly #makes: HandlerQueue;
+  readonly #makesBesideRequests: SharedSlots;
   readonly #options: KeyWorkQueueOptions;
 
   constructor(
@@ -37,28 +36,16 @@ export class KeyWorkQueue implements KeyWork {
     options: KeyWorkQueueOptions = { generateRsa: generateRsaOnPool, isBusy: () => false },
   ) {
     this.#options = options;
-    this.#uses = new WorkQueue({
-      slots: uses,
-      maxWaiting: MAX_WAITING_USES,
-      what: "uses of a private key",
-    });
-    this.#makes = new WorkQueue({
-      slots: makes,
-      maxWaiting: MAX_WAITING_MAKES,
-      takesSeveral: true,
-      what: "new keys",
-    });
-    this.#makesBesideRequests = new WorkQueue({
-      slots: makesBesideRequests,
-      maxWaiting: MAX_MAKES,
-      what: "new keys",
-    });
+    const { host = new QueueHost(), keyThreads = 1 } = options;
+    this.#uses = new HandlerQueue(host, "key_use", 1, new SharedSlots(uses));
+    this.#makes = new HandlerQueue(host, "key_generation", keyThreads, new SharedSlots(makes));
+    this.#makesBesideRequests = new SharedSlots(makesBesideRequests);
   }
 
-  static slotsFor(cores: number): KeyWorkSlots {
+  static slotsFor(uses: number, generations: number): KeyWorkSlots {
     return {
-      uses: SharedSlots.forSlots(slotsForCores(cores)),
-      makes: SharedSlots.forSlots(Math.min(cores, MAX_MAKES)),
+      uses: SharedSlots.forSlots(uses),
+      makes: SharedSlots.forSlots(generations),
       makesBesideRequests: SharedSlots.forSlots(1),
     };
   }
@@ -79,4 +66,4 @@ export class KeyWorkQueue implements KeyWork {
 }
 
 /** For mounts on a thread that shares no slots with others. */
-export const ownKeyWork: KeyWork = new KeyWorkQueue(KeyWorkQueue.slotsFor(1));
+export const ownKeyWork: KeyWork = new KeyWorkQueue(KeyWorkQueue.slotsFor(1, 1));

@@ -1,16 +1,16 @@
 // Queues password hashes. Each takes a core and 32 MiB, and they share libuv's pool with all asynchronous
 // file access: with 64 concurrent hashes, one fdatasync took ten seconds. Slower imported hashes have a
 // separate queue, so that they do not delay other logins.
+
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import { SharedSlots } from "#lib/base/shared-slots.ts";
 import { bcryptCostOf } from "#lib/crypto/bcrypt-form.ts";
 import { hashPassword, isCurrentHash, isPassword } from "#lib/crypto/password-hash.ts";
+import { HandlerQueue } from "#lib/queues/handler-queue.ts";
+import { QueueHost } from "#lib/queues/queue-host.ts";
 import type { PasswordHasher } from "#sdk/logical/mount-context.ts";
-import { WorkQueue } from "./work-queue.ts";
 
-/** Some seconds of work for each thread. Clients would not wait longer. */
-const MAX_WAITING = 64;
 /** The highest bcrypt cost that takes about as long as our own hashes. */
 const MAX_USUAL_COST = 10;
 
@@ -46,18 +46,18 @@ export interface PasswordQueueOptions {
   slowSlots?: SharedArrayBuffer;
   scheme?: PasswordScheme;
   isBcryptPassword?: BcryptCheck;
-  maxWaiting?: number;
+  host?: QueueHost;
 }
 
 export class PasswordQueue implements PasswordHasher {
-  readonly #usual: WorkQueue;
-  readonly #slow: WorkQueue;
+  readonly #usual: HandlerQueue;
+  readonly #slow: HandlerQueue;
   readonly #scheme: PasswordScheme;
 
   constructor(options: PasswordQueueOptions) {
-    const { slots, slowSlots = SharedSlots.forSlots(1), maxWaiting = MAX_WAITING } = options;
-    this.#usual = new WorkQueue({ slots, maxWaiting, what: "passwords" });
-    this.#slow = new WorkQueue({ slots: slowSlots, maxWaiting, what: "passwords" });
+    const { slots, slowSlots = SharedSlots.forSlots(1), host = new QueueHost() } = options;
+    this.#usual = new HandlerQueue(host, "password_hash", 1, new SharedSlots(slots));
+    this.#slow = new HandlerQueue(host, "password_hash", 1, new SharedSlots(slowSlots));
     this.#scheme = options.scheme ?? standardScheme(options.isBcryptPassword ?? isBcryptPasswordHere);
   }
 

@@ -87,7 +87,7 @@ export interface IdentityToken {
 /**
  * Runs operations with private keys, which take milliseconds (RSA) or seconds (new keys) on other threads.
  * Few of them run at a time in the whole process, so that other work of their threads is not starved.
- * @throws VaultError too_many_requests when the queue is full
+ * @throws VaultError too_many_requests if the caller has no time left, or the node no memory
  */
 export interface KeyWork {
   /** A signature or a decryption. */
@@ -104,7 +104,7 @@ export interface KeyWork {
 
 /**
  * Hashes passwords, few at a time in the whole process, so that writes of the log are not delayed.
- * @throws VaultError too_many_requests when the queue is full
+ * @throws VaultError too_many_requests if the caller has no time left, or the node no memory
  */
 export interface PasswordHasher {
   /** A hash with its algorithm and salt (PHC string format). */

@@ -163,3 +163,6 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
     return this.close();
   }
 }
+
+/** One cache of verified blocks for all threads. It is small, because request threads cache records. */
+export const BLOCK_CACHE_BYTES = 2 * 1024 * 1024;

@@ -1,3 +1,4 @@
+import type { VaultError } from "#lib/base/vault-error.ts";
 import { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 
 /** Turns end and time passes when a test says so. */
@@ -31,4 +32,8 @@ export class ManualAdmission extends ThreadAdmission {
     this.#nowMs += ms;
     for (const callback of this.#timers.splice(0)) callback();
   }
+}
+
+export function overloaded(detail: string): VaultError {
+  return new ManualAdmission().refuse("large_response", { reason: "memory", detail });
 }

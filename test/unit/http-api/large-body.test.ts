@@ -20,7 +20,7 @@ async function post(front: Front, token: string, body: string) {
 const MOST = 200_000;
 
 /** Only the token "known" may write, and its path has use for MOST bytes. */
-function rules(budget = new BodyBudget({ memory: BodyBudget.memory() })): LargeBodyRules {
+function rules(budget = new BodyBudget({ memory: BodyBudget.memory(), bytes: 48 << 20 })): LargeBodyRules {
   return {
     async admit({ token, parameters }) {
       assert.equal(parameters.size, 0);

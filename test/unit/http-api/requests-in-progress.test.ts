@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
 import { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
+import { MemoryBudget } from "#lib/queues/memory-budget.ts";
 import { aFront, echo } from "#test/http/front.ts";
 import { HttpClient } from "#test/http-client/http-client.ts";
 import { until } from "#test/until.ts";

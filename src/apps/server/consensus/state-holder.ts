@@ -15,7 +15,7 @@ import {
   requireNamedState,
   stateDirectory,
 } from "#storage/disk/state-directory.ts";
-import { LevelStore, type StoreMemory } from "#storage/level/level-store.ts";
+import { BLOCK_CACHE_BYTES, LevelStore, type StoreMemory } from "#storage/level/level-store.ts";
 import { explainFailure, openChecked, readMarks, StateMark } from "#storage/level/open-level.ts";
 import { type OpenPlan, planOpen } from "#storage/level/plan-open.ts";
 import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";
@@ -29,8 +29,6 @@ import { StateMachine } from "#storage/state/state-machine.ts";
 import { READ_AGAIN, StateDamageError } from "#storage/storage-errors.ts";
 import type { TableSteps } from "./level-state-port.ts";
 
-/** Verified blocks. It is small, because the request threads cache the records that are read often. */
-const CACHE_BYTES = 2 * 1024 * 1024;
 const DISK = new NodeDisk();
 /** About 0.1 s. Further tables are checked while the node already votes. */
 const TABLES_BEFORE_OPENING = 64;
@@ -161,7 +159,7 @@ export class StateHolder {
   async adopt(directory: string, replaced: "delete" | "keep" = "delete"): Promise<StateMachine> {
     const { dataDirectory, memory, notifyThreads } = this.#options;
     const before = { held: this.#held, directory: stateDirectory(dataDirectory) };
-    const store = await LevelStore.openNodeState(directory, CACHE_BYTES, memory);
+    const store = await LevelStore.openNodeState(directory, BLOCK_CACHE_BYTES, memory);
     markUnsplit(DISK, directory);
     const machine = await StateMachine.open(store);
     adoptStateDirectory(dataDirectory, directory);
@@ -212,7 +210,7 @@ async function openWithRoom(
 ): Promise<LevelStore> {
   const directory = stateDirectory(dataDirectory);
   const open = (): Promise<LevelStore> =>
-    openChecked(DISK, { directory, cacheBytes: CACHE_BYTES, memory, mustExist: false }, plan);
+    openChecked(DISK, { directory, cacheBytes: BLOCK_CACHE_BYTES, memory, mustExist: false }, plan);
   try {
     return await open();
   } catch (error) {

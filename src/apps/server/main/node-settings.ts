@@ -1,5 +1,5 @@
 // Derives the settings of a node from its configuration and the machine.
-import { availableParallelism, hostname } from "node:os";
+import { hostname } from "node:os";
 import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts";
 import { programDirectory } from "#config/installation.ts";
 import { clusterListener } from "#config/listener.ts";
@@ -10,36 +10,18 @@ import { isLoopbackHost } from "#lib/address/host-port.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { BUILD_DATE, COFFER_VERSION, VAULT_VERSION } from "#lib/base/version.ts";
-import { availableMemory, canSharePorts, openFileLimit } from "#lib/process/platform.ts";
+import type { Machine } from "#lib/process/machine.ts";
 import { threadLogOptions } from "../logging/start-logging.ts";
+import { planResources } from "./resource-plan.ts";
 
 export type NodeSettings = Readonly<ReturnType<typeof nodeSettings>>;
 
-export interface Machine {
-  /** The processors and bytes that this process may use, within the limits of its cgroup. */
-  processors: number;
-  memoryBytes: number;
-  /** Without `reusePort`, only one thread can listen on a port. */
-  lacksPortSharing?: boolean;
-  /** The limit of open files, if it is known. */
-  descriptors?: number | undefined;
-}
-
-/** The least memory that a request thread needs for code, caches and heap. */
-const THREAD_BYTES = 160 * 1024 * 1024;
-const MIB = 1024 * 1024;
-/** For threads, the Raft log, other members and external systems. */
-const OWN_DESCRIPTORS = 128;
-/** LevelDB keeps this many tables open, or a fifth of the descriptors if that is less. */
-const OPEN_TABLES = 1000;
 const DEFAULT_AUTOPILOT_MS = 2000;
 
 export function nodeSettings(config: ServerConfig, machine: Machine, dataDirectory: string) {
   const { cluster } = config.storage;
   const hasPeers = cluster !== undefined && cluster.retryJoin.length > 0;
-  const requestThreads = machine.lacksPortSharing
-    ? 1
-    : (config.node.requestThreads ?? requestThreadsFor(machine, hasPeers));
+  const maxBodyBytes = Math.max(0, ...config.listeners.map(({ limits }) => limits.maxRequestBytes));
   return {
     /** The configured name of this node; `undefined`: the node chooses one. */
     nodeId: nodeIdOf(config),
@@ -53,10 +35,7 @@ export function nodeSettings(config: ServerConfig, machine: Machine, dataDirecto
     /** `undefined`: the node has no certificate for other members. */
     nodeCertificateLifetimeMs: cluster?.nodeCertificateLifetimeMs,
     programDirectory: programDirectory(),
-    requestThreads,
-    requestBudgetBytes: requestBudgetFor(machine, requestThreads),
-    maxConnections: maxConnectionsFor(machine, requestThreads),
-    cacheBytes: cacheBytesFor(machine),
+    plan: planResources(machine, { hasPeers, requestThreads: config.node.requestThreads, maxBodyBytes }),
     facts: {
       vaultVersion: VAULT_VERSION,
       cofferVersion: COFFER_VERSION,
@@ -111,43 +90,6 @@ function nodeHeaders({ node, storage }: ServerConfig): Record<string, string> {
   return {
     ...(node.sendsHostname && { "X-Vault-Hostname": hostname() }),
     ...(node.sendsRaftNodeId && nodeId !== undefined && { "X-Vault-Raft-Node-ID": nodeId }),
-  };
-}
-
-/** One per CPU, except one for Raft (docs/decisions/threads.md), and fewer if memory is short. */
-export function requestThreadsFor({ processors, memoryBytes }: Machine, hasPeers: boolean): number {
-  const byMemory = Math.floor((memoryBytes - THREAD_BYTES) / THREAD_BYTES);
-  return Math.max(1, Math.min(processors - (hasPeers ? 1 : 0), byMemory, 16));
-}
-
-/** Half of the memory, unless the node itself needs more. A thread's connections use at most 1.5 GiB. */
-function requestBudgetFor({ memoryBytes }: Machine, requestThreads: number): number {
-  const spare = Math.min(memoryBytes / 2, memoryBytes - 2 * THREAD_BYTES);
-  return Math.max(96 * MIB, Math.min(spare, requestThreads * 1536 * MIB));
-}
-
-/** Per listener and thread. A node exits if it has no descriptor left for a new log segment or table. */
-export function maxConnectionsFor(
-  { descriptors = Number.POSITIVE_INFINITY }: Machine,
-  requestThreads: number,
-): number {
-  const spare = descriptors - OWN_DESCRIPTORS - Math.min(descriptors / 5, OPEN_TABLES);
-  return Math.floor(Math.max(spare, descriptors / 4) / requestThreads);
-}
-
-function cacheBytesFor({ memoryBytes }: Machine): number {
-  return Math.max(8 * MIB, Math.min(64 * MIB, Math.floor(memoryBytes / 32)));
-}
-
-/** Node takes cgroup limits into account. */
-export async function thisMachine(): Promise<Machine> {
-  const limit = process.constrainedMemory();
-  const memoryBytes = limit > 0 && limit < Number.MAX_SAFE_INTEGER ? limit : availableMemory();
-  return {
-    processors: availableParallelism(),
-    memoryBytes,
-    descriptors: openFileLimit(),
-    lacksPortSharing: !(await canSharePorts()),
   };
 }
 

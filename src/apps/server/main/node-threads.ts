@@ -75,7 +75,7 @@ export class NodeThreads {
     this.#options = options;
     // Stopping terminates the threads too, which rejects this promise without a waiter.
     this.#failedStart.promise.catch(() => {});
-    this.#channels = Array.from({ length: options.settings.requestThreads }, () => ({
+    this.#channels = Array.from({ length: options.settings.plan.requestThreads }, () => ({
       proposals: new MessageChannel(),
       cluster: new MessageChannel(),
       plugins: new MessageChannel(),
@@ -278,7 +278,8 @@ export class NodeThreads {
     transferList: readonly MessagePort[],
   ): SpawnedThread {
     const ended = (error: Error): void => this.#threadEnded(error);
-    return new SpawnedThread({ kind, workerData, transferList, ended });
+    const heapBytes = kind === "request" ? this.#options.settings.plan.heapBytes : undefined;
+    return new SpawnedThread({ kind, heapBytes, workerData, transferList, ended });
   }
 
   async #stopConsensus(): Promise<void> {

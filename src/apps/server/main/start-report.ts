@@ -84,7 +84,7 @@ export function banner(config: ServerConfig, settings: NodeSettings): string {
     ["Cluster Address", `https://${shown(config.addresses.clusterAddr)}`],
     ...config.listeners.map((listener, at): [string, string] => [`Listener ${at + 1}`, describe(listener)]),
     ["Log Level", config.log.level],
-    ["Request Threads", String(settings.requestThreads)],
+    ["Request Threads", String(settings.plan.requestThreads)],
     ["Seal", config.seals.map(({ options }) => options.type).join(", ")],
     ["Storage", describeStorage(config)],
     [

@@ -42,6 +42,7 @@ import { auditSettings, reportAuditProblems } from "./node-settings.ts";
 import { NodeThreads } from "./node-threads.ts";
 import type { OpenedSeals } from "./open-seals.ts";
 import { assertPortsFree } from "./process.ts";
+import { logPlan } from "./resource-plan.ts";
 import { prepareCertificates, RunningServer, type ServerParts } from "./running-server.ts";
 import type { RequestThreadInput } from "./thread-data.ts";
 
@@ -61,6 +62,7 @@ export async function startServer(
 ): Promise<RunningServer> {
   const { config, settings, memory, logger } = options;
   const { dataDirectory } = settings;
+  logPlan(settings.plan, logger);
   const targets = retryTargets(config.storage);
   const addresses = await prepareListeners(options);
   const status = new NodeStatus(memory.status);
@@ -259,7 +261,7 @@ async function prepareListeners({ config, settings, logger }: StartOptions): Pro
   const api = config.listeners.filter(({ socket }) => !socket).map(({ address }) => address);
   await assertPortsFree(isClustered ? [...api, listen, listenForwarding] : api);
   for (const { socket } of config.listeners) if (socket) await removeStaleSocket(socket.socketPath);
-  if ((config.node.requestThreads ?? 1) > settings.requestThreads)
+  if ((config.node.requestThreads ?? 1) > settings.plan.requestThreads)
     logger.warn("request_threads is ignored: on this system, only one thread can listen on a port");
   if (!limitClientChains())
     logger.warn("this build of Node.js cannot limit the depth of client certificate chains");

@@ -79,9 +79,7 @@ export function requestThreadData(
     serviceRegistration: config.serviceRegistration,
     /** The log is in a store that all nodes share. */
     sharesStore: config.storage.sharedStore !== undefined,
-    requestBudgetBytes: settings.requestBudgetBytes,
-    maxConnections: settings.maxConnections,
-    cacheBytes: settings.cacheBytes,
+    plan: settings.plan,
     listeners: servedListeners(config.listeners, settings.dataDirectory),
     startTls,
     maxEntryBytes: usableEntryBytes(config.storage),

@@ -138,7 +138,7 @@ function createMounts(thread: CoreResources, catalog: EngineCatalog): Mounts {
 }
 
 function createIdentity(
-  { thread: { cache, clock, pause }, data }: AssembleOptions,
+  { thread: { cache, clock, pause, outbound }, data }: AssembleOptions,
   mounts: Mounts,
   idHasher: TokenIdHasher,
 ): Identity {
@@ -148,7 +148,7 @@ function createIdentity(
     mountOf: (...of) => mounts.byAccessor(...of),
     authMounts: (...of) => mounts.list(...of, "auth"),
     wallMs: () => clock.wallMs(),
-    egress: new MountEgress({ proxy: PROXY }),
+    egress: new MountEgress({ proxy: PROXY, ...outbound }),
     pause,
     maxWriteBytes: allowedEntryBytes(data.maxEntryBytes, MAX_EXTRA_BYTES),
   });
@@ -241,7 +241,7 @@ function mountContext(
   { data, thread, membership, mounts, passwords, databases, tokensOf, managedKeys }: ContextSources,
   entry: MountEntry,
 ): MountContext {
-  const egress = new MountEgress({ proxy: PROXY });
+  const egress = new MountEgress({ proxy: PROXY, ...thread.outbound });
   const { pause, clock } = thread;
   const { namespace } = storedAt(entry);
   const wallMs = () => clock.wallMs();

@@ -13,7 +13,7 @@ import { StatePulls } from "#cluster/state-transfer/state-pulls.ts";
 import { StateService } from "#cluster/state-transfer/state-service.ts";
 import { freezeState } from "#cluster/state-transfer/state-source.ts";
 import { newStateDirectory } from "#storage/disk/state-directory.ts";
-import { LevelStore } from "#storage/level/level-store.ts";
+import { BLOCK_CACHE_BYTES, LevelStore } from "#storage/level/level-store.ts";
 import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
 import type { ReplaceableStore } from "#storage/replaceable-store.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
@@ -26,7 +26,7 @@ import { systemClock } from "../system-clock.ts";
 const MAX_MESSAGE_BYTES = 1024 * 1024;
 
 export interface ClusterEndpointOptions {
-  readonly data: Pick<RequestThreadData, "cacheBytes" | "dataDirectory" | "addresses" | "memory">;
+  readonly data: Pick<RequestThreadData, "dataDirectory" | "addresses" | "memory">;
   readonly port: MessagePort;
   readonly store: ReplaceableStore<LevelStore>;
   readonly credentials: NodeCredentials;
@@ -121,7 +121,7 @@ export class ClusterEndpoint {
 
   async #replaceState(directory: string): Promise<void> {
     const { data, store } = this.#options;
-    const next = await LevelStore.openNodeState(directory, data.cacheBytes, data.memory.state);
+    const next = await LevelStore.openNodeState(directory, BLOCK_CACHE_BYTES, data.memory.state);
     next.onDamage = this.state.onDamage;
     await store.replace(next).close();
   }

@@ -1,5 +1,6 @@
 // Large bodies use memory and keep a request thread busy. So the permissions of the sender and the size limit
 // of the path are checked before a large body is read.
+
 import { isAuthorized, rejectionOf } from "#core/model/authorize.ts";
 import { nowOrAfterLoading, withPoliciesLoaded } from "#core/model/policies-loading.ts";
 import type { Principal } from "#core/model/principal.ts";
@@ -14,15 +15,19 @@ import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
 import { BodyBudget } from "#lib/http/body-budget.ts";
 import { type BodyLimit, bodyTooLarge, SMALL_BODY_BYTES } from "#lib/http/read-body.ts";
+import type { QueueHost } from "#lib/queues/queue-host.ts";
 import { isAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { BodyBudgets } from "../main/resource-plan.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import type { ServerServices } from "./server-services.ts";
 
 export interface LargeBodiesOptions {
   /** Each created by `BodyBudget.memory`. */
-  readonly memory: Readonly<Record<"bodies" | "anonymousBodies" | "forwardedBodies", SharedArrayBuffer>>;
+  readonly memory: Readonly<Record<keyof BodyBudgets, SharedArrayBuffer>>;
+  readonly bytes: BodyBudgets;
+  readonly host: QueueHost;
   readonly maxEntryBytes: number;
   /** Also finds node-local paths. */
   readonly findRoute: (request: Request) => Route | undefined;
@@ -38,17 +43,14 @@ export interface LargeBodiesOptions {
   readonly reject: (request: Request, rejection: VaultError) => Promise<never>;
 }
 
-/** Clients without a token cannot use up the memory for those with a token. */
-const ANONYMOUS_BYTES = 16 * 1024 * 1024;
 /** Size of a body in addition to the stored data: names, whitespace and options. */
 const AROUND_BYTES = 64 * 1024;
-/** Forwarded bodies are kept as received, in a fifth of the memory that they need while being served. */
-const FORWARDED_BYTES = 128 * 1024 * 1024;
 const MAY_BE_OUTDATED: ReadonlySet<ErrorCode> = new Set(["permission_denied", "unsupported_path"]);
 
 export class LargeBodies implements LargeBodyRules {
   /** For bodies whose senders may write. */
   readonly budget: BodyBudget;
+  /** Clients without a token cannot use up the memory for those with a token. */
   readonly #strangers: BodyAdmission;
   /** For bodies from other nodes, until they are served. They cannot be delayed during the transfer. */
   readonly forwarded: BodyBudget;
@@ -56,12 +58,13 @@ export class LargeBodies implements LargeBodyRules {
   readonly #ofEntry: BodyLimit;
 
   constructor(options: LargeBodiesOptions) {
-    const { memory, maxEntryBytes } = options;
+    const { memory, bytes, host, maxEntryBytes } = options;
     this.#options = options;
-    this.budget = new BodyBudget({ memory: memory.bodies });
-    const strangers = new BodyBudget({ memory: memory.anonymousBodies, bytes: ANONYMOUS_BYTES });
-    this.#strangers = { limit: { bytes: LARGE_BODY_BYTES }, budget: strangers };
-    this.forwarded = new BodyBudget({ memory: memory.forwardedBodies, bytes: FORWARDED_BYTES });
+    const budgetOf = (name: keyof BodyBudgets): BodyBudget =>
+      new BodyBudget({ memory: memory[name], bytes: bytes[name], host });
+    this.budget = budgetOf("bodies");
+    this.#strangers = { limit: { bytes: LARGE_BODY_BYTES }, budget: budgetOf("anonymousBodies") };
+    this.forwarded = budgetOf("forwardedBodies");
     this.#ofEntry = {
       bytes: maxEntryBytes + AROUND_BYTES,
       reason: `because it is stored in one log entry, and max_entry_size is ${maxEntryBytes}`,
@@ -141,18 +144,21 @@ export class LargeBodies implements LargeBodyRules {
 }
 
 interface Judges {
-  readonly data: Pick<RequestThreadData, "memory" | "maxEntryBytes">;
+  readonly data: Pick<RequestThreadData, "memory" | "maxEntryBytes" | "plan">;
+  readonly host: QueueHost;
   readonly thread: CoreResources;
   readonly parts: Pick<ServerServices, "nodeRoutes" | "router" | "tokens" | "pipeline">;
   readonly forwarding: Pick<RequestForwarding, "admits">;
 }
 
 /** The rules of a request thread, for all listeners. */
-export function largeBodiesOf({ data, thread, parts, forwarding }: Judges): LargeBodies {
+export function largeBodiesOf({ data, thread, parts, forwarding, host }: Judges): LargeBodies {
   const { consensus, logTimeMs, barrier } = thread;
   const { nodeRoutes, router, tokens, pipeline } = parts;
   return new LargeBodies({
     memory: data.memory,
+    bytes: data.plan.bodyBytes,
+    host,
     maxEntryBytes: data.maxEntryBytes,
     findRoute: ({ namespace, path }) => nodeRoutes.find(path) ?? router.find(namespace, path),
     isSealed: () => barrier.isSealed,

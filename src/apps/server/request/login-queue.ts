@@ -1,31 +1,33 @@
 // Makes logins wait, so that clients that have a token go first (docs/decisions/overload.md).
+
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { AdmissionQueue, type Applicant, type QueueHost } from "#lib/http/admission/admission-queue.ts";
+import {
+  AdmissionQueue,
+  type Applicant,
+  RUNNING_PER_MOUNT,
+  STARTS_PER_TURN,
+} from "#lib/queues/admission-queue.ts";
+import { HANDLER_BYTES } from "#lib/queues/handler-queue.ts";
+import type { QueueHost } from "#lib/queues/queue-host.ts";
+import { MAX_WAIT_MS } from "#lib/queues/waiting-line.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { MAX_FORWARDED_CALLS } from "./forwarding/request-forwarding.ts";
 import { sizeOf } from "./large-bodies.ts";
 
-/** Vault's Go client waits 60 s. */
-const MAX_WAIT_MS = 50_000;
-/** Enough to keep replication busy. More would only wait for the disk, an audit device or a provider. */
-const RUNNING_PER_MOUNT = 128;
 /** With this many uncommitted writes, as when many mounts are busy, each mount runs fewer logins. */
-const LAGGING = { writes: 512, runningPerMount: 8 };
+const LAGGING = { writes: 512, runningPerMount: STARTS_PER_TURN };
 /**
  * Further logins wait on their standby, which can reject an excess without burdening the leader. The rest of
  * its stream to the leader is reserved for other requests.
  */
 const FORWARDED = { perMount: 2 * RUNNING_PER_MOUNT, total: MAX_FORWARDED_CALLS - 1024 };
 
-/** The memory of a waiting login, without its content and connection. */
-const HELD_BYTES = 12 * 1024;
 export type Sender = "client" | "member";
 
 export interface LoginQueueOptions {
   readonly host: QueueHost;
   /** The number of this thread's writes that are waiting to be committed. */
   pendingWrites(): number;
-  onRejected(): void;
   /** Called as each login leaves the queue for its handler or the leader. */
   onStarted?(): void;
 }
@@ -43,17 +45,17 @@ export class LoginQueue {
   #forwarded = 0;
 
   constructor({ host, pendingWrites, ...observers }: LoginQueueOptions) {
-    const rules = {
-      priority: "login",
-      maxWaitMs: MAX_WAIT_MS,
-      inOrderMs: MAX_WAIT_MS,
-      ...observers,
-    } as const;
+    const rules = { maxWaitMs: MAX_WAIT_MS, ...observers };
     const maxRunning = (): number =>
       pendingWrites() < LAGGING.writes ? RUNNING_PER_MOUNT : LAGGING.runningPerMount;
-    this.#toRun = new AdmissionQueue(host, { ...rules, perTurn: 8, maxRunning });
+    this.#toRun = new AdmissionQueue(host, { ...rules, name: "login", perTurn: STARTS_PER_TURN, maxRunning });
     const maxForwarded = (): number => (this.#forwarded < FORWARDED.total ? FORWARDED.perMount : 0);
-    this.#toForward = new AdmissionQueue(host, { ...rules, perTurn: 64, maxRunning: maxForwarded });
+    this.#toForward = new AdmissionQueue(host, {
+      ...rules,
+      name: "login_forwarding",
+      perTurn: 64,
+      maxRunning: maxForwarded,
+    });
   }
 
   /** @throws VaultError too_many_requests */
@@ -90,7 +92,7 @@ function applicantOf(login: Login): Applicant {
   // The listener has counted the content of a client's request.
   return {
     line: lineOf(login),
-    bytes: HELD_BYTES + (sender === "member" ? contentBytes(request) : 0),
+    bytes: HANDLER_BYTES + (sender === "member" ? contentBytes(request) : 0),
     remainingMs,
   };
 }

@@ -14,8 +14,7 @@ import { LAST_USES, type NotedUses, writeLastUses } from "#core/tokens/last-uses
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
-import { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
+import type { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
@@ -53,12 +52,7 @@ export function loadMountedEngines(
   return end;
 }
 
-function loginQueueOf(
-  { thread, telemetry }: ThreadCore,
-  host: ThreadAdmission,
-  threadIndex: number,
-): LoginQueue {
-  const rejected = telemetry.instruments.meter.counter("coffer.logins_rejected");
+function loginQueueOf({ thread }: ThreadCore, host: ThreadAdmission, threadIndex: number): LoginQueue {
   // The flag is global, so one thread decides.
   const pace =
     threadIndex === 0 ? new CompilerPace({ setFlag: setFlagsFromString, after: host.after }) : undefined;
@@ -66,7 +60,6 @@ function loginQueueOf(
     pendingWrites: () => thread.proposer.pending,
     host,
     onStarted: () => pace?.noteLogin(),
-    onRejected: () => rejected.add(),
   });
 }
 
@@ -102,9 +95,9 @@ export class RequestServer {
       events,
       configClients,
     };
-    this.admission = new ThreadAdmission(new MemoryBudget(data.requestBudgetBytes, data.memory.requests));
+    this.admission = core.admission;
     const life = new RequestHandler({ ...serving, logins: loginQueueOf(core, this.admission, data.index) });
-    const largeBodies = largeBodiesOf({ data, thread, parts, forwarding });
+    const largeBodies = largeBodiesOf({ data, thread, parts, forwarding, host: this.admission });
     this.ofMembers = serveMembers({ ...core, largeBodies, admission: this.admission, life });
     const askAsNode = requestsOfNode(life, thread, data.addresses);
     const writeAsNode = internalWrites(askAsNode);

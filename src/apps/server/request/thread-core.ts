@@ -1,4 +1,5 @@
 // Builds the core of one request thread, from the bottom up.
+
 import { setTimeout as delay } from "node:timers/promises";
 import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
 import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
@@ -19,6 +20,7 @@ import { LastUses } from "#core/tokens/last-uses.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import { KNOWS_SITES, KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import type { Logger } from "#lib/base/logger.ts";
+import type { QueueHost } from "#lib/queues/queue-host.ts";
 import { alignedDelayMs } from "#raft/grpc/aligned-interval.ts";
 import { KeyWorkQueue } from "#sdk/framework/key-work-queue.ts";
 import { PasswordQueue } from "#sdk/framework/password-queue.ts";
@@ -32,6 +34,7 @@ import type { Rpc } from "../links/rpc.ts";
 import { openSeal } from "../main/open-seals.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { meterStaleReads } from "../observability/metrics/stale-reads.ts";
+import { meteredAdmission } from "../observability/metrics/overload.ts";
 import { RequestInstruments } from "../observability/threads/request-instruments.ts";
 import { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import { ActivitySearch } from "./activity-search.ts";
@@ -61,7 +64,8 @@ interface SharedWorkers {
 function sharedWorkers(
   main: Rpc<MainMethods>,
   keyThreads: KeyThreads,
-  { memory }: RequestThreadData,
+  { memory, plan }: RequestThreadData,
+  host: QueueHost,
 ): SharedWorkers {
   const loginFailures: FailureCounters = {
     isLocked: (login) => main.call("isLoginLocked", login),
@@ -72,11 +76,14 @@ function sharedWorkers(
   };
   return {
     passwords: new PasswordQueue({
+      host,
       slots: memory.passwordSlots,
       slowSlots: memory.slowPasswordSlots,
       isBcryptPassword: keyThreads.isBcryptPassword,
     }),
     keyWork: new KeyWorkQueue(memory.keyWorkSlots, {
+      host,
+      keyThreads: plan.keyThreads,
       generateRsa: keyThreads.generate,
       isBusy: busyWatch(),
     }),
@@ -122,7 +129,8 @@ export function createThreadCore(options: ThreadCoreOptions) {
   // Storage, barrier, cache, and the way to commit.
   const keyThreads = new KeyThreads();
   const instruments = new RequestInstruments(options);
-  const thread = createCoreResources(instruments.measuring(dependenciesOf(options, keyThreads)));
+  const admission = meteredAdmission(instruments.meter, data);
+  const thread = createCoreResources(instruments.measuring(dependenciesOf(options, keyThreads, admission)));
 
   // Cluster membership.
   const { verifier, membership } = createMembership(thread, options);
@@ -159,6 +167,7 @@ export function createThreadCore(options: ThreadCoreOptions) {
   const { parts, loaded } = withArchives(data, { snapshots, peers }, { data, ...own });
   return {
     ...own,
+    admission,
     parts,
     loaded,
     keyThreads,
@@ -224,6 +233,7 @@ function withArchives(
 function dependenciesOf(
   { data, main, store, consensus, logger, clock, peers }: ThreadCoreOptions,
   keyThreads: KeyThreads,
+  host: QueueHost,
 ): ThreadDependencies {
   return {
     store,
@@ -235,7 +245,9 @@ function dependenciesOf(
     lockouts: data.lockouts,
     systemLimits: data.systemLimits,
     origin: data.origin,
-    ...sharedWorkers(main, keyThreads, data),
+    cacheBytes: data.plan.cacheBytes,
+    outbound: { host, maxCalls: data.plan.outboundCalls },
+    ...sharedWorkers(main, keyThreads, data, host),
     recordDamaged: (key) => peers.state.checkRecord(key),
     rootKeyLost: () => void main.call("rootKeyLost").catch(() => {}),
   };

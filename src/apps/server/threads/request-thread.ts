@@ -8,7 +8,7 @@ import { CurrentSetting } from "#core/configuration/current-setting.ts";
 import { UI_HEADERS_KEY, uiHeadersRecord } from "#core/configuration/ui-headers.ts";
 import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
-import { LevelStore } from "#storage/level/level-store.ts";
+import { BLOCK_CACHE_BYTES, LevelStore } from "#storage/level/level-store.ts";
 import { ReplaceableStore } from "#storage/replaceable-store.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 import type { MainMethods, RequestMethods } from "../links/main-messages.ts";
@@ -34,7 +34,7 @@ const logger = openLog(data.log, memory);
 // The main thread says when the state can be opened. The code is loaded while this thread waits.
 await once(parentPort as MessagePort, "message");
 const store = new ReplaceableStore(
-  await LevelStore.openNodeState(stateDirectory(data.dataDirectory), data.cacheBytes, memory.state),
+  await LevelStore.openNodeState(stateDirectory(data.dataDirectory), BLOCK_CACHE_BYTES, memory.state),
 );
 const status = new NodeStatus(memory.status);
 const consensus = new RequestProposals({ port: ports.consensus, status, maxEntryBytes: data.maxEntryBytes });
@@ -96,7 +96,7 @@ const listeners = new ListenerSet({
   listeners: data.listeners,
   startTls: data.startTls,
   servesSockets: data.index === 0,
-  maxConnections: data.maxConnections,
+  maxConnections: data.plan.maxConnections,
   logger: logger.named("http"),
   nodeHeaders: data.nodeHeaders,
   requestsLevel: data.requestsLevel,

@@ -1,6 +1,5 @@
 // The memory that all threads of a node share. The main thread allocates it and passes it to each worker.
 
-import { availableParallelism } from "node:os";
 import { DescriptorSink } from "#core/audit/devices/descriptor-sink.ts";
 import { FileRotation } from "#core/audit/devices/file-rotation.ts";
 import { KEY_MEMORY_BYTES } from "#core/barrier/key-memory.ts";
@@ -8,11 +7,10 @@ import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
 import { ENCRYPTION_COUNTER_BYTES } from "#core/sealing/encryption-counter.ts";
 import { SharedSlots } from "#lib/base/shared-slots.ts";
-import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
 import { BodyBudget } from "#lib/http/body-budget.ts";
 import { LOG_FILE_BYTES } from "#lib/logging/log-file.ts";
+import { MemoryBudget } from "#lib/queues/memory-budget.ts";
 import { KeyWorkQueue } from "#sdk/framework/key-work-queue.ts";
-import { slotsForCores } from "#sdk/framework/work-queue.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { CHANGE_RING_BYTES } from "#storage/shared/change-ring.ts";
 import { EVENT_RING_BYTES } from "#storage/shared/event-ring.ts";
@@ -23,8 +21,7 @@ import { THREAD_LIVENESS_BYTES } from "./thread-liveness.ts";
 
 export type SharedMemory = Readonly<ReturnType<typeof createSharedMemory>>;
 
-export function createSharedMemory() {
-  const cores = availableParallelism();
+export function createSharedMemory({ cryptoSlots = 1, keyGenerationSlots = 1 } = {}) {
   return {
     status: new SharedArrayBuffer(NODE_STATUS_BYTES),
     keys: new SharedArrayBuffer(KEY_MEMORY_BYTES),
@@ -44,11 +41,11 @@ export function createSharedMemory() {
     /** A counter for each request thread (thread-liveness.ts). */
     liveness: new SharedArrayBuffer(THREAD_LIVENESS_BYTES),
     /** Limits how many password hashes run at once. */
-    passwordSlots: SharedSlots.forSlots(slotsForCores(cores)),
+    passwordSlots: SharedSlots.forSlots(cryptoSlots),
     /** The same for slower hashes, which were imported from other systems. */
     slowPasswordSlots: SharedSlots.forSlots(1),
     /** Limits how many slow operations with private keys run at once. */
-    keyWorkSlots: KeyWorkQueue.slotsFor(cores),
+    keyWorkSlots: KeyWorkQueue.slotsFor(cryptoSlots, keyGenerationSlots),
     /** Limits concurrent external calls to each external system. */
     connectionSlots: ConnectionSlots.memory(),
     /** The memory of waiting and running requests. */

@@ -39,6 +39,8 @@ export interface ThreadFailure {
 
 export interface SpawnedThreadOptions {
   kind: "consensus" | "request";
+  /** Absent: V8's default. `--max-old-space-size` overrides both. */
+  heapBytes?: number | undefined;
   workerData: object;
   transferList: readonly MessagePort[];
   /** The thread has failed or exited, even on request. May be called twice. */
@@ -50,14 +52,17 @@ export class SpawnedThread {
   /** Resolves when the thread is ready; never settles if it exits first. */
   readonly ready: Promise<void>;
 
-  constructor({ kind, workerData, transferList, ended }: SpawnedThreadOptions) {
+  constructor({ kind, heapBytes, workerData, transferList, ended }: SpawnedThreadOptions) {
     shareTurns();
     shareDirectorySlots();
     const worker = new Worker(threadFile(kind), {
       workerData,
       transferList: [...transferList],
       name: `coffer-${kind}`,
-      resourceLimits: YOUNG_MEMORY[kind],
+      resourceLimits: {
+        ...YOUNG_MEMORY[kind],
+        ...(heapBytes && { maxOldGenerationSizeMb: Math.ceil(heapBytes / 2 ** 20) }),
+      },
     });
     worker.on("error", (error) => ended(error instanceof Error ? error : new Error(String(error))));
     worker.on("exit", (code) => ended(new Error(`the ${kind} thread exited with code ${code}`)));

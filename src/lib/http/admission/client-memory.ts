@@ -1,8 +1,8 @@
 // Counts the memory that clients hold with open connections and unsent responses. When the budget is short,
 // it takes memory back from those that make no use of it (docs/decisions/overload.md).
 import { ChurnMap } from "#lib/base/churn-map.ts";
-import type { QueueHost } from "./admission-queue.ts";
-import { SWEEP_MS } from "./waiting-line.ts";
+import type { QueueHost } from "#lib/queues/queue-host.ts";
+import { SWEEP_MS } from "#lib/queues/waiting-line.ts";
 
 /** A client that has just connected, or received a response, may be sending a request. */
 const IDLE_MS = 2000;
@@ -115,6 +115,7 @@ export class ClientMemory {
       if (activeMs <= sinceMs && requests === unsent) channel.abort();
       else response.abort();
       this.sent(response);
+      this.#host.observer?.refused("connection", "slow_reader");
     }
   }
 
@@ -127,6 +128,7 @@ export class ClientMemory {
       if (this.#host.budget.shortage("idle") === undefined) return;
       this.close(connection);
       connection.channel.dismiss();
+      this.#host.observer?.refused("connection", "idle");
     }
   }
 }

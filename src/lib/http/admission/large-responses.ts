@@ -1,9 +1,12 @@
 // Makes large responses take turns, because building and auditing one takes several times its size. That size
 // is unknown in advance, so a request asks for its turn as its response grows (docs/decisions/overload.md).
+
 import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { HUGE_BYTES, LARGE_BYTES, type ResponseRoom } from "#lib/base/response-room.ts";
+import { AdmissionQueue, STARTS_PER_TURN } from "#lib/queues/admission-queue.ts";
+import type { QueueHost } from "#lib/queues/queue-host.ts";
+import { MAX_WAIT_MS } from "#lib/queues/waiting-line.ts";
 import type { HttpResponse } from "../exchange.ts";
-import { AdmissionQueue, type QueueHost } from "./admission-queue.ts";
 
 /**
  * How many run at a time. One thread builds no faster in parallel, and reads that are confirmed together are
@@ -18,7 +21,6 @@ type Line = keyof typeof RUNNING;
  */
 const MAX_UNSENT_LOAD: Readonly<Record<Line, number>> = { expected: 1.5, large: 1.5, huge: 1 };
 
-const MAX_WAIT_MS = 50_000;
 /** Then the newest goes first, so that it does not wait for all readers that have stalled before it. */
 const IN_ORDER_MS = 2000;
 /** An expected request that takes longer is waiting for something else, such as an external system. */
@@ -39,8 +41,8 @@ export class LargeResponses {
   constructor(host: QueueHost) {
     this.#host = host;
     this.#queue = new AdmissionQueue(host, {
-      priority: "login",
-      perTurn: 8,
+      name: "large_response",
+      perTurn: STARTS_PER_TURN,
       maxWaitMs: MAX_WAIT_MS,
       inOrderMs: IN_ORDER_MS,
       maxRunning: (line) =>

@@ -1,9 +1,9 @@
 // Makes TLS handshakes wait in an admission queue. A waiting socket costs a tenth of an HTTP/2 connection.
 import type { Server, Socket } from "node:net";
 import { plainAddress } from "#lib/address/cidr.ts";
+import { AdmissionQueue } from "#lib/queues/admission-queue.ts";
 import { refuseConnections } from "../node-internals.ts";
 import { clientOf, takeConnections } from "../proxy-protocol.ts";
-import { AdmissionQueue } from "./admission-queue.ts";
 import type { ThreadAdmission } from "./thread-admission.ts";
 
 const SOCKET_BYTES = 8 * 1024;
@@ -26,6 +26,7 @@ export function queueHandshakes(server: Server, admission: ThreadAdmission, rule
   const { timeoutMs } = rules;
   const beginTls = takeConnections(server);
   const queue = new AdmissionQueue(admission, {
+    name: "handshake",
     priority: "handshake",
     perTurn: PER_TURN,
     maxRunning: () => Number.POSITIVE_INFINITY,
@@ -78,7 +79,9 @@ function refuseExcess(server: Server, admission: ThreadAdmission, queue: Admissi
     admission.noteAccepted();
     // Only a turn notices that the backlog is empty.
     admission.nextTurn(() => {});
-    return !admission.isMonitor(plainAddress(address));
+    if (admission.isMonitor(plainAddress(address))) return false;
+    admission.observer?.refused("connection", "backlog");
+    return true;
   };
   server.on("connection", () => {
     if (hasExcess()) refuseConnections(server, refuses);

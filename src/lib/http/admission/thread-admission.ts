@@ -1,8 +1,7 @@
 // What the listeners and queues of one thread share to decide when work starts (docs/decisions/overload.md).
-import type { QueueHost } from "./admission-queue.ts";
+import { QueueHost } from "#lib/queues/queue-host.ts";
 import { ClientMemory } from "./client-memory.ts";
 import { LargeResponses } from "./large-responses.ts";
-import { MemoryBudget } from "./memory-budget.ts";
 
 /** About 100 ms. */
 const MAX_ACCEPTS_IN_A_ROW = 1024;
@@ -15,8 +14,7 @@ const MAX_MONITORS = 1024;
 /** Longer than the usual intervals of probes and scrapes. */
 const MONITOR_MS = 120_000;
 
-export class ThreadAdmission implements QueueHost {
-  readonly budget: MemoryBudget;
+export class ThreadAdmission extends QueueHost {
   readonly clients = new ClientMemory(this);
   readonly largeResponses = new LargeResponses(this);
   /** When each address last checked this node, oldest first. */
@@ -26,18 +24,6 @@ export class ThreadAdmission implements QueueHost {
   #yielded = 0;
   #acceptedInARow = 0;
   #floodedUntilMs = 0;
-
-  constructor(budget = new MemoryBudget()) {
-    this.budget = budget;
-  }
-
-  monotonicMs(): number {
-    return performance.now();
-  }
-
-  after(ms: number, callback: () => void): void {
-    setTimeout(callback, ms).unref();
-  }
 
   noteAccepted(): void {
     this.#hasAccepted = true;
@@ -52,7 +38,7 @@ export class ThreadAdmission implements QueueHost {
    * libuv accepts one connection per turn. Work therefore yields while connections keep arriving, or a probe
    * would wait in the kernel for one long turn per client ahead of it.
    */
-  nextTurn(callback: () => void): void {
+  override nextTurn(callback: () => void): void {
     if (this.#due.push(callback) === 1) setImmediate(this.#takeTurn);
   }
 

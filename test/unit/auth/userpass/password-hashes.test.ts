@@ -13,7 +13,7 @@ const noLockout = { threshold: 0, durationSeconds: 0, counterResetSeconds: 0, di
 
 function withQueue(scheme?: PasswordScheme, userLockout = noLockout): Promise<TestCore> {
   const slots = SharedSlots.forSlots(1);
-  const passwords = new PasswordQueue({ slots, ...(scheme && { scheme }), maxWaiting: 5000 });
+  const passwords = new PasswordQueue({ slots, ...(scheme && { scheme }) });
   const engine: AnyEngine = {
     ...userpassEngine,
     open: (context) => userpassEngine.open({ ...context, passwords }),
@@ -160,22 +160,11 @@ test("the password of a login that meets other writes is checked once", async ()
   assert.equal(scheme.hashes, 2);
 });
 
-test("logins at once wait for each other, and the queue is bounded", async () => {
-  const passwords = new PasswordQueue({
-    slots: SharedSlots.forSlots(1),
-    scheme: new CountingScheme(),
-    maxWaiting: 3,
-  });
-  const engine: AnyEngine = {
-    ...userpassEngine,
-    open: (context) => userpassEngine.open({ ...context, passwords }),
-  };
-  const core = await aCore({ engines: [engine], mounts: [{ path: "auth/userpass/", type: "userpass" }] });
+test("200 concurrent logins all wait for their hashes", async () => {
+  const core = await withQueue(new CountingScheme());
   await core.post("auth/userpass/users/bob", { password: "pw" });
-  const responses = await Promise.all(Array.from({ length: 10 }, () => login(core, "bob")));
-  const statuses = responses.map(({ status }) => status);
-  assert.deepEqual(statuses.filter((status) => status === 200).length, 3);
-  assert.deepEqual(statuses.filter((status) => status === 429).length, 7);
+  const responses = await Promise.all(Array.from({ length: 200 }, () => login(core, "bob")));
+  assert.deepEqual(new Set(responses.map(({ status }) => status)), new Set([200]));
 });
 
 test("an imported user who has only logged in is not changed by the next import, but a changed one is", async () => {

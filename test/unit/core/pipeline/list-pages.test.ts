@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { systemPath, systemReads } from "#core/model/system-path.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
-import { overloaded } from "#lib/http/admission/memory-budget.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { asRequest } from "#test/core-harness/test-request.ts";
 import { declaredMounts } from "#test/declared-paths.ts";
+import { overloaded } from "#test/http/manual-admission.ts";
 import { InProcessServer } from "#test/server/in-process-server.ts";
 
 const server = await InProcessServer.start();

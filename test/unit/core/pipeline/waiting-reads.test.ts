@@ -3,11 +3,10 @@ import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { systemPath, systemReads } from "#core/model/system-path.ts";
 import { LARGE_BYTES } from "#lib/base/response-room.ts";
-import { overloaded } from "#lib/http/admission/memory-budget.ts";
 import { awaitRoom } from "#sdk/framework/await-room.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { asRequest } from "#test/core-harness/test-request.ts";
-import { ManualAdmission } from "#test/http/manual-admission.ts";
+import { ManualAdmission, overloaded } from "#test/http/manual-admission.ts";
 
 test("reads of a large secret that arrive together wait for their turns without reading it", async () => {
   let reads = 0;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { StateCache } from "#core/state/state-cache.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
 import { PolicyHarness } from "#test/policies/policy-harness.ts";
 
@@ -56,3 +57,14 @@ test("long absent keys are not cached, and displace nothing", () => {
   for (let at = 0; at < 2200; at++) read(long(at));
   assert.deepEqual([read("mount/root/short/"), read(long(2199))], [true, false]);
 });
+
+for (const [what, megabytes, evictions] of [
+  ["is emptied at its limit", Array(7).fill(1), 1],
+  ["keeps an ACL that exceeds it", [20, 1, 1], 0],
+] as const) {
+  test(`a small cache ${what}`, () => {
+    const cache = new StateCache({ status: { get: () => 0 } } as never, 8 * MEGABYTE.length);
+    for (const size of megabytes) cache.charge(size * MEGABYTE.length);
+    assert.equal(cache.tally.evictions, evictions);
+  });
+}

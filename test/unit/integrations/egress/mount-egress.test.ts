@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { test } from "node:test";
 import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
+import { runForCaller } from "#lib/queues/current-caller.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 
 class Fake implements AsyncDisposable {
@@ -159,4 +161,47 @@ test("an answer may name its own host, but no other host of this machine", async
   await assert.rejects(egress.request({ method: "GET", url: elsewhere, namedBy }), failure("forbidden"));
   assert.deepEqual(other.asked, []);
   egress.close();
+});
+
+test("a call's timeout starts when the call does", async () => {
+  await using fake = await Fake.start(() => {});
+  const egress = new MountEgress({ maxCalls: 1 });
+  const ended: number[] = [];
+  const call = (timeoutMs: number) =>
+    egress.exchange({ method: "GET", url: fake.url, timeoutMs }).catch(() => ended.push(timeoutMs));
+  await runForCaller({ mount: "auth", remainingMs: () => 60_000 }, () => Promise.all([50, 1].map(call)));
+  assert.deepEqual(ended, [50, 1]);
+  egress.close();
+});
+
+test("a renewal does not wait behind the calls of logins", async () => {
+  await using fake = await Fake.start(({ url }, outgoing) => url === "/renew" && outgoing.end("renewed"));
+  const egress = new MountEgress({ maxCalls: 1 });
+  const call = async (mount: string, path: string) =>
+    await runForCaller({ mount, remainingMs: () => 60_000 }, () =>
+      egress.request({ method: "GET", url: fake.url + path }),
+    );
+  assert.equal((await Promise.race([call("auth", "/login"), call("token", "/renew")])).text, "renewed");
+  egress.close();
+});
+
+test("an LDAP session with a silent server ends when its client leaves", async () => {
+  let remainingMs = 60_000;
+  await using silent = createTcpServer((socket) => {
+    socket.resume();
+    remainingMs = 0;
+  }).listen(0, "127.0.0.1");
+  await once(silent, "listening");
+  const server = {
+    url: `ldap://127.0.0.1:${(silent.address() as AddressInfo).port}`,
+    startTls: false,
+    tls: { isUnverified: false, minVersion: "TLSv1.2", maxVersion: "TLSv1.3" },
+    connectTimeoutMs: 30_000,
+    requestTimeoutMs: 30_000,
+  } as const;
+  const logIn = () => new MountEgress().withDirectory(server, (directory) => directory.bind("cn=a", "b"));
+  await assert.rejects(
+    async () => runForCaller({ mount: "ldap", remainingMs: () => remainingMs }, logIn),
+    failure("given up"),
+  );
 });

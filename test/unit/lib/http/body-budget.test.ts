@@ -40,13 +40,12 @@ test("a body that is larger than the budget has it alone", async () => {
   assert.ok(here.takeNow(1));
 });
 
-test("who waits too long is told the limit, and when to come again", async () => {
+test("who waits too long is told the limit", async () => {
   const [here] = shared(20);
   await here.take(10 * MIB, isThere);
   await assert.rejects(async () => here.take(1, isThere), {
     code: "too_many_requests",
-    message: /the limit of 10 MiB for concurrent large requests is reached.*try again in 5 seconds/,
-    headers: { "Retry-After": "5" },
+    message: /the limit of 10 MiB for concurrent large requests is reached/,
   });
 });
 
@@ -58,6 +57,6 @@ test("a client that has left passes its turn on", async () => {
   const next = here.take(10 * MIB, isThere);
   isGone = true;
   release();
-  assert.equal(await left, "invalid_request");
+  assert.equal(await left, "too_many_requests");
   (await next)();
 });

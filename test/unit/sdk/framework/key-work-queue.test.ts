@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { VaultError } from "#lib/base/vault-error.ts";
 import { generateRsaOnPool } from "#lib/crypto/rsa-generation.ts";
 import { KeyWorkQueue } from "#sdk/framework/key-work-queue.ts";
 
@@ -30,10 +29,8 @@ class Works {
   }
 }
 
-test("private keys are used one after the other on a thread, in the order of asking", async (t) => {
-  // After a wait of one second, the queue would change its order.
-  t.mock.method(performance, "now", () => 0);
-  const queue = new KeyWorkQueue(KeyWorkQueue.slotsFor(64));
+test("private keys are used one after the other on a thread, in the order of asking", async () => {
+  const queue = new KeyWorkQueue(KeyWorkQueue.slotsFor(2, 4));
   const works = new Works();
   const results = Array.from({ length: 20 }, (_, at) => queue.use(works.make(at)));
   await works.endAll(20);
@@ -43,40 +40,31 @@ test("private keys are used one after the other on a thread, in the order of ask
   assert.equal(works.most, 1);
 });
 
-test("threads share the slots of the process: one for two cores, two for more", async () => {
-  for (const [cores, expected] of [
-    [1, 1],
-    [2, 1],
-    [4, 2],
-    [64, 2],
-  ] as const) {
-    const slots = KeyWorkQueue.slotsFor(cores);
+test("threads share the slots of the process", async () => {
+  for (const expected of [1, 2]) {
+    const slots = KeyWorkQueue.slotsFor(expected, 1);
     const threads = Array.from({ length: 4 }, () => new KeyWorkQueue(slots));
     const works = new Works();
     const results = threads.flatMap((thread, at) => [thread.use(works.make(at)), thread.use(works.make(at))]);
     await works.endAll(8);
     await Promise.all(results);
-    assert.equal(works.most, expected, `${cores} cores`);
+    assert.equal(works.most, expected);
   }
 });
 
-test("threads make as many keys at a time as there are cores, four at most", async () => {
-  for (const [cores, expected] of [
-    [1, 1],
-    [2, 2],
-    [64, 4],
-  ] as const) {
-    const slots = KeyWorkQueue.slotsFor(cores);
+test("threads make as many keys at a time as there are slots", async () => {
+  for (const expected of [1, 4]) {
+    const slots = KeyWorkQueue.slotsFor(1, expected);
     const works = new Works();
     const results = Array.from({ length: 6 }, (_, at) => new KeyWorkQueue(slots).make(works.make(at)));
     await works.endAll(6);
     await Promise.all(results);
-    assert.equal(works.most, expected, `${cores} cores`);
+    assert.equal(works.most, expected);
   }
 });
 
 test("beside requests one key is made at a time", async () => {
-  const slots = KeyWorkQueue.slotsFor(4);
+  const slots = KeyWorkQueue.slotsFor(2, 4);
   const options = { generateRsa: generateRsaOnPool, isBusy: () => true };
   const works = new Works();
   const results = Array.from({ length: 6 }, (_, at) => new KeyWorkQueue(slots, options).make(works.make(at)));
@@ -86,7 +74,7 @@ test("beside requests one key is made at a time", async () => {
 });
 
 test("making keys, which takes seconds, holds up nobody who uses one", async () => {
-  const queue = new KeyWorkQueue(KeyWorkQueue.slotsFor(1));
+  const queue = new KeyWorkQueue(KeyWorkQueue.slotsFor(1, 1));
   const slow = new Works();
   const made = queue.make(slow.make(0));
   assert.equal(await queue.use(async () => "signed"), "signed");
@@ -95,7 +83,7 @@ test("making keys, which takes seconds, holds up nobody who uses one", async () 
 });
 
 test("no key is made for a client that has left while it waited", async () => {
-  const queue = new KeyWorkQueue(KeyWorkQueue.slotsFor(1));
+  const queue = new KeyWorkQueue(KeyWorkQueue.slotsFor(1, 1));
   const works = new Works();
   let leftMs = 1000;
   const all = [0, 1].map((at) => queue.make(works.make(at), { remainingMs: () => leftMs }));
@@ -110,15 +98,14 @@ test("no key is made for a client that has left while it waited", async () => {
   assert.deepEqual(works.started, [0]);
 });
 
-test("a full queue rejects immediately; failed work fails alone and frees its slot", async () => {
-  const queue = new KeyWorkQueue(KeyWorkQueue.slotsFor(1));
+test("a burst waits; failed work fails alone and frees its slot", async () => {
+  const queue = new KeyWorkQueue(KeyWorkQueue.slotsFor(1, 1));
   const works = new Works();
-  const accepted = Array.from({ length: 512 }, (_, at) => queue.use(works.make(at)));
-  await assert.rejects(
-    queue.use(async () => 1),
-    (error) => error instanceof VaultError && error.code === "too_many_requests",
-  );
-  await works.endAll(512);
+  const accepted = Array.from({ length: 600 }, (_, at) => [
+    queue.use(works.make(at)),
+    queue.make(works.make(at)),
+  ]).flat();
+  await works.endAll(1200);
   await Promise.all(accepted);
   await assert.rejects(
     queue.use(() => Promise.reject(new Error("no such key"))),

@@ -4,9 +4,7 @@ import { Worker } from "node:worker_threads";
 import { utf8 } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { SharedSlots } from "#lib/base/shared-slots.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
 import { PasswordQueue, type PasswordScheme } from "#sdk/framework/password-queue.ts";
-import { slotsForCores } from "#sdk/framework/work-queue.ts";
 
 /** A scheme that records its calls and finishes them on demand. */
 class SlowScheme implements PasswordScheme {
@@ -49,12 +47,9 @@ class SlowScheme implements PasswordScheme {
 
 const password = (text: string) => new Secret(utf8(text));
 
-function aQueue(
-  maxWaiting = 10,
-  slots = SharedSlots.forSlots(1),
-): { queue: PasswordQueue; scheme: SlowScheme } {
+function aQueue(slots = SharedSlots.forSlots(1)): { queue: PasswordQueue; scheme: SlowScheme } {
   const scheme = new SlowScheme();
-  return { scheme, queue: new PasswordQueue({ slots, scheme, maxWaiting }) };
+  return { scheme, queue: new PasswordQueue({ slots, scheme }) };
 }
 
 test("hashes are made one at a time, in the order of asking", async () => {
@@ -68,22 +63,6 @@ test("hashes are made one at a time, in the order of asking", async () => {
   assert.deepEqual(await results, ["hashed", true, false]);
   assert.deepEqual(scheme.asked, ["hash a", "check b", "check c"]);
   assert.equal(scheme.most, 1);
-});
-
-test("a full queue rejects immediately, and accepts work again later", async () => {
-  const { queue, scheme } = aQueue(2);
-  const waiting = [queue.hash(password("a")), queue.hash(password("b"))];
-  await assert.rejects(queue.hash(password("c")), (error) => {
-    assert.ok(error instanceof VaultError);
-    assert.equal(error.code, "too_many_requests");
-    assert.match(error.message, /more than 2 passwords are queued/);
-    return true;
-  });
-  await scheme.finishAll();
-  await Promise.all(waiting);
-  const later = queue.hash(password("d"));
-  await scheme.finishAll();
-  assert.equal(await later, "hashed");
 });
 
 test("a hash that fails fails alone", async () => {
@@ -100,7 +79,7 @@ test("a hash that fails fails alone", async () => {
 });
 
 test("for an unknown user a hash is made all the same (CVE-2025-6011, CVE-2025-54999)", async () => {
-  const { queue, scheme } = aQueue(5000);
+  const { queue, scheme } = aQueue();
   const responses = Promise.all(
     Array.from({ length: 2000 }, (_, at) => queue.verify(password("x"), at % 2 ? "wrong" : undefined)),
   );
@@ -139,7 +118,7 @@ test("a check that is no longer wanted when its turn comes costs nothing", async
 
 test("queues of several threads share the slots of the process", async () => {
   const slots = SharedSlots.forSlots(1);
-  const [one, other] = [aQueue(10, slots), aQueue(10, slots)];
+  const [one, other] = [aQueue(slots), aQueue(slots)];
   const first = one.queue.hash(password("a"));
   const second = other.queue.hash(password("b"));
   await new Promise((resolve) => setImmediate(resolve));
@@ -211,10 +190,6 @@ test("the count of turns may go round", async () => {
     await taking;
     slots.give();
   }
-});
-
-test("at most one hash at a time on one or two cores, two on more", () => {
-  assert.deepEqual([1, 2, 3, 4, 64].map(slotsForCores), [1, 1, 1, 2, 2]);
 });
 
 test("the real hash: right, wrong and unknown", async () => {

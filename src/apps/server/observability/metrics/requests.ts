@@ -1,5 +1,6 @@
 // Measures requests by kind, mount and path, and those in flight. This is a hot path: a mount's series are
 // looked up once, and a synchronous response allocates nothing.
+
 import type { CoreResponse } from "#core/model/core-response.ts";
 import type { OpenMount, Route } from "#core/model/route.ts";
 import type { MeteredRequest, RequestMeter } from "#core/model/services.ts";
@@ -15,6 +16,7 @@ import { gauge } from "#lib/metrics/reading.ts";
 import type { Timer } from "#lib/metrics/timer.ts";
 import { isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { InFlight } from "../in-flight.ts";
+import type { MeasuredMounts } from "./measured-mounts.ts";
 import { LeaseMeters, TokenMeters } from "./tokens.ts";
 
 /** `2xx` to `5xx`. */
@@ -51,15 +53,18 @@ class MountMeters {
   }
 
   #begin(operation: Operation): OperationMeters {
-    // Vault's names contain the mount's path, with dashes for what the formats do not allow.
-    const mount = this.#path.replace(/[^A-Za-z0-9_]/g, "-");
-    return { timer: this.#meter.timer(`route.${operation}.${mount}`), byClass: {} };
+    return { timer: this.#meter.timer(`route.${operation}.${nameOfMount(this.#path)}`), byClass: {} };
   }
 
   #counter(operation: Operation, statusClass: StatusClass): Counter {
     const labels = { mount_point: this.#path, operation, code: `${statusClass}xx` };
     return this.#meter.counter("coffer.mount_requests", labels);
   }
+}
+
+/** Vault's names contain the mount's path, with dashes for what the formats do not allow. */
+function nameOfMount(path: string): string {
+  return path.replace(/[^A-Za-z0-9_]/g, "-");
 }
 
 type TimersOfPath = Partial<Record<Operation, readonly TimerName[]>>;
@@ -135,6 +140,7 @@ export interface RequestMetersOptions {
   inFlight: InFlight;
   /** Further mounts are measured together. */
   maxMounts: number;
+  mounts: MeasuredMounts;
 }
 
 /** Labels of mounts above the limit, and of requests without a mount. */
@@ -144,7 +150,7 @@ const NOWHERE = "(none)";
 export class RequestMeters implements RequestMeter {
   readonly #options: RequestMetersOptions;
   readonly #byPath = new Map<string, MountMeters>();
-  readonly #byMount = new WeakMap<OpenMount, MountMeters>();
+  #byMount = new WeakMap<OpenMount, MountMeters>();
   readonly #requests;
   readonly #logins;
   readonly #dropped;
@@ -162,6 +168,20 @@ export class RequestMeters implements RequestMeter {
     this.#tokens = new TokenMeters(meter);
     this.#leases = new LeaseMeters(meter);
     meter.gauges(() => [gauge("core.in_flight_requests", inFlight.count)]);
+    meter.tallies(() => this.#forget(options.mounts.takeDeleted()));
+  }
+
+  #forget(paths: ReadonlySet<string>): void {
+    if (paths.size === 0) return;
+    for (const path of paths) this.#byPath.delete(path);
+    this.#byMount = new WeakMap();
+    // Different paths can have the same name.
+    const names = new Set(paths.values().map(nameOfMount)).difference(
+      new Set(this.#byPath.keys().map(nameOfMount)),
+    );
+    this.#options.meter.remove((name, { mount_point = "" }) =>
+      name.startsWith("route.") ? names.has(name.slice(name.lastIndexOf(".") + 1)) : paths.has(mount_point),
+    );
   }
 
   measure<M extends MeteredRequest>(
@@ -231,6 +251,7 @@ export class RequestMeters implements RequestMeter {
     const known = this.#byMount.get(mount);
     if (known) return known;
     const meters = this.#ofPath(mount.entry.path);
+    this.#options.mounts.add(mount);
     this.#byMount.set(mount, meters);
     return meters;
   }

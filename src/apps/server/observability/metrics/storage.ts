@@ -73,6 +73,7 @@ export function meterCache(meter: Meter, cache: StateCache): void {
   const writes = meter.counter("cache.write");
   const drops = meter.counter("cache.delete");
   const overflows = meter.counter("coffer.cache_overflows");
+  const evictions = meter.counter("coffer.cache_evictions");
   meter.tallies(() => {
     const { tally } = cache;
     hits.setTotal(tally.hits);
@@ -80,6 +81,7 @@ export function meterCache(meter: Meter, cache: StateCache): void {
     writes.setTotal(tally.misses);
     drops.setTotal(tally.drops);
     overflows.setTotal(tally.overflows);
+    evictions.setTotal(tally.evictions);
   });
 }
 

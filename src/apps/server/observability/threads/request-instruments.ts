@@ -1,4 +1,5 @@
 // The instruments of a request thread, created first, so that what they measure can be built with them.
+
 import type { ExpirySweeperOptions } from "#core/jobs/expiry-sweeper.ts";
 import type { ExternalCallRunner } from "#core/model/external-work.ts";
 import type { TokenService } from "#core/model/services.ts";
@@ -12,6 +13,7 @@ import { MeteredConsensus } from "../metrics/commits.ts";
 import { MeteredExternalCalls } from "../metrics/databases.ts";
 import { ForwardMeter } from "../metrics/forwarding.ts";
 import { HttpMeters } from "../metrics/listeners.ts";
+import { MeasuredMounts } from "../metrics/measured-mounts.ts";
 import { MeteredPasswords } from "../metrics/passwords.ts";
 import { RequestMeters } from "../metrics/requests.ts";
 import { MeteredStore } from "../metrics/storage.ts";
@@ -20,6 +22,7 @@ import { meterLog, ThreadMeter } from "./thread-meter.ts";
 
 interface RequestInstrumentsOptions {
   data: Pick<RequestThreadData, "index" | "telemetry">;
+  store: ThreadDependencies["store"];
   clock: Clock;
   logger: Logger;
 }
@@ -41,7 +44,8 @@ export class RequestInstruments {
     this.meter = meter;
     this.inFlight = new InFlight(() => clock.wallMs());
     this.audit = new AuditMeters(meter);
-    this.requests = new RequestMeters({ meter, inFlight: this.inFlight, maxMounts });
+    const mounts = new MeasuredMounts(options.store);
+    this.requests = new RequestMeters({ meter, inFlight: this.inFlight, maxMounts, mounts });
     this.forwards = new ForwardMeter(meter);
     this.onEnded = meterEnded(meter);
   }

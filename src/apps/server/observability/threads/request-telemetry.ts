@@ -1,4 +1,5 @@
 // Telemetry of a request thread: the node's API paths, its part of a scrape, and the leader's usage counts.
+
 import type { OpenAccess } from "#config/listener/open-access.ts";
 import type { AuditBroker } from "#core/audit/audit-broker.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -28,6 +29,7 @@ import { LogMonitors } from "../log-monitors.ts";
 import { auditVolumeGauges } from "../metrics/audit.ts";
 import { CertificateFigures } from "../metrics/certificates.ts";
 import { MountScan } from "../metrics/mount-scan.ts";
+import { OverdueLeases } from "../metrics/overdue-leases.ts";
 import { SecretExpiryFigures } from "../metrics/secret-expiry.ts";
 import { meterCache } from "../metrics/storage.ts";
 import { jobGauges, mountGauges, usageGauges } from "../metrics/usage.ts";
@@ -253,8 +255,10 @@ export class RequestTelemetry {
       const nowMs = thread.monotonicMs();
       return latest ? usageGauges(latest, { nowMs, maxSeries, labelsLeaseNamespaces }) : [];
     });
+    const overdue = new OverdueLeases(thread);
+    instruments.meter.gauges(() => overdue.gauges);
     // Counting comes first, since it loads the mount table into the cache in time slices.
-    const scan = new MountScan({ ...local, figures: [mounts, certificates, secrets] });
+    const scan = new MountScan({ ...local, figures: [mounts, certificates, secrets, overdue] });
     return { scan, jobs, certificates, secrets };
   }
 

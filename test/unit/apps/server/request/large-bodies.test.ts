@@ -7,6 +7,7 @@ import { RawJson } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { BodyBudget } from "#lib/http/body-budget.ts";
+import { QueueHost } from "#lib/queues/queue-host.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
@@ -29,6 +30,8 @@ function aLeader(options: Partial<LargeBodiesOptions> = {}) {
     ["reader", { allows: () => false }],
   ]);
   const bodies = new LargeBodies({
+    host: new QueueHost(),
+    bytes: { bodies: 48 << 20, anonymousBodies: 16 << 20, forwardedBodies: 128 << 20 },
     memory: {
       bodies: BodyBudget.memory(),
       anonymousBodies: BodyBudget.memory(),

@@ -2,18 +2,20 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { LoginQueue, type Sender } from "#apps/server/request/login-queue.ts";
-import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
+import { MemoryBudget } from "#lib/queues/memory-budget.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
 
 /** By default, with the budget of a node of 1 GiB. */
 function aQueue(budgetMib = 512) {
-  const host = new ManualAdmission(new MemoryBudget(budgetMib * 1024 * 1024));
+  const host = new ManualAdmission(new MemoryBudget(budgetMib * 1024 * 1024), {
+    started: () => {},
+    refused: () => state.rejected++,
+  });
   const state = { pendingWrites: 0, rejected: 0, started: [] as number[], errors: [] as string[] };
   const queue = new LoginQueue({
     host,
     pendingWrites: () => state.pendingWrites,
-    onRejected: () => state.rejected++,
   });
   const running: (() => void)[] = [];
   let sent = 0;
@@ -77,6 +79,18 @@ test("a mount whose provider hangs blocks neither other mounts nor other request
   host.turns(1);
   assert.equal(state.started.at(-1), 500);
   assert.equal(host.budget.shortage("request"), undefined);
+});
+
+test("a burst at one mount takes the places of a hung mount that has filled the memory", async () => {
+  const { host, state, send, finish } = aQueue(64);
+  send(5000, { mount: "ldap" });
+  host.turns(100);
+  send(1000);
+  for (let round = 0; round < 8; round++) {
+    host.turns(100);
+    await finish();
+  }
+  assert.equal(state.started.filter((number) => number >= 5000).length, 1000);
 });
 
 test("busy mounts take turns", () => {

@@ -7,7 +7,7 @@ import { RequestHandler, type RequestHandlerOptions } from "#apps/server/request
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { quotaPaths } from "#core/quotas/quota-paths.ts";
 import type { VaultError } from "#lib/base/vault-error.ts";
-import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
+import { MemoryBudget } from "#lib/queues/memory-budget.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
@@ -99,7 +99,7 @@ test("a login that has waited on a standby goes to the leader of that moment", a
       paths: { loginMountOf: () => "approle", isTransactional: () => false, onlyReads: () => false },
     },
     forwarding,
-    logins: new LoginQueue({ host, pendingWrites: () => 0, onRejected() {} }),
+    logins: new LoginQueue({ host, pendingWrites: () => 0 }),
     confirmed: {},
     data,
   } as unknown as RequestHandlerOptions);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryBudget } from "#lib/http/admission/memory-budget.ts";
+import { MemoryBudget } from "#lib/queues/memory-budget.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
 
 const MIB = 2 ** 20;
@@ -34,7 +34,7 @@ test("a single response that is larger than the whole budget is sent", () => {
   const { host, ended, send, wait } = aThread();
   send("giant", 100 * MIB);
   wait(60_000);
-  assert.deepEqual([ended, host.budget.shortage("login")], [[], undefined]);
+  assert.deepEqual([ended, host.budget.shortage("waiting")], [[], undefined]);
 });
 
 test("the connections that have been idle longest are closed, and no more than necessary", () => {

@@ -1,10 +1,9 @@
 // The memory of a node for its connections, requests and responses, shared by all threads.
-import { VaultError } from "#lib/base/vault-error.ts";
 
 const KIB = 1024;
 
 /** The share of the budget up to which each kind of work is admitted, so that new clients yield first. */
-const SHARES = { idle: 5 / 8, login: 3 / 4, handshake: 7 / 8, request: 1, probe: 17 / 16 } as const;
+const SHARES = { idle: 5 / 8, waiting: 3 / 4, handshake: 7 / 8, request: 1, probe: 17 / 16 } as const;
 export type Priority = keyof typeof SHARES;
 /** Beyond this share, unsent responses delay further large ones, but no other work. */
 const UNSENT_SHARE = 1 / 4;
@@ -37,6 +36,10 @@ export class MemoryBudget {
     return `its connections and requests have reached the limit of ${Math.ceil(limitKib / KIB)} MiB`;
   }
 
+  usedBytes(use: Use): number {
+    return Atomics.load(this.#used, USES[use]) * KIB;
+  }
+
   /** Above 1, unsent responses exceed their share. */
   get unsentLoad(): number {
     return Atomics.load(this.#used, USES.unsent) / this.#unsentKib;
@@ -62,8 +65,4 @@ export class MemoryBudget {
   release(use: Use, kib: number): void {
     Atomics.sub(this.#used, USES[use], kib);
   }
-}
-
-export function overloaded(reason: string): VaultError {
-  return new VaultError("too_many_requests", `the node is overloaded: ${reason}, try again later`);
 }
