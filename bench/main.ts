@@ -53,6 +53,8 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
     says: "large data and stalled clients within 1 GiB, idle costs, expiring tokens",
   },
   overload: { file: "overload.ts", says: "three nodes under a login storm: what other clients see" },
+  queues: { file: "queues.ts", says: "a burst of 20 seconds' work for each queue, without retries" },
+  memory: { file: "memory.ts", says: "full caches, idle connections and a fleet's burst within 1 GiB" },
   bodies: { file: "bodies.ts", says: "many large bodies at once: memory, and reads beside them" },
   idle: { file: "idle.ts", says: "three nodes of which nobody wants anything: processor time by thread" },
   revocation: {

@@ -1,7 +1,8 @@
 // Runs one wave of pods: reads a Wave as JSON from standard input, and prints a Result.
 //
 // Each pod opens a TLS connection from its own loopback address, logs in, reads secrets and leaves. Most real
-// pods use Vault's Go client, so this uses the same HTTP stack, timeouts and retries.
+// pods use Vault's Go client, so this uses the same HTTP stack, timeouts and retries. It ignores
+// Retry-After, which OpenBao's client obeys.
 package main
 
 import (

@@ -28,6 +28,8 @@ export interface VaultClusterOptions {
   readonly domain?: string;
   /** Each node logs to `server.log` beside its configuration. */
   readonly keepsLogs?: boolean;
+  /** Top-level lines for each configuration file. */
+  readonly settings?: string;
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -158,13 +160,13 @@ export class VaultCluster implements AsyncDisposable {
 
   /** As in a StatefulSet, the first node has `retry_join` too, which affects its number of threads. */
   async #add(folder: string, port: number, leaderPort: number | undefined): Promise<void> {
-    const { program, isDeployed, domain } = this.#options;
+    const { program, isDeployed, domain, settings = "" } = this.#options;
     mkdirSync(join(folder, "data"), { recursive: true, mode: 0o700 });
     const config = join(folder, "server.hcl");
     const tlsFolder = isDeployed ? this.#options.folder : undefined;
     writeFileSync(
       config,
-      configText({ folder, port, leaderPort, tlsFolder, domain, auditPath: this.#auditPath }),
+      configText({ folder, port, leaderPort, tlsFolder, domain, auditPath: this.#auditPath }) + settings,
     );
     const child = this.#spawn(config);
     const gone = new Promise<never>((_, reject) => {

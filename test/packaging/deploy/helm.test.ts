@@ -102,7 +102,7 @@ describe("the Helm chart", { skip }, () => {
     const { data } = manifests.find(({ metadata }) => metadata.name === "vault-dashboard");
     const queries = [
       ...rules,
-      ...JSON.parse(data["coffer.json"]).panels.flatMap(({ targets }: Manifest) => targets),
+      ...JSON.parse(data["coffer.json"]).panels.flatMap(({ targets = [] }: Manifest) => targets),
     ];
     const series = queries.flatMap(({ expr }) => expr.match(/\b(up|(vault|coffer|process)_\w+)\b\S*/g));
     for (const one of series) assert.match(one, /^\w+\{job="vault-internal",namespace="vault"[,}]/);

@@ -18,6 +18,8 @@ const SHORTEST: Readonly<Record<string, readonly string[]>> = {
   leases: ["--leases=500", "--ending=100", "--only=endings", "--patience=25"],
   scale: [],
   overload: [],
+  queues: ["--only=password_hash,outbound"],
+  memory: ["--nodes=1", "--limit=0"],
   accounts: [],
   sites: ["--writes=10"],
 };

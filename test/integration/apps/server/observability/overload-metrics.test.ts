@@ -25,9 +25,9 @@ test("a burst of password logins shows in its queue, and leaves it with its clie
     using clients = server.anybody.with({ sockets: 250 });
     for (let sent = 0; sent < 250; sent++)
       clients.put("/v1/auth/userpass/login/ann", { password: "right" }).catch(() => {});
-    await until("the logins wait", async () => (await length()) > 150 || undefined);
+    await until("the logins wait", async () => (await length()) > 150);
   }
-  await until("the queue is empty", async () => (await length()) === 0 || undefined);
+  await until("the queue is empty", async () => (await length()) === 0);
   assert.ok(
     new Exposition(await scrape()).value("coffer_overload_rejections_total", { queue, reason: "abandoned" }) >
       0,
@@ -44,8 +44,8 @@ test("the series of a mount path disappear with its last mount, and return with 
       (await client.get("/v1/shortlived/a")).expect(404);
     }
     (await server.root.delete("/v1/sys/mounts/shortlived")).expect(204);
-    await until("the series are shown", async () => (await isShown()) || undefined);
+    await until("the series are shown", async () => (await isShown()));
     (await team.delete("/v1/sys/mounts/shortlived")).expect(204);
-    await until("the series are gone", async () => !(await isShown()) || undefined);
+    await until("the series are gone", async () => !(await isShown()));
   }
 });

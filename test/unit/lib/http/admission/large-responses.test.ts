@@ -62,7 +62,7 @@ test("while unsent responses exceed their share, large ones wait and small ones 
   send("large", [LARGE_BYTES]);
   send("small", [LARGE_BYTES - 1]);
   await settle();
-  assert.deepEqual([state.building, host.budget.shortage("login")], [["small"], undefined]);
+  assert.deepEqual([state.building, host.budget.shortage("waiting")], [["small"], undefined]);
   for (const kib of unsent) host.budget.release("unsent", kib);
   host.advanceMs(250);
   await settle();
