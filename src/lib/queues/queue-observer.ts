@@ -15,6 +15,7 @@ export const REFUSALS = {
   password_hash: OF_A_QUEUE,
   key_generation: OF_A_QUEUE,
   key_use: OF_A_QUEUE,
+  external_call: OF_A_QUEUE,
   outbound: OF_A_QUEUE,
 } as const;
 

@@ -112,6 +112,13 @@ groups:
         for: 5m
         annotations:
           summary: "{{ $labels.instance }} returns server errors for more than 5% of requests"
+      - alert: CofferOverloaded
+        # Closing an idle connection fails no request.
+        expr: >-
+          sum by (job, namespace, instance, queue) (increase(coffer_overload_rejections_total{reason!="idle"}[5m])) > 20
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} is overloaded and drops work in its {{ $labels.queue }} queue"
       - alert: CofferLeasesStuck
         expr: vault_expire_num_irrevocable_leases > 0
         for: 15m

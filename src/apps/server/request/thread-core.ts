@@ -34,7 +34,6 @@ import type { Rpc } from "../links/rpc.ts";
 import { openSeal } from "../main/open-seals.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { meterStaleReads } from "../observability/metrics/stale-reads.ts";
-import { meteredAdmission } from "../observability/metrics/overload.ts";
 import { RequestInstruments } from "../observability/threads/request-instruments.ts";
 import { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import { ActivitySearch } from "./activity-search.ts";
@@ -129,7 +128,7 @@ export function createThreadCore(options: ThreadCoreOptions) {
   // Storage, barrier, cache, and the way to commit.
   const keyThreads = new KeyThreads();
   const instruments = new RequestInstruments(options);
-  const admission = meteredAdmission(instruments.meter, data);
+  const { admission } = instruments;
   const thread = createCoreResources(instruments.measuring(dependenciesOf(options, keyThreads, admission)));
 
   // Cluster membership.

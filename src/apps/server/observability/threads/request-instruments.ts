@@ -6,7 +6,9 @@ import type { TokenService } from "#core/model/services.ts";
 import type { ThreadDependencies } from "#core/pipeline/core-resources.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
+import type { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
+import { QueuedExternalCalls } from "../../request/queued-external-calls.ts";
 import { InFlight } from "../in-flight.ts";
 import { AuditMeters } from "../metrics/audit.ts";
 import { MeteredConsensus } from "../metrics/commits.ts";
@@ -14,6 +16,7 @@ import { MeteredExternalCalls } from "../metrics/databases.ts";
 import { ForwardMeter } from "../metrics/forwarding.ts";
 import { HttpMeters } from "../metrics/listeners.ts";
 import { MeasuredMounts } from "../metrics/measured-mounts.ts";
+import { meteredAdmission } from "../metrics/overload.ts";
 import { MeteredPasswords } from "../metrics/passwords.ts";
 import { RequestMeters } from "../metrics/requests.ts";
 import { MeteredStore } from "../metrics/storage.ts";
@@ -21,7 +24,7 @@ import { MeteredTokens, meterEnded } from "../metrics/tokens.ts";
 import { meterLog, ThreadMeter } from "./thread-meter.ts";
 
 interface RequestInstrumentsOptions {
-  data: Pick<RequestThreadData, "index" | "telemetry">;
+  data: Pick<RequestThreadData, "index" | "telemetry" | "plan" | "memory">;
   store: ThreadDependencies["store"];
   clock: Clock;
   logger: Logger;
@@ -29,6 +32,7 @@ interface RequestInstrumentsOptions {
 
 export class RequestInstruments {
   readonly meter: ThreadMeter;
+  readonly admission: ThreadAdmission;
   readonly inFlight: InFlight;
   readonly audit: AuditMeters;
   readonly requests: RequestMeters;
@@ -42,6 +46,7 @@ export class RequestInstruments {
     const meter = new ThreadMeter({ thread: `request-${data.index}`, clock, logger, maxMounts });
     meterLog(meter, logger);
     this.meter = meter;
+    this.admission = meteredAdmission(meter, data);
     this.inFlight = new InFlight(() => clock.wallMs());
     this.audit = new AuditMeters(meter);
     const mounts = new MeasuredMounts(options.store);
@@ -61,7 +66,7 @@ export class RequestInstruments {
   }
 
   externalCalls(externalCalls: ExternalCallRunner): ExternalCallRunner {
-    return new MeteredExternalCalls(externalCalls, this.meter);
+    return new MeteredExternalCalls(new QueuedExternalCalls(externalCalls, this.admission), this.meter);
   }
 
   tokens(tokens: TokenService): TokenService {

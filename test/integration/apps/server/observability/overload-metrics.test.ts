@@ -44,7 +44,7 @@ test("the series of a mount path disappear with its last mount, and return with 
       (await client.get("/v1/shortlived/a")).expect(404);
     }
     (await server.root.delete("/v1/sys/mounts/shortlived")).expect(204);
-    await until("the series are shown", async () => (await isShown()));
+    await until("the series are shown", async () => await isShown());
     (await team.delete("/v1/sys/mounts/shortlived")).expect(204);
     await until("the series are gone", async () => !(await isShown()));
   }

@@ -63,7 +63,10 @@ test("a login counts once toward its quota, and takes no place in the queue if i
 
 test("a standby holds a login beyond 256 forwarded ones, and still forwards other requests", async () => {
   const login = aRequest({ path: "auth/approle/login", operation: "update" });
-  const host = new ManualAdmission(new MemoryBudget(2 ** 30));
+  const host = new ManualAdmission(new MemoryBudget(2 ** 30), {
+    started: () => {},
+    refused: () => seen.rejected++,
+  });
   const seen = { forwarded: 0, rejected: 0 };
   const forward = (_leader: unknown, request: unknown) => {
     seen.forwarded++;
@@ -79,7 +82,7 @@ test("a standby holds a login beyond 256 forwarded ones, and still forwards othe
       },
     },
     forwarding: { leader: { id: 2 }, forward },
-    logins: new LoginQueue({ host, pendingWrites: () => 0, onRejected: () => void seen.rejected++ }),
+    logins: new LoginQueue({ host, pendingWrites: () => 0 }),
     confirmed: {},
     data,
   } as unknown as RequestHandlerOptions);
