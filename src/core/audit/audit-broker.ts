@@ -174,7 +174,7 @@ export class AuditBroker implements AuditLog {
     await this.#appendSingly(kind, subject, outcome, decided.promise).finally(decided.resolve);
   }
 
-  /** @returns whether the entries of all devices fit into one turn @throws VaultError for an abandoned read */
+  /** @returns whether all entries fit into one turn @throws VaultError for an abandoned read */
   async #prepare(subject: AuditSubject, outcome: AuditOutcome): Promise<boolean> {
     const requireUseful = (): void => outcome.response && requireReader(subject.request, outcome.response);
     const pause = timeSlices(requireUseful);

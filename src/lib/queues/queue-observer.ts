@@ -20,7 +20,7 @@ export const REFUSALS = {
 } as const;
 
 export type QueueName = keyof typeof REFUSALS;
-export type RefusalReason = (typeof REFUSALS)[QueueName][number];
+type RefusalReason = (typeof REFUSALS)[QueueName][number];
 
 export interface Refusal {
   readonly reason: RefusalReason;

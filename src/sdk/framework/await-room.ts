@@ -29,7 +29,7 @@ export function awaitRoom({ responseRoom, operation }: Request, result: Result):
   return isPromise(granted) && !mayFail ? granted.catch(() => {}) : granted;
 }
 
-/** Stops the work on a large response that no client will read. @throws VaultError, for a read without effects */
+/** Stops work on a response that no client will read. @throws VaultError, for a read without effects */
 export function requireReader(request: Request, { newLease, auth, hasEffect }: Result): void {
   if (isReadOperation(request.operation) && !newLease && !auth && !hasEffect) requireAwaited(request);
 }

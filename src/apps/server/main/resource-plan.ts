@@ -49,7 +49,7 @@ export interface ResourcePlan {
   readonly keyThreads: number;
   /** For records and ACLs, per request thread. */
   readonly cacheBytes: number;
-  /** A request thread that exceeds this stops the node. It is no allowance: one thread may get all clients. */
+  /** Exceeding it stops the node, so it allows for one request thread getting all clients. */
   readonly heapBytes: number;
   /** For connections, requests and responses of all threads. */
   readonly clientBytes: number;
