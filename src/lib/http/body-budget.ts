@@ -116,6 +116,6 @@ export class BodyBudget {
   #usedUp(): VaultError {
     const mib = Math.floor(this.#kib / KIB);
     const detail = `the limit of ${mib} MiB for concurrent large requests is reached`;
-    return this.#host.refuse("large_body", { reason: "timeout", detail });
+    return this.#host.refuse("large_body", { reason: "timeout", detail, waitedMs: this.#waitMs });
   }
 }

@@ -39,9 +39,9 @@ export class QueueHost {
   }
 
   /** Counts a refusal. @param line its backlog determines `Retry-After` @returns the client's error */
-  refuse(queue: QueueName, { reason, detail }: Refusal, line = this.longestLine): VaultError {
+  refuse(queue: QueueName, { reason, detail, waitedMs }: Refusal, line = this.longestLine): VaultError {
     this.observer?.refused(queue, reason);
-    const backlogSeconds = (line?.backlogMs(this.monotonicMs()) ?? 0) / 1000;
+    const backlogSeconds = (waitedMs ?? line?.backlogMs(this.monotonicMs()) ?? 0) / 1000;
     const seconds = Math.min(Math.max(backlogSeconds, RETRY_SECONDS.least), RETRY_SECONDS.most);
     // Some clients obey the header exactly, and would all return together.
     const headers = { "Retry-After": String(Math.ceil((seconds * (1 + Math.random())) / 2)) };

@@ -26,6 +26,8 @@ export interface Refusal {
   readonly reason: RefusalReason;
   /** For the client. */
   readonly detail: string;
+  /** Shows the backlog if the work has already left its line. */
+  readonly waitedMs?: number;
 }
 
 export const ABANDONED: Refusal = { reason: "abandoned", detail: "the client is no longer waiting" };

@@ -46,7 +46,7 @@ describe("large bodies", () => {
     const served = responses.filter(({ status }) => status === 200);
     assert.ok(served.length > 0);
     for (const { status, retryAfter } of responses) {
-      assert.deepEqual([status, retryAfter], status === 200 ? [200, undefined] : [429, "5"]);
+      assert.deepEqual([status, Number(retryAfter) >= 10], status === 200 ? [200, false] : [429, true]);
     }
     assert.ok(peakMiB < MAX_MIB, `${peakMiB} MiB`);
   });

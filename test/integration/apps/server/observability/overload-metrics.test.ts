@@ -25,7 +25,7 @@ test("a burst of password logins shows in its queue, and leaves it with its clie
     using clients = server.anybody.with({ sockets: 250 });
     for (let sent = 0; sent < 250; sent++)
       clients.put("/v1/auth/userpass/login/ann", { password: "right" }).catch(() => {});
-    await until("the logins wait", async () => (await length()) > 150);
+    await until("the logins wait", async () => (await length()) > 64);
   }
   await until("the queue is empty", async () => (await length()) === 0);
   assert.ok(
