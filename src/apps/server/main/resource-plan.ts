@@ -8,10 +8,10 @@ import { RUNNING_PER_MOUNT } from "#lib/queues/admission-queue.ts";
 const MIB = 1024 * 1024;
 /** The main, consensus and log threads under load. */
 const NODE_BYTES = 128 * MIB;
-/** The code and heap of a request thread under load, with empty caches. */
-const THREAD_BYTES = 40 * MIB;
-/** A further thread is useful only if three times its size remains for its caches and clients. */
-const THREAD_SHARE_BYTES = 4 * THREAD_BYTES;
+/** The code and heap of a request thread under load, with empty caches (`npm run bench -- memory`). */
+const THREAD_BYTES = 56 * MIB;
+/** A further thread is useful only if it also has memory for its caches and clients. */
+const THREAD_SHARE_BYTES = 160 * MIB;
 /** One Argon2id hash. */
 const HASH_BYTES = 32 * MIB;
 const KEY_THREAD_BYTES = 10 * MIB;

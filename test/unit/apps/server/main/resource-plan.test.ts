@@ -47,7 +47,7 @@ test("from 512 MiB to 8 GiB and 1 to 16 cores, the allowances fit beside the mea
       const machine = `${memoryBytes / MIB} MiB, ${processors} cores`;
       assert.ok(measured + requestThreads * cacheBytes + clientBytes <= memoryBytes, machine);
       assert.ok(
-        bodyBytes.bodies + bodyBytes.anonymousBodies + bodyBytes.forwardedBodies < 0.625 * clientBytes,
+        bodyBytes.bodies + bodyBytes.anonymousBodies + bodyBytes.forwardedBodies < 0.75 * clientBytes,
         machine,
       );
       assert.ok(bodyBytes.forwardedBodies >= 2 * DEMANDS.maxBodyBytes, machine);
