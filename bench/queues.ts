@@ -65,7 +65,10 @@ async function measure(queue: string, { prepare, width, nodes = [0, 1, 2] }: Bur
   const tookSeconds = (performance.now() - startedMs) / 1000;
   using node = root.with({ address: cluster.addresses[nodes[0] ?? 0] ?? "" });
   const metrics = new Exposition((await node.get("/v1/sys/metrics?format=prometheus")).expect(200).text);
-  const meanWaitSeconds = metrics.value("coffer_queue_wait_seconds_sum", { queue }) / requests;
+  const waited = metrics
+    .family("coffer_queue_wait_seconds")
+    ?.samples.find(({ name, labels }) => name.endsWith("_sum") && labels.queue === queue);
+  const meanWaitSeconds = (waited?.value ?? 0) / requests;
   report.rows.push({
     name: queue,
     figures: { requests, tookSeconds, meanWaitSeconds, peakMiB: memory.mib, ...clients.failures },

@@ -71,6 +71,7 @@ export const BURSTS = {
     },
   },
   large_body: {
+    nodes: [0],
     width: 8,
     async prepare({ token }) {
       return {

@@ -3,7 +3,7 @@
 const KIB = 1024;
 
 /** The share of the budget up to which each kind of work is admitted, so that new clients yield first. */
-const SHARES = { idle: 5 / 8, waiting: 3 / 4, handshake: 7 / 8, request: 1, probe: 17 / 16 } as const;
+const SHARES = { idle: 1 / 2, waiting: 3 / 4, handshake: 7 / 8, request: 1, probe: 17 / 16 } as const;
 export type Priority = keyof typeof SHARES;
 /** Beyond this share, unsent responses delay further large ones, but no other work. */
 const UNSENT_SHARE = 1 / 4;

@@ -83,7 +83,7 @@ test("an HTTP/1.1 client that stops reading is disconnected, and its memory is r
 });
 
 test("idle HTTP/2 connections get GOAWAY when memory is short, the oldest first", async () => {
-  await using node = await aNode(256 * 1024, { tls: true });
+  await using node = await aNode(320 * 1024, { tls: true });
   await using oldest = await Http2Connection.open(node);
   const goodbye = once(oldest.session, "goaway");
   await using second = await Http2Connection.open(node);

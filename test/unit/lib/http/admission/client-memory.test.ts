@@ -5,7 +5,7 @@ import { ManualAdmission } from "#test/http/manual-admission.ts";
 
 const MIB = 2 ** 20;
 
-/** Unsent responses have a share of 4 MiB, and idle connections are closed from 10 MiB. */
+/** Unsent responses have a share of 4 MiB, and idle connections are closed from 8 MiB. */
 function aThread() {
   const host = new ManualAdmission(new MemoryBudget(16 * MIB));
   const ended: string[] = [];
@@ -24,7 +24,7 @@ function aThread() {
 
 test("while memory is not short, no client is dropped, however long it stalls", () => {
   const { ended, open, send, wait } = aThread();
-  open("idle", 4 * MIB);
+  open("idle", 3 * MIB);
   send("stalled", 4 * MIB);
   wait(3_600_000);
   assert.deepEqual(ended, []);
@@ -39,7 +39,7 @@ test("a single response that is larger than the whole budget is sent", () => {
 
 test("the connections that have been idle longest are closed, and no more than necessary", () => {
   const { ended, open, wait } = aThread();
-  open("busy", 3 * MIB).requests++;
+  open("busy", MIB).requests++;
   open("old", 3 * MIB);
   wait(1);
   open("newer", 3 * MIB);
