@@ -319,13 +319,13 @@ export class Agent {
     const files = settings.templates.map((template) => {
       const { source, destination, wait } = template;
       const file = new TemplateFile(template, settings.vault, this.#logger, this.#batches);
-      const onRendered: OnRendered = async (output, dependencies, secrets) => {
+      const onRendered: OnRendered = async (output, dependencies, origin) => {
         // A failed write leaves the old output in place, and a failed command the new one.
         this.#held.add(destination, session, dependencies);
         this.#stateFile.changed();
         const hasLeasedCertificate = session.responses.hasLeasedCertificate(dependencies);
         const { checksFormat } = settings.templateConfig;
-        await file.write(output, { hasLeasedCertificate, secrets: checksFormat ? secrets : undefined });
+        await file.write(output, { hasLeasedCertificate, origin: checksFormat ? origin : undefined });
         this.#held.replace(destination, session, dependencies);
         this.#stateFile.changed();
         this.#forgetUnused();

@@ -7,7 +7,7 @@ import { defineOpen } from "./functions/define.ts";
 import { certificateDependency } from "./functions/vault.ts";
 import { Budget, DEFAULT_LIMITS, type Limits } from "./language/budget.ts";
 import type { EvaluatorOptions } from "./language/evaluator.ts";
-import { execute } from "./language/execution.ts";
+import { execute, type Piece } from "./language/execution.ts";
 import { literalCalls } from "./language/literal-calls.ts";
 import { parseTemplate, type Templates } from "./language/parser.ts";
 import type { TemplatePorts } from "./ports.ts";
@@ -45,6 +45,8 @@ export interface TemplateOptions {
 export interface Rendering {
   /** Complete only if nothing is missing. */
   output: Uint8Array;
+  /** The same output, by origin. */
+  pieces: readonly Piece[];
   /** Unique requests that have no response yet. */
   missing: readonly VaultDependency[];
 }
@@ -123,8 +125,9 @@ export class Template {
       failsOnMissingKey: this.#options.errorOnMissingKey ?? false,
       hasReadSecret: () => hasReadSecret,
     };
-    const output = toBuffer(execute(execution, this.#name, undefined));
+    const pieces: Piece[] = [];
+    const output = toBuffer(execute(execution, this.#name, undefined, pieces));
     const missing = [...dependencies.values()].filter(({ response }) => response === undefined);
-    return { output, missing: missing.map(({ dependency }) => dependency) };
+    return { output, pieces, missing: missing.map(({ dependency }) => dependency) };
   }
 }

@@ -1,6 +1,9 @@
 // Checks the syntax of rendered JSON and YAML, and whether a secret's value has caused an error.
+
 import { extname } from "node:path";
 import { readYamlDocuments } from "#lib/templates/encodings/yaml-reader.ts";
+import type { Piece } from "#lib/templates/language/execution.ts";
+import { describe } from "#lib/templates/language/node.ts";
 import { ofBuffer, toBuffer } from "#lib/templates/text/byte-text.ts";
 import { Dict, List, type Value } from "#lib/templates/values/value.ts";
 
@@ -8,22 +11,44 @@ import { Dict, List, type Value } from "#lib/templates/values/value.ts";
 export const NO_VALUE = "<no value>";
 /** Valid in both formats, inside and outside of quotes. */
 const HARMLESS = "1";
+/** Actions that may mix values with text of the template: a literal, a format string or another template. */
+const COMPOSES = /^\{\{\s*["`]|\b(?:print(?:f|ln)?|executeTemplate)\b/;
+
+export interface OutputOrigin {
+  /** The data of the responses that the template has read. */
+  readonly secrets: readonly Value[];
+  readonly pieces: readonly Piece[];
+}
 
 /**
  * Whether invalid content becomes valid with harmless values. Otherwise the error is the template's own
  * style, such as a trailing comma or a comment, which the application evidently accepts.
  */
-export function isBrokenByValues(path: string, content: Uint8Array, secrets: readonly Value[]): boolean {
+export function isBrokenByValues(path: string, content: Uint8Array, origin: OutputOrigin): boolean {
+  const harmless = [...withoutPrinted(origin.pieces), ...withoutSecrets(content, origin.secrets)];
+  return harmless.some((text) => formatProblem(path, toBuffer(text)) === undefined);
+}
+
+/** Finds values that a function has changed. Words, JSON strings and commas may be keys or separators. */
+function withoutPrinted(pieces: readonly Piece[]): string[] {
+  const isValue = ({ action }: Piece): boolean => action !== undefined && !COMPOSES.test(describe(action));
+  if (!pieces.some(isValue)) return [];
+  return [/^(?:[\w\s,]*|"[^"\\\n]*")$/, /^[\s,]*$/].map((kept) =>
+    pieces.map((piece, at) => (isValue(piece) && !kept.test(piece.text) ? at : piece.text)).join(""),
+  );
+}
+
+/** Finds values within composed text. */
+function withoutSecrets(content: Uint8Array, secrets: readonly Value[]): string[] {
   const whole = ofBuffer(content);
   const values = [...new Set([NO_VALUE, ...secrets.flatMap(textsIn)])]
     // Mere punctuation, such as a separator, would also match the template's own.
     .filter((value) => /[^\s,:/#*{}[\]]/.test(value) || value === whole.trim())
     .sort((a, b) => b.length - a.length);
   // Plain words come last, because they may also be part of a key.
-  return [values.filter((value) => /\W/.test(value)), values].some((replaced) => {
-    const text = replaced.reduce((rest, value) => rest.replaceAll(value, HARMLESS), whole);
-    return formatProblem(path, toBuffer(text)) === undefined;
-  });
+  return [values.filter((value) => /\W/.test(value)), values].map((replaced) =>
+    replaced.reduce((rest, value) => rest.replaceAll(value, HARMLESS), whole),
+  );
 }
 
 function textsIn(value: Value): string[] {

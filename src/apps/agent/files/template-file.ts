@@ -1,10 +1,9 @@
 // A template's file is replaced when its content changes, unless a secret's value breaks its syntax.
 import { readFile } from "node:fs/promises";
 import type { Logger } from "#lib/base/logger.ts";
-import type { Value } from "#lib/templates/values/value.ts";
 import { type CommandServer, runCommand } from "../process/run-command.ts";
 import type { TemplateSettings } from "../settings/template-blocks.ts";
-import { formatProblem, isBrokenByValues, NO_VALUE } from "./format-check.ts";
+import { formatProblem, isBrokenByValues, NO_VALUE, type OutputOrigin } from "./format-check.ts";
 import { removeLeaseMarker, writeLeaseMarker } from "./lease-marker.ts";
 import { replaceFile } from "./replace-file.ts";
 import type { WriteBatches } from "./write-batches.ts";
@@ -17,8 +16,8 @@ export function lacksField(output: Uint8Array): boolean {
 
 export interface WriteOptions {
   readonly hasLeasedCertificate?: boolean;
-  /** The data of the secrets in the output. Without it, the format is not checked. */
-  readonly secrets?: readonly Value[] | undefined;
+  /** Without it, the format is not checked. */
+  readonly origin?: OutputOrigin | undefined;
 }
 
 /** The file was written, but its command failed. */
@@ -56,10 +55,10 @@ export class TemplateFile {
   }
 
   /** @returns whether the content changed */
-  async #replace(output: Uint8Array, { hasLeasedCertificate, secrets }: WriteOptions): Promise<boolean> {
+  async #replace(output: Uint8Array, { hasLeasedCertificate, origin }: WriteOptions): Promise<boolean> {
     const { destination } = this.#settings;
-    const fault = secrets && formatProblem(destination, output);
-    if (fault && (await this.#isGoodNow()) && isBrokenByValues(destination, output, secrets)) {
+    const fault = origin && formatProblem(destination, output);
+    if (fault && (await this.#isGoodNow()) && isBrokenByValues(destination, output, origin)) {
       const remedy = "Escape the secret's value with toJSON, or set check_format = false in template_config";
       throw new Error(`${destination}: the new content ${fault}; the previous file is kept. ${remedy}`);
     }

@@ -1,4 +1,5 @@
 // A template that is rendered again when one of its secrets has changed.
+
 import { existsSync, readFileSync } from "node:fs";
 import { decodeText } from "#lib/base/text-file.ts";
 import { LocalFiles } from "#lib/templates/local-files.ts";
@@ -6,6 +7,7 @@ import type { TemplatePorts } from "#lib/templates/ports.ts";
 import { Template } from "#lib/templates/template.ts";
 import type { Value } from "#lib/templates/values/value.ts";
 import { nameOfDependency, type VaultDependency } from "#lib/templates/vault/dependency.ts";
+import type { OutputOrigin } from "../files/format-check.ts";
 import { Backoff } from "../process/backoff.ts";
 import { FileWatcher } from "../process/file-watcher.ts";
 import type { HeapLimiter } from "../process/heap-limiter.ts";
@@ -18,11 +20,10 @@ import {
 } from "./certificate-reuse.ts";
 import type { VaultResponses } from "./vault-responses.ts";
 
-/** @param secrets the data of the responses that the template has read */
 export type OnRendered = (
   output: Uint8Array,
   dependencies: ReadonlySet<string>,
-  secrets: readonly Value[],
+  origin: OutputOrigin,
 ) => Promise<void>;
 
 export interface LiveTemplateOptions {
@@ -49,7 +50,7 @@ export interface LiveTemplateOptions {
 interface Evaluation {
   readonly output: Uint8Array | Error;
   readonly dependencies: Set<string>;
-  readonly secrets: readonly Value[];
+  readonly origin: OutputOrigin;
   readonly missing: readonly VaultDependency[];
   readonly certificateCalls: CertificateCalls;
   /** Without the template's own output, which must not trigger another rendering. */
@@ -150,12 +151,12 @@ export class LiveTemplate implements Disposable {
     heap.collectIfGrown();
   }
 
-  #complete(output: Uint8Array, { certificateCalls, secrets }: Evaluation): void {
+  #complete(output: Uint8Array, { certificateCalls, origin }: Evaluation): void {
     this.#completeCalls = certificateCalls;
     this.#completeDependencies = this.#dependencies;
     const turn = ++this.#renderings;
     // Skips outdated output, or a slow command would make the file fall further and further behind.
-    this.#last = this.#last.then(() => (turn === this.#renderings ? this.#use(output, secrets) : undefined));
+    this.#last = this.#last.then(() => (turn === this.#renderings ? this.#use(output, origin) : undefined));
   }
 
   #renderOnce(): Evaluation {
@@ -208,13 +209,22 @@ export class LiveTemplate implements Disposable {
       nowMs: () => Date.now(),
     };
     let output: Uint8Array | Error;
+    let pieces: OutputOrigin["pieces"] = [];
     try {
-      output = this.#template.render(ports).output;
+      ({ output, pieces } = this.#template.render(ports));
     } catch (error) {
       output = error as Error;
     }
     const inputFiles = [...read.difference(written)];
-    return { output, dependencies, secrets, missing, certificateCalls, inputFiles, awaitsFile };
+    return {
+      output,
+      dependencies,
+      origin: { secrets, pieces },
+      missing,
+      certificateCalls,
+      inputFiles,
+      awaitsFile,
+    };
   }
 
   /** Keeps the certificates of CSRs that only have a new key. @returns whether there were any */
@@ -271,10 +281,10 @@ export class LiveTemplate implements Disposable {
     this.#readFiles[Symbol.dispose]();
   }
 
-  async #use(output: Uint8Array, secrets: readonly Value[]): Promise<void> {
+  async #use(output: Uint8Array, origin: OutputOrigin): Promise<void> {
     if (this.#isClosed) return;
     try {
-      await this.#options.onRendered(output, this.#completeDependencies, secrets);
+      await this.#options.onRendered(output, this.#completeDependencies, origin);
       this.#backoff.reset();
       this.#endFailure();
     } catch (error) {

@@ -13,21 +13,26 @@ import { TemplateError } from "./template-error.ts";
 /** `break` or `continue` until it reaches its loop. */
 type Jump = "break" | "continue" | undefined;
 
+export interface Piece {
+  readonly text: string;
+  /** `undefined`: the template's own text. */
+  readonly action: ActionNode | undefined;
+}
+
 /** @returns a byte text. @throws TemplateError */
-export function execute(options: EvaluatorOptions, name: string, dot: Value): string {
-  const output: string[] = [];
+export function execute(options: EvaluatorOptions, name: string, dot: Value, output: Piece[] = []): string {
   new Execution(options, name, { dot, output }).run();
-  return output.join("");
+  return output.map(({ text }) => text).join("");
 }
 
 class Execution {
   readonly #options: EvaluatorOptions;
   readonly #name: string;
   readonly #dot: Value;
-  readonly #output: string[];
+  readonly #output: Piece[];
   readonly #evaluator: Evaluator;
 
-  constructor(options: EvaluatorOptions, name: string, { dot, output }: { dot: Value; output: string[] }) {
+  constructor(options: EvaluatorOptions, name: string, { dot, output }: { dot: Value; output: Piece[] }) {
     this.#options = options;
     this.#name = name;
     this.#dot = dot;
@@ -84,9 +89,9 @@ class Execution {
     }
   }
 
-  #write(text: string): undefined {
+  #write(text: string, action?: ActionNode): undefined {
     this.#options.budget.wrote(text.length);
-    this.#output.push(text);
+    this.#output.push({ text, action });
   }
 
   /** Removes the variables that are declared during the walk. */
@@ -103,7 +108,7 @@ class Execution {
     this.#evaluator.at(node);
     if (value instanceof Count)
       this.#evaluator.fail(`can't print ${describe(node)} of type ${typeName(value)}`);
-    this.#write(value === undefined ? "<no value>" : printValue(pointedTo(value), "v", PLAIN));
+    this.#write(value === undefined ? "<no value>" : printValue(pointedTo(value), "v", PLAIN), node);
   }
 
   #branch(node: BranchNode, dot: Value): Jump {

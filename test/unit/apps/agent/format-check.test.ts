@@ -29,3 +29,16 @@ test("a withheld file's recovery is logged", async () => {
   place.secrets.secrets.set("a", { url: "xy" });
   await logged("a.json: no longer failing");
 });
+
+for (const [file, template, url] of [
+  ["a.json", QUOTED.replace(" }}", " | base64Decode }}"), btoa('x"y')],
+  ["a.yaml", `origins: ${QUOTED.slice(1, -1)}`, "*"],
+] as const) {
+  test(`the value ${url} does not break ${file}`, async () => {
+    await using place = await Place.open();
+    place.secrets.secrets.set("a", { url });
+    writeFileSync(join(place.folder, file), "{}");
+    void place.agent(place.template(file, template)).run();
+    await until("a refusal", () => place.log.lines.find(({ message }) => message.includes("file is kept")));
+  });
+}

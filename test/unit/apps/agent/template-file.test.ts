@@ -10,7 +10,7 @@ import { toBytes } from "#lib/templates/text/byte-text.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
-const withValues = (...values: string[]) => ({ secrets: values.map(toBytes) });
+const withValues = (...values: string[]) => ({ origin: { secrets: values.map(toBytes), pieces: [] } });
 
 const command = (script: string, environment: Partial<EnvironmentRules> = {}): CommandSettings => ({
   words: ["/bin/sh", "-c", script],

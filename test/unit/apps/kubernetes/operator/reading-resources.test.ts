@@ -26,6 +26,7 @@ function callFor(destination: object, shared: KubernetesObject[] = []): SourceCa
     cluster: new ClusterClient({ host: "none", port: 1, serviceAccount: "/none" }),
     references,
     isSecretChanged: false,
+    kvRefreshMs: 60_000,
     withClient: () => assert.fail("no request is needed"),
     open: () => assert.fail("no login is needed"),
     lastly: (_name, find) => find(),
