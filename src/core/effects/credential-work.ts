@@ -41,7 +41,7 @@ import {
   rejected,
   responded,
   superseded,
-  takenOver,
+  UNCERTAIN_MS,
   uncertain,
 } from "./rotation.ts";
 
@@ -87,8 +87,9 @@ export class CredentialWork implements ExternalWorker {
       generated =
         (await this.#options.externalCalls.run(mount, credential, apply, { purpose: "change" })) || undefined;
     } catch (error) {
-      // A lost response locks clients out, as a lost leader does. Later attempts keep their usual interval.
-      if (error instanceof EgressError && wasSent(error) && !mayBeLate) await this.takeOver(work);
+      // A lost response locks clients out, as a lost leader does.
+      if (error instanceof EgressError && (wasSent(error) || mayBeLate))
+        await this.#with(work, (credentials) => credentials.hurry(kind, name, mayBeLate ? UNCERTAIN_MS : 0));
       await this.#rejected(work, rejectionIn(error), mayBeLate);
       return;
     }
@@ -97,15 +98,9 @@ export class CredentialWork implements ExternalWorker {
     );
   }
 
-  /** Only for static accounts: a connection tries both of its passwords, and a leased one has no user. */
   async takeOver(work: ExternalWork): Promise<void> {
     const [kind, name] = placeOf(work);
-    await this.#with(work, (credentials) => {
-      const entry = credentials.entry(kind, name);
-      const due = entry && takenOver(entry, credentials.nowMs);
-      if (due && credentials.isResettable(kind, name) && !credentials.kindOf(kind)?.isLeased)
-        credentials.write(kind, name, due);
-    });
+    await this.#with(work, (credentials) => credentials.hurry(kind, name));
   }
 
   /** Credentials stay in the queue, since they are still needed. */

@@ -94,8 +94,11 @@ class ExternalCallLimits {
   readonly #externalCall = new AbortController();
   readonly #watch = new AbortController();
 
-  constructor(options: ExternalCallsOptions, { clientWaitsMs, isCleanup }: ExternalCallConditions) {
+  constructor(options: ExternalCallsOptions, { clientWaitsMs, isCleanup, stopped }: ExternalCallConditions) {
     this.#options = options;
+    const stop = (): void => this.#abort("this node stopped its tasks before the server responded");
+    if (stopped?.aborted) stop();
+    stopped?.addEventListener("abort", stop, { signal: this.#watch.signal });
     void this.#watchNode(isCleanup === true);
     if (clientWaitsMs) void this.#watchClient(clientWaitsMs);
   }

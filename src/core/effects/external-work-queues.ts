@@ -9,6 +9,7 @@ import {
   EXTERNAL_WORK_PREFIX,
   type ExternalWorker,
   parseWorkKey,
+  rejectionIn,
   WORK_GENERATION_KEY,
   workKey,
   workPrefix,
@@ -23,6 +24,8 @@ const MAX_SERVERS = 10_000;
 const AT_ONCE = 8;
 /** How far a queue looks past the backlog of slow tasks for other work. */
 const LOOK_AHEAD = 10_000;
+/** Per round, so that other groups keep their turns. */
+const ANTICIPATED = 256;
 const FIRST_PAUSE_MS = 1000;
 const MAX_PAUSE_MS = 60_000;
 /** The retry delay of a task that failed unexpectedly, or is the only one to time out. Others continue. */
@@ -61,6 +64,7 @@ export class ExternalWorkQueues {
   /** When each server last responded, and when each task last timed out. */
   readonly #respondedAtMs = new Map<string, number>();
   readonly #silentAtMs = new Map<string, number>();
+  #stopped: AbortSignal | undefined;
   #hasNewWork = false;
   #hasTakenOver = false;
   /** Applied index at which there was no work at all. */
@@ -77,6 +81,7 @@ export class ExternalWorkQueues {
   /** Runs on the leader until `signal` aborts. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const { logger, prepare } = this.#options;
+    this.#stopped = signal;
     this.#outages.clear();
     this.#hasTakenOver = false;
     for (const times of [this.#failedTasks, this.#respondedAtMs, this.#silentAtMs]) times.clear();
@@ -179,6 +184,7 @@ export class ExternalWorkQueues {
   async #work(queue: string, signal: AbortSignal): Promise<void> {
     try {
       if (!(await this.#responses(queue))) return;
+      if (this.#tasks.isBusy(queue)) await this.#anticipate(queue, signal);
       for (let after: string | undefined; !signal.aborted && !this.#outages.has(queue); ) {
         const due = await this.#dueIn(queue, after);
         // Slow tasks continue on their own, so that they hold up no others.
@@ -194,6 +200,19 @@ export class ExternalWorkQueues {
     }
   }
 
+  /** Tasks of an earlier round still run, so those behind them may wait for minutes. */
+  async #anticipate(queue: string, signal: AbortSignal): Promise<void> {
+    const keys = await this.#options.store.keys({ prefix: queue, limit: LOOK_AHEAD });
+    const due = keys.filter((key) => this.#isDue(key));
+    // A lone task waits for nothing.
+    if (due.length < 2) return;
+    for (const work of this.#tasks.newlyDelayed(queue, due, ANTICIPATED).map(parseWorkKey)) {
+      if (signal.aborted) return;
+      // The task itself reports a rejection.
+      await this.#workers.get(work.kind)?.anticipate?.(work).catch(rejectionIn);
+    }
+  }
+
   #start(queue: string, key: string): Promise<Outcome> {
     const outcome = this.#perform(queue, key).catch((error: unknown) => this.#interrupted(queue, error));
     return this.#tasks.add(queue, key, outcome);
@@ -201,7 +220,7 @@ export class ExternalWorkQueues {
 
   async #interrupted(queue: string, error: unknown): Promise<Outcome> {
     const { logger } = this.#options;
-    if (!(error instanceof EgressError)) {
+    if (!(error instanceof EgressError) || this.#stopped?.aborted) {
       // This node is sealed or no longer leads.
       logger.debug("a queue of tasks was interrupted", { error: String(error) });
       return "interrupted";
@@ -260,7 +279,7 @@ export class ExternalWorkQueues {
     const work = parseWorkKey(key);
     const task = queue + taskOf(work);
     try {
-      await this.#workers.get(work.kind)?.perform(work);
+      await this.#workers.get(work.kind)?.perform(work, this.#stopped);
       note(this.#respondedAtMs, queue, monotonicMs());
       this.#silentAtMs.delete(task);
       return "completed";

@@ -1,4 +1,5 @@
 // The credentials of one mount in a transaction: the engine's access to them, and the steps of a change.
+
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
 import type { Credential, CredentialInForce, Credentials } from "#sdk/logical/effects/credentials.ts";
@@ -26,6 +27,8 @@ import {
   type CredentialEntry,
   phaseOf,
   superseded,
+  takenOver,
+  UNCERTAIN_MS,
   uncertain,
   withdrawn,
 } from "./rotation.ts";
@@ -51,14 +54,20 @@ export class MountCredentials implements Credentials {
   find(kind: string, name: string): Credential | undefined {
     const entry = this.entry(kind, name);
     const isRetrying = isBeingRetried(entry, this.nowMs);
-    return entry && { ...shownCredential(this.#afterClockStep(entry)), ...(isRetrying && { isRetrying }) };
+    return (
+      entry && { ...shownCredential(this.#withEarliestChange(entry)), ...(isRetrying && { isRetrying }) }
+    );
   }
 
-  /** If the last change seems to lie ahead, the next one is scheduled again as soon as its work is due. */
-  #afterClockStep(entry: CredentialEntry): CredentialEntry {
+  /** Clients keep a password until its next change, which may come before the scheduled time. */
+  #withEarliestChange(entry: CredentialEntry): CredentialEntry {
     const { changedAtWallMs, nextChangeWallMs, dueAtMs } = entry;
     if (nextChangeWallMs === undefined || dueAtMs === undefined) return entry;
-    const dueWallMs = this.#options.wallMs + Math.max(0, dueAtMs - this.nowMs);
+    const { wallMs } = this.#options;
+    if (phaseOf(entry) === "rotating" && attemptOf(entry) === "uncertain")
+      return { ...entry, nextChangeWallMs: Math.min(nextChangeWallMs, wallMs + UNCERTAIN_MS) };
+    // After the clock has stepped back, the change is scheduled again when its work is due.
+    const dueWallMs = wallMs + Math.max(0, dueAtMs - this.nowMs);
     return changedAtWallMs > dueWallMs ? { ...entry, nextChangeWallMs: dueWallMs } : entry;
   }
 
@@ -143,6 +152,18 @@ export class MountCredentials implements Credentials {
     if (isRejected && this.isResettable(kind, name))
       this.write(kind, name, { ...uncertain(entry), refusals: entry.refusals ?? 1 });
     else if (!entry.isDoubtful) this.write(kind, name, uncertain(entry));
+    // A client that retries at once can still join the change.
+    if (!isRejected) this.hurry(kind, name, UNCERTAIN_MS);
+  }
+
+  /**
+   * Repeats an interrupted rotation early. Only for static accounts: a connection tries both of its
+   * passwords, and a leased one has no user.
+   */
+  hurry(kind: string, name: string, afterMs = 0): void {
+    const entry = this.entry(kind, name);
+    const due = entry && takenOver(entry, this.nowMs + afterMs);
+    if (due && this.isResettable(kind, name) && !this.kindOf(kind)?.isLeased) this.write(kind, name, due);
   }
 
   /** Whether to replace the pending value. A password history that has accepted it rejects it forever. */
@@ -175,7 +196,8 @@ export class MountCredentials implements Credentials {
       return joined;
     }
     const quietMs = (before?.quietUntilMs ?? 0) - nowMs;
-    if (quietMs > 0) {
+    // A replacement is applied twice instead.
+    if (quietMs > 0 && !isReplaced) {
       const seconds = Math.ceil(quietMs / 1000);
       const reason = `not executed: the last change of this password may still reach its server, try again in ${seconds} s`;
       throw new VaultError("not_executed", reason);

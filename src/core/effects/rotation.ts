@@ -27,6 +27,9 @@ export interface CredentialEntry extends Connection {
   isAccepted?: boolean;
 }
 
+/** While the server may have either password, the leader retries and clients read again after this time. */
+export const UNCERTAIN_MS = 5000;
+
 interface RotationTime {
   readonly nowMs: number;
   /** Until when statements from before the last restore may arrive. */

@@ -9,6 +9,7 @@ export function taskOf({ kind, id }: ExternalWork): string {
 export class RunningTasks {
   readonly #perGroup: number;
   readonly #queues = new Map<string, Map<ExternalWork, Promise<unknown>>>();
+  readonly #reported = new Map<string, Set<string>>();
 
   /** @param perGroup a group with this many running tasks is full, and so is a queue with that many groups */
   constructor(perGroup: number) {
@@ -21,8 +22,27 @@ export class RunningTasks {
     running.set(work, outcome);
     return outcome.finally(() => {
       running.delete(work);
-      if (running.size === 0) this.#queues.delete(queue);
+      this.#reported.get(queue)?.delete(key);
+      if (running.size > 0) return;
+      this.#queues.delete(queue);
+      this.#reported.delete(queue);
     });
+  }
+
+  isBusy(queue: string): boolean {
+    return this.#queues.has(queue);
+  }
+
+  /** The keys whose group has a running task. Each is returned once while the queue is busy. */
+  newlyDelayed(queue: string, keys: readonly string[], most: number): string[] {
+    const lanes = new Set(this.#queues.get(queue)?.keys().map(laneOf));
+    if (lanes.size === 0) return [];
+    const reported = this.#reported.getOrInsertComputed(queue, () => new Set());
+    const delayed = keys
+      .filter((key) => !reported.has(key) && lanes.has(laneOf(parseWorkKey(key))))
+      .slice(0, most);
+    for (const key of delayed) reported.add(key);
+    return delayed;
   }
 
   startable(queue: string, keys: readonly string[]): string[] {

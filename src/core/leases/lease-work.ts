@@ -1,5 +1,5 @@
 import { type ExternalCall, RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
-import { dropAccount, knownAfterMs, mayBeSlow } from "../model/drop-account.ts";
+import { dropAccount, externalSecretOf, knownAfterMs, mayBeSlow } from "../model/drop-account.ts";
 import {
   bumpWorkGeneration,
   type ExternalCallRunner,
@@ -47,19 +47,33 @@ export class LeaseWork implements ExternalWorker {
     this.#options = options;
   }
 
-  async perform(work: ExternalWork): Promise<void> {
+  async perform(work: ExternalWork, stopped?: AbortSignal): Promise<void> {
     const task = await this.#begin(work);
     if (!task) return;
     if (task.lease.entry.state === "live") return this.#resendExpiry(work, task);
     let lateMs: number;
     try {
-      lateMs = await this.#drop(work, task);
+      lateMs = await this.#drop(work, task, stopped);
     } catch (error) {
       const rejection = error instanceof RejectedCallError ? error.rejection : "refused";
       await this.#rejected(work, rejectionIn(error), rejection);
       return;
     }
     await this.#dropped(work, lateMs);
+  }
+
+  async anticipate(work: ExternalWork): Promise<void> {
+    const { findMount, externalCalls } = this.#options;
+    const { entry, mount } =
+      (await this.#change(work, ({ entry, namespace }, transaction) => ({
+        entry,
+        mount: findMount(transaction, namespace, entry.mountAccessor),
+      }))) ?? {};
+    // After an interrupted creation, an account with this name may not be Coffer's.
+    if (!mount || !entry?.server || entry.state !== "ending" || entry.mayComeLate) return;
+    const { lock } = externalSecretOf(mount, entry.secret);
+    if (lock)
+      await externalCalls.run(mount, entry.server, (call) => lock(mount.instance, entry.internal, call));
   }
 
   async #resendExpiry(work: ExternalWork, { lease, mount, nowMs }: Task): Promise<void> {
@@ -110,7 +124,11 @@ export class LeaseWork implements ExternalWorker {
    * @returns how long an account may still appear, if its creation was interrupted
    * @throws RejectedCallError, or EgressError if there was no response
    */
-  async #drop(work: ExternalWork, { lease: { entry }, mount, nowMs }: Task): Promise<number> {
+  async #drop(
+    work: ExternalWork,
+    { lease: { entry }, mount, nowMs }: Task,
+    stopped?: AbortSignal,
+  ): Promise<number> {
     const { server, secret, internal, mayComeLate: mayBeAbsent = false, wasDropped } = entry;
     const ageMs = wasDropped ? undefined : nowMs - entry.issuedAtMs;
     if (!mount || !server) throw new RejectedCallError("refused", "the mount of the lease no longer exists");
@@ -119,7 +137,7 @@ export class LeaseWork implements ExternalWorker {
     const drop = (externalCall: ExternalCall): Promise<boolean> =>
       dropAccount(mount, { secret, internal, mayBeAbsent, isOurs, ageMs }, externalCall);
     const isSlow = mayBeSlow(mount, secret) && !entry.isForced;
-    const slow = isSlow && { timeoutMs: SLOW_REVOCATION_MS, slowGroup: groupOf(work) };
+    const slow = isSlow && { timeoutMs: SLOW_REVOCATION_MS, slowGroup: groupOf(work), stopped };
     await this.#options.externalCalls.run(mount, server, drop, { purpose: "revoke", ...slow });
     return LATE_MS + knownAfterMs(mount, secret);
   }

@@ -55,7 +55,7 @@ export function mayBeSlow(mount: OpenMount, secret: string): boolean {
   return externalSecretOf(mount, secret).mayBeSlow === true;
 }
 
-function externalSecretOf({ engine }: OpenMount, wanted: string): ExternalSecret<unknown> {
+export function externalSecretOf({ engine }: OpenMount, wanted: string): ExternalSecret<unknown> {
   const secret = engine.secrets?.find(({ name }) => name === wanted);
   if (secret?.isExternal) return secret;
   throw new RejectedCallError("refused", `the engine ${engine.type} has no secret type "${wanted}"`);

@@ -122,6 +122,8 @@ export interface ExternalCallConditions {
   readonly timeoutMs?: number;
   /** For a call that may be slow: its `groupOf`. Such calls leave slots for other groups and for clients. */
   readonly slowGroup?: string;
+  /** Ends a slow call, so that a shutdown does not wait for it. */
+  readonly stopped?: AbortSignal | undefined;
   /** Continues after this node stops leading, to drop an account that it has just created. */
   readonly isCleanup?: boolean;
 }
@@ -162,7 +164,9 @@ export interface ExternalCallRunner {
 export interface ExternalWorker {
   readonly kind: WorkKind;
   /** Removes the work's key, or moves it to a later time. @throws if the system does not respond */
-  perform(work: ExternalWork): Promise<void>;
+  perform(work: ExternalWork, stopped?: AbortSignal): Promise<void>;
+  /** Does the part that cannot wait, while the work is queued behind slow work. Safe to repeat. */
+  anticipate?(work: ExternalWork): Promise<void>;
   /** Called on a new leader for work that is due soon, which its predecessor may have begun. */
   takeOver?(work: ExternalWork): Promise<void>;
   /** Called when the system does not respond. Drops the work if an operator forced it. */

@@ -19,7 +19,7 @@ import { pluginOf } from "../plugins/all.ts";
 import { type RoleRecord, storedRoles } from "../roles/role.ts";
 import { statementsOf } from "../statements/statement-list.ts";
 import { newCredential } from "./new-credential.ts";
-import { type AccountFacts, accountExists, revokeAccount } from "./revocation.ts";
+import { type AccountFacts, accountExists, lockAccount, revokeAccount } from "./revocation.ts";
 
 export interface AccountPlan {
   readonly role: RoleRecord;
@@ -96,6 +96,7 @@ export const account = defineExternalSecret<DatabaseMount>()({
       ),
   },
   revoke: revokeAccount,
+  lock: lockAccount,
   detectsAbsence: true,
   mayBeSlow: true,
   async renew(mount, { username, connection, role: name }, { untilWallMs }, externalCall) {

@@ -39,6 +39,17 @@ export async function accountExists(
   return found || (isAccount(statementsFor(facts, call)) ? false : "unknown");
 }
 
+export async function lockAccount(
+  mount: DatabaseMount,
+  facts: AccountFacts,
+  call: ExternalCall,
+): Promise<void> {
+  const { revocation } = statementsFor(facts, call);
+  await mount.withDatabase(facts.connection, call, async (session) =>
+    session.lock?.(facts.username, revocation),
+  );
+}
+
 export async function revokeAccount(
   mount: DatabaseMount,
   facts: AccountFacts,

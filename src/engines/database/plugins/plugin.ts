@@ -72,6 +72,8 @@ export interface Session {
     remainingMs: number,
     origin?: AccountOrigin,
   ): Promise<void> | Promise<"absent" | undefined>;
+  /** Denies logins ahead of `drop`, if these revocation statements would. */
+  lock?(username: string, statements: readonly string[]): Promise<void>;
   setCredential(change: CredentialUpdate, remainingMs: number): Promise<void>;
   extend(extension: Extension, remainingMs: number): Promise<void>;
 }

@@ -82,6 +82,8 @@ export interface ExternalSecret<E, I extends JsonObject = JsonObject, P = unknow
   readonly detectsAbsence?: true;
   /** `create` and `revoke` run an operator's statements and get more time. They detect a dead server. */
   readonly mayBeSlow?: true;
+  /** Denies logins while `revoke` waits for its turn. */
+  lock?(engine: E, internal: I, externalCall: ExternalCall): Promise<void>;
   /** The replication delay of a new account. Default: `KNOWN_AFTER_MS`. */
   readonly knownAfterMs?: number;
   /** Extends the expiration on the external system. Absent: it has none. @throws RejectedCallError */

@@ -105,3 +105,22 @@ test("a scheduled rotation whose response is lost is repeated within seconds", a
   assert.equal((await core.get("app/static/robot")).data.password, server.accounts.get("robot"));
   await core.node.turns.during(core.stopLeaderTasks());
 });
+
+test("a requested rotation is completed within seconds, although two responses are lost", async () => {
+  const { core, server } = await accountsCore({ isResettable: true });
+  server.accounts.set("robot", "first");
+  await core.post("app/static/robot");
+  const setPassword = server.setPassword.bind(server);
+  server.setPassword = async (name, next) => {
+    await setPassword(name, next);
+    if (server.statements.length <= 3) throw new EgressError("unusable answer", "the connection was closed");
+  };
+  core.startLeaderTasks();
+  assert.equal((await core.post("app/static/robot")).status, 409);
+  for (let round = 0; round < 2; round++) {
+    core.clock.advanceSeconds(6);
+    await core.node.turns.during(core.clock.pause(2000));
+  }
+  assert.equal((await core.get("app/static/robot")).data.password, server.accounts.get("robot"));
+  await core.node.turns.during(core.stopLeaderTasks());
+});

@@ -150,7 +150,7 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
     const core = await withDatabase();
     await server.query("CREATE ROLE stepped LOGIN");
     await core.post("database/static-roles/stepped", {
-      db_name: "history",
+      db_name: "pg",
       username: "stepped",
       rotation_period: "1h",
     });

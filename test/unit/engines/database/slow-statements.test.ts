@@ -69,6 +69,28 @@ describe("slow statements", { skip: postgresqlMissing() }, () => {
     assert.doesNotMatch(JSON.stringify(core.logger.lines), /not responding/);
   });
 
+  test("accounts are locked while their revocations wait for a turn", async (t) => {
+    const core = await withClosedGate(t, { revocation_statements: [SLOW, 'DROP ROLE "{{name}}"'] });
+    const names: string[] = [];
+    while (names.length < 12) names.push((await core.get("database/creds/slow")).data.username);
+    await core.post("sys/leases/revoke-prefix/database/creds/slow", { sync: false });
+    await blockedFor(core, 5);
+    const unlocked = `SELECT FROM pg_roles WHERE rolcanlogin AND rolname IN ('${names.join("','")}')`;
+    await core.node.turns.during(
+      until("all are locked", async () => (await server.query(unlocked)).length === 0),
+    );
+  });
+
+  test("a stop does not wait for a revocation", async (t) => {
+    const core = await withClosedGate(t, { revocation_statements: [SLOW, 'DROP ROLE "{{name}}"'] });
+    const { lease_id } = (await core.get("database/creds/slow")).body;
+    await core.post("sys/leases/revoke", { lease_id, sync: false });
+    await blockedFor(core, 0);
+    const beforeMs = core.clock.monotonicMs();
+    await core.node.turns.during(core.stopLeaderTasks());
+    assert.ok(core.clock.monotonicMs() - beforeMs < 30_000);
+  });
+
   test("the backlog of one role holds up no other role, even with the advisory lock", async (t) => {
     const revocation_statements = ['DROP OWNED BY "{{name}}"', SLOW, 'DROP ROLE "{{name}}"'];
     const core = await withClosedGate(t, { revocation_statements });

@@ -174,11 +174,15 @@ export class PostgresqlSession implements Session {
     return rows.length > 0 ? rows.map(({ rolname }) => rolname) : undefined;
   }
 
+  async lock(username: string, statements: readonly string[]): Promise<void> {
+    if (statements.length === 0 || ENDS_LOGIN.test(`${statements.join(";")};`))
+      await this.#denyLogin(username);
+  }
+
   async drop(username: string, statements: readonly string[], remainingMs: number): Promise<void> {
     const field = "revocation_statements";
     // The statements take effect only at their commit, which may be minutes away.
-    if (statements.length === 0 || ENDS_LOGIN.test(`${statements.join(";")};`))
-      await this.#denyLogin(username);
+    await this.lock(username, statements);
     const change =
       statements.length > 0
         ? { field, statements, values: { name: username, username } }
@@ -191,7 +195,7 @@ export class PostgresqlSession implements Session {
         // If a standby serves reads, only the attempt shows that the account is already gone.
         if ((await this.exists(username)) !== true) return this.#dropRest(username, change, remainingMs);
       }
-      const isLocked = error instanceof RejectedCallError && (await this.#lock(username));
+      const isLocked = error instanceof RejectedCallError && (await this.#restrict(username));
       throw isLocked
         ? new RejectedCallError("refused", `${error.message}; the account is locked`, { cause: error })
         : error;
@@ -215,7 +219,7 @@ export class PostgresqlSession implements Session {
   }
 
   /** If an account cannot be dropped, for example because it owns a table, it is locked. */
-  async #lock(username: string): Promise<boolean> {
+  async #restrict(username: string): Promise<boolean> {
     try {
       await this.#client.query("ROLLBACK");
       if (!(await this.#denyLogin(username))) return false;
