@@ -98,6 +98,7 @@ test("globs and labels of namespaces bind as well", async () => {
 test("the owner of an expired token reads that it is expired", async () => {
   const { cluster, core } = await withCluster();
   await using _ = cluster;
+  core.clock.jumpWallSeconds(Math.round((Date.now() - core.clock.wallMs()) / 1000));
   const { status, errors } = await login(core, await cluster.token("shop", "web", { seconds: -90 }));
   assert.deepEqual([status, errors], [403, ["invalid expiration time (exp) claim: token is expired"]]);
 });
