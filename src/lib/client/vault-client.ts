@@ -72,6 +72,8 @@ export interface RelayedRequest {
 export interface ApiResponse {
   readonly status: number;
   readonly bytes: Uint8Array;
+  /** A node without a leader has responded from old data. */
+  readonly isStale?: true;
 }
 
 const DEFAULT_TIMEOUT_MS = 60_000;
@@ -166,6 +168,7 @@ export class VaultClient implements Disposable {
     const received = await this.#exchange.run(this.#outgoing(request), async (response) => ({
       status: response.status,
       bytes: await readBody(response, this.#maxResponseBytes, this.#askedFor(request)),
+      ...(Number(response.headers.age) > 0 && { isStale: true as const }),
     }));
     const held = heldRequestIn(received.bytes, this.#askedFor(request));
     if (!held) return received;

@@ -9,6 +9,12 @@ const TIMEOUT_MS = 10_000;
 /** Far above any response of a transit engine to one small item. */
 const MAX_RESPONSE_BYTES = 64 * 1024;
 
+export class LaggingPeerError extends Error {
+  constructor() {
+    super("the peer's node has no leader, and lacks the key's latest version");
+  }
+}
+
 export class PeerNodes {
   #clients: readonly VaultClient[];
   #isClosed = false;
@@ -48,6 +54,8 @@ export class PeerNodes {
 /** A node that serves stale reads may lack a new key or key version that the others have. */
 export function isUnavailable(error: unknown): boolean {
   return (
-    error instanceof TransportError || (error instanceof ApiError && (error.isTemporary || error.isStale))
+    error instanceof LaggingPeerError ||
+    error instanceof TransportError ||
+    (error instanceof ApiError && (error.isTemporary || error.isStale))
   );
 }

@@ -16,7 +16,7 @@ import type { VaultClient } from "#lib/client/vault-client.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
 import { CredentialError, pathsOf, type SecretLocation } from "#sdk/framework/secret-location.ts";
-import { isUnavailable, PeerNodes } from "./peer-nodes.ts";
+import { isUnavailable, LaggingPeerError, PeerNodes } from "./peer-nodes.ts";
 import { dueStep, lifeOf, logIn, nextLook, type PeerToken } from "./peer-token.ts";
 import type { TransitSettings } from "./transit-settings.ts";
 
@@ -40,6 +40,9 @@ export function remedyFor(error: unknown): string | undefined {
     return "correct the seal's credentials, or restore the peer and send SIGHUP";
   return undefined;
 }
+
+/** Judges the response of a node that serves stale reads. */
+type IsOutdated = (response: Uint8Array) => boolean;
 
 export interface PeerDependencies {
   readonly clock: Clock;
@@ -86,11 +89,11 @@ export class PeerSession {
   }
 
   /** Posts JSON. The caller must wipe the result. @throws CredentialError, ApiError, TransportError */
-  async send(path: string, body: Uint8Array): Promise<Uint8Array> {
+  async send(path: string, body: Uint8Array, isOutdated?: IsOutdated): Promise<Uint8Array> {
     for (let reloads = 0; reloads < MAX_RELOADS; reloads++) {
       const nodes = this.#nodes;
       try {
-        return await this.#sendWithToken(path, body);
+        return await this.#sendWithToken(path, body, isOutdated);
       } catch (error) {
         if (nodes === this.#nodes) throw error;
       }
@@ -98,15 +101,15 @@ export class PeerSession {
     throw new Error(`the seal was reloaded ${MAX_RELOADS} times before its peer responded`);
   }
 
-  async #sendWithToken(path: string, body: Uint8Array): Promise<Uint8Array> {
+  async #sendWithToken(path: string, body: Uint8Array, isOutdated?: IsOutdated): Promise<Uint8Array> {
     const token = this.#token ?? (await this.#obtain());
     try {
-      return await this.#post(path, body, token);
+      return await this.#post(path, body, token, isOutdated);
     } catch (error) {
       if (!isRejection(error)) throw error;
       const next = this.#token === token ? await this.#obtain() : (this.#token ?? (await this.#obtain()));
       if (sameToken(next, token)) throw error;
-      return await this.#post(path, body, next);
+      return await this.#post(path, body, next, isOutdated);
     }
   }
 
@@ -142,10 +145,19 @@ export class PeerSession {
     return this.#dependencies.clock.monotonicMs();
   }
 
-  async #post(path: string, body: Uint8Array, token: PeerToken): Promise<Uint8Array> {
+  async #post(
+    path: string,
+    body: Uint8Array,
+    token: PeerToken,
+    isOutdated?: IsOutdated,
+  ): Promise<Uint8Array> {
     const headers = [["Content-Type", "application/json"]] as const;
     const request = { method: "POST", path, body, headers, repeatable: true };
-    return (await this.#callAs(token, (client) => client.call(request))).bytes;
+    return await this.#callAs(token, async (client) => {
+      const response = await client.call(request);
+      if (response.isStale && isOutdated?.(response.bytes)) throw new LaggingPeerError();
+      return response.bytes;
+    });
   }
 
   #callAs<T>({ secret }: PeerToken, request: (client: VaultClient) => Promise<T>): Promise<T> {

@@ -35,10 +35,16 @@ function ciphertextVersion(ciphertext: string): number | undefined {
   return match ? Number(match[1]) : undefined;
 }
 
+function ciphertextIn(response: Uint8Array): string | undefined {
+  return textAt(response, "data", "ciphertext");
+}
+
 class TransitKey implements RemoteKey<TransitSettings> {
   readonly #session: PeerSession;
   readonly #mountPath: string;
   readonly #name: string;
+  /** The highest version in use. A rewrap under an older one would look like a replaced key. */
+  #version = 0;
 
   constructor(session: PeerSession, { mountPath, keyName }: { mountPath: string; keyName: string }) {
     this.#session = session;
@@ -49,17 +55,17 @@ class TransitKey implements RemoteKey<TransitSettings> {
   /** @throws CredentialError, ApiError, TransportError, UnusableResponseError */
   async encrypt(plaintext: Uint8Array): Promise<WrappedDataKey> {
     const body = new JsonBytes().literal('{"plaintext":').base64(plaintext).literal("}").finish().bytes;
-    const ciphertext = await this.#call("encrypt", body, (response) =>
-      textAt(response, "data", "ciphertext"),
-    );
+    const ciphertext = await this.#call("encrypt", body, ciphertextIn);
     const version = ciphertext === undefined ? undefined : ciphertextVersion(ciphertext);
     if (ciphertext === undefined || version === undefined) {
       throw new UnusableResponseError("the peer's response contains no ciphertext");
     }
+    this.#version = version;
     return { ciphertext, keyId: `${this.#mountPath}/${this.#name}:v${version}` };
   }
 
   async decrypt({ ciphertext }: WrappedDataKey): Promise<Uint8Array> {
+    this.#version = Math.max(this.#version, ciphertextVersion(ciphertext) ?? 0);
     const body = new JsonBytes().literal('{"ciphertext":').text(ciphertext).literal("}").finish().bytes;
     try {
       const plaintext = await this.#call("decrypt", body, (response) =>
@@ -95,9 +101,11 @@ class TransitKey implements RemoteKey<TransitSettings> {
     body: Uint8Array,
     read: (response: Uint8Array) => T,
   ): Promise<T> {
+    const isOutdated = (stale: Uint8Array): boolean =>
+      operation === "encrypt" && (ciphertextVersion(ciphertextIn(stale) ?? "") ?? 0) < this.#version;
     let response: Uint8Array | undefined;
     try {
-      response = await this.#session.send(`${this.#mountPath}/${operation}/${this.#name}`, body);
+      response = await this.#session.send(`${this.#mountPath}/${operation}/${this.#name}`, body, isOutdated);
       return read(response);
     } finally {
       body.fill(0);

@@ -39,7 +39,7 @@ export class FakeTransitPeer implements AsyncDisposable {
   /** Of AppRole by role id, of userpass by user name: secret and the life of the tokens that it gives. */
   readonly accounts = new Map<string, { secret: string; token: FakeToken }>();
   fault: PeerFault | undefined;
-  /** It is cut off from its cluster, and says so when it cannot decrypt. */
+  /** It is cut off from its cluster, and says so. */
   servesStaleReads = false;
   /** The lifetime after a renewal, instead of the token's own. */
   renewedTtl: number | undefined;
@@ -166,6 +166,7 @@ export class FakeTransitPeer implements AsyncDisposable {
     const version = this.keys.length;
     const key = this.keys.at(-1) ?? NOTHING;
     return {
+      headers: this.servesStaleReads ? { Age: "7" } : {},
       json: {
         data: {
           ciphertext: ciphertext(key, version, Buffer.from(plaintext, "base64")),

@@ -221,3 +221,18 @@ test("a peer node that has missed a key rotation is passed over, and proves no w
   seal.reload(settingsFor(lagging.address));
   assert.equal((await seal.unwrap(made.blob, "root-key")).kind, "unreachable");
 });
+
+test("a peer node without a leader encrypts only if it has the key version in use", async (t) => {
+  await using current = await FakeTransitPeer.start();
+  await using lagging = await FakeTransitPeer.start();
+  lagging.servesStaleReads = true;
+  current.rotate();
+  const seal = openSeal(current.address);
+  t.after(() => seal.close());
+  const kinds = [];
+  for (const { address } of [lagging, current, lagging]) {
+    seal.reload(settingsFor(address));
+    kinds.push((await seal.wrap(Secret.ofText("root key"), "root-key")).kind);
+  }
+  assert.deepEqual(kinds, ["wrapped", "wrapped", "unreachable"]);
+});
