@@ -29,13 +29,29 @@ export function isBrokenByValues(path: string, content: Uint8Array, origin: Outp
   return harmless.some((text) => formatProblem(path, toBuffer(text)) === undefined);
 }
 
-/** Finds values that a function has changed. Words, JSON strings and commas may be keys or separators. */
+/** Finds values that a function has changed. Words, quoted strings and commas may be syntax. */
 function withoutPrinted(pieces: readonly Piece[]): string[] {
-  const isValue = ({ action }: Piece): boolean => action !== undefined && !COMPOSES.test(describe(action));
-  if (!pieces.some(isValue)) return [];
-  return [/^(?:[\w\s,]*|"[^"\\\n]*")$/, /^[\s,]*$/].map((kept) =>
-    pieces.map((piece, at) => (isValue(piece) && !kept.test(piece.text) ? at : piece.text)).join(""),
-  );
+  const values = printedValues(pieces);
+  if (values.size === 0) return [];
+  return [/^(?:[\w\s,]*|"[^"\\\n]*"|'[^'"]*')$/, /^(?:[\s,]*|'[^'"]*')$/].map((kept) => {
+    const harmless = (piece: Piece, at: number): string => {
+      if (!values.has(piece) || kept.test(piece.text)) return piece.text;
+      return piece.text.trimEnd().endsWith(",") ? `${at},` : `${at}`;
+    };
+    return pieces.map(harmless).join("");
+  });
+}
+
+/** Between the template's own quotes, even composed text is only a value. */
+function printedValues(pieces: readonly Piece[]): Set<Piece> {
+  const values = new Set<Piece>();
+  let isQuoted = false;
+  for (const piece of pieces) {
+    if (piece.action === undefined)
+      for (const [mark] of piece.text.matchAll(/(?<!\\)"|\n/g)) isQuoted = mark === '"' && !isQuoted;
+    else if (isQuoted || !COMPOSES.test(describe(piece.action))) values.add(piece);
+  }
+  return values;
 }
 
 /** Finds values within composed text. */

@@ -32,6 +32,7 @@ test("a withheld file's recovery is logged", async () => {
 
 for (const [file, template, url] of [
   ["a.json", QUOTED.replace(" }}", " | base64Decode }}"), btoa('x"y')],
+  ["b.json", QUOTED.replace(" }}", ' | base64Decode | printf "u:%s" }}'), btoa('x"y')],
   ["a.yaml", `origins: ${QUOTED.slice(1, -1)}`, "*"],
 ] as const) {
   test(`the value ${url} does not break ${file}`, async () => {
@@ -42,3 +43,10 @@ for (const [file, template, url] of [
     await until("a refusal", () => place.log.lines.find(({ message }) => message.includes("file is kept")));
   });
 }
+
+test("a trailing comma from a variable is delivered", async () => {
+  await using place = await placeWithQuote();
+  const template = '{{ $s := printf "%q," (secret "kv/a").Data.data.url }}[{{ $s }}]';
+  void place.agent(place.template("a.json", template)).run();
+  await place.holds("a.json", '["x\\"y",]');
+});
