@@ -116,10 +116,12 @@ function connectionsFor(
   { descriptors = Number.POSITIVE_INFINITY }: Machine,
   threads: number,
 ): Pick<ResourcePlan, "maxConnections" | "outboundCalls"> {
-  const outboundCalls = within(descriptors / 16 / threads, 1, RUNNING_PER_MOUNT);
-  const own = OWN_DESCRIPTORS + Math.min(descriptors / 5, OPEN_TABLES) + threads * outboundCalls;
+  const reserved = within(descriptors / 16 / threads, 1, RUNNING_PER_MOUNT);
+  const own = OWN_DESCRIPTORS + Math.min(descriptors / 5, OPEN_TABLES) + threads * reserved;
   const spare = Math.max(descriptors - own, descriptors / 4);
-  return { outboundCalls, maxConnections: within(spare / threads, 1, MAX_CONNECTIONS) };
+  const maxConnections = within(spare / threads, 1, MAX_CONNECTIONS);
+  // With few descriptors, calls also use those that connections usually leave free.
+  return { outboundCalls: within(maxConnections / 2, reserved, RUNNING_PER_MOUNT), maxConnections };
 }
 
 function within(value: number, least: number, most: number): number {

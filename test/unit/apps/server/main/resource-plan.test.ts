@@ -66,3 +66,8 @@ test("request_threads is honored, with a warning if the threads do not fit", () 
     assert.deepEqual([plan.requestThreads, levels], [requestThreads, expected]);
   }
 });
+
+test("a low open file limit still allows 64 outbound calls per thread", () => {
+  const machine = { processors: 8, memoryBytes: 2 ** 30, descriptors: 1024 };
+  assert.ok(planResources(machine, { hasPeers: true, maxBodyBytes: 1 }).outboundCalls >= 64);
+});
