@@ -13,7 +13,10 @@ import {
 const OWNER_ONLY = { mode: 0o600 };
 
 const environment = withAddresses(process.env);
-let words = withProgram(process.argv.slice(2));
+// The Helm chart asks with a variable, because an earlier image would reject the command.
+let words = withProgram(
+  environment.COFFER_CONFIG_CHECK ? ["kubernetes", "check-config"] : process.argv.slice(2),
+);
 if (startsServer(words)) {
   const localConfig = environment.VAULT_LOCAL_CONFIG ? keep(environment.VAULT_LOCAL_CONFIG) : undefined;
   words = withSettings(words, { environment, localConfig, isFolderEmpty: isEmpty(CONFIG_FOLDER) });

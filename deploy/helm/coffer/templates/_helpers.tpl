@@ -111,14 +111,6 @@ nodeSelector: {{ include "coffer.yaml" (list $context .) | nindent 2 }}
 {{- end }}
 {{- end }}
 
-{{/* Leaves out what only a pod without data uses: the join list, which depends on the replica count, and self-initialization. */}}
-{{- define "coffer.configChecksum" -}}
-{{- $values := deepCopy .Values -}}
-{{- $_ := set $values.server.ha "replicas" 0 -}}
-{{- $_ := unset $values.server "initialize" -}}
-{{- include (print .Template.BasePath "/server-config.yaml") (dict "Values" $values "Files" .Files "Release" .Release "Chart" .Chart) | sha256sum -}}
-{{- end }}
-
 {{/* Selects this release's series. The Prometheus Operator names the job after the Service. */}}
 {{- define "coffer.job" -}}
 {{- if .Values.serverTelemetry.serviceMonitor.enabled -}}

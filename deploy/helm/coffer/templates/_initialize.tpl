@@ -22,6 +22,7 @@ name comes from the path: it must not change when an operator inserts a missing 
 */}}
 {{- define "coffer.initializeStanza" -}}
 {{- $counts := dict -}}
+{{- $taken := dict -}}
 {{- range last . }}{{ with .name }}{{ $_ := set $counts (toString .) 1 }}{{ end }}{{ end -}}
 initialize {{ first . | quote }} {
 {{- range $at, $request := last . }}
@@ -31,6 +32,10 @@ initialize {{ first . | quote }} {
   {{- end }}
   {{- end }}
   {{- if not $request.path }}{{ fail (printf "server.initialize.requests[%d].path is required" $at) }}{{ end }}
+  {{- $operations := list "create" "update" "patch" "read" "list" "scan" "delete" }}
+  {{- if not (has ($request.operation | default "update") $operations) }}
+  {{- fail (printf "server.initialize.requests[%d].operation must be one of %s" $at (join ", " $operations)) }}
+  {{- end }}
   {{- $name := $request.name }}
   {{- if not $name }}
   {{- $path := toString $request.path }}
@@ -40,6 +45,10 @@ initialize {{ first . | quote }} {
   {{- $_ := set $counts $name $count }}
   {{- if gt $count 1 }}{{ $name = printf "%s-%d" $name $count }}{{ end }}
   {{- end }}
+  {{- if or (hasKey $taken (toString $name)) (not (regexMatch `^[A-Za-z_][\w-]{0,63}$` (toString $name))) }}
+  {{- fail (printf "server.initialize.requests[%d].name must be unique, and have up to 64 letters, digits, _ and -, starting with a letter or _" $at) }}
+  {{- end }}
+  {{- $_ := set $taken (toString $name) true }}
   request {{ $name | quote }} {
     operation = {{ $request.operation | default "update" | quote }}
     {{- range $field, $value := omit $request "name" "operation" }}

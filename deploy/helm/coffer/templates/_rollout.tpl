@@ -5,6 +5,11 @@
 {{- $type }}
 {{- end }}
 
+{{/* Takes a pod. */}}
+{{- define "coffer.isReady" -}}
+{{- range dig "status" "conditions" list . }}{{ if and (eq .type "Ready") (eq .status "True") }}true{{ end }}{{ end }}
+{{- end }}
+
 {{/*
 Takes a list of the context and the checksum of the new pod template. Fails if the rollout would lose the quorum.
 Kubernetes replaces pods from the highest ordinal down, and waits only for those that it has replaced.
@@ -19,9 +24,7 @@ Kubernetes replaces pods from the highest ordinal down, and waits only for those
 {{- range until $replicas }}
 {{- $podName := printf "%s-%d" $name . }}
 {{- $pod := lookup "v1" "Pod" $context.Release.Namespace $podName }}
-{{- $isReady := false }}
-{{- range dig "status" "conditions" list $pod }}{{ if and (eq .type "Ready") (eq .status "True") }}{{ $isReady = true }}{{ end }}{{ end }}
-{{- if or (not $isReady) (dig "metadata" "deletionTimestamp" "" $pod) }}
+{{- if or (not (include "coffer.isReady" $pod)) (dig "metadata" "deletionTimestamp" "" $pod) }}
 {{- $down = append $down $podName }}
 {{- else if and $down (ge (mul 2 (add1 (len $down))) $replicas) }}
 {{- fail (printf "this upgrade would lose the quorum by replacing %s (not ready: %s). Repair the cluster first, or set server.updateStrategyType=OnDelete and delete the pods yourself. To accept an outage, set server.quorumGuard.enabled=false" $podName (join ", " $down)) }}

@@ -31,12 +31,13 @@
 {{- $server := .Values.server }}
 {{- $scheme := include "coffer.scheme" . }}
 {{- $tls := eq $scheme "https" }}
+{{- $isPinned := include "coffer.pinsConfig" . }}
 {{- $isPeer := and $server.initialize.enabled $server.initialize.unsealPeer -}}
 metadata:
   labels:
     {{- include "coffer.labels" (list . "server" $server.extraLabels) | nindent 4 }}
   annotations:
-    coffer/config: {{ include "coffer.configChecksum" . }}
+    coffer/config: {{ include "coffer.revisionConfig" . | sha256sum }}
     {{- with $server.annotations }}{{ include "coffer.texts" (list $ .) | nindent 4 }}{{ end }}
 spec:
   serviceAccountName: {{ $name }}
@@ -59,9 +60,14 @@ spec:
     - name: vault
       image: {{ include "coffer.image" (list . $server.image) }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
-      args: [server]
+      args: [server{{ if $isPinned }}, -config=/vault/bootstrap{{ end }}]
       securityContext: {{- include "coffer.containerSecurity" . | nindent 8 }}
       env: {{- include "coffer.environment" (list (include "coffer.serverVariables" .) $server) | nindent 8 }}
+        {{- if $isPinned }}
+        {{- /* Kubernetes expands $(NAME), and reduces $$ to $. */}}
+        - name: VAULT_LOCAL_CONFIG
+          value: {{ include "coffer.revisionConfig" . | replace "$" "$$" | toJson }}
+        {{- end }}
       ports:
         - { name: {{ $scheme }}, containerPort: 8200 }
         - { name: https-internal, containerPort: 8201 }
@@ -89,6 +95,9 @@ spec:
       volumeMounts:
         - { name: data, mountPath: /vault/data }
         - { name: config, mountPath: /vault/config, readOnly: true }
+        {{- if $isPinned }}
+        - { name: coffer-bootstrap, mountPath: /vault/bootstrap, readOnly: true }
+        {{- end }}
         {{- if $tls }}
         - { name: tls, mountPath: /vault/tls, readOnly: true }
         {{- end }}
@@ -126,6 +135,21 @@ spec:
   volumes:
     - name: config
       configMap: { name: {{ $name }}-config }
+    {{- if $isPinned }}
+    - name: coffer-bootstrap
+      projected:
+        sources:
+          - configMap:
+              name: {{ $name }}-join
+              items: [{ key: {{ if $server.ha.raft.config }}custom{{ else }}{{ $scheme }}{{ end }}, path: storage.hcl }]
+          {{- /* A pod without auto-unseal would reject this file of a later revision. */}}
+          {{- if or $server.initialize.enabled (include "coffer.autoUnseals" .) }}
+          - configMap:
+              name: {{ $name }}-config
+              optional: true
+              items: [{ key: initialize.hcl, path: initialize.hcl }]
+          {{- end }}
+    {{- end }}
     {{- if $tls }}
     - name: tls
       secret: { secretName: {{ include "coffer.tlsSecret" . }}, defaultMode: 0440 }
@@ -146,7 +170,7 @@ spec:
     {{- end }}
     {{- if $server.initialize.recovery.pgpKeys }}
     - name: recovery-pgp-keys
-      configMap: { name: {{ $name }}-recovery }
+      configMap: { name: {{ $name }}-recovery, optional: true }
     {{- end }}
     - { name: home, emptyDir: {} }
     - { name: temporary, emptyDir: {} }

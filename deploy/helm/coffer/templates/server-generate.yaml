@@ -4,13 +4,16 @@
 {{- $isMissing := false }}
 {{- range $wanted }}{{ if not (lookup "v1" "Secret" $.Release.Namespace .) }}{{ $isMissing = true }}{{ end }}{{ end }}
 {{- /* Only the Job can tell whether a certificate must be reissued. */}}
-{{- if or $isMissing $wanted.tls }}
+{{- $generates := or $isMissing $wanted.tls }}
+{{- $check := include "coffer.configCheck" . }}
+{{- if or $generates $check }}
 {{- $ca := printf "%s-tls-ca" $name }}
 {{- $job := printf "%s-generate-secrets" $name }}
 # Random values are generated in the cluster, so that every rendering of the chart is the same.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- include "coffer.hookMetadata" (list . -2) | nindent 2 }}
+{{- if $generates }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -30,12 +33,18 @@ kind: RoleBinding
 metadata: {{- include "coffer.hookMetadata" (list . -1) | nindent 2 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $job }} }
 subjects: [{ kind: ServiceAccount, name: {{ $job }}, namespace: {{ .Release.Namespace }} }]
+{{- end }}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata: {{- include "coffer.hookMetadata" (list . 0) | nindent 2 }}
+    helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 3
+  {{- if $check }}
+  podFailurePolicy:
+    rules: [{ action: FailJob, onExitCodes: { containerName: check-config, operator: In, values: [2] } }]
+  {{- end }}
   # `kubectl apply` does not delete hooks, and cannot change a Job's image.
   ttlSecondsAfterFinished: {{ if include "coffer.isRendered" . }}15{{ else }}600{{ end }}
   template:
@@ -52,7 +61,11 @@ spec:
       {{- end }}
       securityContext: {{- include "coffer.podSecurity" . | nindent 8 }}
       {{- include "coffer.placement" (list . .Values.server) | nindent 6 }}
+      {{- if (fromJson $check).formerSealAddress }}
+      volumes: [{ name: seal-transit, secret: { secretName: {{ .Values.server.seal.transit.secretName }}, optional: true } }]
+      {{- end }}
       containers:
+        {{- if $generates }}
         - name: generate-secrets
           image: {{ include "coffer.image" (list . .Values.server.image) }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
@@ -75,6 +88,8 @@ spec:
           {{- end }}
           securityContext: {{- include "coffer.containerSecurity" . | nindent 12 }}
           resources:
-            requests: { cpu: 20m, memory: 64Mi }
+            requests: { cpu: 100m, memory: 64Mi }
             limits: { memory: 192Mi }
+        {{- end }}
+        {{- with $check }}{{ include "coffer.configCheckContainer" (list $ .) | nindent 8 }}{{ end }}
 {{- end }}

@@ -97,7 +97,7 @@ function skipped(name: string): Check {
   return { name, status: "skipped", message: "as -skip says" };
 }
 
-function configurationOf({ errors, warnings }: LoadedConfig): Check {
+export function configurationOf({ errors, warnings }: Pick<LoadedConfig, "errors" | "warnings">): Check {
   const checksOf = (problems: readonly ConfigProblem[], status: "fail" | "warn") =>
     problems.map((problem) => ({ name: "Setting", status, message: formatProblem(problem) }));
   const found = [...checksOf(errors, "fail"), ...checksOf(warnings, "warn")];
@@ -148,7 +148,7 @@ async function portCheck(name: string, places: readonly { host: string; port: nu
 }
 
 /** Checks that each seal can wrap and unwrap a key. */
-async function checkSeals(config: ServerConfig): Promise<Check> {
+export async function checkSeals(config: ServerConfig): Promise<Check> {
   const name = "Check Seals";
   try {
     const { seals } = await openSeals(

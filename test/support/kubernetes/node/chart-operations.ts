@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { breakApplicationLogins, reissueCertificate } from "./chart-access.ts";
+import { applyBadChanges, rejectBadChanges } from "./chart-bad-changes.ts";
 import { checkMonitoring } from "./chart-monitoring.ts";
 import { loseAndRestorePeer } from "./chart-peer.ts";
 import { ChartRelease, run } from "./chart-release.ts";
@@ -19,6 +20,8 @@ const release = new ChartRelease("vault");
 /** Those before `policy` use the tutorial's release, which `alerts` stops. */
 const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   tutorial: () => runTutorial(directory),
+  rejected: () => rejectBadChanges(release),
+  applied: () => applyBadChanges(release),
   quorum: () => rollOutWithPodDown(release),
   leader: () => replaceLeader(release),
   lockout: () => breakApplicationLogins(release),

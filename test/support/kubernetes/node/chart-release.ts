@@ -26,6 +26,7 @@ interface OperationOptions {
   readonly replicas?: number;
   /** The Service that the clients use. */
   readonly service?: string;
+  readonly maxGapMs?: number;
 }
 
 export class ChartRelease {
@@ -77,7 +78,7 @@ export class ChartRelease {
   async operate(
     name: string,
     operation: () => Promise<unknown>,
-    { replicas = 3, service }: OperationOptions = {},
+    { replicas = 3, service, maxGapMs = MAX_GAP_MS }: OperationOptions = {},
   ): Promise<WriteReport> {
     using admin = await this.logIn("kubernetes", service);
     const writer = new CheckedWriter(admin);
@@ -90,7 +91,7 @@ export class ChartRelease {
     });
     await writer.check();
     console.log(`${name}: ${JSON.stringify(report)}`);
-    assert.ok(report.longestGapMs < MAX_GAP_MS, `${name} caused an outage`);
+    assert.ok(report.longestGapMs < maxGapMs, `${name} caused an outage`);
     return report;
   }
 }

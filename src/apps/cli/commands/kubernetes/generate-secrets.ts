@@ -6,6 +6,9 @@ import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { ensureSecrets } from "./release-secrets.ts";
 
+/** The Job may get little CPU time on a busy node. */
+const REQUEST_MS = 30_000;
+
 export const generateSecrets = defineCommand({
   summary: "Generate the Secrets of a Helm release",
   usage: "[options] NAMESPACE",
@@ -37,7 +40,7 @@ export const generateSecrets = defineCommand({
     const wanted = { namespace: call.argument(0), tls, ca, dnsNames, sealKey, password };
     try {
       await ensureSecrets(
-        (request) => callKubernetes(endpoint, request),
+        (request) => callKubernetes(endpoint, request, REQUEST_MS),
         wanted,
         (line) => call.say(line),
       );

@@ -7,6 +7,7 @@ import { type CommandGroup, defineCommand } from "../../command.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { plainText } from "../../output/text.ts";
 import { findSecret } from "../kv/secret-path.ts";
+import { checkConfig } from "./check-config.ts";
 import { generateSecrets } from "./generate-secrets.ts";
 import { replacePod } from "./replace-pod.ts";
 import { type AccessChange, accessChange, type PresentAccess, type WantedAccess } from "./required-access.ts";
@@ -149,5 +150,11 @@ export const group: CommandGroup = {
     ],
     ["Show which pods get which secrets:", "kubernetes status shop"],
   ],
-  entries: { allow, "generate-secrets": generateSecrets, "replace-pod": replacePod, status },
+  entries: {
+    allow,
+    "check-config": checkConfig,
+    "generate-secrets": generateSecrets,
+    "replace-pod": replacePod,
+    status,
+  },
 };

@@ -1,0 +1,49 @@
+{{/*
+The input of `vault kubernetes check-config`, or nothing if the release has no check. By default, a release that needs no
+Job has none, because its user may lack the permission.
+*/}}
+{{- define "coffer.configCheck" -}}
+{{- $server := .Values.server }}
+{{- $choice := toString $server.checkConfig }}
+{{- $isWanted := or (eq $choice "true") (and (ne $choice "false") (include "coffer.generatedSecrets" .)) }}
+{{- if and $isWanted (include "coffer.hasServer" .) (not (include "coffer.configObstacle" .)) }}
+{{- $files := include "coffer.configFiles" . | fromYaml }}
+{{- if $server.initialize.enabled }}{{ $_ := set $files "initialize.hcl" (include "coffer.initialize" .) }}{{ end }}
+{{- $variables := list }}
+{{- range $server.extraSecretEnvironmentVars }}{{ $variables = append $variables .envName }}{{ end }}
+{{- $check := dict "files" $files "variables" $variables }}
+{{- if and .Release.IsUpgrade $server.seal.transit.address }}
+{{- $stanza := `(?s)\nseal "transit" \{\n.*?\n\}` }}
+{{- $present := regexFind $stanza (include "coffer.presentConfig" (list . "coffer.hcl")) }}
+{{- if and $present (ne $present (regexFind $stanza (get $files "coffer.hcl"))) }}
+{{- $_ := set $check "formerSealAddress" (regexFind `https?://[^"]+` $present) }}
+{{- end }}
+{{- end }}
+{{- if lt (len (toJson $check)) 120000 }}{{ toJson $check }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a list of the context and the result of coffer.configCheck. */}}
+{{- define "coffer.configCheckContainer" -}}
+{{- $check := last . }}
+{{- with first . -}}
+- name: check-config
+  image: {{ include "coffer.image" (list . .Values.server.image) }}
+  imagePullPolicy: {{ .Values.image.pullPolicy }}
+  # COFFER_CONFIG_CHECK replaces this command, except in images that have no check.
+  args: [version]
+  {{- $variables := include "coffer.environment" (list (include "coffer.serverVariables" .) .Values.server) | fromYamlArray }}
+  {{- /* A hook runs before the Secrets of its own release exist. */}}
+  {{- range $variables }}{{ with dig "valueFrom" "secretKeyRef" nil . }}{{ $_ := set . "optional" true }}{{ end }}{{ end }}
+  env: {{- toYaml $variables | nindent 4 }}
+    - { name: COFFER_CONFIG_CHECK, value: {{ $check | replace "$" "$$" | toJson }} }
+  terminationMessagePolicy: FallbackToLogsOnError
+  securityContext: {{- include "coffer.containerSecurity" . | nindent 4 }}
+  resources:
+    requests: { cpu: 100m, memory: 64Mi }
+    limits: { memory: 192Mi }
+  {{- if (fromJson $check).formerSealAddress }}
+  volumeMounts: [{ name: seal-transit, mountPath: /vault/transit, readOnly: true }]
+  {{- end }}
+{{- end }}
+{{- end }}

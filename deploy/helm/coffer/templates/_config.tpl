@@ -1,0 +1,165 @@
+{{/* Takes a list of the context and the scheme. */}}
+{{- define "coffer.storageStanza" -}}
+{{- $name := include "coffer.name" (first .) }}
+{{- $scheme := last . -}}
+storage "raft" {
+  path = "/vault/data"
+{{- range until (int (first .).Values.server.ha.replicas) }}
+
+  retry_join {
+    leader_api_addr = "{{ $scheme }}://{{ $name }}-{{ . }}.{{ $name }}-internal:8200"
+{{- if eq $scheme "https" }}
+    leader_tls_servername = "{{ $name }}-internal"
+    leader_ca_cert_file   = "/vault/tls/ca.crt"
+{{- end }}
+  }
+{{- end }}
+}
+{{- end }}
+
+{{/* The configuration files other than initialize.hcl, as YAML. */}}
+{{- define "coffer.configFiles" -}}
+{{- $name := include "coffer.name" . }}
+{{- $tls := eq (include "coffer.scheme" .) "https" }}
+{{- $transit := .Values.server.seal.transit }}
+  coffer.hcl: |
+{{- if .Values.server.ha.raft.config }}
+{{ .Values.server.ha.raft.config | indent 4 }}
+{{- else }}
+    cluster_name = {{ $name | quote }}
+    ui           = true
+{{- if .Values.server.snapshotStorage.enabled }}
+
+    snapshot_folder = "/vault/snapshots"
+{{- end }}
+
+{{ include "coffer.storageStanza" (list . (include "coffer.scheme" .)) | indent 4 }}
+
+    listener "tcp" {
+      address = "[::]:8200"
+{{- if $tls }}
+      tls_cert_file = "/vault/tls/tls.crt"
+      tls_key_file  = "/vault/tls/tls.key"
+{{- else }}
+      tls_disable = true
+{{- end }}
+    }
+
+    # Serves only metrics, without authentication.
+    listener "tcp" {
+      address = "[::]:8210"
+{{- if $tls }}
+      tls_cert_file = "/vault/tls/tls.crt"
+      tls_key_file  = "/vault/tls/tls.key"
+{{- else }}
+      tls_disable = true
+{{- end }}
+
+      telemetry {
+        unauthenticated_metrics_access = true
+        metrics_only                   = true
+        metrics_path                   = "/metrics"
+      }
+    }
+
+    service_registration "kubernetes" {
+      stateful_set = {{ $name | quote }}
+    }
+{{- if .Values.server.seal.static }}
+
+    seal "static" {
+      current_key_id = "chart"
+      current_key    = "file:///vault/seal/key"
+    }
+{{- end }}
+{{- if $transit.address }}
+
+    seal "transit" {
+      address    = {{ $transit.address | quote }}
+      key_name   = {{ $transit.keyName | quote }}
+      mount_path = {{ $transit.mountPath | quote }}
+
+      # With a tls_ key, the seal ignores the variables that point the pod's CLI at the pod itself.
+      tls_skip_verify = false
+{{- if and $transit.caKey (hasPrefix "https:" $transit.address) }}
+      tls_ca_cert     = "/vault/transit/{{ $transit.caKey }}"
+{{- end }}
+{{ if eq $transit.auth "token" }}
+      token_file = "/vault/transit/token"
+{{- else if eq $transit.auth "userpass" }}
+      auth "userpass" {
+        username      = {{ $transit.username | quote }}
+        password_file = "/vault/transit/password"
+      }
+{{- else if eq $transit.auth "approle" }}
+      auth "approle" {
+        role_id_file   = "/vault/transit/role-id"
+        secret_id_file = "/vault/transit/secret-id"
+      }
+{{- else }}
+{{- fail "server.seal.transit.auth must be userpass, token or approle" }}
+{{- end }}
+    }
+{{- end }}
+{{- with .Values.server.seal.config }}
+
+{{ . | indent 4 }}
+{{- end }}
+{{- with .Values.server.extraConfig }}
+
+{{ . | indent 4 }}
+{{- end }}
+{{- end }}
+{{- if include "coffer.declaresAudit" . }}
+{{- if not .Values.server.auditStorage.enabled }}{{ fail "server.auditRotation requires server.auditStorage.enabled" }}{{ end }}
+  audit.hcl: |
+    audit "file" "file" {
+      options {
+        file_path        = "/vault/audit/audit.log"
+        rotate_bytes     = {{ include "coffer.text" (.Values.server.auditRotation.bytes | default "100MiB") | quote }}
+        rotate_max_files = {{ include "coffer.text" (.Values.server.auditRotation.maxFiles | default 0) | quote }}
+      }
+    }
+{{- end }}
+{{ end }}
+
+{{/* Leaves out what only a pod without data uses: the join list, which depends on the replica count, and self-initialization. */}}
+{{- define "coffer.revisionConfig" -}}
+{{- $files := include "coffer.configFiles" . | fromYaml }}
+{{- with $files.Error }}{{ fail (print "the server's configuration cannot be rendered: " .) }}{{ end }}
+{{- $text := print (get $files "coffer.hcl") (get $files "audit.hcl") }}
+{{- if .Values.server.ha.raft.config }}{{ $text }}
+{{- else }}{{ $text | replace (print (include "coffer.storageStanza" (list . (include "coffer.scheme" .))) "\n\n") "" }}
+{{- end }}
+{{- end }}
+
+{{/* Why the whole configuration cannot be passed in a variable, if it cannot. Linux allows 128 KiB. */}}
+{{- define "coffer.configObstacle" -}}
+{{- $server := .Values.server }}
+{{- if contains `"VAULT_LOCAL_CONFIG"` (toJson (list $server.extraEnvironmentVars $server.extraSecretEnvironmentVars)) }}the values set VAULT_LOCAL_CONFIG
+{{- else if contains `"/vault/config/` (toJson $server.volumeMounts) }}server.volumeMounts adds files to /vault/config
+{{- else if gt (len (include "coffer.revisionConfig" .)) 100000 }}the configuration exceeds 100 kB
+{{- else if and (include "coffer.declaresAudit" .) (hasPrefix "{" (trim (toString $server.ha.raft.config))) }}server.ha.raft.config is JSON, and server.auditRotation adds HCL
+{{- end }}
+{{- end }}
+
+{{/* Whether the pod template contains the configuration (docs/decisions/rollouts.md). */}}
+{{- define "coffer.pinsConfig" -}}
+{{- if and (ne (toString .Values.server.pinConfig) "false") (not (include "coffer.configObstacle" .)) }}true{{ end -}}
+{{- end }}
+
+{{/* Whether this upgrade pins the configuration, while a ready pod still reads it from the ConfigMap. */}}
+{{- define "coffer.hasUnpinnedPods" -}}
+{{- if and .Release.IsUpgrade (include "coffer.pinsConfig" .) }}
+{{- range until (int .Values.server.ha.replicas) }}
+{{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" (include "coffer.name" $) .) }}
+{{- if and (include "coffer.isReady" $pod) (not (contains "-config=/vault/bootstrap" (toJson $pod.spec))) }}true{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a list of the context and a file name. That file of the installed release. */}}
+{{- define "coffer.presentConfig" -}}
+{{- $context := first . }}
+{{- dig "data" (last .) "" (lookup "v1" "ConfigMap" $context.Release.Namespace (print (include "coffer.name" $context) "-config")) | trim }}
+{{- end }}
