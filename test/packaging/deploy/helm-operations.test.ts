@@ -109,6 +109,25 @@ describe("the Helm chart in operation", { skip }, () => {
     assert.equal(addressWith({ ha: { apiAddr: "https://vault.test" } }), "https://vault.test");
   });
 
+  test("the injector's disruption budget selects its pods", () => {
+    const manifests = manifestsWith({ injector: { podDisruptionBudget: { maxUnavailable: 1 } } });
+    const { selector } = find(manifests, "Deployment", "vault-agent-injector").spec;
+    assert.deepEqual(find(manifests, "PodDisruptionBudget", "vault-agent-injector").spec, {
+      selector,
+      maxUnavailable: 1,
+    });
+  });
+
+  test("a webhook with a namespace selector opts out of AKS's changes", () => {
+    const webhook = { namespaceSelector: { matchLabels: { a: "b" } }, annotations: { team: "a" } };
+    const { metadata } = find(
+      manifestsWith({ injector: { webhook } }),
+      "MutatingWebhookConfiguration",
+      "vault-vault-agent-injector",
+    );
+    assert.deepEqual(metadata.annotations, { team: "a", "admissions.enforcer/disabled": "true" });
+  });
+
   test("grants optional permissions only on request", () => {
     const rulesWith = (server: object) => {
       const manifests = manifestsWith({ server });

@@ -178,10 +178,17 @@ injector:
   # Resources of injected agent containers.
   agentDefaults: { cpuLimit: 500m, cpuRequest: 50m, memLimit: 128Mi, memRequest: 40Mi }
   webhook:
-    # With Fail, no pod starts while the injector is down.
+    # With Fail, no annotated pod starts while the injector is down.
     failurePolicy: Ignore
     timeoutSeconds: 30
     namespaceSelector: {}
+    annotations: {}
+  # Such as { maxUnavailable: 1 }, which keeps a drain from evicting all replicas.
+  podDisruptionBudget: {}
+  # If empty, the replicas prefer different hosts.
+  affinity: {}
+  topologySpreadConstraints: []
+  priorityClassName: ""
   extraEnvironmentVars: {}
   resources:
     requests: { cpu: 20m, memory: 64Mi }

@@ -2,6 +2,8 @@
 {{- $injector := .Values.injector }}
 {{- $name := printf "%s-agent-injector" (include "coffer.name" .) }}
 {{- $webhook := printf "%s-%s" .Release.Namespace $name }}
+{{- $selector := include "coffer.selector" (list . "webhook") | fromYaml | toJson }}
+{{- $hasConditions := semverCompare ">=1.28.0-0" .Capabilities.KubeVersion.Version }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -44,6 +46,14 @@ kind: MutatingWebhookConfiguration
 metadata:
   name: {{ $webhook }}
   labels: {{- include "coffer.labels" (list . "webhook") | nindent 4 }}
+  {{- $annotations := include "coffer.yaml" (list . ($injector.webhook.annotations | default dict)) | fromYaml }}
+  {{- if and $hasConditions $injector.webhook.namespaceSelector (not (hasKey $annotations "admissions.enforcer/disabled")) }}
+  {{- /* AKS would rewrite the selector, which then conflicts with server-side apply. */}}
+  {{- $_ := set $annotations "admissions.enforcer/disabled" "true" }}
+  {{- end }}
+  {{- with $annotations }}
+  annotations: {{- include "coffer.texts" (list $ .) | nindent 4 }}
+  {{- end }}
 webhooks:
   - name: vault.hashicorp.com
     admissionReviewVersions: [v1]
@@ -59,6 +69,23 @@ webhooks:
     # This chart's pods need no agents and must start while the injector is down.
     objectSelector:
       matchExpressions: [{ key: app.kubernetes.io/name, operator: NotIn, values: [coffer] }]
+    {{- if $hasConditions }}
+    matchConditions:
+      - name: annotated
+        expression: has(object.metadata.annotations) && 'vault.hashicorp.com/agent-inject' in object.metadata.annotations
+    {{- end }}
+{{- with $injector.podDisruptionBudget }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels: {{- include "coffer.labels" (list $ "webhook") | nindent 4 }}
+spec:
+  selector: { matchLabels: {{ $selector }} }
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -80,6 +107,23 @@ spec:
       {{- end }}
       securityContext: {{- include "coffer.podSecurity" . | nindent 8 }}
       {{- include "coffer.placement" (list . $injector) | nindent 6 }}
+      {{- with $injector.priorityClassName }}
+      priorityClassName: {{ . }}
+      {{- end }}
+      {{- with $injector.affinity }}
+      affinity: {{- include "coffer.yaml" (list $ .) | nindent 8 }}
+      {{- else }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector: { matchLabels: {{ $selector }} }
+      {{- end }}
+      {{- with $injector.topologySpreadConstraints }}
+      topologySpreadConstraints: {{- include "coffer.yaml" (list $ .) | nindent 8 }}
+      {{- end }}
       containers:
         - name: injector
           image: {{ include "coffer.image" (list . $injector.image) }}
@@ -102,6 +146,9 @@ spec:
             httpGet: { scheme: HTTPS, port: https, path: /health/ready }
             periodSeconds: 2
             failureThreshold: 60
+          # Keep serving until the Service has dropped this pod.
+          lifecycle:
+            preStop: { exec: { command: [sleep, "10"] } }
           resources: {{- toYaml $injector.resources | nindent 12 }}
           volumeMounts: [{ name: temporary, mountPath: /tmp }]
       volumes: [{ name: temporary, emptyDir: {} }]

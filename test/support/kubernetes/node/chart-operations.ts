@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { breakApplicationLogins, reissueCertificate } from "./chart-access.ts";
 import { applyBadChanges, rejectBadChanges } from "./chart-bad-changes.ts";
+import { replaceInjector } from "./chart-injector.ts";
 import { checkMonitoring } from "./chart-monitoring.ts";
 import { loseAndRestorePeer } from "./chart-peer.ts";
 import { ChartRelease, run } from "./chart-release.ts";
@@ -22,6 +23,7 @@ const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   tutorial: () => runTutorial(directory),
   rejected: () => rejectBadChanges(release),
   applied: () => applyBadChanges(release),
+  injector: () => replaceInjector(release),
   quorum: () => rollOutWithPodDown(release),
   leader: () => replaceLeader(release),
   lockout: () => breakApplicationLogins(release),
