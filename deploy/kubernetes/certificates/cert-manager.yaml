@@ -39,6 +39,14 @@ spec:
   dnsNames:
     - vault-internal
     - "*.vault-internal"
+    # curl and Python reject a wildcard before a single label.
+    - vault-0.vault-internal
+    - vault-1.vault-internal
+    - vault-2.vault-internal
+    - vault-3.vault-internal
+    - vault-4.vault-internal
+    - vault-5.vault-internal
+    - vault-6.vault-internal
     - vault
     - vault.vault.svc
     - vault-active.vault.svc
@@ -56,5 +64,8 @@ spec:
   dnsNames:
     - vault-peer-internal
     - "*.vault-peer-internal"
+    - vault-peer-0.vault-peer-internal
+    - vault-peer-1.vault-peer-internal
+    - vault-peer-2.vault-peer-internal
     - vault-peer.vault-peer.svc
   issuerRef: { kind: ClusterIssuer, name: vault-ca }

@@ -128,6 +128,14 @@ describe("the Helm chart in operation", { skip }, () => {
     assert.deepEqual(metadata.annotations, { team: "a", "admissions.enforcer/disabled": "true" });
   });
 
+  test("the certificate has each redirect address without a wildcard, also for later pods", () => {
+    assert.match(run(["template", "vault"], {}), /-dns-name=vault-6\.vault-internal"/);
+    assert.match(
+      run(["template", "vault"], { server: { ha: { replicas: 9 } } }),
+      /-dns-name=vault-8\.vault-internal"/,
+    );
+  });
+
   test("grants optional permissions only on request", () => {
     const rulesWith = (server: object) => {
       const manifests = manifestsWith({ server });

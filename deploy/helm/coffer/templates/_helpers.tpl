@@ -144,6 +144,8 @@ job=~"coffer|{{ include "coffer.name" . }}-internal"
 {{- $svc := printf "%s.%s.svc" $service $.Release.Namespace }}
 {{- $names = concat $names (list $service (trimSuffix ".svc" $svc) $svc (printf "%s.%s" $svc $.Values.global.clusterDomain)) }}
 {{- end }}
+{{- /* curl and Python reject a wildcard before a single label. Spare names let new pods start before a reissue. */}}
+{{- range until (int (max 7 .Values.server.ha.replicas)) }}{{ $names = append $names (printf "%s-%d.%s" $name . $internal) }}{{ end }}
 {{- concat $names .Values.server.tls.extraNames | toYaml }}
 {{- end }}
 
