@@ -64,7 +64,9 @@ const ADVICE: readonly (readonly [fits: (facts: Facts) => boolean, advice: (fact
     (facts) => `No token was sent: log in with ${suggested(facts, "login")}, or set VAULT_TOKEN.`,
   ],
   [
-    ({ status, path }) => status === 403 && /^auth\/.+\/login(\/|$)/.test(path),
+    // Any other reason comes from an enabled method.
+    ({ status, reason, path }) =>
+      status === 403 && reason.includes(PERMISSION_DENIED) && /^auth\/.+\/login(\/|$)/.test(path),
     (facts) =>
       `Is a method enabled at "${facts.path.replace(/^auth\/(.+)\/login.*/, "$1")}"? ${suggested(facts, "auth list")} shows the enabled methods.`,
   ],

@@ -38,6 +38,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   "operate/hsm.md": "test/docs/keys-in-hardware.test.ts",
   "kubernetes/overview.md": "a cluster of Kubernetes",
   "kubernetes/tutorial.md": "npm test -- --kubernetes",
+  "kubernetes/storage.md": "npm test -- --kubernetes",
   "kubernetes/csi.md": "a cluster of Kubernetes",
   "kubernetes/manifests.md": "a cluster of Kubernetes",
   "kubernetes/helm.md": "a cluster of Kubernetes",

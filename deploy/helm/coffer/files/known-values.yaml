@@ -103,7 +103,7 @@ server:
   # Setting either declares the audit device `file` on the auditStorage volume, and clearing both disables that device.
   # `bytes` defaults to 100MiB. No rotated log is deleted unless `maxFiles` is above 0.
   auditRotation: { bytes: "", maxFiles: "" }
-  # A volume for daily snapshots. Like auditStorage, it cannot be added to an existing release.
+  # A volume for daily snapshots. To add or grow a volume later, see docs/kubernetes/storage.md.
   snapshotStorage: { enabled: false, size: 10Gi, storageClass: null, accessMode: ReadWriteOnce, annotations: {} }
   # LoadBalancer and NodePort open the API to clients outside the cluster.
   service: { type: ClusterIP, nodePort: null, annotations: {} }

@@ -42,7 +42,10 @@ upgrade repeats the choice that the StatefulSet records. Without a record, only 
 {{- if eq $choice "-" }}
 {{- $choice = and .Values.server.authDelegator.enabled (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
 {{- if .Release.IsUpgrade }}
-{{- $present := dig "metadata" "annotations" dict (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "coffer.name" .)) }}
+{{- $name := include "coffer.name" . }}
+{{- /* The StatefulSet is deleted to change its volumes, so a ConfigMap has the record too. */}}
+{{- $record := or (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-join")) }}
+{{- $present := dig "metadata" "annotations" dict $record }}
 {{- $choice = get $present "coffer/admission-policy" | default (and $choice (hasKey $present "coffer/pod-template")) }}
 {{- end }}
 {{- end }}

@@ -54,6 +54,7 @@ metadata:
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
   annotations:
     helm.sh/resource-policy: keep
+    coffer/admission-policy: {{ include "coffer.hasAdmissionPolicy" . | default "false" | quote }}
 data:
   custom: "# The storage stanza is in server.ha.raft.config."
   {{- range list "http" "https" }}

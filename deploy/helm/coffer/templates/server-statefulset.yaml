@@ -2,6 +2,7 @@
 {{- if include "coffer.hasServer" . }}
 {{- $name := include "coffer.name" . }}
 {{- $server := .Values.server }}
+{{- include "coffer.requireSameVolumes" . }}
 {{- $pod := include "coffer.serverPod" . }}
 {{- $strategy := include "coffer.updateStrategy" . }}
 {{- /* With the strategy, because a return to RollingUpdate also starts a rollout. */}}

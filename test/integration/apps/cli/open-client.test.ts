@@ -157,6 +157,7 @@ test("a failure says what to do next", async () => {
       /\* permission denied\n\n"vault token capabilities secret\/data\/a" shows /,
     ],
     ["auth/staff/login/ann", 403, "permission denied", /Is a method enabled at "staff"\?/],
+    ["auth/pods/login", 403, "invalid audience", /\* invalid audience$/],
     ["a/b", 404, 'no handler for route "a/b". route entry not found.', /"vault secrets list" shows /],
     ["a", 500, "local node not active but active cluster node not found", /The cluster has no leader\./],
     ["v1/a", 403, "permission denied", /Omit \/v1 in addresses and paths/],

@@ -11,7 +11,8 @@ import { loseAndRestorePeer } from "./chart-peer.ts";
 import { ChartRelease, run } from "./chart-release.ts";
 import { replaceLeader, rollOutWithPodDown, scale } from "./chart-rollouts.ts";
 import { readWithoutQuorum } from "./chart-stale-reads.ts";
-import { runTutorial } from "./chart-tutorial.ts";
+import { changeVolumes } from "./chart-storage.ts";
+import { runSections, runTutorial } from "./chart-tutorial.ts";
 import { upgradeReleased } from "./chart-upgrade.ts";
 import { spreadOverZones } from "./chart-zones.ts";
 import { checkQuorumPolicy } from "./quorum-policy.ts";
@@ -24,12 +25,14 @@ const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   rejected: () => rejectBadChanges(release),
   applied: () => applyBadChanges(release),
   injector: () => replaceInjector(release),
+  rehearsal: () => runSections("storage.md", directory, "Rehearse a restore"),
   quorum: () => rollOutWithPodDown(release),
   leader: () => replaceLeader(release),
   lockout: () => breakApplicationLogins(release),
   certificates: () => reissueCertificate(release),
   scaling: () => scale(release),
   peer: () => loseAndRestorePeer(release, directory),
+  volumes: () => changeVolumes(release, directory),
   alerts: async () => checkMonitoring(run, await release.logIn(), directory),
   policy: checkQuorumPolicy,
   outage: readWithoutQuorum,

@@ -14,9 +14,17 @@ kubectl create namespace vault
 kubectl label namespace vault pod-security.kubernetes.io/enforce=restricted`);
   // Keeps the backup out of the repository.
   symlinkSync(join(ROOT, "deploy"), join(directory, "deploy"));
-  for (const section of readFileSync(join(ROOT, "docs/kubernetes/tutorial.md"), "utf8")
+  await runSections("tutorial.md", directory);
+}
+
+/** @param title of one section; by default, all are run */
+export async function runSections(page: string, directory: string, title = ""): Promise<void> {
+  const sections = readFileSync(join(ROOT, "docs/kubernetes", page), "utf8")
     .split(/^## /m)
-    .slice(1)) {
+    .slice(1)
+    .filter((section) => section.startsWith(title));
+  assert.ok(sections.length > 0, `${page} has no section ${title}`);
+  for (const section of sections) {
     for (const [, block = ""] of section.matchAll(/^```sh\n(.*?)^```$/gms)) {
       const printed = await runBlock(block, directory);
       for (const [, expected = ""] of block.matchAll(/# => (.*)/g))

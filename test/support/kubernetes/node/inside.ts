@@ -13,7 +13,7 @@ const ADDRESS = "10.86.0.1";
 const DNS_ADDRESS = "10.96.0.10";
 const POD_ADDRESSES = "10.244.0.0/16";
 const MAX_PODS = 250;
-const VOLUMES = 40;
+const VOLUMES = 50;
 const READY = "the node is ready";
 
 const [folder = ""] = process.argv.slice(2);
