@@ -136,6 +136,49 @@ describe("the Helm chart in operation", { skip }, () => {
     );
   });
 
+  test("the server stays the first container beside sidecars", () => {
+    const server = { extraContainers: [{ name: "logs" }], extraInitContainers: [{ name: "plugins" }] };
+    const { initContainers, containers } = find(manifestsWith({ server }), "StatefulSet").spec.template.spec;
+    assert.deepEqual(
+      [...initContainers, ...containers].map(({ name }) => name),
+      ["plugins", "vault", "logs"],
+    );
+  });
+
+  test("only external Services get an external traffic policy", () => {
+    const service = {
+      type: "NodePort",
+      externalTrafficPolicy: "Local",
+      ipFamilies: ["IPv6"],
+      appProtocol: "https",
+    };
+    const manifests = manifestsWith({ server: { service } });
+    for (const [name, policy] of [
+      ["vault-active", "Local"],
+      ["vault-internal", undefined],
+    ]) {
+      const { externalTrafficPolicy, ipFamilies, ports } = find(manifests, "Service", name).spec;
+      assert.deepEqual(
+        [externalTrafficPolicy, ipFamilies, ports[0].appProtocol],
+        [policy, ["IPv6"], "https"],
+      );
+    }
+  });
+
+  test("a TLS route leads to a Service whose certificate has its host", () => {
+    const tlsRoute = {
+      enabled: true,
+      hosts: ["vault.test"],
+      parentRefs: [{ name: "public" }],
+      activeService: false,
+    };
+    const manifests = manifestsWith({ server: { gateway: { tlsRoute } } });
+    assert.deepEqual(find(manifests, "TLSRoute").spec.rules, [
+      { backendRefs: [{ name: "vault", port: 8200 }] },
+    ]);
+    assert.match(JSON.stringify(manifests), /-dns-name=vault\.test/);
+  });
+
   test("grants optional permissions only on request", () => {
     const rulesWith = (server: object) => {
       const manifests = manifestsWith({ server });

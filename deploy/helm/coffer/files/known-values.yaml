@@ -106,7 +106,27 @@ server:
   # A volume for daily snapshots. To add or grow a volume later, see docs/kubernetes/storage.md.
   snapshotStorage: { enabled: false, size: 10Gi, storageClass: null, accessMode: ReadWriteOnce, annotations: {} }
   # LoadBalancer and NodePort open the API to clients outside the cluster.
-  service: { type: ClusterIP, nodePort: null, annotations: {} }
+  service:
+    type: ClusterIP
+    nodePort: null
+    annotations: {}
+    # Local keeps the addresses of external clients, for audit logs and CIDR constraints.
+    externalTrafficPolicy: ""
+    ipFamilyPolicy: ""
+    ipFamilies: []
+    # The protocol of the API port on every Service, such as https, for meshes and load balancers.
+    appProtocol: ""
+  gateway:
+    # A Gateway API route for a listener with TLS passthrough.
+    tlsRoute:
+      enabled: false
+      apiVersion: gateway.networking.k8s.io/v1
+      # The chart adds these names to its certificate.
+      hosts: []
+      parentRefs: []
+      activeService: true
+      labels: {}
+      annotations: {}
   ingress:
     enabled: false
     ingressClassName: ""
@@ -134,6 +154,11 @@ server:
   extraEnvironmentVars: {}
   # [{ envName, secretName, secretKey }]
   extraSecretEnvironmentVars: []
+  extraInitContainers: []
+  # Sidecars. They can mount `volumes`, and the chart's own, such as audit.
+  extraContainers: []
+  # Lets a sidecar send signals to the server.
+  shareProcessNamespace: false
   volumes: []
   volumeMounts: []
   annotations: {}
@@ -164,6 +189,9 @@ ui:
   serviceType: ClusterIP
   serviceNodePort: null
   externalPort: 8200
+  externalTrafficPolicy: ""
+  serviceIPFamilyPolicy: ""
+  serviceIPFamilies: []
   activeVaultPodOnly: false
   publishNotReadyAddresses: true
   loadBalancerSourceRanges: []

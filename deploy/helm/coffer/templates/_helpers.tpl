@@ -146,7 +146,9 @@ job=~"coffer|{{ include "coffer.name" . }}-internal"
 {{- end }}
 {{- /* curl and Python reject a wildcard before a single label. Spare names let new pods start before a reissue. */}}
 {{- range until (int (max 7 .Values.server.ha.replicas)) }}{{ $names = append $names (printf "%s-%d.%s" $name . $internal) }}{{ end }}
-{{- concat $names .Values.server.tls.extraNames | toYaml }}
+{{- $route := .Values.server.gateway.tlsRoute }}
+{{- if $route.enabled }}{{ $names = concat $names $route.hosts }}{{ end }}
+{{- concat $names .Values.server.tls.extraNames | uniq | toYaml }}
 {{- end }}
 
 {{/* Whether the server's certificate is an existing one that the chart cannot reissue. */}}
@@ -212,7 +214,7 @@ password: {{ include "coffer.name" . }}-unseal
 {{- define "coffer.addDefaults" -}}
 {{- $defaults := (.Files.Get "files/known-values.yaml" | fromYaml).server }}
 {{- $server := .Values.server }}
-{{- range list (list $server $defaults "initialize") (list $server $defaults "snapshotStorage") (list $server $defaults "quorumGuard") (list $server $defaults "auditRotation") (list $server.seal $defaults.seal "transit") }}
+{{- range list (list $server $defaults "initialize") (list $server $defaults "snapshotStorage") (list $server $defaults "quorumGuard") (list $server $defaults "auditRotation") (list $server $defaults "gateway") (list $server.seal $defaults.seal "transit") }}
 {{- $key := last . }}
 {{- $_ := set (first .) $key (mergeOverwrite (get (index . 1) $key) (get (first .) $key | default dict)) }}
 {{- end }}

@@ -56,6 +56,12 @@ spec:
     fsGroupChangePolicy: OnRootMismatch
   {{- include "coffer.spread" . | trim | nindent 2 }}
   {{- include "coffer.placement" (list . $server) | nindent 2 }}
+  {{- if $server.shareProcessNamespace }}
+  shareProcessNamespace: true
+  {{- end }}
+  {{- with $server.extraInitContainers }}
+  initContainers: {{- include "coffer.yaml" (list $ .) | nindent 4 }}
+  {{- end }}
   containers:
     - name: vault
       image: {{ include "coffer.image" (list . $server.image) }}
@@ -132,6 +138,7 @@ spec:
         {{- if not $isMounted }}{{ fail (printf "server.ha.raft.config uses %s, where no volume is mounted: the chart's volumes are below /vault" $path) }}{{ end }}
         {{- end }}
         {{- with $server.volumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
+    {{- with $server.extraContainers }}{{ include "coffer.yaml" (list $ .) | nindent 4 }}{{ end }}
   volumes:
     - name: config
       configMap: { name: {{ $name }}-config }

@@ -2,6 +2,7 @@
 {{- $name := include "coffer.name" . }}
 {{- $scheme := include "coffer.scheme" . }}
 {{- $selector := include "coffer.selector" (list . "server") }}
+{{- $service := .Values.server.service }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -11,10 +12,11 @@ metadata:
     vault-internal: "true"
 spec:
   clusterIP: None
+  {{- include "coffer.serviceRouting" (pick $service "ipFamilyPolicy" "ipFamilies") }}
   publishNotReadyAddresses: true
   selector: {{- $selector | nindent 4 }}
   ports:
-    - { name: {{ $scheme }}, port: 8200 }
+    - { name: {{ $scheme }}, port: 8200{{ with $service.appProtocol }}, appProtocol: {{ quote . }}{{ end }} }
     - { name: https-internal, port: 8201 }
     - { name: https-peers, port: 8202 }
     - { name: metrics, port: 8210 }
@@ -31,6 +33,7 @@ metadata:
   {{- end }}
 spec:
   type: {{ $.Values.server.service.type }}
+  {{- include "coffer.serviceRouting" $service }}
   {{- if eq $active "true" }}
   # A terminating leader must stay an endpoint until its successor has the label.
   publishNotReadyAddresses: true
@@ -42,6 +45,9 @@ spec:
   ports:
     - name: {{ $scheme }}
       port: 8200
+      {{- with $service.appProtocol }}
+      appProtocol: {{ quote . }}
+      {{- end }}
       {{- if and $.Values.server.service.nodePort (not $suffix) }}
       nodePort: {{ int $.Values.server.service.nodePort }}
       {{- end }}
@@ -60,6 +66,7 @@ metadata:
   {{- end }}
 spec:
   type: {{ $ui.serviceType }}
+  {{- include "coffer.serviceRouting" (dict "type" $ui.serviceType "externalTrafficPolicy" $ui.externalTrafficPolicy "ipFamilyPolicy" $ui.serviceIPFamilyPolicy "ipFamilies" $ui.serviceIPFamilies) }}
   # Operators unseal through this Service.
   publishNotReadyAddresses: {{ $ui.publishNotReadyAddresses }}
   selector: {{- $selector | nindent 4 }}
@@ -73,6 +80,9 @@ spec:
     - name: {{ $scheme }}
       port: {{ int $ui.externalPort }}
       targetPort: 8200
+      {{- with $service.appProtocol }}
+      appProtocol: {{ quote . }}
+      {{- end }}
       {{- with $ui.serviceNodePort }}
       nodePort: {{ int . }}
       {{- end }}
@@ -149,5 +159,18 @@ spec:
         - namespaceSelector:
             matchLabels: { kubernetes.io/metadata.name: {{ .Values.server.networkPolicy.metricsNamespace }} }
       ports: [{ port: 8210 }]
+{{- end }}
+{{- end }}
+
+{{- /* Takes the values of a Service. Kubernetes rejects an external traffic policy for an internal one. */}}
+{{- define "coffer.serviceRouting" -}}
+{{- if and .externalTrafficPolicy (has .type (list "NodePort" "LoadBalancer")) }}
+  externalTrafficPolicy: {{ .externalTrafficPolicy }}
+{{- end }}
+{{- with .ipFamilyPolicy }}
+  ipFamilyPolicy: {{ . }}
+{{- end }}
+{{- with .ipFamilies }}
+  ipFamilies: {{ toJson . }}
 {{- end }}
 {{- end }}
