@@ -11,11 +11,13 @@ import { Leases } from "./screens/cluster/leases.tsx";
 import { Recover } from "./screens/cluster/recover.tsx";
 import { IdentityScreen } from "./screens/identity/identity.tsx";
 import { PolicyHints } from "./screens/policies/policy-hints.tsx";
+import { AccessPanel } from "./screens/secrets/access-panel.tsx";
 import { ImportPanel } from "./screens/secrets/import-panel.tsx";
 import { Settings } from "./screens/settings/settings.tsx";
 import { KeyPart } from "./screens/transit/key-part.tsx";
 
 export const SCREENS: Screens = {
+  AccessPanel,
   ActivityScreen,
   Audit,
   Clients,

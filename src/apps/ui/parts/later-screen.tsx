@@ -12,6 +12,7 @@ export interface Screens
     "ActivityScreen" | "Audit" | "Clients" | "IdentityScreen" | "Leases" | "Namespaces" | "Recover",
     Screen
   > {
+  readonly AccessPanel: FunctionComponent<{ mount: Mount; folder: string; onClose(): void }>;
   readonly HeldCard: FunctionComponent<{ accessor: string }>;
   readonly ImportPanel: FunctionComponent<{
     mount: Mount;

@@ -6,11 +6,11 @@ import { t } from "../texts/texts.ts";
 import { Icon } from "./icon.tsx";
 
 /** Closes after a click, on another screen, and with Escape. The arrow keys move the focus. */
-export function Menu({ children }: { children: ComponentChildren }) {
+export function Menu({ children, label = t.moreActions }: { children: ComponentChildren; label?: string }) {
   const menu = useClosing();
   return (
     <details class="menu" ref={menu}>
-      <summary class="button" aria-label={t.moreActions} title={t.moreActions}>
+      <summary class="button" aria-label={label} title={label}>
         <Icon name="more" />
       </summary>
       <div class="menu-body actions-menu">{children}</div>

@@ -1,6 +1,7 @@
 // Suggests existing names in form fields.
 
 import { namesAt } from "../api/read.ts";
+import { fill, t } from "../texts/texts.ts";
 import { isAllowed } from "./capabilities.ts";
 import { useLoaded } from "./use-loaded.ts";
 
@@ -18,3 +19,13 @@ export function useKnownNames(list: string | undefined): readonly string[] | und
 }
 
 export const POLICY_NAMES = "sys/policies/acl";
+
+/** Warns about missing policies, since the server accepts them without a warning. */
+export function unknownPolicies(
+  known: readonly string[] | undefined,
+  names: readonly string[],
+): string | undefined {
+  const unknown = names.filter((name) => known && !known.concat("root").includes(name.toLowerCase()));
+  if (unknown.length === 0) return undefined;
+  return fill(t.unknownPolicies, { names: unknown.join(", ") });
+}

@@ -99,6 +99,7 @@ test("versions are deleted, brought back and destroyed", { skip }, async () => {
   await press("Undelete: Version 3");
   await press("Show color");
   await shown("blue");
+  await page().getByLabel("Delete / Destroy: Version 1").click();
   await press("Delete: Version 1");
   await agree("Delete");
   await page().getByRole("button", { name: "Undelete: Version 1" }).waitFor();

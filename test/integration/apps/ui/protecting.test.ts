@@ -131,6 +131,7 @@ test("buttons that a user may not use are not there", { skip }, async () => {
   });
   await hers.goto(at("secrets/secret/app/db"));
   await logIn(hers, auth.client_token);
+  await hers.getByLabel("Delete / Destroy: Version 2").click();
   await hers.getByRole("button", { name: "Delete: Version 2" }).waitFor();
   assert.equal(await hers.getByRole("button", { name: /^(Destroy|Restore): / }).count(), 0);
   const ofScreen = questions.filter((paths) => paths.includes("secret/"));

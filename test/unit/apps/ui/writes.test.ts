@@ -75,6 +75,7 @@ const WRITES: Readonly<Record<string, readonly (keyof typeof CHECKS | Stated)[]>
   "screens/policies/access-check.tsx": ["adds"],
   "screens/policies/policy-editor.tsx": ["asks", "cas"],
   "screens/secrets/details.tsx": ["edited"],
+  "screens/secrets/folder-access.ts": ["cas", "absent", "adds"],
   "screens/secrets/kv.ts": ["caller", "caller", "caller", "caller"],
   "screens/secrets/transfer.ts": ["cas"],
   "screens/settings/releases.tsx": ["reread", "named", "asks"],

@@ -4,7 +4,7 @@ import { Button } from "../../parts/button.tsx";
 import { Check, Choice, Field, focusOnce, Hints, Label } from "../../parts/field.tsx";
 import { NamesField } from "../../parts/names-field.tsx";
 import { withPastedLines } from "../../parts/pasted-lines.ts";
-import { POLICY_NAMES, useKnownNames } from "../../state/known-names.ts";
+import { POLICY_NAMES, unknownPolicies, useKnownNames } from "../../state/known-names.ts";
 import { labelFor, labelOf } from "../../texts/api-name.tsx";
 import { withoutRepetition } from "../../texts/redundancy.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -55,13 +55,6 @@ function listFor(field: string, mount: string, type: string): string | undefined
   if (type === "database" && field === "plugin_name") return "sys/plugins/catalog/database";
   const list = LISTS[`${type} ${field}`];
   return namesAclPolicies(type, field) ? POLICY_NAMES : list && mount + list;
-}
-
-/** Warns about missing policies, since the server accepts them without a warning. */
-function unknownPolicies(known: readonly string[] | undefined, names: readonly string[]): string | undefined {
-  const unknown = names.filter((name) => known && !known.concat("root").includes(name.toLowerCase()));
-  if (unknown.length === 0) return undefined;
-  return fill(t.unknownPolicies, { names: unknown.join(", ") });
 }
 
 function helpOf(type: string, { name, description }: ApiField): string {

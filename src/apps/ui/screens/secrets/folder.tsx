@@ -34,12 +34,13 @@ import { NewSecret } from "./new-secret.tsx";
 import { exportFolder, removeAll } from "./transfer.ts";
 import { TransferPanel } from "./transfer-panel.tsx";
 
+const AccessPanel = laterScreen("AccessPanel");
 const ImportPanel = laterScreen("ImportPanel");
 
 export function Folder({ mount, folder }: { mount: Mount; folder: string }) {
-  const [open, setOpen] = useState<"new" | "transfer" | "import" | "settings" | "compare" | undefined>(
-    undefined,
-  );
+  const [open, setOpen] = useState<
+    "new" | "transfer" | "import" | "settings" | "compare" | "access" | undefined
+  >(undefined);
   const found = useNames(mount, folder);
   const title = folder === "" ? mount.path : `${folder.split("/").at(-2)}/`;
   const isMount = folder === "" && mount.type === "kv";
@@ -57,6 +58,7 @@ export function Folder({ mount, folder }: { mount: Mount; folder: string }) {
           folder={folder}
           onTransfer={() => setOpen("transfer")}
           onImport={() => setOpen("import")}
+          onAccess={() => setOpen("access")}
           onCompare={!hasStages && names.length > 1 ? compare : undefined}
           onSettings={isMount ? () => setOpen("settings") : undefined}
           onChange={found.reload}
@@ -67,6 +69,7 @@ export function Folder({ mount, folder }: { mount: Mount; folder: string }) {
       {open === "import" && (
         <ImportPanel mount={mount} folder={folder} onImported={found.reload} onClose={close} />
       )}
+      {open === "access" && <AccessPanel mount={mount} folder={folder} onClose={close} />}
       {open === "settings" && <MountSettings mount={mount} to="secrets/" onClose={close} />}
       {open === "compare" && (
         <EnvironmentsPanel mount={mount} folder={folder} names={names} onClose={close} />
@@ -203,6 +206,7 @@ interface FolderMenuProps {
   folder: string;
   onTransfer(): void;
   onImport(): void;
+  onAccess(): void;
   onCompare?: (() => void) | undefined;
   /** The first folder of a mount also has the settings of the mount. */
   onSettings?: (() => void) | undefined;
@@ -214,6 +218,7 @@ function FolderMenu({
   folder,
   onTransfer,
   onImport,
+  onAccess,
   onCompare,
   onSettings,
   onChange,
@@ -244,6 +249,7 @@ function FolderMenu({
       <Menu>
         <Button text={t.copyOrMove} onClick={onTransfer} />
         {onCompare && <Button text={t.compareEnvironments} onClick={onCompare} />}
+        {mount.type !== "cubbyhole" && <Button text={t.giveAccess} onClick={onAccess} />}
         <Button text={t.exportAll} onClick={save} />
         <May to={["write"]} at={valuesPath(mount, folder)}>
           <Button text={t.importAll} onClick={onImport} />

@@ -46,7 +46,9 @@ function useSecret({ mount, path }: SecretProps) {
   const redirect = useRedirect();
   /** 0 for the newest one. */
   const version = numberOf(useStore(place).query.get("version"));
-  const secret = useLoaded(() => readSecret(mount, path, version), [mount.path, path, version]);
+  // Unlike a reload, a new reason discards the values that a save has replaced.
+  const [saves, setSaves] = useState(0);
+  const secret = useLoaded(() => readSecret(mount, path, version), [mount.path, path, version, saves]);
   const { value: metadata, ...described } = useLoaded(() => readMetadata(mount, path), [mount.path, path]);
   const reload = (): void => {
     if (version !== 0) redirect(`secrets/${mount.path}${path}`, "replace");
@@ -62,6 +64,7 @@ function useSecret({ mount, path }: SecretProps) {
     metadata,
     reloadMetadata: described.reload,
     reload,
+    discardValues: () => setSaves((count) => count + 1),
     mayNotRead: hasStatus(error, 403),
     isMissing,
     editing: {
@@ -158,6 +161,7 @@ export function SecretScreen({ mount, path }: SecretProps) {
   const saved = (): void => {
     close();
     setSaved(true);
+    found.discardValues();
     reload();
   };
   const isEditing = open === "editor";

@@ -6,6 +6,7 @@ import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Link } from "../../parts/link.tsx";
 import { May } from "../../parts/may.tsx";
+import { Menu } from "../../parts/menu.tsx";
 import { ShowAll } from "../../parts/name-list.tsx";
 import { Failure } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
@@ -153,16 +154,27 @@ function VersionActions(props: ActionsProps) {
       </span>
     );
   }
+  const removals = (
+    <>
+      {changing("delete", t.delete)}
+      {destroy}
+    </>
+  );
   return (
     <span class="row">
       {onCompare && button(t.compare, onCompare)}
-      {!isCurrent && (
-        <May to={["write"]} at={`${mount.path}data/${path}`}>
-          {button(t.restore, onRestore)}
-        </May>
+      {isCurrent ? (
+        removals
+      ) : (
+        <>
+          <May to={["write"]} at={`${mount.path}data/${path}`}>
+            {button(t.restore, onRestore)}
+          </May>
+          <Menu label={`${t.delete} / ${t.destroy}: ${fill(t.version, { version: number })}`}>
+            {removals}
+          </Menu>
+        </>
       )}
-      {changing("delete", t.delete)}
-      {destroy}
     </span>
   );
 }
