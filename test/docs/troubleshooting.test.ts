@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { RULES } from "./alert-rules.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const read = (file: string): string => readFileSync(join(ROOT, file), "utf8");
@@ -29,4 +30,13 @@ test("every quoted error text occurs in the source", () => {
     quoted.filter((text) => !sources.some((source) => source.includes(text))),
     [],
   );
+});
+
+test("every alert has a severity, and names a section of the manual", () => {
+  for (const { alert, labels, annotations } of RULES) {
+    assert.match(labels?.severity ?? "", /^(critical|warning)$/, alert);
+    const [page = "", anchor = ""] =
+      annotations.runbook?.split("#") ?? assert.fail(`${alert} has no runbook`);
+    assert.match(read(page), new RegExp(`^#+ ${anchor.replaceAll("-", " ")}$`, "im"), alert);
+  }
 });

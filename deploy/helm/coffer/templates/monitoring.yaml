@@ -1,6 +1,8 @@
 {{- $name := include "coffer.name" . }}
 {{- $telemetry := .Values.serverTelemetry }}
 {{- $alerts := include "coffer.scopedQueries" (list . (.Files.Get "files/alerts.yml")) }}
+{{- /* An AlertmanagerConfig matches only its own namespace, and an alert about absent series has none. */}}
+{{- $alerts = $alerts | replace "labels: { " (printf `labels: { namespace: '{{ or $labels.namespace %q }}', ` .Release.Namespace) }}
 {{- if $telemetry.serviceMonitor.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
