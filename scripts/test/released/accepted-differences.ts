@@ -1,5 +1,5 @@
 // Intended differences from the previous release. `npm test -- --released` prints an entry for each new one.
-import type { AcceptedDifference } from "./verdict.ts";
+import { type AcceptedDifference, inChart } from "./verdict.ts";
 
 export const ACCEPTED: readonly AcceptedDifference[] = [
   {
@@ -18,4 +18,141 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
       "SyntaxError: The requested module '../../../../bench/beside/beside-gates.ts' does not provide an export named 'RELEASED'",
     reason: "The test imports a constant of the tooling from its former file.",
   },
+  ...inChart(
+    "7b22472",
+    "The injector prefers separate hosts and stops later, which keeps no pod from starting.",
+    {
+      "Deployment/vault-agent-injector.spec.template.spec.containers.injector.lifecycle": ["b64c58beb2fb"],
+      "Deployment/vault-agent-injector.spec.template.spec.affinity": ["ee418f2856e0"],
+    },
+  ),
+  ...inChart(
+    "7b22472",
+    "The server gets the same configuration from its pod template and a second ConfigMap.",
+    {
+      "StatefulSet/vault.spec.template.spec.containers.vault.args.1": ["2cb662f12843"],
+      "StatefulSet/vault.spec.template.spec.containers.vault.env.VAULT_LOCAL_CONFIG": [
+        "3e9f98058099",
+        "123fd85bdbb3",
+        "f0ddab1f7652",
+        "bcb60727614b",
+        "8af6abd84fdf",
+        "005b33fcbc4b",
+        "8b7c59a3f322",
+        "f7d690767992",
+      ],
+      "StatefulSet/vault.spec.template.spec.containers.vault.volumeMounts.coffer-bootstrap": ["a20b9f548f47"],
+      "StatefulSet/vault.spec.template.spec.volumes.coffer-bootstrap": [
+        "b3fbfb5dfdc2",
+        "1e39f436d6e8",
+        "88c6e77be505",
+        "0f06dbed91de",
+      ],
+      "ConfigMap/vault-join": ["9af5349a7e6b", "1b3e8457829b", "8a51a895f5da", "b92dba89c03e"],
+    },
+  ),
+  ...inChart("7b22472", "The injector never changed a pod without this annotation.", {
+    "MutatingWebhookConfiguration/vault-vault-agent-injector.webhooks.vault.hashicorp.com.matchConditions": [
+      "5140b26341a2",
+    ],
+  }),
+  ...inChart(
+    "7b22472",
+    "The existing Job also rejects a configuration with which no server starts, and gets more CPU time.",
+    {
+      "Job/vault-generate-secrets.metadata.annotations.helm.sh/hook-output-log-policy": ["e0c94189d4d5"],
+      "Job/vault-generate-secrets.spec.template.spec.containers.generate-secrets.resources.requests.cpu": [
+        "50dc2ed28e16",
+      ],
+      "Job/vault-generate-secrets.spec.template.spec.containers.check-config": [
+        "a08d70e474b6",
+        "036944caf930",
+        "dc38c122ca70",
+        "3d5f34098203",
+        "6b9a55ecdcaa",
+        "ed734e92644c",
+        "bd1247d69250",
+        "497a1d8b792d",
+        "ea8752171f7b",
+        "1ff348b0e277",
+        "882692371918",
+      ],
+      "Job/vault-generate-secrets.spec.podFailurePolicy": ["89c9cb6511a5"],
+    },
+  ),
+  ...inChart("7b22472", "The certificate gains the pods' names and loses none.", {
+    "Job/vault-generate-secrets.spec.template.spec.containers.generate-secrets.args.22": ["85b8a884596e"],
+    "Job/vault-generate-secrets.spec.template.spec.containers.generate-secrets.args.23": [
+      "c8611e48b554",
+      "56b2a89a5af9",
+    ],
+    "Job/vault-generate-secrets.spec.template.spec.containers.generate-secrets.args.24": [
+      "e301bfd4c7bb",
+      "367fff9e1a69",
+      "b58ae410aa27",
+    ],
+    "Job/vault-generate-secrets.spec.template.spec.containers.generate-secrets.args.25": [
+      "4f881c10ed98",
+      "7904f3586ffe",
+      "d1ebb9ee3e9d",
+    ],
+    "Job/vault-generate-secrets.spec.template.spec.containers.generate-secrets.args.26": [
+      "5e8aebe135a6",
+      "0287a048d4f3",
+      "42809b1a39ed",
+    ],
+    "Job/vault-generate-secrets.spec.template.spec.containers.generate-secrets.args.27": [
+      "a4667a6778de",
+      "4f23714fa246",
+      "d4b918ffa2b1",
+    ],
+    "Job/vault-generate-secrets.spec.template.spec.containers.generate-secrets.args.28": [
+      "3d15806b3188",
+      "96132550639a",
+      "487ac1e268d2",
+    ],
+    "Job/vault-generate-secrets.spec.template.spec.containers.generate-secrets.args.29": [
+      "0998cbb4b8ee",
+      "72ace79fb86b",
+      "2f8a613026ca",
+    ],
+    "Job/vault-generate-secrets.spec.template.spec.containers.generate-secrets.args.30": [
+      "bcdb8cb86645",
+      "a3abf0cc2eca",
+    ],
+    "Certificate/vault-tls.spec.dnsNames.18": ["b9ddb2fc2ed8"],
+    "Certificate/vault-tls.spec.dnsNames.19": ["07b02756be56"],
+    "Certificate/vault-tls.spec.dnsNames.20": ["fc31d0d36825"],
+    "Certificate/vault-tls.spec.dnsNames.21": ["ddb77157b5bc"],
+    "Certificate/vault-tls.spec.dnsNames.22": ["62bd3aacf9d6"],
+    "Certificate/vault-tls.spec.dnsNames.23": ["e4273d7f3f30"],
+    "Certificate/vault-tls.spec.dnsNames.24": ["5b0c752116a4"],
+    "Job/vault-generate-secrets.spec.template.spec.containers.generate-secrets.args.31": ["2a030005e323"],
+  }),
+  ...inChart("7b22472", "The same alerts fire, with labels for routing.", {
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferNodeDown.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferMemberMissing.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferNoNodes.labels": ["6b24c80a8ff6"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferSealed.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferNoLeader.labels": ["6b24c80a8ff6"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferFrequentElections.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferNoSpareMember.labels": ["6b24c80a8ff6"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferQuorumAtRisk.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferSealUnusable.labels": ["6b24c80a8ff6"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferSealKeyReplaced.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferAuditFails.labels": ["6b24c80a8ff6"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferAuditVolumeFilling.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferNoAudit.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferDiskFull.labels": ["6b24c80a8ff6"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferNoSnapshots.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferSnapshotOld.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferStateDamaged.labels": ["6b24c80a8ff6"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferNotWell.labels": ["6b24c80a8ff6"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferSecretExpiring.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferErrors.expr": ["ffdeb94ea2f0"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferErrors.labels": ["6b24c80a8ff6"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferLeasesStuck.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferOnHold.labels": ["d7c29d6bc844"],
+    "PrometheusRule/vault.spec.groups.coffer.rules.CofferManyBarrierKeys.labels": ["d7c29d6bc844"],
+  }),
 ];

@@ -1,4 +1,5 @@
 // Matches the differences from the previous release with those that were accepted.
+import { sha256 } from "#lib/crypto/sha256.ts";
 
 export interface Difference {
   /** `chart`, `metrics` or a test file. */
@@ -20,6 +21,22 @@ export interface Verdict {
   readonly unused: AcceptedDifference[];
 }
 
+/** Stands for an error that is too long to list, such as a whole configuration file. */
+function digestOf(error: string): string {
+  return sha256(error).toHex().slice(0, 12);
+}
+
+/** Entries that share a reason. @param errors or their digests, by subject */
+export function inChart(
+  baseline: string,
+  reason: string,
+  errors: Readonly<Record<string, readonly string[]>>,
+): AcceptedDifference[] {
+  return Object.entries(errors).flatMap(([subject, all]) =>
+    all.map((error) => ({ baseline, source: "chart", subject, error, reason })),
+  );
+}
+
 export function judge(
   found: readonly Difference[],
   accepted: readonly AcceptedDifference[],
@@ -30,7 +47,7 @@ export function judge(
     entry.reason !== "" &&
     entry.source === source &&
     entry.subject === subject &&
-    entry.error === error;
+    (entry.error === error || entry.error === digestOf(error));
   return {
     breaks: found.filter((one) => !accepted.some((entry) => covers(entry, one))),
     unused: accepted.filter((entry) => !found.some((one) => covers(entry, one))),
