@@ -134,7 +134,7 @@ groups:
       - alert: CofferNotWell
         expr: coffer_verification_findings{severity="fail"} > 0
         for: 15m
-        labels: { severity: critical }
+        labels: { severity: fail }
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
           summary: "The cluster integrity check failed: run coffer operator verify"

@@ -1,7 +1,13 @@
 // What a change of the values does to pods of the old revision, and what the hook makes of it.
+
 import assert from "node:assert/strict";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { describe, test } from "node:test";
+import { parseAllDocuments } from "yaml";
 import { checkRelease } from "#apps/maintenance/diagnose/check-release.ts";
+import { isEdited } from "../../../deploy/docker/start/edited-config.ts";
 import { decide, lines } from "../../unit/config/decide.ts";
 import { type Manifest, manifestsWith, run, skip } from "./rendered-chart.ts";
 
@@ -52,6 +58,34 @@ describe("a change to a Helm release", { skip }, () => {
   test("gives such a pod the new join list, and lets it start without the requests", () => {
     const { storage } = restarted({ server: INITIALIZED }, { server: { ha: { replicas: 5 } } });
     assert.equal(storage.cluster?.retryJoin.length, 5);
+  });
+
+  test("changes no rendered Job that keeps its name", () => {
+    const [old = [], next = []] = [{}, TYPO].map((server) =>
+      parseAllDocuments(run(["template", "vault"], { server }))
+        .map((one) => one.toJS())
+        .filter((one) => one?.kind === "Job"),
+    );
+    const kept = next.filter((job) => old.some(({ metadata }) => metadata.name === job.metadata.name));
+    assert.deepEqual(kept, old.slice(0, 1));
+  });
+
+  test("puts credentials in no pod's spec", () => {
+    for (const server of [
+      { seal: { config: 'seal "awskms" { secret_key = "hidden" }' } },
+      { ...INITIALIZED, initialize: { enabled: true, requests: [{ path: "kv/a", data: { a: "hidden" } }] } },
+    ])
+      assert.doesNotMatch(JSON.stringify(manifestsWith({ server }).map(({ spec }) => spec)), /hidden/);
+  });
+
+  test("is noticed by a starting pod if an overlay makes it in the ConfigMap", () => {
+    using directory = mkdtempDisposableSync(join(tmpdir(), "coffer-config-"));
+    const server = { ...INITIALIZED, auditStorage: { enabled: true }, auditRotation: { maxFiles: 2 } };
+    const { data } = manifestsWith({ server }).find(({ metadata }) => metadata.name === "vault-config");
+    for (const name of Object.keys(data)) writeFileSync(join(directory.path, name), data[name]);
+    assert.equal(isEdited(directory.path), false);
+    writeFileSync(join(directory.path, "own.hcl"), "ui = false");
+    assert.equal(isEdited(directory.path), true);
   });
 
   test("keeps dollar signs", () => {

@@ -1,3 +1,10 @@
+{{/* Whether a Job must generate Secrets. Only the Job can tell whether a certificate must be reissued. */}}
+{{- define "coffer.generates" -}}
+{{- range $kind, $secret := include "coffer.generatedSecrets" . | fromYaml }}
+{{- if or (eq $kind "tls") (not (lookup "v1" "Secret" $.Release.Namespace $secret)) }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{/*
 The input of `vault kubernetes check-config`, or nothing if the release has no check. By default, a release that needs no
 Job has none, because its user may lack the permission.
@@ -5,10 +12,13 @@ Job has none, because its user may lack the permission.
 {{- define "coffer.configCheck" -}}
 {{- $server := .Values.server }}
 {{- $choice := toString $server.checkConfig }}
-{{- $isWanted := or (eq $choice "true") (and (ne $choice "false") (include "coffer.generatedSecrets" .)) }}
+{{- $isWanted := or (eq $choice "true") (and (ne $choice "false") (include "coffer.generates" .)) }}
 {{- if and $isWanted (include "coffer.hasServer" .) (not (include "coffer.configObstacle" .)) }}
 {{- $files := include "coffer.configFiles" . | fromYaml }}
-{{- if $server.initialize.enabled }}{{ $_ := set $files "initialize.hcl" (include "coffer.initialize" .) }}{{ end }}
+{{- /* The data of the values' own requests may be secret. */}}
+{{- if and $server.initialize.enabled (not (include "coffer.hasCredentials" (toJson $server.initialize.requests))) }}
+{{- $_ := set $files "initialize.hcl" (include "coffer.initialize" .) }}
+{{- end }}
 {{- $variables := list }}
 {{- range $server.extraSecretEnvironmentVars }}{{ $variables = append $variables .envName }}{{ end }}
 {{- $check := dict "files" $files "variables" $variables }}

@@ -133,11 +133,19 @@ storage "raft" {
 {{- end }}
 {{- end }}
 
+{{/* Takes configuration text. Whether it may contain a credential, which must not appear in a pod's spec. */}}
+{{- define "coffer.hasCredentials" -}}
+{{- $names := `secret|secret_id|token|jwt|\bpin|pass|password|connection_url|(secret|current|previous|account|private|api)_?key` }}
+{{- $text := regexReplaceAll `"(file|env)://|""` . "-" }}
+{{- if regexMatch (printf `(?i)(%s)"?\s*[=:]\s*["<\d]|\bdata"?\s*[=:]?\s*\{` $names) $text }}true{{ end }}
+{{- end }}
+
 {{/* Why the whole configuration cannot be passed in a variable, if it cannot. Linux allows 128 KiB. */}}
 {{- define "coffer.configObstacle" -}}
 {{- $server := .Values.server }}
 {{- if contains `"VAULT_LOCAL_CONFIG"` (toJson (list $server.extraEnvironmentVars $server.extraSecretEnvironmentVars)) }}the values set VAULT_LOCAL_CONFIG
 {{- else if contains `"/vault/config/` (toJson $server.volumeMounts) }}server.volumeMounts adds files to /vault/config
+{{- else if include "coffer.hasCredentials" (include "coffer.revisionConfig" .) }}the configuration contains credentials; pass them with server.extraSecretEnvironmentVars
 {{- else if gt (len (include "coffer.revisionConfig" .)) 100000 }}the configuration exceeds 100 kB
 {{- else if and (include "coffer.declaresAudit" .) (hasPrefix "{" (trim (toString $server.ha.raft.config))) }}server.ha.raft.config is JSON, and server.auditRotation adds HCL
 {{- end }}

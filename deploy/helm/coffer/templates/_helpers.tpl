@@ -62,6 +62,7 @@ component: {{ last . }}
 
 {{/* For text that was copied from the values of Vault's chart. */}}
 {{- define "vault.name" -}}coffer{{- end }}
+{{- define "vault.fullname" -}}{{ include "coffer.name" . }}{{- end }}
 
 {{/* Takes a list of a path, the values there and those that the chart knows. Prints the paths of others. */}}
 {{- define "coffer.unknownValues" -}}

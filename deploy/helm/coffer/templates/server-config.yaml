@@ -25,6 +25,9 @@ data:
 {{- if include "coffer.hasUnpinnedPods" . }}
 {{- /* Those pods read this ConfigMap when they restart. */}}
 {{- $files = omit (dig "data" $files (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-config"))) "initialize.hcl" }}
+{{- else if include "coffer.pinsConfig" . }}
+{{- /* The image's entrypoint reads these files only if they were edited. */}}
+{{- $_ := set $files "checksum" (print (trim (get $files "audit.hcl")) (trim (get $files "coffer.hcl")) | sha256sum | print "# ") }}
 {{- end }}
 {{- toYaml $files | nindent 2 }}
 {{- if $initialize.enabled }}

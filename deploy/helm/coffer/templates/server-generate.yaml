@@ -1,10 +1,7 @@
 {{- include "coffer.addDefaults" . }}
 {{- $name := include "coffer.name" . }}
 {{- $wanted := include "coffer.generatedSecrets" . | fromYaml }}
-{{- $isMissing := false }}
-{{- range $wanted }}{{ if not (lookup "v1" "Secret" $.Release.Namespace .) }}{{ $isMissing = true }}{{ end }}{{ end }}
-{{- /* Only the Job can tell whether a certificate must be reissued. */}}
-{{- $generates := or $isMissing $wanted.tls }}
+{{- $generates := include "coffer.generates" . }}
 {{- $check := include "coffer.configCheck" . }}
 {{- if or $generates $check }}
 {{- $ca := printf "%s-tls-ca" $name }}
@@ -34,10 +31,21 @@ metadata: {{- include "coffer.hookMetadata" (list . -1) | nindent 2 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $job }} }
 subjects: [{ kind: ServiceAccount, name: {{ $job }}, namespace: {{ .Release.Namespace }} }]
 {{- end }}
+{{- $jobs := list (dict "name" $job "generates" $generates "check" $check) }}
+{{- /* `kubectl apply` cannot change a Job, so each rendered check has its own name. */}}
+{{- if and $check (include "coffer.isRendered" .) }}
+{{- $digest := include "coffer.configCheckContainer" (list . $check) | sha256sum | trunc 8 }}
+{{- $jobs = list (dict "name" (printf "%s-check-%s" $name $digest) "check" $check) }}
+{{- if $generates }}{{ $jobs = prepend $jobs (dict "name" $job "generates" true "check" "") }}{{ end }}
+{{- end }}
+{{- range $one := $jobs }}
+{{- $generates := $one.generates }}
+{{- $check := $one.check }}
+{{- with $ }}
 ---
 apiVersion: batch/v1
 kind: Job
-metadata: {{- include "coffer.hookMetadata" (list . 0) | nindent 2 }}
+metadata: {{- include "coffer.hookMetadata" (list . 0) | replace $job $one.name | nindent 2 }}
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 3
@@ -92,4 +100,6 @@ spec:
             limits: { memory: 192Mi }
         {{- end }}
         {{- with $check }}{{ include "coffer.configCheckContainer" (list $ .) | nindent 8 }}{{ end }}
+{{- end }}
+{{- end }}
 {{- end }}
