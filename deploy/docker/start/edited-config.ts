@@ -11,5 +11,5 @@ export function isEdited(directory: string): boolean {
   const read = (name: string): string => readFileSync(join(directory, name), "utf8").trim();
   const names = readdirSync(directory).sort();
   const files = names.filter((name) => /\.(hcl|json)$/.test(name) && name !== "initialize.hcl");
-  return names.includes("checksum") && read("checksum") !== `# ${hash("sha256", files.map(read).join(""))}`;
+  return !names.includes("checksum") || read("checksum") !== `# ${hash("sha256", files.map(read).join(""))}`;
 }

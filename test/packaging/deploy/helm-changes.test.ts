@@ -73,6 +73,7 @@ describe("a change to a Helm release", { skip }, () => {
   test("puts credentials in no pod's spec", () => {
     for (const server of [
       { seal: { config: 'seal "awskms" { secret_key = "hidden" }' } },
+      { ha: { raft: { config: 'storage "raft" { retry_join { leader_client_key = "hidden" } }' } } },
       { ...INITIALIZED, initialize: { enabled: true, requests: [{ path: "kv/a", data: { a: "hidden" } }] } },
     ])
       assert.doesNotMatch(JSON.stringify(manifestsWith({ server }).map(({ spec }) => spec)), /hidden/);

@@ -135,9 +135,9 @@ storage "raft" {
 
 {{/* Takes configuration text. Whether it may contain a credential, which must not appear in a pod's spec. */}}
 {{- define "coffer.hasCredentials" -}}
-{{- $names := `secret|secret_id|token|jwt|\bpin|pass|password|connection_url|(secret|current|previous|account|private|api)_?key` }}
+{{- $names := `secret|secret_id|role_id|identity_header|token|jwt|\bpin|pass|password|connection_url|(secret|current|previous|account|private|api|leader_client)_?key` }}
 {{- $text := regexReplaceAll `"(file|env)://|""` . "-" }}
-{{- if regexMatch (printf `(?i)(%s)"?\s*[=:]\s*["<\d]|\bdata"?\s*[=:]?\s*\{` $names) $text }}true{{ end }}
+{{- if regexMatch (printf `(?i)(%s)"?\s*[=:]\s*["<]|\bpin"?\s*[=:]\s*\d|\bdata"?\s*[=:]?\s*\{` $names) $text }}true{{ end }}
 {{- end }}
 
 {{/* Why the whole configuration cannot be passed in a variable, if it cannot. Linux allows 128 KiB. */}}

@@ -23,12 +23,12 @@ metadata:
 data:
 {{- $files := include "coffer.configFiles" . | fromYaml }}
 {{- if include "coffer.hasUnpinnedPods" . }}
-{{- /* Those pods read this ConfigMap when they restart. */}}
-{{- $files = omit (dig "data" $files (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-config"))) "initialize.hcl" }}
-{{- else if include "coffer.pinsConfig" . }}
-{{- /* The image's entrypoint reads these files only if they were edited. */}}
-{{- $_ := set $files "checksum" (print (trim (get $files "audit.hcl")) (trim (get $files "coffer.hcl")) | sha256sum | print "# ") }}
+{{- /* Those pods read this ConfigMap when they restart. If it has added files, so will the new ones. */}}
+{{- $present := omit (dig "data" $files (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-config"))) "initialize.hcl" }}
+{{- if not (omit $present "audit.hcl" "coffer.hcl" "checksum") }}{{ $files = $present }}{{ end }}
 {{- end }}
+{{- /* The image's entrypoint prefers these files to a pinned configuration if they were edited. */}}
+{{- $_ := set $files "checksum" (print (trim (get $files "audit.hcl")) (trim (get $files "coffer.hcl")) | sha256sum | print "# ") }}
 {{- toYaml $files | nindent 2 }}
 {{- if $initialize.enabled }}
   initialize.hcl: | {{- include "coffer.initialize" . | nindent 4 }}
