@@ -1,5 +1,4 @@
-// Templates with what consul-template made of them, replayed against our own server. The recordings lie beside the
-// checkout; without them these tests say so and end.
+// Compares templates with the recorded output of consul-template, which is in COFFER_TEST_DATA.
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

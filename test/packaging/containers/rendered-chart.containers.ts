@@ -1,5 +1,5 @@
 // The pods that Vault's chart makes of an operator's values with TLS and Raft: initialized, unsealed and restarted manually,
-// then with a seal that needs no hands. The rendered manifests lie beside the checkout; without them this says so and ends.
+// then with a seal that needs no hands. The rendered manifests are in COFFER_TEST_DATA; without them this says so and ends.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

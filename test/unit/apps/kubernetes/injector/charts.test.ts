@@ -1,5 +1,4 @@
-// The injector's settings as the Helm charts of Vault and OpenBao give them. The rendered manifests lie beside the checkout;
-// without them this test says so and ends.
+// The injector's settings in the rendered Helm charts of Vault and OpenBao, which are in COFFER_TEST_DATA.
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";

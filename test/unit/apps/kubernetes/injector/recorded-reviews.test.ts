@@ -1,5 +1,4 @@
-// Reviews with what vault-k8s answered, replayed against our injector. Pods are compared after the patch. The recordings
-// lie beside the checkout; without them this test says so and ends.
+// Replays the reviews in COFFER_TEST_DATA, and compares the patched pods with those of vault-k8s.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
