@@ -99,9 +99,10 @@ export class VaultApi {
     const startedAtMs = performance.now();
     return () => {
       if (channel.destroyed) return 0;
-      const mayHaveLeft = stream === undefined && socket.readableEnded;
-      const mostMs = mayHaveLeft ? Math.min(HALF_CLOSED_MS, lengthMs) : lengthMs;
-      return Math.max(0, startedAtMs + mostMs - performance.now());
+      const ageMs = performance.now() - startedAtMs;
+      // Not a countdown, which a queue would report as a timeout.
+      const hasLeft = stream === undefined && socket.readableEnded && ageMs >= HALF_CLOSED_MS;
+      return hasLeft ? 0 : Math.max(0, lengthMs - ageMs);
     };
   }
 

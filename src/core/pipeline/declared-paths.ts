@@ -69,6 +69,11 @@ export class DeclaredPaths {
     return isLogin ? route.mount.entry.accessor : undefined;
   }
 
+  /** The accessor of the mount, or "" if there is none. */
+  mountOf(request: RequestedPath): string {
+    return this.#findRoute(request)?.mount.entry.accessor ?? "";
+  }
+
   isTransactional(request: Request): boolean {
     return isTransactional(this.#findRoute(request), request);
   }

@@ -5,7 +5,6 @@ import { LibraryError, type TokenAccess, TokenError } from "./token-work.ts";
 
 const MAX_FAILURES = 3;
 const WINDOW_MINUTES = 60;
-const MAX_WAITING = 1000;
 
 export class PinAttempts {
   readonly #monotonicMs: () => number;
@@ -15,7 +14,6 @@ export class PinAttempts {
   readonly #rejected = new Map<string, number>();
   /** Unproven PINs are tried one at a time, so that concurrent guesses cannot exceed the limit. */
   #last: Promise<unknown> = Promise.resolve();
-  #waiting = 0;
   #round = 0;
   #lastFailure: LibraryError | undefined;
 
@@ -33,14 +31,11 @@ export class PinAttempts {
   async run<T>({ token, pin }: TokenAccess, call: () => Promise<T>): Promise<T> {
     const digest = sha256(JSON.stringify([token, pin.toHex()])).toHex();
     if (this.#accepted.has(digest)) return await this.#attempt(digest, call);
-    if (this.#waiting >= MAX_WAITING)
-      throw new TokenError("away", `${MAX_WAITING} calls are already waiting for the PKCS#11 library`);
-    this.#waiting++;
     const earlierFailure = this.#lastFailure;
     // Otherwise the timeouts of all waiting calls would add up.
     const attempt = (): Promise<T> =>
       this.#lastFailure === earlierFailure ? this.#attempt(digest, call) : Promise.reject(this.#lastFailure);
-    const result = this.#last.then(attempt).finally(() => this.#waiting--);
+    const result = this.#last.then(attempt);
     this.#last = result.catch(() => undefined);
     return await result;
   }

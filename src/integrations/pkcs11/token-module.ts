@@ -27,7 +27,6 @@ const MAKE_MS = 120_000;
 /** The process loads Node and the library, which may have to find its device in the network. */
 const START_MS = 20_000;
 const IDLE_MS = 300_000;
-const MAX_WAITING = 1000;
 /** Coffer's variables and those that affect Node's startup. Any other may be the vendor's. */
 const NOT_INHERITED = /^(VAULT|BAO|COFFER|NODE)_/;
 /** Preloaded for the server (bin/coffer). Vendors have tried their libraries with the system's own malloc. */
@@ -61,10 +60,6 @@ export class TokenModule {
   /** @throws TokenError */
   ask<K extends OperationName>(question: HsmRequest<K>): Promise<ResponseOf<K>> {
     const { responseMs = RESPONSE_MS } = this.#options;
-    if (this.#waiting.size >= MAX_WAITING)
-      return Promise.reject(
-        new TokenError("away", `${MAX_WAITING} calls are already waiting for the PKCS#11 library`),
-      );
     const isNew = this.#child === undefined;
     this.#child ??= this.#start();
     const child = this.#child;

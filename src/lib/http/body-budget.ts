@@ -68,9 +68,13 @@ export class BodyBudget {
   /** For forwarded bytes, which have already arrived. @returns `undefined` if they do not fit */
   takeNow(bytes: number): Release | undefined {
     const kib = this.#sizeOf(bytes);
-    if (this.#tryTake(kib)) return this.#releaseOf(kib);
-    this.#host.observer?.refused("forwarded_body", "memory");
-    return undefined;
+    return this.#tryTake(kib) ? this.#releaseOf(kib) : undefined;
+  }
+
+  /** Counts a body that `takeNow` had no room for. @returns the client's error */
+  refuse(): VaultError {
+    const detail = "the leader cannot accept another large request at the moment";
+    return this.#host.refuse("forwarded_body", { reason: "memory", detail });
   }
 
   static usedBytes(memory: SharedArrayBuffer): number {

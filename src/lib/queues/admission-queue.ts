@@ -42,6 +42,10 @@ export class AdmissionQueue {
     this.#rules = rules;
   }
 
+  get hasWaiters(): boolean {
+    return this.#lines.size > 0 && this.#lines.values().some(({ length }) => length > 0);
+  }
+
   lengthOf(name: string): number {
     return this.#lines.get(name)?.length ?? 0;
   }

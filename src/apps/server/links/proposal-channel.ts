@@ -26,8 +26,6 @@ export interface OutcomeMessage {
   gates?: readonly { gate: number; isOpen: boolean }[];
 }
 
-/** Limit of one thread's proposals that wait for their outcome. */
-const MAX_WAITING = 8192;
 /**
  * How long a read of a follower waits for its consensus thread, which itself gives up earlier
  * (replicated-node.ts): if that thread hangs, the leader can still serve the read.
@@ -66,9 +64,6 @@ export class RequestProposals implements Consensus {
   }
 
   propose(proposal: Proposal): Promise<Outcome> {
-    if (this.#waiting.size >= MAX_WAITING) {
-      return Promise.resolve({ kind: "busy", reason: `${MAX_WAITING} writes are already pending` });
-    }
     const call = this.#nextCall();
     const { maxEntryBytes } = this.#options;
     const allowed = allowedEntryBytes(maxEntryBytes, proposal.extraBytes ?? 0);

@@ -1,5 +1,6 @@
 // Routes an API request on this thread, in four steps. http-api/read-request.ts has parsed it, and
 // http-api/write-response.ts encodes the outcome.
+
 import type { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import {
@@ -26,6 +27,7 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { fillRandom } from "#lib/crypto/secure-random.ts";
+import { PROBE_PATHS } from "#lib/http/admission/probe-paths.ts";
 import { faultText } from "#lib/http/app.ts";
 import type { MessageSocket } from "#lib/http/websocket.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -42,7 +44,7 @@ import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import { StandbyReads, type StandbyReadsOptions } from "./forwarding/standby-reads.ts";
 import { StandbyWarmUp } from "./forwarding/standby-warm-up.ts";
 import type { ListenerAccess } from "./listener-access.ts";
-import type { Login, LoginQueue, Sender } from "./login-queue.ts";
+import type { QueuedRequest, RequestQueues, Sender } from "./request-queues.ts";
 import type { ServerServices } from "./server-services.ts";
 
 export interface RequestHandlerOptions {
@@ -55,7 +57,7 @@ export interface RequestHandlerOptions {
   readonly configClients: ConfigClients;
   readonly confirmed: Pick<ConfirmedState, "staleMs" | "withoutLeader">;
   readonly countStale: StandbyReadsOptions["countStale"];
-  readonly logins: LoginQueue;
+  readonly queues: RequestQueues;
 }
 
 const RECEIPT_POLL_MS = 5;
@@ -172,24 +174,31 @@ export class RequestHandler {
    * core/pipeline/pipeline.ts routes, authenticates, authorizes, audits, runs the handler and commits.
    */
   serveAsLeader(request: Request, sender: Sender): MaybePromise<CoreResponse> {
-    const mount = this.#options.parts.paths.loginMountOf(request);
-    return mount !== undefined
-      ? this.#serveLogin({ request, mount, sender })
-      : serveWithProofOfLeadership(this.#leadership, request, this.#handle);
+    const { parts, queues } = this.#options;
+    const mount = parts.paths.loginMountOf(request);
+    if (mount !== undefined) return this.#serveLogin({ request, mount, sender });
+    if (!queues.delaysWrites || isUrgent(request) || parts.paths.onlyReads(request))
+      return serveWithProofOfLeadership(this.#leadership, request, this.#handle);
+    const serve = (): MaybePromise<CoreResponse> =>
+      serveWithProofOfLeadership(this.#leadership, request, this.#handle);
+    const write = { request, mount: parts.paths.mountOf(request), sender };
+    return queues.run("write", write, inSameTerm(this.#leadership, serve));
   }
 
   /**
    * A login that exceeds its rate limit quota must not take a place in the shared queue. Leadership is proved
    * first: otherwise all logins that wait for one proof would run in the same turn.
    */
-  #serveLogin(login: Login): MaybePromise<CoreResponse> {
+  #serveLogin(login: QueuedRequest): MaybePromise<CoreResponse> {
     const { request } = login;
-    const { parts, logins } = this.#options;
+    const { parts, queues } = this.#options;
     const admission = parts.pipeline.admit(request);
-    if (!admission?.rejection) logins.requireRoom(login);
+    if (!admission?.rejection) queues.requireRoom(login);
     return serveWithProofOfLeadership(this.#leadership, request, (_, progress) => {
       const handle = (): MaybePromise<CoreResponse> => parts.pipeline.handle(request, progress, admission);
-      return admission?.rejection ? handle() : logins.run(login, inSameTerm(this.#leadership, handle));
+      return admission?.rejection
+        ? handle()
+        : queues.run("login", login, inSameTerm(this.#leadership, handle));
     });
   }
 
@@ -241,7 +250,7 @@ export class RequestHandler {
   }
 
   #forward(leader: Leader, request: Request) {
-    const { forwarding, snapshots, parts, logins } = this.#options;
+    const { forwarding, snapshots, parts, queues } = this.#options;
     if (isSnapshotRequest(request)) {
       return saveLocalSnapshot(request, {
         forward: (asked) => forwarding.forward(leader, asked),
@@ -250,14 +259,20 @@ export class RequestHandler {
     }
     this.#warmUp.consider(request);
     const mount = parts.paths.loginMountOf(request);
-    if (mount === undefined) return this.#tracked.forward(leader, request);
-    return logins.forward(request, mount, () => {
+    if (mount === undefined && (!queues.delaysForwarding || isUrgent(request)))
+      return queues.countForwarded(this.#tracked.forward(leader, request));
+    const kind = mount === undefined ? "write" : "login";
+    return queues.forward(kind, request, mount ?? parts.paths.mountOf(request), () => {
       // The log of a later term could never prove what a former leader did with it.
       if (forwarding.leader?.id !== (leader.isGuess ? undefined : leader.id))
-        throw new VaultError("standby", "not executed: the leader has changed while the login waited");
+        throw new VaultError("standby", "not executed: the leader has changed while the request waited");
       return this.#tracked.forward(leader, request);
     });
   }
+}
+
+function isUrgent({ path, isFromNode }: Request): boolean {
+  return isFromNode === true || PROBE_PATHS.has(path);
 }
 
 export function isSnapshotRequest({ path, operation, wrapTtlSeconds }: Request): boolean {

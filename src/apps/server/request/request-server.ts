@@ -25,9 +25,9 @@ import { ConfigClients } from "./config-clients/config-clients.ts";
 import { EventDelivery } from "./events/event-delivery.ts";
 import { serveMembers } from "./forwarding/serve-for-member.ts";
 import { type LargeBodies, largeBodiesOf } from "./large-bodies.ts";
-import { LoginQueue } from "./login-queue.ts";
 import { NodeTasks } from "./node-tasks.ts";
 import { RequestHandler } from "./request-handler.ts";
+import { RequestQueues } from "./request-queues.ts";
 import { internalWrites, requestsOfNode } from "./requests-of-node.ts";
 import type { ThreadCore, ThreadCoreOptions } from "./thread-core.ts";
 
@@ -52,11 +52,11 @@ export function loadMountedEngines(
   return end;
 }
 
-function loginQueueOf({ thread }: ThreadCore, host: ThreadAdmission, threadIndex: number): LoginQueue {
+function requestQueuesOf({ thread }: ThreadCore, host: ThreadAdmission, threadIndex: number): RequestQueues {
   // The flag is global, so one thread decides.
   const pace =
     threadIndex === 0 ? new CompilerPace({ setFlag: setFlagsFromString, after: host.after }) : undefined;
-  return new LoginQueue({
+  return new RequestQueues({
     pendingWrites: () => thread.proposer.pending,
     host,
     onStarted: () => pace?.noteLogin(),
@@ -96,7 +96,10 @@ export class RequestServer {
       configClients,
     };
     this.admission = core.admission;
-    const life = new RequestHandler({ ...serving, logins: loginQueueOf(core, this.admission, data.index) });
+    const life = new RequestHandler({
+      ...serving,
+      queues: requestQueuesOf(core, this.admission, data.index),
+    });
     const largeBodies = largeBodiesOf({ data, thread, parts, forwarding, host: this.admission });
     this.ofMembers = serveMembers({ ...core, largeBodies, admission: this.admission, life });
     const askAsNode = requestsOfNode(life, thread, data.addresses);

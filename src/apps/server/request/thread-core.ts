@@ -20,6 +20,8 @@ import { LastUses } from "#core/tokens/last-uses.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import { KNOWS_SITES, KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import type { Logger } from "#lib/base/logger.ts";
+import { STARTS_PER_TURN } from "#lib/queues/admission-queue.ts";
+import { HandlerQueue } from "#lib/queues/handler-queue.ts";
 import type { QueueHost } from "#lib/queues/queue-host.ts";
 import { alignedDelayMs } from "#raft/grpc/aligned-interval.ts";
 import { KeyWorkQueue } from "#sdk/framework/key-work-queue.ts";
@@ -73,6 +75,8 @@ function sharedWorkers(
     unlock: (login) => main.call("unlockLogin", login),
     locked: () => main.call("lockedLogins"),
   };
+  // A library serves one call at a time, so a few are enough to keep it busy.
+  const hsm = new HandlerQueue(host, "hsm", STARTS_PER_TURN);
   return {
     passwords: new PasswordQueue({
       host,
@@ -87,7 +91,8 @@ function sharedWorkers(
       isBusy: busyWatch(),
     }),
     loginFailures,
-    callHsm: (library, question) => main.call("callHsm", { library, question }) as Promise<never>,
+    callHsm: (library, question) =>
+      hsm.run(() => main.call("callHsm", { library, question }), { server: library }) as Promise<never>,
   };
 }
 

@@ -116,7 +116,10 @@ export class CallerStream {
     const whole = this.#assembly.add(part);
     if (whole === "incomplete") return;
     if (typeof whole === "string") {
-      this.#sender.push(call, encodeResponse(REJECTIONS[whole]));
+      // An immediate retry would fail in the same way, so the client gets the error.
+      const refusal = whole === "no-room" ? this.#options.limits.room?.refuse() : undefined;
+      const response = refusal ? rejection(429, refusal.message, refusal.headers) : TOO_LARGE;
+      this.#sender.push(call, encodeResponse(response));
       return;
     }
     if (this.#isLeaving || this.#underWay.size >= this.#options.limits.maxCalls) {
@@ -163,17 +166,7 @@ export class CallerStream {
   }
 }
 
-/** An immediate retry would fail in the same way, so the client gets the error. */
-const REJECTIONS = {
-  "too-large": rejection(413, "the request is larger than the leader accepts from other nodes"),
-  "no-room": rejection(
-    429,
-    "the leader cannot accept another large request at the moment: try again in 5 seconds",
-    {
-      "Retry-After": "5",
-    },
-  ),
-};
+const TOO_LARGE = rejection(413, "the request is larger than the leader accepts from other nodes");
 
 function rejection(
   status: number,

@@ -1,5 +1,7 @@
 // Splits requests and responses into parts that take turns on one stream, so a large body delays no others.
+
 import { concatBytes, EMPTY_BYTES } from "#lib/base/bytes.ts";
+import type { VaultError } from "#lib/base/vault-error.ts";
 
 export interface Part {
   readonly call: number;
@@ -26,6 +28,7 @@ export interface AssemblyLimits {
 interface Room {
   /** @returns a function that releases the bytes; `undefined`: the budget is exhausted */
   takeNow(bytes: number): (() => void) | undefined;
+  refuse(): VaultError;
 }
 
 interface Chunk {

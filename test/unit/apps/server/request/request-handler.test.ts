@@ -1,13 +1,15 @@
 // Which part of a node answers a request while the node's state changes.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { LoginQueue } from "#apps/server/request/login-queue.ts";
 import { RequestHandler, type RequestHandlerOptions } from "#apps/server/request/request-handler.ts";
+import { RequestQueues } from "#apps/server/request/request-queues.ts";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { quotaPaths } from "#core/quotas/quota-paths.ts";
 import type { VaultError } from "#lib/base/vault-error.ts";
 import { MemoryBudget } from "#lib/queues/memory-budget.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
@@ -42,14 +44,14 @@ test("a login counts once toward its quota, and takes no place in the queue if i
   const core = await aCore({ engines: [system, approleEngine], mounts });
   await core.post("sys/quotas/rate-limit/all", { rate: 2, interval: "1h" });
   let queued = 0;
-  const run = async (_: unknown, login: () => unknown) => {
+  const run = async (_kind: unknown, _: unknown, login: () => unknown) => {
     queued++;
     return login();
   };
   const handler = new RequestHandler({
     thread: { status: { openLeaderTerm: 1 }, consensus: { readGate: () => true } },
     parts: { pipeline: core.thread.pipeline, paths: { loginMountOf: () => "approle" } },
-    logins: { run, requireRoom() {} },
+    queues: { run, requireRoom() {} },
     forwarding: {},
     data,
   } as unknown as RequestHandlerOptions);
@@ -82,7 +84,7 @@ test("a standby holds a login beyond 256 forwarded ones, and still forwards othe
       },
     },
     forwarding: { leader: { id: 2 }, forward },
-    logins: new LoginQueue({ host, pendingWrites: () => 0 }),
+    queues: new RequestQueues({ host, pendingWrites: () => 0 }),
     confirmed: {},
     data,
   } as unknown as RequestHandlerOptions);
@@ -102,7 +104,7 @@ test("a login that has waited on a standby goes to the leader of that moment", a
       paths: { loginMountOf: () => "approle", isTransactional: () => false, onlyReads: () => false },
     },
     forwarding,
-    logins: new LoginQueue({ host, pendingWrites: () => 0 }),
+    queues: new RequestQueues({ host, pendingWrites: () => 0 }),
     confirmed: {},
     data,
   } as unknown as RequestHandlerOptions);
@@ -115,7 +117,7 @@ test("a login that has waited on a standby goes to the leader of that moment", a
 
 test("a login that has waited in the queue is not executed in a later term", async () => {
   const status = { openLeaderTerm: 1 };
-  const run = async (_: unknown, login: () => unknown) => {
+  const run = async (_kind: unknown, _: unknown, login: () => unknown) => {
     status.openLeaderTerm = 3;
     return login();
   };
@@ -123,10 +125,89 @@ test("a login that has waited in the queue is not executed in a later term", asy
   const handler = new RequestHandler({
     thread: { status, consensus: { readGate: () => true } },
     parts: { pipeline, paths: { loginMountOf: () => "approle" } },
-    logins: { run, requireRoom() {} },
+    queues: { run, requireRoom() {} },
     forwarding: {},
     data,
   } as unknown as RequestHandlerOptions);
   const login = aRequest({ path: "auth/approle/login", operation: "update" });
   await assert.rejects(async () => handler.serveAsLeader(login, "client"), { code: "no_leader" });
+});
+
+function ofClient(fields: Partial<Request>): Request {
+  const { isFromNode: _, ...request } = aRequest(fields);
+  return request;
+}
+
+function aLaggingLeader() {
+  const host = new ManualAdmission(new MemoryBudget(2 ** 30));
+  const state = { pendingWrites: 512, openLeaderTerm: 1, started: [] as string[] };
+  const handler = new RequestHandler({
+    thread: { status: state, consensus: { readGate: () => true } },
+    parts: {
+      pipeline: { handle: ({ path }: Request) => new Promise(() => state.started.push(path)) },
+      paths: {
+        loginMountOf() {},
+        mountOf: ({ path }: Request) => path.split("/")[0],
+        onlyReads: ({ operation }: Request) => operation === "read",
+      },
+    },
+    queues: new RequestQueues({ host, pendingWrites: () => state.pendingWrites }),
+    forwarding: {},
+    data,
+  } as unknown as RequestHandlerOptions);
+  const send = async (path: string, operation: Request["operation"] = "update") =>
+    handler.serveAsLeader(ofClient({ path, operation }), "client");
+  return { host, state, send };
+}
+
+test("while commits lag, 10,000 writes wait without blocking another mount, and then all start", () => {
+  const { host, state, send } = aLaggingLeader();
+  for (let sent = 0; sent < 10_000; sent++) void send("kv/a");
+  void send("other/a");
+  host.turns(200);
+  assert.deepEqual(state.started.toSorted(), [...Array(8).fill("kv/a"), "other/a"]);
+  state.pendingWrites = 0;
+  host.advanceMs(250);
+  host.turns(200);
+  assert.equal(state.started.length, 10_001);
+});
+
+test("reads and a step-down do not wait for lagging commits", () => {
+  const { state, send } = aLaggingLeader();
+  void send("kv/a", "read");
+  void send("sys/step-down");
+  assert.deepEqual(state.started, ["kv/a", "sys/step-down"]);
+});
+
+test("a write that has waited in the queue is not executed in a later term", async () => {
+  const { host, state, send } = aLaggingLeader();
+  const write = send("kv/a");
+  state.openLeaderTerm = 3;
+  host.turns(1);
+  await assert.rejects(write, { code: "no_leader" });
+});
+
+test("5,000 requests for a hung mount leave a standby's stream open to another mount", async () => {
+  const host = new ManualAdmission(new MemoryBudget(2 ** 30));
+  let hung = 0;
+  const forward = async (_: unknown, { path }: Request) =>
+    path === "hung" ? new Promise(() => hung++) : "written";
+  const handler = new RequestHandler({
+    thread: { status: { get: () => 0 }, barrier: {}, clock: { monotonicMs: () => 0 } },
+    parts: {
+      pipeline: { warmUp: async () => {} },
+      paths: { loginMountOf() {}, mountOf: ({ path }: Request) => path, isTransactional: () => false },
+    },
+    forwarding: { leader: { id: 2 }, forward },
+    queues: new RequestQueues({ host, pendingWrites: () => 0 }),
+    confirmed: {},
+    data,
+  } as unknown as RequestHandlerOptions);
+  for (let sent = 0; sent < 5000; sent++)
+    void handler.serveOwn(ofClient({ path: "hung", operation: "update" }));
+  const other = handler.serveOwn(ofClient({ path: "kv", operation: "update" }));
+  await setImmediate();
+  host.turns(100);
+  assert.equal(await other, "written");
+  assert.ok(hung < 3200, `${hung} were forwarded`);
 });

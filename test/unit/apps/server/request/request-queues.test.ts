@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { LoginQueue, type Sender } from "#apps/server/request/login-queue.ts";
+import { RequestQueues, type Sender } from "#apps/server/request/request-queues.ts";
 import { MemoryBudget } from "#lib/queues/memory-budget.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
@@ -13,7 +13,7 @@ function aQueue(budgetMib = 512) {
     refused: () => state.rejected++,
   });
   const state = { pendingWrites: 0, rejected: 0, started: [] as number[], errors: [] as string[] };
-  const queue = new LoginQueue({
+  const queue = new RequestQueues({
     host,
     pendingWrites: () => state.pendingWrites,
   });
@@ -28,7 +28,7 @@ function aQueue(budgetMib = 512) {
         state.started.push(number);
         return new Promise((_, reject) => running.push(() => reject({ code: "permission_denied" })));
       };
-      queue.run({ request, mount, sender }, login).catch(({ code, message }) => {
+      queue.run("login", { request, mount, sender }, login).catch(({ code, message }) => {
         if (code === "too_many_requests") state.errors.push(message);
       });
     }
@@ -113,7 +113,7 @@ test("the logins of all mounts leave a quarter of a standby's stream to other re
   const { host, queue } = aQueue();
   let forwarded = 0;
   for (let sent = 0; sent < 4000; sent++)
-    void queue.forward(aRequest({}), `mount ${sent % 20}`, () => new Promise(() => forwarded++));
+    void queue.forward("login", aRequest({}), `mount ${sent % 20}`, () => new Promise(() => forwarded++));
   host.turns(100);
   assert.equal(forwarded, 3072);
 });
