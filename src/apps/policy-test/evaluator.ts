@@ -4,8 +4,7 @@ import { type AccessCheck, isAuthorized, rejectionOf, requiredFactors } from "#c
 import { Principal } from "#core/model/principal.ts";
 import type { Route } from "#core/model/route.ts";
 import { findDeclared } from "#core/model/tokenless-access.ts";
-import { bytesOfRules } from "#core/policies/matching/acl-size.ts";
-import { mergeRules } from "#core/policies/matching/compile-acl.ts";
+import { bytesOfTable } from "#core/policies/matching/acl-size.ts";
 import { CompiledAcl, ROOT_ACL } from "#core/policies/matching/compiled-acl.ts";
 import { PolicySet } from "#core/policies/policy-set.ts";
 import { decidingIn } from "#core/policies/reason.ts";
@@ -158,10 +157,9 @@ export class Evaluator {
     }
     const set = new PolicySet(ROOT_NAMESPACE, 0);
     for (const name of policies) set.add(name, this.#files.find(home, name));
-    const rules = mergeRules(set.rules, undefined);
-    const compiled = { set, shared: new CompiledAcl(rules) };
+    const compiled = { set, shared: new CompiledAcl(set.table) };
     this.#cache.set(key, compiled);
-    this.#cachedBytes += BYTES_PER_SET + 2 * key.length + bytesOfRules(rules, set.ruleCount);
+    this.#cachedBytes += BYTES_PER_SET + 2 * key.length + bytesOfTable(set.table, set.ruleCount);
     return compiled;
   }
 }

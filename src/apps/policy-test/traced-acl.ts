@@ -4,9 +4,10 @@ import type { TemplateContext } from "#core/model/caller-identity.ts";
 import { DENY } from "#core/policies/capability-set.ts";
 import { isUnknownTemplate, renderTemplate } from "#core/policies/document/path-template.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
-import { compileAcl, mergeRules } from "#core/policies/matching/compile-acl.ts";
-import { CompiledAcl, type RulePath } from "#core/policies/matching/compiled-acl.ts";
+import { compileAcl, tableOf } from "#core/policies/matching/compile-acl.ts";
+import { CompiledAcl } from "#core/policies/matching/compiled-acl.ts";
 import { comparedParameters } from "#core/policies/matching/meets-constraints.ts";
+import type { RulePath } from "#core/policies/matching/rule-table.ts";
 import { isCoveredByAny, UnresolvedDeny } from "#core/policies/matching/unresolved-deny.ts";
 
 export interface Identity extends TemplateContext {
@@ -38,7 +39,7 @@ export class TracedAcl extends CompiledAcl {
   constructor(parts: Parts) {
     const { own, identity, shared } = parts;
     const known = own.filter((rule) => !isUncertain(rule, identity));
-    super(mergeRules(known, identity), undefined, shared);
+    super(tableOf(known, identity), undefined, shared);
     this.#parts = parts;
   }
 

@@ -67,9 +67,13 @@ export interface GroupsOfEntity {
  * Whether the entity is still in a group that its record lists. External membership is reported by the mount
  * of the group's alias, and lapses when the alias is deleted or moves to another group or mount.
  */
-export function isHeldBy({ id, type, alias }: Group, { aliases }: Pick<Entity, "aliases">): boolean {
-  const known = aliases.find(({ mountUuid }) => mountUuid === alias?.mountUuid);
-  return type === "internal" || (known !== undefined && known.groupIds?.includes(id) !== false);
+export function isHeldBy({ aliases }: Pick<Entity, "aliases">): (group: Group) => boolean {
+  const reported = aliases.map(({ groupIds }) => groupIds && new Set(groupIds));
+  return ({ id, type, alias }) => {
+    if (type === "internal") return true;
+    const at = aliases.findIndex(({ mountUuid }) => mountUuid === alias?.mountUuid);
+    return at >= 0 && reported[at]?.has(id) !== false;
+  };
 }
 
 /** @param read returns undefined for a deleted group */
@@ -77,9 +81,10 @@ export function groupsAbove(
   entity: Pick<Entity, "groupIds" | "aliases">,
   read: (id: string) => Group | undefined,
 ): GroupsOfEntity {
+  const isHeld = isHeldBy(entity);
   const direct = entity.groupIds.flatMap((id) => {
     const group = read(id);
-    return group && isHeldBy(group, entity) ? [group] : [];
+    return group && isHeld(group) ? [group] : [];
   });
   return { direct, inherited: groupsHolding(direct, read) };
 }

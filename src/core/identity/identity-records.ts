@@ -19,6 +19,11 @@ export interface RecordsOptions {
   maxWriteBytes: number;
 }
 
+export interface GroupReader {
+  byId(id: string): Group | undefined;
+  byAlias(mountUuid: string, name: string): Group | undefined;
+}
+
 export class IdentityRecords {
   readonly entities: IndexedRecords<Entity>;
   readonly groups: IndexedRecords<Group>;
@@ -83,7 +88,11 @@ export class IdentityRecords {
   }
 
   groupByAlias(mountUuid: string, name: string): Group | undefined {
-    return this.groups.byIndex(this.#byName(`group-alias/${mountUuid}`, name));
+    return this.groups.byIndex(this.groupAliasKey(mountUuid, name));
+  }
+
+  groupAliasKey(mountUuid: string, name: string): string {
+    return this.#byName(`group-alias/${mountUuid}`, name);
   }
 
   /** Adds no conditions for later writes, since a mount can have more groups than a proposal can list. */
@@ -126,8 +135,8 @@ export class IdentityRecords {
   }
 
   /** Direct and inherited groups. */
-  groupsOf(entity: Entity): GroupsOfEntity {
-    return groupsAbove(this.#withEnabledAliases(entity), (id) => this.groups.byId(id));
+  groupsOf(entity: Entity, groups: Pick<GroupReader, "byId"> = this.groups): GroupsOfEntity {
+    return groupsAbove(this.#withEnabledAliases(entity), (id) => groups.byId(id));
   }
 
   /** The entity and all of its groups, as templates and claims see them. */
@@ -170,7 +179,7 @@ export class IdentityRecords {
   #indexesOfGroup({ name, alias }: Group): string[] {
     const byName = this.#byName("group-name", name);
     if (!alias) return [byName];
-    const byAlias = this.#byName(`group-alias/${alias.mountUuid}`, alias.name);
+    const byAlias = this.groupAliasKey(alias.mountUuid, alias.name);
     return [byName, byAlias, this.#indexKey(`group-alias-id/${alias.id}`)];
   }
 

@@ -40,16 +40,18 @@ import {
   isHeldBy,
   unitedPolicies,
 } from "./group.ts";
-import { IdentityRecords } from "./identity-records.ts";
+import { type GroupReader, IdentityRecords } from "./identity-records.ts";
 import { IdentityTemplates } from "./identity-templates.ts";
 import { idRecord } from "./indexed-records.ts";
+import { KnownGroups } from "./known-groups.ts";
 import type { Metadata } from "./metadata.ts";
 import { missingMfa } from "./mfa/missing-factor.ts";
 import { MfaServices } from "./mfa/services/factor-services.ts";
 
 const MAX_KNOWN = 16_384;
-/** Heap size of an identity's reference to one record, such as a group. */
-const BYTES_PER_RECORD = 128;
+/** Heap size of an identity, and of its references to one record, such as a group. */
+const BYTES_PER_IDENTITY = 512;
+const BYTES_PER_RECORD = 20;
 const BYTES_PER_POLICY = 8;
 
 /**
@@ -77,12 +79,12 @@ class KnownIdentities {
   }
 
   #read(key: string, namespace: string, entityId: string): CallerIdentity | undefined {
-    const { value: stored, version } = this.#cache.retain(entityRecord, key);
+    const { value: stored, precondition } = this.#cache.retain(entityRecord, key);
     if (!stored) {
       const merged = this.#cache.read(idRecord, mergedKey(namespace, entityId)).value;
       return merged && this.find(namespace, merged.id);
     }
-    const authPreconditions = [{ key, version }];
+    const authPreconditions = [precondition];
     const entity = withEnabledAliases(stored, (mountUuid) => {
       const removal = mountRemovalKey(mountUuid);
       if (this.#cache.read(jobRecord, removal).value) return true;
@@ -90,9 +92,8 @@ class KnownIdentities {
       return false;
     });
     const groups = groupsAbove(entity, (id) => {
-      const groupAt = groupKey(namespace, id);
-      const record = this.#cache.retain(groupRecord, groupAt);
-      authPreconditions.push({ key: groupAt, version: record.version });
+      const record = this.#cache.retain(groupRecord, groupKey(namespace, id));
+      authPreconditions.push(record.precondition);
       return record.value;
     });
     const identity: CallerIdentity = {
@@ -106,7 +107,9 @@ class KnownIdentities {
       authPreconditions,
     };
     this.#cache.charge(
-      authPreconditions.length * BYTES_PER_RECORD + identity.policies.length * BYTES_PER_POLICY,
+      BYTES_PER_IDENTITY +
+        authPreconditions.length * BYTES_PER_RECORD +
+        identity.policies.length * BYTES_PER_POLICY,
     );
     if (this.#known.size >= MAX_KNOWN) this.#known.clear();
     this.#known.set(key, identity);
@@ -137,11 +140,13 @@ export interface IdentityOptions extends Pick<CoreThread, "cache" | "pause"> {
 export class Identity implements IdentityService {
   readonly #options: IdentityOptions;
   readonly #known: KnownIdentities;
+  readonly #groups: KnownGroups;
   readonly #services: MfaServices;
 
   constructor(options: IdentityOptions) {
     this.#options = options;
     this.#known = new KnownIdentities(options.cache);
+    this.#groups = new KnownGroups(options.cache);
     this.#services = new MfaServices(options);
   }
 
@@ -207,9 +212,10 @@ export class Identity implements IdentityService {
     if (stored.length > 0 && !stored.some(({ name }) => hasSameSpaces(name, alias.name)))
       throw permissionDenied("its name differs from an entity alias only by leading or trailing whitespace");
     const known = found ? withLogin(found, login, records.nowMs) : entityOfLogin(login, records.nowMs);
-    const entity = afterLogin(records, known, mount.uuid, login);
+    const reader = this.#groups.readerFor(records);
+    const entity = afterLogin(reader, known, { mountUuid: mount.uuid, nowMs: records.nowMs }, login);
     if (entity !== found) records.entities.save(found, entity);
-    const groups = records.groupsOf(entity);
+    const groups = records.groupsOf(entity, reader);
     return {
       entityId: entity.id,
       policies: unitedPolicies(entity.policies, groups),
@@ -223,13 +229,15 @@ export class Identity implements IdentityService {
     const records = this.records(transaction, token.namespace);
     const found = currentEntity(records, token.entityId);
     if (!found) return;
-    const entity = afterLogin(records, found, token.login.mountUuid, reported);
+    const login = { mountUuid: token.login.mountUuid, nowMs: records.nowMs };
+    const entity = afterLogin(this.#groups.readerFor(records), found, login, reported);
     if (entity !== found) records.entities.save(found, entity);
   }
 
   policiesOfGroups(transaction: Transaction, mount: MountEntry, names: readonly string[]): readonly string[] {
     const records = this.records(transaction, storedAt(mount).namespace);
-    const direct = names.flatMap((name) => reportedGroup(records, mount.uuid, name) ?? []);
+    const reader = this.#groups.readerFor(records);
+    const direct = names.flatMap((name) => reportedGroup(reader, mount.uuid, name) ?? []);
     return policiesWithInherited(records, direct);
   }
 
@@ -249,7 +257,9 @@ export class Identity implements IdentityService {
     if (entityId === "") return [];
     const records = this.records(transaction, namespace);
     const entity = currentEntity(records, entityId);
-    return entity ? unitedPolicies(entity.policies, records.groupsOf(entity)) : [];
+    return entity
+      ? unitedPolicies(entity.policies, records.groupsOf(entity, this.#groups.readerFor(records)))
+      : [];
   }
 }
 
@@ -268,8 +278,8 @@ function hasSameSpaces(one: string, other: string): boolean {
   return one.toLowerCase() === other.toLowerCase();
 }
 
-function reportedGroup(records: IdentityRecords, mountUuid: string, name: string): Group | undefined {
-  const group = records.groupByAlias(mountUuid, name);
+function reportedGroup(reader: GroupReader, mountUuid: string, name: string): Group | undefined {
+  const group = reader.byAlias(mountUuid, name);
   return name === name.trim() || hasSameSpaces(group?.alias?.name ?? "", name) ? group : undefined;
 }
 
@@ -296,17 +306,12 @@ function withLogin(
 }
 
 function afterLogin(
-  records: IdentityRecords,
+  reader: GroupReader,
   entity: Entity,
-  mountUuid: string,
+  { mountUuid, nowMs }: { mountUuid: string; nowMs: number },
   { groupAliases: names = [], directoryGroups = names }: ReportedGroups,
 ): Entity {
-  return seenAt(
-    inReportedGroups(records, entity, { mountUuid, names }),
-    mountUuid,
-    directoryGroups,
-    records.nowMs,
-  );
+  return seenAt(inReportedGroups(reader, entity, { mountUuid, names }), mountUuid, directoryGroups, nowMs);
 }
 
 /**
@@ -314,16 +319,17 @@ function afterLogin(
  * if nothing changes.
  */
 function inReportedGroups(
-  records: IdentityRecords,
+  reader: GroupReader,
   entity: Entity,
   reported: { mountUuid: string; names: readonly string[] },
 ): Entity {
   const { mountUuid, names } = reported;
+  const isHeld = isHeldBy(entity);
   const isOther = (id: string): boolean => {
-    const group = records.groups.byId(id);
-    return group !== undefined && group.alias?.mountUuid !== mountUuid && isHeldBy(group, entity);
+    const group = reader.byId(id);
+    return group !== undefined && group.alias?.mountUuid !== mountUuid && isHeld(group);
   };
-  const groups = [...new Set(names.flatMap((name) => reportedGroup(records, mountUuid, name)?.id ?? []))];
+  const groups = [...new Set(names.flatMap((name) => reportedGroup(reader, mountUuid, name)?.id ?? []))];
   const groupIds = [...new Set([...entity.groupIds.filter(isOther), ...groups])];
   const known = entity.aliases.find((alias) => alias.mountUuid === mountUuid);
   if (hasSame(groupIds, entity.groupIds) && (!known || hasSame(groups, known.groupIds))) return entity;
@@ -332,7 +338,8 @@ function inReportedGroups(
 }
 
 function hasSame(ids: readonly string[], before: readonly string[] | undefined): boolean {
-  return ids.length === before?.length && ids.every((id) => before.includes(id));
+  const known = new Set(before);
+  return ids.length === before?.length && ids.every((id) => known.has(id));
 }
 
 function orNull(metadata: Metadata): Metadata | null {

@@ -1,5 +1,5 @@
-// Caches compiled ACLs by policy names. The cache is a tree with one level per name, since two different
-// lists of names could join to the same string.
+// Caches compiled ACLs by policy names. The cache is a tree, so that a lookup builds no key. It branches only
+// where two lists differ, so each list adds at most one branch.
 import type { Acl } from "../model/acl.ts";
 
 export interface CachedAcl {
@@ -8,16 +8,25 @@ export interface CachedAcl {
   readonly expiresAtMs: number;
 }
 
-interface Node<T> {
-  readonly next: Map<string, Node<T>>;
-  value: T | undefined;
+interface Leaf<T> {
+  readonly names: readonly string[];
+  readonly value: T;
 }
+
+interface Branch<T> {
+  /** The position of the name that selects the child. */
+  readonly at: number;
+  readonly children: Children<T>;
+}
+
+/** `undefined`: the list is too short to have that position. */
+type Children<T> = Map<string | undefined, Leaf<T> | Branch<T>>;
 
 /** Their total size is limited by `StateCache.charge`. */
 const MAX_SETS = 4096;
 
 export class AclCache<T extends CachedAcl> {
-  #root = emptyNode<T>();
+  readonly #byNamespace: Children<T> = new Map();
   #sets = 0;
 
   get size(): number {
@@ -25,34 +34,38 @@ export class AclCache<T extends CachedAcl> {
   }
 
   get(namespace: string, names: readonly string[]): T | undefined {
-    let node = this.#root.next.get(namespace);
-    for (const name of names) node = node?.next.get(name);
-    return node?.value;
+    let node = this.#byNamespace.get(namespace);
+    while (node && "children" in node) node = node.children.get(names[node.at]);
+    return node && firstDifference(node.names, names) < 0 ? node.value : undefined;
   }
 
   /** Clears the cache when it is full, which is rare. Compiling an ACL again is cheap. */
   set(namespace: string, names: readonly string[], value: T): void {
     if (this.#sets >= MAX_SETS) this.clear();
-    let node = childOf(this.#root, namespace);
-    for (const name of names) node = childOf(node, name);
-    if (!node.value) this.#sets++;
-    node.value = value;
+    let siblings = this.#byNamespace;
+    let key: string | undefined = namespace;
+    let node = siblings.get(key);
+    while (node && "children" in node) {
+      siblings = node.children;
+      key = names[node.at];
+      node = siblings.get(key);
+    }
+    const leaf = { names: [...names], value };
+    const at = node ? firstDifference(node.names, names) : -1;
+    if (!node || at >= 0) this.#sets++;
+    if (!node || at < 0) siblings.set(key, leaf);
+    else siblings.set(key, { at, children: new Map().set(node.names[at], node).set(names[at], leaf) });
   }
 
   clear(): void {
-    this.#root = emptyNode<T>();
+    this.#byNamespace.clear();
     this.#sets = 0;
   }
 }
 
-function childOf<T>(node: Node<T>, name: string): Node<T> {
-  const known = node.next.get(name);
-  if (known) return known;
-  const child = emptyNode<T>();
-  node.next.set(name, child);
-  return child;
-}
-
-function emptyNode<T>(): Node<T> {
-  return { next: new Map(), value: undefined };
+/** -1: the lists are equal. */
+function firstDifference(a: readonly string[], b: readonly string[]): number {
+  const length = Math.min(a.length, b.length);
+  for (let at = 0; at < length; at++) if (a[at] !== b[at]) return at;
+  return a.length === b.length ? -1 : length;
 }

@@ -17,12 +17,13 @@ import { fixedPolicy } from "./built-in-policies.ts";
 import { bitOfWord, DENY, NOTHING } from "./capability-set.ts";
 import { CompileBudget } from "./compile-budget.ts";
 import type { Rule } from "./document/rule.ts";
-import { bytesOfRules } from "./matching/acl-size.ts";
+import { bytesOfPolicy, bytesOfRules, bytesOfTable } from "./matching/acl-size.ts";
 import { AclWithGrants } from "./matching/acl-with-grants.ts";
 import { compileAcl, compiledRules, mergeRules, rulesOfGrant } from "./matching/compile-acl.ts";
-import { type AclRules, CLOSED_ACL, CompiledAcl, ROOT_ACL } from "./matching/compiled-acl.ts";
+import { CLOSED_ACL, CompiledAcl, ROOT_ACL } from "./matching/compiled-acl.ts";
 import { mayDeny } from "./matching/may-deny.ts";
 import { mayMatch } from "./matching/may-match.ts";
+import { RuleTable } from "./matching/rule-table.ts";
 import { type LibraryOptions, PolicyLibrary } from "./policy-library.ts";
 import { type PolicyRecord, policyKey, policyRecord } from "./policy-record.ts";
 import { PolicySet } from "./policy-set.ts";
@@ -46,8 +47,9 @@ const NEVER = Number.POSITIVE_INFINITY;
 const NO_CHECKS: readonly Check[] = [];
 /** Policies up to this total size are parsed and compiled in one turn. */
 const BYTES_AT_ONCE = 128 * 1024;
-/** Heap size of a cached policy name without its text, and of an ACL without its rules. */
-const BYTES_PER_NAME = 400;
+/** Heap sizes: a set's references to a policy, a name without a policy, and an ACL without its rules. */
+const BYTES_PER_POLICY = 40;
+const BYTES_PER_UNKNOWN_NAME = 128;
 const BYTES_PER_ACL = 2048;
 
 export class Policies {
@@ -63,7 +65,10 @@ export class Policies {
 
   constructor(options: PoliciesOptions) {
     this.#options = options;
-    this.#library = new PolicyLibrary(options);
+    // The library limits the policies that it holds, but ACLs can keep others alive.
+    this.#library = new PolicyLibrary(options, ({ bytes, parsed, segments }) =>
+      options.cache.charge(bytesOfPolicy(bytes, parsed?.rules.length ?? 0, segments)),
+    );
     options.cache.onRelease(() => this.#sets.clear());
     options.cache.onChange("policy", (key) => this.#changed(key));
   }
@@ -104,10 +109,10 @@ export class Policies {
       await pause();
     }
     await nextTurn();
-    const rules = mergeRules(set.rules, undefined);
+    const { table } = set;
     await nextTurn();
     // After a change the set may be outdated. `aclFor` then compiles it again, from the parsed policies.
-    if (changes === this.#changes) this.#sets.set(namespace, names, this.#compiled(set, rules));
+    if (changes === this.#changes) this.#sets.set(namespace, names, this.#compiled(set, table));
     await nextTurn();
   }
 
@@ -149,10 +154,12 @@ export class Policies {
   #compileForIdentity(set: PolicySet, shared: CompiledAcl, templates: TemplateContext): Acl {
     const own = set.forEntity(templates);
     if ("problem" in own) return this.#closed(own.problem);
-    const rules = mergeRules(own.rules, templates);
+    const rules = mergeRules(own.rules, templates, []);
     // The text is also in the index of policy names.
-    this.#charge(BYTES_PER_ACL + 2 * own.textLength + bytesOfRules(rules, own.rules.length));
-    return new CompiledAcl(rules, own.policiesWith, shared);
+    const bytes = BYTES_PER_ACL + 2 * own.textLength + bytesOfRules(rules, own.rules.length);
+    this.#options.cache.charge(bytes);
+    this.#budget.spend(bytes);
+    return new CompiledAcl(new RuleTable([rules]), own.policiesWith, shared);
   }
 
   /** The rules that determine what `aclFor` allows at a path. @returns none: nothing is allowed */
@@ -297,23 +304,25 @@ export class Policies {
       set.add(policy, this.#library.find(namespace, policy));
       if (set.problem) break;
     }
-    return this.#compiled(set, mergeRules(set.rules, undefined));
+    return this.#compiled(set, set.table);
   }
 
-  #compiled(set: PolicySet, rules: AclRules): Compiled {
+  #compiled(set: PolicySet, table: RuleTable): Compiled {
     const { authPreconditions, expiresAtMs, ruleCount, isTemplated, problem } = set;
-    const ofNames = authPreconditions.reduce((bytes, { key }) => bytes + BYTES_PER_NAME + 2 * key.length, 0);
-    this.#charge(ofNames + (problem ? 0 : set.bytes + bytesOfRules(rules, ruleCount)));
-    const common = { authPreconditions, expiresAtMs, forIdentities: new WeakMap<TemplateContext, Acl>() };
-    if (problem)
-      return { ...common, acl: this.#closed(problem, { policy: set.lastName }), templated: undefined };
-    const acl = new CompiledAcl(rules, set.policiesWith);
-    return { ...common, acl, templated: isTemplated ? set : undefined };
-  }
-
-  #charge(bytes: number): void {
+    const ofNames = authPreconditions.reduce(
+      (bytes, { key, version }) =>
+        bytes + (version > 0 ? BYTES_PER_POLICY : BYTES_PER_UNKNOWN_NAME + 2 * key.length),
+      0,
+    );
+    const bytes = BYTES_PER_ACL + ofNames + bytesOfTable(table, ruleCount);
     this.#options.cache.charge(bytes);
-    this.#budget.spend(bytes);
+    // Shared rules take no memory, but reading and sorting them takes time.
+    this.#budget.spend(bytes + bytesOfPolicy(set.bytes, ruleCount, 0));
+    const acl = problem
+      ? this.#closed(problem, { policy: set.lastName })
+      : new CompiledAcl(table, set.policiesWith);
+    const templated = isTemplated && !problem ? set : undefined;
+    return { acl, templated, authPreconditions, expiresAtMs, forIdentities: new WeakMap() };
   }
 
   #closed(problem: string, fields?: LogFields): Acl {

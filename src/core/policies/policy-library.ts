@@ -24,10 +24,15 @@ export interface LibraryEntry {
 /** The maximum number of rules in all cached policies. */
 const MAX_WEIGHT = 500_000;
 const BYTES_PER_RULE = 128;
+const SEGMENTS_PER_RULE = 8;
 const MAX_SIZES = 16_384;
 
-function weightOf({ parsed, bytes }: LibraryEntry): number {
-  return Math.max(parsed?.rules.length ?? 0, Math.ceil(bytes / BYTES_PER_RULE));
+function weightOf({ parsed, bytes, segments }: LibraryEntry): number {
+  return Math.max(
+    parsed?.rules.length ?? 0,
+    Math.ceil(bytes / BYTES_PER_RULE),
+    Math.ceil(segments / SEGMENTS_PER_RULE),
+  );
 }
 
 export function segmentsIn(rules: readonly Rule[]): number {
@@ -43,10 +48,13 @@ export class PolicyLibrary {
   readonly #fixed = new Map<string, LibraryEntry>();
   /** Stored bytes by key. Otherwise, all callers that wait for a policy would read it in the same turn. */
   readonly #sizes = new Map<string, number>();
+  readonly #onDrop: ((entry: LibraryEntry) => void) | undefined;
   #weight = 0;
   #clears = 0;
 
-  constructor(options: LibraryOptions) {
+  /** @param onDrop called with each entry that is replaced or evicted */
+  constructor(options: LibraryOptions, onDrop?: (entry: LibraryEntry) => void) {
+    this.#onDrop = onDrop;
     this.#options = options;
   }
 
@@ -153,8 +161,10 @@ export class PolicyLibrary {
 
   #forget(key: string): void {
     const entry = this.#known.get(key);
-    if (entry) this.#weight -= weightOf(entry);
+    if (!entry) return;
+    this.#weight -= weightOf(entry);
     this.#known.delete(key);
+    this.#onDrop?.(entry);
   }
 
   #parse(record: PolicyRecord): ParsedPolicy | undefined {

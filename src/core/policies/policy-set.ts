@@ -3,11 +3,13 @@ import type { Check } from "#storage/consensus.ts";
 import type { TemplateContext } from "../model/caller-identity.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
 import { DENY } from "./capability-set.ts";
+import { type CompiledPolicy, compiledPolicy } from "./compiled-policy.ts";
 import { isUnknownTemplate, renderTemplate } from "./document/path-template.ts";
 import { POLICY_LIMITS } from "./document/policy-limits.ts";
 import type { Rule } from "./document/rule.ts";
-import type { PoliciesWith, RulePath } from "./matching/compiled-acl.ts";
+import type { PoliciesWith } from "./matching/compiled-acl.ts";
 import { ANY_PATH, type RuleOrigin } from "./matching/restricting-policies.ts";
+import { type RulePath, RuleTable } from "./matching/rule-table.ts";
 import type { LibraryEntry } from "./policy-library.ts";
 import { policyKey } from "./policy-record.ts";
 
@@ -38,10 +40,16 @@ export class PolicySet {
   problem: string | undefined;
   readonly #namespace: string;
   readonly #nowMs: number;
-  readonly #policies: (NamedRules & { readonly templated: readonly Rule[] })[] = [];
+  readonly #policies: CompiledPolicy[] = [];
   #segments = 0;
+  #table: RuleTable | undefined;
+  #byOrigin: PoliciesWith | undefined;
   /** For a caller without an entity. Use it only after the last `add`. */
-  readonly policiesWith = policiesByPath(this.#policies, undefined);
+  readonly policiesWith: PoliciesWith = (path, origin) => {
+    if (origin === undefined || origin === "literal") return this.table.policiesWith(path);
+    this.#byOrigin ??= policiesByPath(this.#policies, undefined);
+    return this.#byOrigin(path, origin);
+  };
 
   constructor(namespace: string, nowMs: number) {
     this.#namespace = namespace;
@@ -49,12 +57,14 @@ export class PolicySet {
   }
 
   add(name: string, entry: LibraryEntry | undefined): void {
+    const policy = entry && compiledPolicy(this.#namespace, name, entry);
     if (fixedPolicy(name) === undefined)
-      this.authPreconditions.push({ key: policyKey(this.#namespace, name), version: entry?.version ?? 0 });
-    if (!entry || this.#nowMs >= entry.expiresAtMs) return;
+      this.authPreconditions.push(
+        policy?.precondition ?? { key: policyKey(this.#namespace, name), version: 0 },
+      );
+    if (!policy || this.#nowMs >= entry.expiresAtMs) return;
     const { rules = [], isTemplated = false } = entry.parsed ?? {};
-    const templated = isTemplated ? rules.filter(({ pattern }) => pattern.isTemplate) : [];
-    this.#policies.push({ name, rules, templated });
+    this.#policies.push(policy);
     this.expiresAtMs = Math.min(this.expiresAtMs, entry.expiresAtMs);
     this.isTemplated ||= isTemplated;
     this.ruleCount += rules.length;
@@ -73,10 +83,10 @@ export class PolicySet {
     return this.#policies.at(-1)?.name ?? "";
   }
 
-  /** Empty if the set has a problem. */
-  get rules(): Rule[] {
-    if (this.problem) return [];
-    return ([] as Rule[]).concat(...this.#policies.map(({ rules }) => rules));
+  /** For a caller without an entity; empty if the set has a problem. Use it only after the last `add`. */
+  get table(): RuleTable {
+    this.#table ??= new RuleTable(this.problem ? [] : this.#policies.map(({ byPath }) => byPath));
+    return this.#table;
   }
 
   forEntity(templates: TemplateContext): EntityRules | { readonly problem: string } {

@@ -4,7 +4,7 @@ import type { TemplateContext } from "../model/caller-identity.ts";
 import { wordsOf } from "./capability-set.ts";
 import { renderTemplate } from "./document/path-template.ts";
 import type { Rule } from "./document/rule.ts";
-import type { RulePath } from "./matching/compiled-acl.ts";
+import type { RulePath } from "./matching/rule-table.ts";
 
 export interface Reason {
   readonly policy: string;

@@ -6,6 +6,7 @@ import { assert } from "#lib/base/assert.ts";
 import { sameBytes } from "#lib/base/bytes.ts";
 import { PAUSE_ABORTED, type Pause } from "#lib/base/clock.ts";
 import type { RecordKind } from "#sdk/logical/record.ts";
+import type { Check } from "#storage/consensus.ts";
 import { isAnnounced, type KeyArea } from "#storage/key-areas.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import type { ChangeRingReader } from "#storage/shared/change-ring.ts";
@@ -29,10 +30,12 @@ const MAX_ABSENT_KEY_LENGTH = 512;
 const OVERSIZED = { count: 4, maxBytes: DEFAULT_BYTES * (1 - RECORD_SHARE) };
 /** The memory of a record's bytes, its value and the keys parsed from it, as a multiple of its size. */
 const DECODED_FACTOR = 8;
+const TOKENS = "token/" satisfies `${KeyArea}/`;
 
 interface Entry extends CachedRecord<unknown> {
   readonly bytes: number;
-  isRetained: boolean;
+  /** Set by `retain`. */
+  precondition: Check | undefined;
 }
 
 export interface StateCacheOptions {
@@ -49,7 +52,7 @@ interface CacheTally {
   drops: number;
   /** How often everything was dropped because changes were missed. */
   overflows: number;
-  /** How often everything was dropped to make room. */
+  /** How often the derived data was dropped to make room. */
   evictions: number;
 }
 
@@ -86,7 +89,7 @@ export class StateCache {
 
   /**
    * Accounts for derived data, before the caller caches it. It is never subtracted, and all of it is released
-   * together with the records: a cached token keeps its identity and ACL alive after their caches drop them.
+   * together with the token records, which keep their identity, ACL and audit text alive.
    * @param bytes an estimate
    */
   charge(bytes: number): void {
@@ -99,15 +102,17 @@ export class StateCache {
     this.#derivedBytes += bytes;
   }
 
-  /** Like `read`, for a record that derived data keeps alive after its eviction. */
-  retain<T>(kind: RecordKind<T>, key: string): CachedRecord<T> {
-    const record = this.read(kind, key);
-    const entry = this.#records.get(key);
-    if (entry && !entry.isRetained) {
-      entry.isRetained = true;
-      this.charge(entry.bytes);
-    }
-    return record;
+  /**
+   * Like `read`, for a record that derived data keeps alive. It is charged when it leaves the cache. All
+   * callers share one precondition.
+   */
+  retain<T>(
+    kind: RecordKind<T>,
+    key: string,
+  ): { readonly value: T | undefined; readonly precondition: Check } {
+    const entry = this.read(kind, key) as Entry;
+    entry.precondition ??= { key, version: entry.version };
+    return { value: entry.value as T | undefined, precondition: entry.precondition };
   }
 
   /** Resolves when there are changes for `refresh`, or `signal` aborts. */
@@ -157,7 +162,7 @@ export class StateCache {
       version: stored?.version ?? 0,
       value: stored && kind.decode(barrier.decrypt(key, stored.value)),
       bytes: key.length + (stored?.value.length ?? 0),
-      isRetained: false,
+      precondition: undefined,
     };
     if (stored || key.length <= MAX_ABSENT_KEY_LENGTH) this.#keep(key, record);
     return record;
@@ -175,14 +180,15 @@ export class StateCache {
 
   /** Drops everything: the barrier was sealed, or changes were missed. */
   clear(): void {
+    this.#records.clear();
+    this.#bytes = 0;
     this.#release();
     for (const { changed } of this.#listeners) changed(undefined);
   }
 
   #release(): void {
-    this.#records.clear();
+    for (const key of this.#records.keys()) if (key.startsWith(TOKENS)) this.#drop(key);
     this.#decoded.clear();
-    this.#bytes = 0;
     this.#derivedBytes = 0;
     this.#largestCharge = 0;
     for (const release of this.#releasers) release();
@@ -204,8 +210,12 @@ export class StateCache {
   }
 
   #drop(key: string): boolean {
-    this.#bytes -= this.#records.get(key)?.bytes ?? 0;
-    return this.#records.delete(key);
+    const entry = this.#records.get(key);
+    if (!entry) return false;
+    this.#bytes -= entry.bytes;
+    this.#records.delete(key);
+    if (entry.precondition) this.charge(entry.bytes);
+    return true;
   }
 
   #notify(key: string): void {

@@ -6,8 +6,9 @@ import { bitsOfWords, DENY } from "../capability-set.ts";
 import { renderTemplate } from "../document/path-template.ts";
 import type { Rule } from "../document/rule.ts";
 import type { Reason } from "../reason.ts";
-import { type AclRules, CompiledAcl, type PoliciesWith } from "./compiled-acl.ts";
+import { CompiledAcl, type PoliciesWith } from "./compiled-acl.ts";
 import { type Grant, mergeGrants } from "./grant.ts";
+import { type ExactRule, type PolicyRules, RuleTable } from "./rule-table.ts";
 import { type UnresolvedControl, UnresolvedDeny } from "./unresolved-deny.ts";
 import { hasWildcardSegment, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
@@ -17,11 +18,19 @@ export function compileAcl(
   templates: TemplateContext | undefined,
   policiesWith?: PoliciesWith,
 ): CompiledAcl {
-  return new CompiledAcl(mergeRules(rules, templates), policiesWith);
+  return new CompiledAcl(tableOf(rules, templates), policiesWith);
 }
 
-/** The first half of `compileAcl`, for callers that pause before the second. */
-export function mergeRules(rules: readonly Rule[], templates: TemplateContext | undefined): AclRules {
+export function tableOf(rules: readonly Rule[], templates: TemplateContext | undefined): RuleTable {
+  return new RuleTable([mergeRules(rules, templates, [])]);
+}
+
+/** @param policies the names that a table reports for these rules */
+export function mergeRules(
+  rules: readonly Rule[],
+  templates: TemplateContext | undefined,
+  policies: readonly string[],
+): PolicyRules {
   const prefixes = new Map<string, Grant[]>();
   const others = new Map<string, Grant[]>();
   const unresolvedDenies: UnresolvedDeny[] = [];
@@ -35,7 +44,8 @@ export function mergeRules(rules: readonly Rule[], templates: TemplateContext | 
     else if (constraints?.factors)
       unresolvedControls.push({ paths: new UnresolvedDeny(pattern), grant: rule });
   }
-  return { ...split(prefixes, others), unresolvedDenies, unresolvedControls };
+  const { exact, wildcards } = split(prefixes, others, policies);
+  return { exact, wildcards, unresolvedDenies, unresolvedControls };
 }
 
 function add(byPath: Map<string, Grant[]>, text: string, grant: Grant): void {
@@ -51,13 +61,14 @@ function merged(grants: readonly Grant[]): Grant {
 function split(
   prefixes: ReadonlyMap<string, readonly Grant[]>,
   others: ReadonlyMap<string, readonly Grant[]>,
-): { exact: Map<string, Grant>; wildcards: WildcardRule[] } {
-  const exact = new Map<string, Grant>();
+  policies: readonly string[],
+): Pick<PolicyRules, "exact" | "wildcards"> {
+  const exact = new Map<string, ExactRule>();
   const wildcards: WildcardRule[] = [];
-  for (const [text, grants] of prefixes) wildcards.push(wildcardRule(text, true, merged(grants)));
+  for (const [text, grants] of prefixes) wildcards.push(wildcardRule(text, true, merged(grants), policies));
   for (const [text, grants] of others) {
-    if (hasWildcardSegment(text)) wildcards.push(wildcardRule(text, false, merged(grants)));
-    else exact.set(text, merged(grants));
+    if (hasWildcardSegment(text)) wildcards.push(wildcardRule(text, false, merged(grants), policies));
+    else exact.set(text, { text, grant: merged(grants), policies });
   }
   return { exact, wildcards };
 }

@@ -25,37 +25,20 @@ import { factorsOf, type Grant } from "./grant.ts";
 import { meetsConstraints } from "./meets-constraints.ts";
 import { grantsInAnyCase, otherCases } from "./other-cases.ts";
 import { ANY_PATH, type RuleOrigin, restrictingPolicies } from "./restricting-policies.ts";
-import {
-  isCoveredByAny,
-  type UnresolvedControl,
-  type UnresolvedDeny,
-  unresolvedFactors,
-} from "./unresolved-deny.ts";
+import type { AclRules, RulePath, RuleTable } from "./rule-table.ts";
+import { isCoveredByAny, unresolvedFactors } from "./unresolved-deny.ts";
 import { countUpTo, WildcardIndex } from "./wildcard-index.ts";
 import { byPriority, matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
 
 /** Each pattern is parsed again for each event. */
 const STEPS_PER_EVENT_TYPE = 1024;
 
-export interface AclRules {
-  readonly exact: ReadonlyMap<string, Grant>;
-  readonly wildcards: readonly WildcardRule[];
-  readonly unresolvedDenies: readonly UnresolvedDeny[];
-  readonly unresolvedControls: readonly UnresolvedControl[];
-}
-
-/** As rendered for the caller, without a final `*`. */
-export interface RulePath {
-  readonly text: string;
-  readonly isPrefix: boolean;
-}
-
 /** Names of the policies that have a rule with this path. */
 export type PoliciesWith = (path: RulePath, origin?: RuleOrigin) => readonly string[];
 
 export class CompiledAcl implements Acl {
   readonly isRoot = false;
-  readonly #rules: AclRules;
+  readonly #rules: RuleTable;
   readonly #shared: CompiledAcl | undefined;
   readonly #wildcards: WildcardIndex;
   /** Whether a rule with `+` and no final `*` denies. It also denies lists, whose path ends in a slash. */
@@ -74,7 +57,7 @@ export class CompiledAcl implements Acl {
    * @param shared the ACL of the same policies without an entity. Its exact and wildcard rules also apply,
    * except at the paths of `rules`
    */
-  constructor(rules: AclRules, policiesWith: PoliciesWith = () => [], shared?: CompiledAcl) {
+  constructor(rules: RuleTable, policiesWith: PoliciesWith = () => [], shared?: CompiledAcl) {
     this.#rules = rules;
     this.#shared = shared;
     this.#wildcards = new WildcardIndex(rules.wildcards, shared ? shared.#wildcards : undefined);
@@ -207,12 +190,8 @@ export class CompiledAcl implements Acl {
     return grant && this.#pathOf(grant);
   }
 
-  /** Each rule path has its own grant object. */
   #pathOf(grant: Grant): RulePath | undefined {
-    const wildcard = this.#rules.wildcards.find((rule) => rule.grant === grant);
-    if (wildcard) return { text: wildcard.text, isPrefix: wildcard.isPrefix };
-    for (const [text, own] of this.#rules.exact) if (own === grant) return { text, isPrefix: false };
-    return this.#shared ? this.#shared.#pathOf(grant) : undefined;
+    return this.#rules.pathOf(grant) ?? (this.#shared ? this.#shared.#pathOf(grant) : undefined);
   }
 
   #wildcardOf(grant: Grant): WildcardRule | undefined {
@@ -222,12 +201,13 @@ export class CompiledAcl implements Acl {
 
   /** Includes the shared rules. Not cached: the copy would take as much memory as sharing saves. */
   get rules(): AclRules {
-    if (!this.#shared) return this.#rules;
-    const { exact, wildcards } = this.#shared.#rules;
+    const own = this.#rules.listed;
+    if (!this.#shared) return own;
+    const { exact, wildcards } = this.#shared.#rules.listed;
     return {
-      ...this.#rules,
-      exact: new Map([...exact, ...this.#rules.exact]),
-      wildcards: wildcards.filter(this.#wildcards.keeps).concat(this.#rules.wildcards),
+      ...own,
+      exact: new Map([...exact, ...own.exact]),
+      wildcards: wildcards.filter(this.#wildcards.keeps).concat(own.wildcards),
     };
   }
 
@@ -243,21 +223,21 @@ export class CompiledAcl implements Acl {
     const here = this.#forList(prefix);
     if (here && grantsSomething(here.capabilities)) return true;
     if (this.#opensBelow(prefix) || this.#wildcards.reachesBelow(prefix)) return true;
-    return this.#shared ? this.#shared.#opensBelow(prefix, this.#rules.exact) : false;
+    return this.#shared ? this.#shared.#opensBelow(prefix, this.#rules) : false;
   }
 
   /** Whether an exact path that begins with `prefix` grants something. */
-  #opensBelow(prefix: string, replaced?: AclRules["exact"]): boolean {
-    this.#openPaths ??= openPathsOf(this.#rules.exact);
-    for (let at = countUpTo(this.#openPaths, prefix); ; at++) {
+  #opensBelow(prefix: string, replaced?: RuleTable): boolean {
+    this.#openPaths ??= openPathsOf(this.#rules.listed.exact);
+    for (let at = countUpTo(this.#openPaths, prefix, String); ; at++) {
       const path = this.#openPaths[at];
       if (!path?.startsWith(prefix)) return false;
-      if (!replaced?.has(path)) return true;
+      if (!replaced?.exact(path)) return true;
     }
   }
 
   #exact(path: string): Grant | undefined {
-    return this.#rules.exact.get(path) ?? (this.#shared ? this.#shared.#exact(path) : undefined);
+    return this.#rules.exact(path)?.grant ?? (this.#shared ? this.#shared.#exact(path) : undefined);
   }
 
   #find(path: string): Grant | undefined {

@@ -17,27 +17,39 @@ function reachesBelow(rule: WildcardRule, prefix: string): boolean {
   }
   return rule.isPrefix || at === prefix.length;
 }
-/** Rules with the same stem, by priority. */
-interface Stem {
-  readonly text: string;
-  readonly rules: WildcardRule[];
-  /** The longest other stem with which this one begins. */
-  parent: Stem | undefined;
-}
+
+const NO_LINKS = new Int32Array();
 
 export class WildcardIndex {
-  /** Sorted by text. */
-  readonly #stems: readonly Stem[];
-  /** Sorted stems of rules that grant something. */
-  readonly #openStems: readonly string[];
+  readonly #rules: readonly WildcardRule[];
+  /**
+   * For each rule, twice the position of its parent, plus 1 if the previous rule has the same stem. The
+   * parent is the last rule of the longest other stem with which its own begins, or -1. These are numbers
+   * instead of objects because each set of policies has its own.
+   */
+  readonly #links: Int32Array;
+  /** The rules that grant something; built when first needed. */
+  #open: readonly WildcardRule[] | undefined;
   readonly #shared: WildcardIndex | undefined;
   #byText: ReadonlyMap<string, readonly WildcardRule[]> | undefined;
 
-  /** @param shared its rules also apply, except those that `rules` replace by having the same path */
+  /**
+   * @param rules sorted with `byStem`
+   * @param shared its rules also apply, except those that `rules` replace by having the same path
+   */
   constructor(rules: readonly WildcardRule[], shared?: WildcardIndex) {
     this.#shared = shared;
-    this.#stems = stemsOf(rules);
-    this.#openStems = this.#stems.filter((stem) => stem.rules.some(isOpen)).map((stem) => stem.text);
+    this.#rules = rules;
+    this.#links = rules.length > 0 ? new Int32Array(rules.length) : NO_LINKS;
+    for (let at = 0; at < rules.length; at++) {
+      const { stem } = this.#rule(at);
+      let parent = at - 1;
+      if (at > 0 && this.#rule(parent).stem === stem) this.#links[at] = 2 * this.#parent(parent) + 1;
+      else {
+        while (parent >= 0 && !stem.startsWith(this.#rule(parent).stem)) parent = this.#parent(parent);
+        this.#links[at] = 2 * parent;
+      }
+    }
   }
 
   /** The matching rule of highest priority. */
@@ -48,18 +60,14 @@ export class WildcardIndex {
   }
 
   #findOwn(path: string): WildcardRule | undefined {
-    for (let stem = this.#longestStemOf(path); stem; stem = stem.parent) {
-      for (const rule of stem.rules) if (matchesAfterStem(rule, path)) return rule;
-    }
+    for (let at = this.#first(path); at >= 0; at = this.#next(at))
+      if (matchesAfterStem(this.#rule(at), path)) return this.#rule(at);
     return undefined;
   }
 
   /** Whether a rule of the shared index is still in effect. */
   readonly keeps = ({ text, isPrefix }: WildcardRule): boolean => {
-    this.#byText ??= Map.groupBy(
-      this.#stems.flatMap(({ rules }) => rules),
-      (rule) => rule.text,
-    );
+    this.#byText ??= Map.groupBy(this.#rules, (rule) => rule.text);
     return !this.#byText.get(text)?.some((own) => own.isPrefix === isPrefix);
   };
 
@@ -79,60 +87,54 @@ export class WildcardIndex {
 
   /** Whether the stem of a granting rule begins with `prefix`. */
   #startsBelow(prefix: string, applies: (rule: WildcardRule) => boolean): boolean {
-    for (let at = countUpTo(this.#openStems, prefix); ; at++) {
-      const text = this.#openStems[at];
-      if (!text?.startsWith(prefix)) return false;
-      if (this.#longestStemOf(text)?.rules.some((rule) => isOpen(rule) && applies(rule))) return true;
+    this.#open ??= this.#rules.filter(isOpen);
+    for (let at = countUpTo(this.#open, prefix, ({ stem }) => stem); ; at++) {
+      const rule = this.#open[at];
+      if (!rule?.stem.startsWith(prefix)) return false;
+      if (applies(rule)) return true;
     }
   }
 
   /** The rules with whose stem `prefix` begins. */
   #rulesAbove(prefix: string): WildcardRule[] {
     const rules: WildcardRule[] = [];
-    for (let stem = this.#longestStemOf(prefix); stem; stem = stem.parent)
-      for (const rule of stem.rules) rules.push(rule);
+    for (let at = this.#first(prefix); at >= 0; at = this.#next(at)) rules.push(this.#rule(at));
     return rules;
   }
 
-  /** The longest stem with which `path` begins. */
-  #longestStemOf(path: string): Stem | undefined {
-    const stems = this.#stems;
+  /** The position of the highest-priority rule with whose stem `path` begins; -1: none. */
+  #first(path: string): number {
     let low = 0;
-    let high = stems.length;
+    let high = this.#rules.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((stems[middle] as Stem).text <= path) low = middle + 1;
+      if (this.#rule(middle).stem <= path) low = middle + 1;
       else high = middle;
     }
     // Every stem with which `path` begins is also a prefix of the greatest stem that is not above `path`.
-    let stem = stems[low - 1];
-    if (!stem || path.startsWith(stem.text)) return stem;
-    const shared = sharedLength(stem.text, path);
-    while (stem && stem.text.length > shared) stem = stem.parent;
-    return stem;
+    let at = low - 1;
+    if (at < 0 || path.startsWith(this.#rule(at).stem)) return at;
+    const shared = sharedLength(this.#rule(at).stem, path);
+    while (at >= 0 && this.#rule(at).stem.length > shared) at = this.#parent(at);
+    return at;
+  }
+
+  /** The position of the next rule by priority. */
+  #next(at: number): number {
+    return (this.#links[at] as number) & 1 ? at - 1 : this.#parent(at);
+  }
+
+  #parent(at: number): number {
+    return (this.#links[at] as number) >> 1;
+  }
+
+  #rule(at: number): WildcardRule {
+    return this.#rules[at] as WildcardRule;
   }
 }
 
 function isOpen({ grant }: WildcardRule): boolean {
   return grantsSomething(grant.capabilities);
-}
-
-function stemsOf(rules: readonly WildcardRule[]): Stem[] {
-  const byText = new Map<string, Stem>();
-  for (const rule of rules) {
-    const stem = byText.get(rule.stem);
-    if (stem) stem.rules.push(rule);
-    else byText.set(rule.stem, { text: rule.stem, rules: [rule], parent: undefined });
-  }
-  const stems = [...byText.keys()].sort().map((text) => byText.get(text) as Stem);
-  let before: Stem | undefined;
-  for (const stem of stems) {
-    if (stem.rules.length > 1) stem.rules.sort(byPriority);
-    while (before && !stem.text.startsWith(before.text)) before = before.parent;
-    stem.parent = before;
-    before = stem;
-  }
-  return stems;
 }
 
 function sharedLength(a: string, b: string): number {
@@ -141,13 +143,13 @@ function sharedLength(a: string, b: string): number {
   return at;
 }
 
-/** Number of the sorted `texts` that come before `limit`. */
-export function countUpTo(texts: readonly string[], limit: string): number {
+/** Number of the sorted `items` whose text comes before `limit`. */
+export function countUpTo<T>(items: readonly T[], limit: string, textOf: (item: T) => string): number {
   let low = 0;
-  let high = texts.length;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((texts[middle] as string) < limit) low = middle + 1;
+    if (textOf(items[middle] as T) < limit) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -3,6 +3,7 @@
 import type { Grant } from "./grant.ts";
 
 const SLASH = "/";
+const NONE: readonly string[] = [];
 
 export interface WildcardRule {
   /** Text before the first wildcard. A matching path begins with it. */
@@ -14,6 +15,8 @@ export interface WildcardRule {
   /** As written, without the `*`. */
   readonly text: string;
   readonly grant: Grant;
+  /** The names of the policies that have this path. */
+  readonly policies: readonly string[];
 }
 
 /** Whether a path contains a `+` that is a whole segment. Any other `+` is literal. */
@@ -22,16 +25,16 @@ export function hasWildcardSegment(text: string): boolean {
 }
 
 /** @param text without the final `*` */
-export function wildcardRule(text: string, isPrefix: boolean, grant: Grant): WildcardRule {
+export function wildcardRule(text: string, isPrefix: boolean, grant: Grant, policies = NONE): WildcardRule {
   const first = firstWildcardSegment(text, 0);
-  if (first < 0) return { stem: text, pieces: [], isPrefix, text, grant };
+  if (first < 0) return { stem: text, pieces: NONE, isPrefix, text, grant, policies };
   const pieces: string[] = [];
   for (let at = first; at >= 0; ) {
     const next = firstWildcardSegment(text, at + 1);
     pieces.push(next < 0 ? text.slice(at + 1) : text.slice(at + 1, next));
     at = next;
   }
-  return { stem: text.slice(0, first), pieces, isPrefix, text, grant };
+  return { stem: text.slice(0, first), pieces, isPrefix, text, grant, policies };
 }
 
 /** Index of the first `+` at or after `from` that is a whole segment; -1: none. */
@@ -67,6 +70,15 @@ export function endOfSegment(path: string, from: number): number {
  */
 export function byPriority(a: WildcardRule, b: WildcardRule): number {
   return bySpecificity(a, b) || (a.text > b.text ? -1 : 1);
+}
+
+/** By stem, and then by rising priority. 0: the rules have the same path. */
+export function byStem(a: WildcardRule, b: WildcardRule): number {
+  return compareTexts(a.stem, b.stem) || bySpecificity(b, a) || compareTexts(a.text, b.text);
+}
+
+export function compareTexts(a: string, b: string): number {
+  return a < b ? -1 : Number(a !== b);
 }
 
 export function bySpecificity(a: WildcardRule, b: WildcardRule): number {

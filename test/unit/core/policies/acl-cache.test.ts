@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { AclCache, type CachedAcl } from "#core/policies/acl-cache.ts";
 import { CLOSED_ACL } from "#core/policies/matching/compiled-acl.ts";
+import { seededRandom } from "#test/seeded-random.ts";
 
 const entry = (): CachedAcl => ({
   acl: CLOSED_ACL,
@@ -43,4 +44,18 @@ test("a set that is put again is counted once", () => {
   assert.equal(cache.size, 1);
   cache.clear();
   assert.equal(cache.get("root", ["a"]), undefined);
+});
+
+test("each list finds its own latest value, in any order of insertion", () => {
+  const { below } = seededRandom(130);
+  const cache = new AclCache<CachedAcl>();
+  const expected = new Map<string, CachedAcl>();
+  for (let step = 0; step < 2000; step++) {
+    const names = Array.from({ length: below(6) }, () => `p${below(3)}`);
+    assert.equal(cache.get("root", names), expected.get(names.join()));
+    const value = { expiresAtMs: step } as CachedAcl;
+    cache.set("root", names, value);
+    expected.set(names.join(), value);
+  }
+  assert.equal(cache.size, expected.size);
 });

@@ -22,7 +22,7 @@ for (const [limit, almostFull] of Object.entries({
     assert.equal(set.problem, undefined);
     set.add("excess", ENTRY);
     assert.deepEqual(
-      [set.problem, set.lastName, set.rules.length],
+      [set.problem, set.lastName, set.table.listed.exact.size + set.table.wildcards.length],
       [`the token's policies exceed the limit of ${limit}`, "excess", 0],
     );
   });

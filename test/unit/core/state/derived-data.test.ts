@@ -32,25 +32,30 @@ async function aMember() {
   return { core, cache: core.thread.cache, find: () => core.thread.identity.find("root", auth.entity_id) };
 }
 
-test("a release drops records and ACLs, but reports no change", () => {
+test("a release drops tokens and ACLs, but keeps other records and reports no change", () => {
   const harness = new PolicyHarness();
   const { cache } = harness;
   const acl = harness.aclFor("default");
   const record = cache.read(kind, "token/root/a");
+  const group = cache.read(kind, "identity/root/group/a");
   cache.onChange("mount", () => assert.fail("engines would be reopened"));
   cache.charge(LIMIT);
   assert.notEqual(cache.read(kind, "token/root/a"), record);
+  assert.equal(cache.read(kind, "identity/root/group/a"), group);
   assert.notEqual(harness.aclFor("default"), acl);
 });
 
-test("a retained record is charged once", async () => {
+test("a retained record is charged when it leaves the cache", async () => {
   const harness = new PolicyHarness();
-  const transaction = harness.transaction();
-  transaction.write(kind, "token/root/a", new Uint8Array(1000));
-  harness.commit(transaction);
-  const retainTwice = () => [1, 2].map(() => harness.cache.retain(kind, "token/root/a"));
-  assert.ok(await exceeds(harness.cache, 1000, retainTwice));
-  assert.ok(!(await exceeds(harness.cache, 1500, retainTwice)));
+  const write = (): void => {
+    const transaction = harness.transaction();
+    transaction.write(kind, "identity/root/a", new Uint8Array(1000));
+    harness.commit(transaction);
+    harness.cache.refresh();
+  };
+  write();
+  assert.ok(!(await exceeds(harness.cache, 1000, () => harness.cache.retain(kind, "identity/root/a"))));
+  assert.ok(await exceeds(harness.cache, 1000, write));
 });
 
 const lines = (count: number, make: (at: number) => string): string =>
@@ -88,17 +93,39 @@ for (const [part, policy, name] of [
     assert.ok(entitiesExceed(policy, name));
   });
 
+test("a set is charged only for references to its rules, and for the rules that it merges", async () => {
+  const harness = new PolicyHarness();
+  for (const name of ["a", "b"])
+    harness.put(
+      name,
+      lines(1000, (at) => `path "${at}/*" {}`),
+    );
+  assert.ok(!(await exceeds(harness.cache, 20_000, () => harness.aclFor("a", "default"))));
+  assert.ok(await exceeds(harness.cache, 200_000, () => harness.aclFor("a", "b")));
+});
+
+test("a replaced policy is charged, since tokens may still refer to it", async () => {
+  const harness = new PolicyHarness();
+  harness.put(
+    "a",
+    lines(1000, (at) => `path "${at}/*" {}`),
+  );
+  harness.aclFor("a");
+  harness.put("a", "");
+  assert.ok(await exceeds(harness.cache, 200_000, () => harness.aclFor("a")));
+});
+
 test("names without a policy are charged", async () => {
   const harness = new PolicyHarness();
   const names = Array.from({ length: 1000 }, (_, at) => `p${at}`);
-  assert.ok(await exceeds(harness.cache, 400_000, () => harness.aclFor(...names)));
+  assert.ok(await exceeds(harness.cache, 140_000, () => harness.aclFor(...names)));
 });
 
 test("an identity is charged with its groups, and dropped by a release", async () => {
   const { cache, find } = await aMember();
   const before = find();
   assert.equal(find(), before);
-  assert.ok(await exceeds(cache, 25_000, find));
+  assert.ok(await exceeds(cache, 1000, find));
   assert.notEqual(find(), before);
 });
 

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { WildcardIndex } from "#core/policies/matching/wildcard-index.ts";
 import {
   byPriority,
+  byStem,
   matchesAfterStem,
   type WildcardRule,
   wildcardRule,
@@ -27,7 +28,7 @@ test("the index finds what sorting every matching rule finds", () => {
       below(2) === 0 ? `${text(6)}*` : `${text(4)}/+/${text(3)}`,
     );
     const rules = [...new Set(texts)].map(ruleOf);
-    const index = new WildcardIndex(rules);
+    const index = new WildcardIndex(rules.toSorted(byStem));
     for (let ask = 0; ask < 10; ask++) {
       const path = text(9);
       const matching = rules.filter((rule) => path.startsWith(rule.stem) && matchesAfterStem(rule, path));
@@ -39,7 +40,7 @@ test("the index finds what sorting every matching rule finds", () => {
 
 test("a chain of ever longer prefixes does not make a lookup slow", () => {
   const rules = Array.from({ length: 10_000 }, (_, at) => ruleOf(`${"a".repeat(at)}*`));
-  const index = new WildcardIndex(rules);
+  const index = new WildcardIndex(rules.toSorted(byStem));
   const path = `${"a".repeat(5000)}b${"a".repeat(20_000)}`;
   const tookMs = processorMs(() => {
     for (let round = 0; round < 100; round++) assert.equal(index.find(path), rules[5000]);
@@ -49,14 +50,14 @@ test("a chain of ever longer prefixes does not make a lookup slow", () => {
 
 test("thousands of + rules with long paths stay linear", () => {
   const rules = Array.from({ length: 5000 }, (_, at) => ruleOf(`${"+/".repeat(20)}${at}`));
-  const index = new WildcardIndex(rules);
+  const index = new WildcardIndex(rules.toSorted(byStem));
   const path = `${"a/".repeat(15_000)}x`;
   const tookMs = processorMs(() => assert.equal(index.find(path), undefined));
   assert.ok(tookMs < 500, `took ${tookMs} ms`);
 });
 
 test("letters beyond the basic plane are found like any other", () => {
-  const index = new WildcardIndex(["\u{ffff}a*", "\u{10000}*", "z*", "\u{d7ff}*"].map(ruleOf));
+  const index = new WildcardIndex(["\u{ffff}a*", "\u{10000}*", "z*", "\u{d7ff}*"].map(ruleOf).sort(byStem));
   for (const path of ["\u{ffff}ab", "\u{10000}b", "zz", "\u{d7ff}"]) assert.ok(index.find(path), path);
   assert.equal(index.find("\u{10001}"), undefined);
 });
