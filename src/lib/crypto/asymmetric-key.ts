@@ -17,6 +17,7 @@ import {
   ellipticPublicDer,
   ellipticSecretDer,
   newEllipticNumbers,
+  readEllipticPublicDer,
 } from "./elliptic-key-der.ts";
 import { parsePrivateKey } from "./parse-private-key.ts";
 import { hasUsableSize, requireUsableSize } from "./rsa/key-size.ts";
@@ -46,6 +47,8 @@ export interface KeyPairBytes {
 export class AsymmetricKey {
   #publicHalf: KeyObject | undefined;
   #privateHalf: KeyObject | undefined;
+  /** Set if the key was read from its canonical form. */
+  #publicDer: Uint8Array | undefined;
   /** Set for a generated key, since most are returned to a client and never used here. */
   readonly #numbers: EllipticNumbers | undefined;
   /** Identifies the private key in an HSM. */
@@ -106,6 +109,12 @@ export class AsymmetricKey {
 
   /** @throws TypeError or OpenSSL's error when `der` is not a public key */
   static ofPublic(der: Uint8Array): AsymmetricKey {
+    const elliptic = readEllipticPublicDer(der);
+    if (elliptic) {
+      const key = new AsymmetricKey(elliptic, undefined);
+      key.#publicDer = new Uint8Array(der);
+      return key;
+    }
     return new AsymmetricKey(
       requireUsableSize(createPublicKey({ key: Buffer.from(der), format: "der", type: "spki" })),
       undefined,
@@ -177,6 +186,7 @@ export class AsymmetricKey {
 
   /** SubjectPublicKeyInfo as DER. */
   publicDer(): Uint8Array {
+    if (this.#publicDer) return this.#publicDer.slice();
     const numbers = this.#numbers ?? ellipticNumbers(this.publicHalf);
     return numbers ? ellipticPublicDer(numbers) : this.publicHalf.export({ format: "der", type: "spki" });
   }

@@ -1,6 +1,8 @@
 // Keys of the common elliptic curves as DER (RFC 5480 §2, RFC 5915 §3), written from their numbers: OpenSSL's
 // encoders take longer than generating the key or signing with it.
-import { createECDH, type KeyObject } from "node:crypto";
+
+import { createECDH, createPublicKey, type KeyObject } from "node:crypto";
+import { sameBytes } from "#lib/base/bytes.ts";
 import { bitString, explicit, integer, objectId, octetString, sequence } from "./x509/write-der.ts";
 
 const CURVE_IDS: Readonly<Record<string, string>> = {
@@ -8,6 +10,12 @@ const CURVE_IDS: Readonly<Record<string, string>> = {
   secp384r1: "1.3.132.0.34",
   secp521r1: "1.3.132.0.35",
 };
+/** By the length of a SubjectPublicKeyInfo with an uncompressed point. */
+const PUBLIC_FORMS = new Map([
+  [91, { namedCurve: "prime256v1", pointBytes: 65 }],
+  [120, { namedCurve: "secp384r1", pointBytes: 97 }],
+  [158, { namedCurve: "secp521r1", pointBytes: 133 }],
+]);
 const PUBLIC_KEY = "1.2.840.10045.2.1";
 const UNCOMPRESSED = 0x04;
 
@@ -49,6 +57,20 @@ export function ellipticSecretDer({ curve, point, secret }: EllipticNumbers): Ui
 }
 
 /** SubjectPublicKeyInfo. */
-export function ellipticPublicDer({ curve, point }: EllipticNumbers): Uint8Array {
+export function ellipticPublicDer({ curve, point }: Omit<EllipticNumbers, "secret">): Uint8Array {
   return sequence(sequence(objectId(PUBLIC_KEY), curve), bitString(point));
+}
+
+/**
+ * Reads a public key without OpenSSL's decoders.
+ * @returns `undefined` unless `ellipticPublicDer` writes these bytes @throws if the point is not on the curve
+ */
+export function readEllipticPublicDer(der: Uint8Array): KeyObject | undefined {
+  const form = PUBLIC_FORMS.get(der.length);
+  if (!form) return undefined;
+  const { namedCurve, pointBytes } = form;
+  const point = der.subarray(-pointBytes);
+  const curve = objectId(CURVE_IDS[namedCurve] ?? "");
+  if (point[0] !== UNCOMPRESSED || !sameBytes(der, ellipticPublicDer({ curve, point }))) return undefined;
+  return createPublicKey({ key: point, format: "raw-public", asymmetricKeyType: "ec", namedCurve });
 }
