@@ -1,5 +1,5 @@
 /** What bin/coffer gives Node, which says why. A test compares them. */
-export function nodeFlags([command]: readonly string[]): string[] {
+export function nodeFlags([command, subcommand]: readonly string[]): string[] {
   const own =
     command === "agent" || command === "proxy"
       ? ["--max-semi-space-size=1", "--single-threaded-gc", "--v8-pool-size=1", "--expose-gc"]
@@ -9,6 +9,8 @@ export function nodeFlags([command]: readonly string[]): string[] {
           "--no-parallel-scavenge",
           "--disable-sigusr1",
         ];
+  if (command === "policy" && subcommand === "test")
+    own.push("--max-semi-space-size=4", "--heap-growing-percent=25");
   return [...own, "--disable-proto=delete", "--no-warnings"];
 }
 

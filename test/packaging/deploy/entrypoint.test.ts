@@ -109,10 +109,11 @@ function startWith(t: TestContext, line: string): string {
 
 test("without a shell Node gets the flags that bin/coffer gives it", (t) => {
   const folder = startWith(t, 'echo "$@"');
-  for (const command of ["server", "agent", "proxy"]) {
-    const printed = execFileSync(join(folder, "bin/coffer"), [command], { encoding: "utf8" });
+  for (const command of [...Object.keys(rootGroup.entries), "policy test", "policy read"]) {
+    const words = command.split(" ");
+    const printed = execFileSync(join(folder, "bin/coffer"), words, { encoding: "utf8" });
     const [flags = ""] = printed.split(` ${folder}`);
-    assert.deepEqual(flags.split(" ").sort(), nodeFlags([command]).sort(), command);
+    assert.deepEqual(flags.split(" ").sort(), nodeFlags(words).sort(), command);
   }
 });
 
