@@ -8,6 +8,7 @@ const HEADER_END = Buffer.from("\r\n\r\n");
 const CONTENT_LENGTH = /\r\ncontent-length: (\d+)/i;
 const CHUNKED = /\r\ntransfer-encoding: chunked/i;
 const LAST_CHUNK = Buffer.from("\r\n0\r\n\r\n");
+const CLOSE = Buffer.from("\r\nConnection: close");
 const READ_BYTES = 65_536;
 
 export interface Target {
@@ -24,6 +25,7 @@ export class Http1Client implements LoadClient {
   #done: ((status: number) => void) | undefined;
   #failed: ((error: Error) => void) | undefined;
   #isClosed = false;
+  isDismissed = false;
 
   private constructor({ host, port, ca }: Target, opened: (client: Http1Client) => void) {
     const onread = {
@@ -81,6 +83,7 @@ export class Http1Client implements LoadClient {
       return;
     }
     if (this.#pending.length > 0) this.#pending = Buffer.alloc(0);
+    this.isDismissed = bytes.lastIndexOf(CLOSE, headerEnd) >= 0;
     this.#done?.(statusOf(bytes));
   }
 }

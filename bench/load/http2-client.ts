@@ -20,6 +20,10 @@ export class Http2Client implements LoadClient {
     });
   }
 
+  get isDismissed(): boolean {
+    return this.#session.closed;
+  }
+
   send({ parts }: PreparedRequest): Promise<number> {
     return new Promise((resolve, reject) => {
       const stream = this.#session.request(headersOf(parts), { endStream: parts.body === undefined });

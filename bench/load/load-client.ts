@@ -8,6 +8,8 @@ export interface PreparedRequest {
 }
 
 export interface LoadClient {
+  /** The last response asked the client to reconnect. */
+  readonly isDismissed: boolean;
   /** @returns the status of the answer */
   send(request: PreparedRequest): Promise<number>;
   close(): void;

@@ -35,7 +35,7 @@ const PREPARED = 100_000;
 const OPENED_AT_ONCE = 256;
 
 let order: LoadOrder;
-let clients: LoadClient[] = [];
+let clients: ReconnectingClient[] = [];
 let requests: PreparedRequest[] = [];
 
 // Nobody is left to ask.
@@ -53,10 +53,9 @@ async function respond(call: LoadCall): Promise<Slice | undefined> {
     const { connections } = order;
     const targets = [order.target].flat();
     let opened = 0;
-    async function connect(): Promise<LoadClient> {
+    async function connect(): Promise<ReconnectingClient> {
       const target = targets[opened++ % targets.length] as Target;
-      const open = target.protocol === "http2" ? Http2Client.open : Http1Client.open;
-      const client = await open(target);
+      const client = await openReconnecting(target);
       if (order.firstRequest)
         await client.send({ parts: order.firstRequest, bytes: requestBytes(order.firstRequest) });
       return client;
@@ -74,6 +73,23 @@ async function respond(call: LoadCall): Promise<Slice | undefined> {
   }
   const endAt = performance.now() + call.sliceMs;
   return slice(() => performance.now() < endAt);
+}
+
+type ReconnectingClient = Pick<LoadClient, "send" | "close">;
+
+/** A server that starts further threads asks its busy clients to reconnect. */
+async function openReconnecting(target: Target): Promise<ReconnectingClient> {
+  const open = target.protocol === "http2" ? Http2Client.open : Http1Client.open;
+  let client: LoadClient = await open(target);
+  const reconnect = async (request: PreparedRequest): Promise<number> => {
+    client.close();
+    client = await open(target);
+    return client.send(request);
+  };
+  return {
+    send: (request) => (client.isDismissed ? reconnect(request) : client.send(request)),
+    close: () => client.close(),
+  };
 }
 
 function slice(goesOn: () => boolean): Promise<Slice> {

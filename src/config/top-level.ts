@@ -56,7 +56,7 @@ const NODE_KEYS = {
   snapshot_folder: used(
     "Absolute directory path for automatic daily snapshots. Change the schedule through the API.",
   ),
-  request_threads: used('Number of request threads, or "auto" to size by CPU and memory.', {
+  request_threads: used('Number of request threads, or "auto" to add them under load.', {
     defaultValue: '"auto"',
   }),
   pid_file: used("File for the process ID."),

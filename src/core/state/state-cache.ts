@@ -67,14 +67,19 @@ export class StateCache {
   #bytes = 0;
   #derivedBytes = 0;
   #largestCharge = 0;
-  readonly #maxRecordBytes: number;
-  readonly #maxDerivedBytes: number;
+  #maxRecordBytes = 0;
+  #maxDerivedBytes = 0;
 
   constructor(options: StateCacheOptions, maxBytes = DEFAULT_BYTES) {
-    this.#maxRecordBytes = maxBytes * RECORD_SHARE;
-    this.#maxDerivedBytes = maxBytes - this.#maxRecordBytes;
+    this.resize(maxBytes);
     this.#options = options;
     this.#generation = options.status.get("generation");
+  }
+
+  resize(maxBytes: number): void {
+    this.#maxRecordBytes = maxBytes * RECORD_SHARE;
+    this.#maxDerivedBytes = maxBytes - this.#maxRecordBytes;
+    if (this.#bytes + this.#derivedBytes > maxBytes) this.clear();
   }
 
   /** Calls back with each changed key of an area; `undefined`: any key may have changed. */

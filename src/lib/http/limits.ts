@@ -5,7 +5,7 @@ export const MAX_PATH_BYTES = 32_768;
 /** Enough for the longest path with its escapes and every other header. */
 export const MAX_HEADER_BYTES = 65_536;
 export const MAX_HEADERS = 256;
-/** Per listener and thread. Further connections are closed unread. */
+/** Per listener and planned thread. Further connections are closed unread. */
 export const MAX_CONNECTIONS = 16_384;
 /**
  * Bytes that a client may send before they are acknowledged, per stream and per connection. With the default

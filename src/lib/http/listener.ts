@@ -39,6 +39,7 @@ import {
 } from "./proxy-protocol.ts";
 import { rejectConnect, rejectExpectation, respondToMalformed } from "./reject-connection.ts";
 import { Http2Response, JoinedResponse } from "./responses.ts";
+import { limitConnections, Rebalancing } from "./shared-port.ts";
 import { secureContextOf, type TlsOptions } from "./tls-options.ts";
 import { TurnQueue } from "./turn-queue.ts";
 import { handleUpgrades, type UpgradeOptions, wantsWebSocket } from "./upgrade.ts";
@@ -61,6 +62,8 @@ export interface ListenerOptions {
   admission?: ThreadAdmission;
   /** The limit of open connections. */
   maxConnections?: number;
+  /** Their count, if the limit applies to several threads together. */
+  openConnections?: Int32Array | undefined;
   /** Instead of host and port. */
   socketPath?: string;
   /** The port is not shared with other threads or processes. */
@@ -92,6 +95,7 @@ export class Listener {
   readonly #options: ListenerOptions;
   readonly #sessions = new Set<ServerHttp2Session>();
   readonly #connections: OpenConnections;
+  readonly #rebalancing = new Rebalancing();
   #clientCa: Uint8Array | undefined;
 
   constructor(app: Pick<App, "fetch">, options: ListenerOptions) {
@@ -106,7 +110,6 @@ export class Listener {
     this.#attend(app, admission);
     this.#watchSessions();
     this.#endHalfClosed();
-    (this.#server as Server).maxConnections = options.maxConnections ?? MAX_CONNECTIONS;
     this.#server.on("drop", () => admission.observer?.refused("connection", "limit"));
     acceptListMethod(this.#server as Server, MAX_HEADER_BYTES);
     const { proxyProtocol, readHeaderTimeoutMs, onProxyHeader } = options;
@@ -119,6 +122,8 @@ export class Listener {
     this.#server.on("connection", () => admission.noteAccepted());
     // Also tracks connections whose PROXY header has not arrived.
     this.#connections = new OpenConnections(this.#server);
+    const { maxConnections = MAX_CONNECTIONS, openConnections = new Int32Array(1) } = options;
+    limitConnections(this.#server, maxConnections, openConnections);
   }
 
   /** @returns the bound port. @throws the system's error if the address is in use */
@@ -136,6 +141,11 @@ export class Listener {
   setTls(tls: TlsOptions): void {
     if ("setSecureContext" in this.#server) this.#server.setSecureContext(secureContextOf(tls));
     this.#clientCa = tls.clientCa;
+  }
+
+  /** Further threads now share the port. */
+  rebalance(): void {
+    this.#rebalancing.begin([...this.#connections.sockets, ...this.#sessions]);
   }
 
   /** Finishes requests in flight and accepts no others. Connections still busy at the deadline are closed. */
@@ -177,6 +187,7 @@ export class Listener {
         return;
       }
       if (incoming.httpVersionMajor === 1 && !isHost(incoming.headers.host)) outgoing.shouldKeepAlive = false;
+      this.#rebalancing.noteRequest(incoming, outgoing);
       shortenHostAddress(incoming);
       if (!(outgoing instanceof JoinedResponse)) {
         begin({ incoming, outgoing });

@@ -18,6 +18,10 @@ export class OpenConnections {
     server.on("secureConnection", (socket: TLSSocket) => keep(this.#secured, socket));
   }
 
+  get sockets(): Socket[] {
+    return [...this.#accepted, ...this.#secured];
+  }
+
   /**
    * Closes connections without a request in flight, and without traffic since the last call. A client that
    * has just received a response may be sending its next request.

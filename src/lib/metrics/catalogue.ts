@@ -132,7 +132,7 @@ const NODE_GAUGES = {
   "process.open_fds": "Open file descriptors",
   "process.max_fds": "Maximum number of open file descriptors",
   "coffer.build_info": "Always 1; the versions are labels",
-  "coffer.threads": "Threads by type",
+  "coffer.threads": "Running threads by type",
   "coffer.heap_bytes": "Heap usage of a thread in bytes",
   "coffer.event_loop_utilization": "Utilization of a thread's event loop since the last scrape, 0 to 1",
   "coffer.queue_length": "Work that is waiting to start, by queue",

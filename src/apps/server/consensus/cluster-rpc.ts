@@ -15,11 +15,14 @@ import type { NodeStatus } from "#storage/shared/node-status.ts";
 import type { LineageRecord, NodeMethods, PeerMethods } from "../links/cluster-messages.ts";
 import { Rpc } from "../links/rpc.ts";
 import type { ConsensusMeters } from "../observability/metrics/raft.ts";
+import type { StartedThreads } from "../threads/started-threads.ts";
 import type { LogSource, RunningNode } from "./log-source.ts";
 
 export interface ClusterPorts {
   readonly main: MessagePort;
+  /** To all planned threads. */
   readonly requests: readonly MessagePort[];
+  readonly started: Pick<StartedThreads, "count">;
 }
 
 /** Observes snapshot transfers from other members. */
@@ -49,7 +52,7 @@ export class ClusterRpc {
   }
 
   clusterChanged(view: ClusterView): void {
-    for (const rpc of this.#requests) this.#notify(rpc.call("clusterChanged", view));
+    for (const rpc of this.#started) this.#notify(rpc.call("clusterChanged", view));
   }
 
   /** Resolves once the node's cluster epoch, or its halt, is durable. */
@@ -69,7 +72,7 @@ export class ClusterRpc {
   /** The main thread is notified first, because it seals the node if the new state uses another root key. */
   async replaceState(directory: string): Promise<void> {
     await this.#main?.call("replaceState", { directory });
-    await Promise.all(this.#requests.map((rpc) => rpc.call("replaceState", { directory })));
+    await Promise.all(this.#started.map((rpc) => rpc.call("replaceState", { directory })));
     this.#watch.status.set("stateDamaged", 0);
     this.#notify(this.#main?.call("stateReplaced"));
   }
@@ -105,6 +108,11 @@ export class ClusterRpc {
   /** Failures are ignored, since a failed thread stops the process anyway. */
   #notify(sent: Promise<unknown> | undefined): void {
     sent?.catch(() => {});
+  }
+
+  /** A later thread finds the current state and asks for the current view. */
+  get #started(): Rpc<PeerMethods>[] {
+    return this.#requests.slice(0, this.#ports.started.count);
   }
 
   get #first(): Rpc<PeerMethods> {

@@ -18,6 +18,7 @@ import { NodeStatus, SITE_ROLES } from "#storage/shared/node-status.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
 import type { ConsensusTelemetry } from "../observability/threads/consensus-telemetry.ts";
 import { pause, systemClock } from "../system-clock.ts";
+import { StartedThreads } from "../threads/started-threads.ts";
 import { ClusterRpc, clusterMethods } from "./cluster-rpc.ts";
 import { ConsensusLoop } from "./consensus-loop.ts";
 import type { LogSource, RunningNode } from "./log-source.ts";
@@ -68,7 +69,8 @@ export class ConsensusServer {
     this.#clockFile = new ClockFile({ ...data, incarnation: data.record.incarnation, logger });
     this.#clockReports = new ClockReports(status, systemClock, logger);
     telemetry.gauges(() => this.#clockReports.gauges());
-    this.#threads = new ClusterRpc(data.clusterPorts, { status, meters: telemetry.meters });
+    const started = new StartedThreads(data.memory.startedThreads);
+    this.#threads = new ClusterRpc({ ...data.clusterPorts, started }, { status, meters: telemetry.meters });
     this.#runner = new NodeRunner({
       lifecycle,
       create: (beginWith) => this.#createNode(beginWith),

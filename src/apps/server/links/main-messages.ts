@@ -15,6 +15,7 @@ import type { SiteRootKey } from "#core/sealing/site-root-key.ts";
 import type { HsmRequest, OperationName, ResponseOf } from "#integrations/pkcs11/token-work.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { LogLevel } from "#lib/base/logger.ts";
+import type { TlsOptions } from "#lib/http/tls-options.ts";
 import type { Reading } from "#lib/metrics/reading.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 import type { Outcome } from "#storage/consensus.ts";
@@ -23,6 +24,7 @@ import type { AuditSettings } from "../main/node-settings.ts";
 import type { NamedProfile } from "../observability/profiling/pprof.ts";
 import type { ProfileRequest, ThreadProfile } from "../observability/profiling/take-profile.ts";
 import type { CollectedReadings } from "../observability/threads/meter-collector.ts";
+import type { ConfirmationHistory } from "../request/forwarding/confirmed-state.ts";
 
 /** Handled by the main thread, which owns the node's own state: sealing, lockouts, metrics. */
 export type MainMethods = QuorumMethods & {
@@ -68,11 +70,28 @@ export type MainMethods = QuorumMethods & {
   collectProfiles(request: ProfileRequest): Promise<NamedProfile[]>;
 };
 
+export type GrowthMethods = {
+  /** The caller limits the node. @param running the number of threads while it measured that */
+  needThreads(argument: { running: number }): void;
+};
+
+/** What a later request thread can learn only from one that has run since the start. */
+interface Inheritance {
+  readonly servedTls: ReadonlyMap<string, TlsOptions>;
+  readonly confirmations: ConfirmationHistory;
+}
+
 /** Handled by each request thread. */
 export type RequestMethods = {
   /** The barrier is being sealed: drops everything decrypted. */
   sealed(): void;
+  inheritance(): Inheritance;
+  inherit(argument: Inheritance): Promise<void>;
   listen(): Promise<number[]>;
+  /** Further threads listen: asks busy clients and other members to reconnect. */
+  rebalance(): void;
+  /** Takes this thread's share of the caches, and calls `needThreads` when `running` are too few. */
+  threadsChanged(argument: { running: number }): void;
   /** Stores the first records of a cluster. */
   commitInit(argument: Initialization): Promise<void>;
   /** Stores records that the main thread has wrapped or encrypted. */

@@ -6,14 +6,16 @@ import type { Initialization } from "#core/sealing/initialize.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import type { SiteRootKey } from "#core/sealing/site-root-key.ts";
 import type { HostPort } from "#lib/address/host-port.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 import { storeSettings } from "../consensus/open-store.ts";
-import type { MainMethods, RequestMethods } from "../links/main-messages.ts";
+import type { GrowthMethods, MainMethods, RequestMethods } from "../links/main-messages.ts";
 import { Rpc } from "../links/rpc.ts";
 import type { ConsensusTelemetryMethods } from "../observability/threads/consensus-telemetry.ts";
 import type { MainObservability } from "../observability/threads/main-observability.ts";
-import { SpawnedThread, tuneV8 } from "../threads/worker-threads.ts";
+import { StartedThreads } from "../threads/started-threads.ts";
+import { requestCodeChecksum, SpawnedThread, tuneV8 } from "../threads/worker-threads.ts";
 import { withPortLocks } from "./port-lock.ts";
 import { assertPortsFree } from "./process.ts";
 import type { RequestThreadInput } from "./thread-data.ts";
@@ -26,6 +28,7 @@ const CLOSE_MS = 10_000;
 
 export interface NodeThreadsOptions extends RequestThreadInput {
   readonly observability: MainObservability;
+  readonly logger: Logger;
   /** A thread failed: reports the reason and exits the process. */
   readonly fail: (reason: string) => void;
 }
@@ -69,6 +72,13 @@ export class NodeThreads {
   /** Until then, a thread's exit fails the start; afterward it exits the process. */
   #isRunning = false;
   #isDrained = false;
+  readonly #codeChecksum = requestCodeChecksum();
+  readonly #openConnections: Int32Array;
+  /** Exceeds the running threads while some are starting, and forever if one could not. */
+  #wantedThreads = 1;
+  /** These two are repeated for each thread that starts later. */
+  #lastReload: Parameters<RequestMethods["reload"]>[0] | undefined;
+  #isHandingOver = false;
 
   /** Starts the consensus thread, and loads the first request thread in parallel. */
   constructor(options: NodeThreadsOptions) {
@@ -83,7 +93,9 @@ export class NodeThreads {
     const { port1, port2 } = new MessageChannel();
     this.clusterPort = port1;
     this.#consensus = this.#startConsensus(port2);
-    this.#load(0);
+    const countBytes = options.config.listeners.length * Int32Array.BYTES_PER_ELEMENT;
+    this.#openConnections = new Int32Array(new SharedArrayBuffer(countBytes));
+    this.#load(0, (error) => this.#threadEnded(error));
   }
 
   /** Waits for the consensus thread to open the state, then opens it here. @throws if that fails */
@@ -102,6 +114,10 @@ export class NodeThreads {
   async serve(options: ServeOptions): Promise<void> {
     await Promise.race([this.#serve(options), this.#failedStart.promise]);
     this.#isRunning = true;
+    // Loading takes CPU time, so the first thread serves before the others start.
+    void this.#growTo(this.#options.settings.plan.initialThreads, options.methods)
+      .then(tuneV8)
+      .catch((error: Error) => this.#threadEnded(error));
   }
 
   #threadEnded(error: Error): void {
@@ -147,6 +163,7 @@ export class NodeThreads {
 
   /** @returns the listeners that keep their previous certificate or client CAs, and why */
   async reload(changes: Parameters<RequestMethods["reload"]>[0]): Promise<string[]> {
+    this.#lastReload = changes;
     const failures = await Promise.all(this.#requestThreads.map(({ rpc }) => rpc.call("reload", changes)));
     return [...new Set(failures.flat())];
   }
@@ -158,11 +175,13 @@ export class NodeThreads {
 
   /** Runs `work` once the requests' external calls have finished, or after `waitMs`. New ones wait for it. */
   async betweenExternalCalls(waitMs: number, work: () => Promise<void>): Promise<void> {
+    this.#isHandingOver = true;
     const finished = Promise.allSettled(this.#requestThreads.map(({ rpc }) => rpc.call("closeHandoverGate")));
     try {
       await Promise.race([finished, delay(waitMs, undefined, { ref: false })]);
       await work();
     } finally {
+      this.#isHandingOver = false;
       // A hung thread must not delay the caller.
       void Promise.allSettled(this.#requestThreads.map(({ rpc }) => rpc.call("openHandoverGate")));
     }
@@ -204,18 +223,64 @@ export class NodeThreads {
         await first.rpc.call("listen");
       },
     );
-    // Loading takes CPU time, so the first thread serves before the others start.
-    const others = this.#channels.slice(1).map((_, at) => this.#join(at + 1, methods));
-    void Promise.all(others).then(tuneV8);
+  }
+
+  async #double(running: number, methods: MainMethods): Promise<void> {
+    if (!this.#isRunning || running !== this.#wantedThreads) return;
+    const { settings, logger } = this.#options;
+    const wanted = Math.min(2 * running, settings.plan.requestThreads);
+    const earlier = [...this.#requestThreads];
+    this.#wantedThreads = wanted;
+    try {
+      // Threads of different builds may disagree about their shared memory.
+      if (requestCodeChecksum() !== this.#codeChecksum) throw new Error("the program's files were replaced");
+      await this.#growTo(wanted, methods);
+      if (!this.#isRunning) return;
+      await Promise.all(earlier.map(({ rpc }) => rpc.call("rebalance")));
+      logger.info("started more request threads", { request_threads: wanted });
+    } catch (error) {
+      if (!this.#isRunning) return;
+      logger.warn("cannot start more request threads until a restart", { reason: (error as Error).message });
+    }
+  }
+
+  async #growTo(running: number, methods: MainMethods): Promise<void> {
+    const indexes = [...this.#channels.keys()].slice(this.#requestThreads.length, running);
+    this.#wantedThreads = running;
+    await this.#loadAll(indexes);
+    if (!this.#isRunning) return;
+    await Promise.all(indexes.map((index) => this.#join(index, methods)));
+    await Promise.all(this.#requestThreads.map(({ rpc }) => rpc.call("threadsChanged", { running })));
+  }
+
+  /** Nothing depends on a thread until it joins, so the node survives one that fails to load. */
+  async #loadAll(indexes: readonly number[]): Promise<void> {
+    const failure = Promise.withResolvers<never>();
+    const threads = indexes.map((index) =>
+      this.#load(index, (error) =>
+        this.#requestThreads[index] ? this.#threadEnded(error) : failure.reject(error),
+      ),
+    );
+    await Promise.race([Promise.all(threads.map(({ loaded }) => loaded)), failure.promise]);
   }
 
   async #join(index: number, methods: MainMethods): Promise<void> {
-    this.#load(index);
+    const first = this.#requestThreads[0] as RequestThread;
     const { thread, rpc } = this.#connect(index, methods);
+    new StartedThreads(this.#options.memory.startedThreads).add();
     thread.worker.postMessage("open");
-    await thread.ready;
-    if (!this.#isRunning) return;
-    await rpc.call("listen").catch((error: Error) => this.#threadEnded(error));
+    let reload = this.#lastReload;
+    await Promise.all([
+      reload && rpc.call("reload", reload),
+      this.#isHandingOver && rpc.call("closeHandoverGate"),
+      thread.ready,
+    ]);
+    // What the first thread reported before a reload must not undo that reload.
+    do {
+      reload = this.#lastReload;
+      await rpc.call("inherit", await first.rpc.call("inheritance"));
+    } while (reload !== this.#lastReload);
+    if (this.#isRunning) await rpc.call("listen");
   }
 
   #startConsensus(clusterPort: MessagePort): SpawnedThread {
@@ -236,20 +301,31 @@ export class NodeThreads {
       ports,
       clusterPorts: { main: clusterPort, requests },
     };
-    const thread = this.#spawn("consensus", data, [...ports, ...requests, port2, clusterPort]);
+    const thread = new SpawnedThread({
+      kind: "consensus",
+      workerData: data,
+      transferList: [...ports, ...requests, port2, clusterPort],
+      ended: (error) => this.#threadEnded(error),
+    });
     const rpc = new Rpc<ConsensusTelemetryMethods>(port1, {});
     observability.addThread({ name: "consensus", read: () => rpc.call("readMeter") });
     return thread;
   }
 
-  #load(index: number): void {
+  #load(index: number, ended: (error: Error) => void): SpawnedThread {
     const { proposals, cluster } = this.#channels[index] as Channels;
     const { port1, port2 } = new MessageChannel();
     const plugins = this.#pluginPorts(index);
     const ports = { main: port2, consensus: proposals.port2, cluster: cluster.port2, plugins };
-    const data = requestThreadData(this.#options, { index, ports });
-    const thread = this.#spawn("request", data, [port2, proposals.port2, cluster.port2, ...plugins]);
+    const thread = new SpawnedThread({
+      kind: "request",
+      heapBytes: this.#options.settings.plan.heapBytes,
+      workerData: requestThreadData(this.#options, { index, ports, openConnections: this.#openConnections }),
+      transferList: [port2, proposals.port2, cluster.port2, ...plugins],
+      ended,
+    });
     this.#loading[index] = { thread, port: port1 };
+    return thread;
   }
 
   #pluginPorts(index: number): MessagePort[] {
@@ -260,7 +336,8 @@ export class NodeThreads {
 
   #connect(index: number, methods: MainMethods): RequestThread {
     const { thread, port } = this.#loading[index] as LoadingThread;
-    const rpc = new Rpc<RequestMethods>(port, methods);
+    const growth: GrowthMethods = { needThreads: ({ running }) => void this.#double(running, methods) };
+    const rpc = new Rpc<RequestMethods>(port, { ...methods, ...growth });
     const connected = { thread, rpc };
     this.#requestThreads[index] = connected;
     this.#options.observability.addRequestThread({
@@ -270,16 +347,6 @@ export class NodeThreads {
       takeProfile: (request) => rpc.call("takeProfile", request),
     });
     return connected;
-  }
-
-  #spawn(
-    kind: "consensus" | "request",
-    workerData: object,
-    transferList: readonly MessagePort[],
-  ): SpawnedThread {
-    const ended = (error: Error): void => this.#threadEnded(error);
-    const heapBytes = kind === "request" ? this.#options.settings.plan.heapBytes : undefined;
-    return new SpawnedThread({ kind, heapBytes, workerData, transferList, ended });
   }
 
   async #stopConsensus(): Promise<void> {

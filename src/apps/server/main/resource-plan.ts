@@ -41,12 +41,17 @@ export type BodyBudgets = Readonly<Record<"bodies" | "anonymousBodies" | "forwar
 
 export interface ResourcePlan {
   readonly machine: Machine;
+  /** The most that can run. All allowances assume this number. */
   readonly requestThreads: number;
+  /** Those that run without load. */
+  readonly initialThreads: number;
   /** Concurrent password hashes of the node, and again private key operations. */
   readonly cryptoSlots: number;
   readonly keyGenerationSlots: number;
   /** Per request thread, which keeps its key threads between generations. */
   readonly keyThreads: number;
+  /** The same for the first request thread, which may be the only one. */
+  readonly firstKeyThreads: number;
   /** For records and ACLs, per request thread. */
   readonly cacheBytes: number;
   /** Exceeding it stops the node, so it allows for one request thread getting all clients. */
@@ -57,7 +62,7 @@ export interface ResourcePlan {
   readonly bodyBytes: BodyBudgets;
   /** The sum of all allowances. */
   readonly totalBytes: number;
-  /** Per listener and thread. */
+  /** Per listener and planned thread. The running threads share the sum. */
   readonly maxConnections: number;
   /** Per mount, server and thread. */
   readonly outboundCalls: number;
@@ -80,12 +85,17 @@ export function planResources(machine: Machine, demands: Demands): ResourcePlan 
   const totalBytes = fixed + caches + clientBytes;
   const mustFit = demands.requestThreads === undefined && memoryBytes >= SUPPORTED_BYTES;
   assert(!mustFit || totalBytes <= memoryBytes, "the resource plan exceeds the node's memory");
+  const initialThreads = demands.requestThreads === undefined ? 1 : requestThreads;
+  const keyThreadsOf = (threads: number): number =>
+    within(reserve / KEY_THREAD_BYTES / threads, 1, keyGenerationSlots);
   return {
     machine,
     requestThreads,
+    initialThreads,
     cryptoSlots,
     keyGenerationSlots,
-    keyThreads: within(reserve / KEY_THREAD_BYTES / requestThreads, 1, keyGenerationSlots),
+    keyThreads: keyThreadsOf(requestThreads),
+    firstKeyThreads: keyThreadsOf(initialThreads),
     cacheBytes,
     // 4 GiB is V8's largest default.
     heapBytes: within(THREAD_BYTES + cacheBytes + memoryBytes / 2, SUPPORTED_BYTES, 4096 * MIB),
@@ -94,6 +104,11 @@ export function planResources(machine: Machine, demands: Demands): ResourcePlan 
     totalBytes,
     ...connectionsFor(machine, requestThreads),
   };
+}
+
+/** The running threads also use the caches of those that have not started. */
+export function cacheBytesOf({ cacheBytes, requestThreads }: ResourcePlan, running: number): number {
+  return within((cacheBytes * requestThreads) / running, cacheBytes, CACHE_BYTES.most);
 }
 
 /** One per CPU, except one for Raft (docs/decisions/threads.md), and fewer if memory is short. */

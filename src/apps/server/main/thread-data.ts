@@ -54,9 +54,11 @@ export interface RequestThreadInput {
   configuration: JsonObject;
 }
 
-/** What tells one request thread from the others. */
+/** What tells one request thread from the others, and connects it to them. */
 interface ThreadPlace {
   index: number;
+  /** A count for each listener, in shared memory. */
+  openConnections: Int32Array;
   ports: {
     main: MessagePort;
     consensus: MessagePort;

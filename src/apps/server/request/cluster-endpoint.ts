@@ -3,7 +3,7 @@
 
 import type { MessagePort } from "node:worker_threads";
 import { restoreState } from "#backup/restore-state.ts";
-import { ClusterMembers } from "#cluster/membership/cluster-view.ts";
+import { ClusterMembers, type ClusterView } from "#cluster/membership/cluster-view.ts";
 import type { ConsensusMethods } from "#cluster/membership/consensus-methods.ts";
 import { MemberDialer } from "#cluster/membership/network/member-dialer.ts";
 import { MemberPort, type MemberService } from "#cluster/membership/network/member-port.ts";
@@ -76,6 +76,11 @@ export class ClusterEndpoint {
     return this.#options.store.current.freeze();
   }
 
+  /** The consensus thread announces only the changes after a thread's start. */
+  async fetchView(): Promise<void> {
+    this.#setView(await this.consensus.call("clusterView"));
+  }
+
   /** Accepts members' calls. @param services in addition to snapshot transfers */
   async listen(services: readonly MemberService[] = []): Promise<void> {
     const { data, rejected } = this.#options;
@@ -100,10 +105,7 @@ export class ClusterEndpoint {
 
   #methods(): PeerMethods {
     return {
-      clusterChanged: (view) => {
-        for (const route of view.routes ?? []) this.dialer.suggest(route);
-        this.members.set(view);
-      },
+      clusterChanged: (view) => this.#setView(view),
       replaceState: ({ directory }) => this.#replaceState(directory),
       pullState: (request) => this.#pulls.pull(request),
       cancelPull: () => this.#pulls.cancel(),
@@ -112,6 +114,11 @@ export class ClusterEndpoint {
         return restoreState({ dataDirectory: data.dataDirectory, before: store.current, entry });
       },
     };
+  }
+
+  #setView(view: ClusterView): void {
+    for (const route of view.routes ?? []) this.dialer.suggest(route);
+    this.members.set(view);
   }
 
   #reportActivity(peer: number): void {

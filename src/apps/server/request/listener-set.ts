@@ -31,8 +31,10 @@ export interface ListenerSetOptions {
   startTls: ReadonlyMap<string, TlsOptions>;
   /** Sockets cannot be shared by threads, so one of them serves them. */
   servesSockets: boolean;
-  /** Of each listener. */
+  /** Of each listener, for all threads together. */
   maxConnections: number;
+  /** Their counts in shared memory, in the order of `listeners`. */
+  openConnections: Int32Array;
   logger: Logger;
   /** X-Vault-Hostname and X-Vault-Raft-Node-ID, where the configuration wants them. */
   nodeHeaders: Readonly<Record<string, string>>;
@@ -64,6 +66,23 @@ export class ListenerSet {
 
   async listen(): Promise<number[]> {
     return Promise.all(this.#running.map((running) => running.listen()));
+  }
+
+  /** By `placeOf`. */
+  get servedTls(): ReadonlyMap<string, TlsOptions> {
+    return new Map(this.#running.flatMap(({ place, tls }) => (tls ? [[place, tls.served] as const] : [])));
+  }
+
+  /** @param servedTls of another thread */
+  inherit(servedTls: ReadonlyMap<string, TlsOptions>): void {
+    for (const { place, tls } of this.#running) {
+      const served = servedTls.get(place);
+      if (served) tls?.inherit(served);
+    }
+  }
+
+  rebalance(): void {
+    for (const running of this.#running) running.rebalance();
   }
 
   /** Expiration times, by listener address. */
@@ -111,7 +130,7 @@ class RunningListener {
   /** Built again with each reload, since its routes may change. */
   #app: App;
   #headerRules: ResponseHeaderRules;
-  readonly #tls: ListenerTls | undefined;
+  readonly tls: ListenerTls | undefined;
 
   constructor(config: ListenerConfig, requestLog: RequestLog, options: ListenerSetOptions) {
     const { telemetry } = options;
@@ -134,6 +153,7 @@ class RunningListener {
         ...listenerOptions(config, tls, this.#webSockets()),
         admission: options.admission,
         maxConnections: options.maxConnections,
+        openConnections: options.openConnections.subarray(options.listeners.indexOf(config)),
         onProxyHeader: () =>
           options.logger.warn(
             "rejected a connection that begins with a PROXY header: if a load balancer sends it, set " +
@@ -143,12 +163,12 @@ class RunningListener {
       },
     );
     const { logger } = options;
-    if (config.tls && tls) this.#tls = new ListenerTls(config.tls, tls, { listener: this.#listener, logger });
+    if (config.tls && tls) this.tls = new ListenerTls(config.tls, tls, { listener: this.#listener, logger });
   }
 
   /** `undefined`: it has none. */
   get certificateEndMs(): number | undefined {
-    return this.#tls?.certificateEndMs;
+    return this.tls?.certificateEndMs;
   }
 
   async listen(): Promise<number> {
@@ -157,16 +177,20 @@ class RunningListener {
     return port;
   }
 
+  rebalance(): void {
+    if (!this.#config.socket) this.#listener.rebalance();
+  }
+
   reload(config = this.#config): void {
     this.#config = config;
     this.#headerRules = rulesOf(config);
     this.#access.reload(config.access);
     this.#app = this.#makeApp();
-    if (config.tls) this.#tls?.reload(config.tls);
+    if (config.tls) this.tls?.reload(config.tls);
   }
 
   close(deadlineMs: number): Promise<void> {
-    this.#tls?.close();
+    this.tls?.close();
     return this.#listener.close(deadlineMs);
   }
 

@@ -94,6 +94,17 @@ export class ListenerTls {
     if (failures.length > 0) throw new Error(failures.join("; "));
   }
 
+  get served(): TlsOptions {
+    return this.#served;
+  }
+
+  /** Serves what another thread serves, since the files may be unusable by now, or not meant for use yet. */
+  inherit(served: TlsOptions): void {
+    this.#serve(served);
+    // The other thread may be about to notice a change that preceded this thread's watch.
+    if (this.#config.reloadIntervalMs !== undefined) this.#loadFiles({ mayRemoveAllCas: false });
+  }
+
   close(): void {
     for (const watch of this.#watches) watch.close();
   }

@@ -65,7 +65,7 @@ interface SharedWorkers {
 function sharedWorkers(
   main: Rpc<MainMethods>,
   keyThreads: KeyThreads,
-  { memory, plan }: RequestThreadData,
+  { memory, plan, index }: RequestThreadData,
   host: QueueHost,
 ): SharedWorkers {
   const loginFailures: FailureCounters = {
@@ -86,7 +86,7 @@ function sharedWorkers(
     }),
     keyWork: new KeyWorkQueue(memory.keyWorkSlots, {
       host,
-      keyThreads: plan.keyThreads,
+      keyThreads: index === 0 ? plan.firstKeyThreads : plan.keyThreads,
       generateRsa: keyThreads.generate,
       isBusy: busyWatch(),
     }),

@@ -11,10 +11,11 @@ import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { BLOCK_CACHE_BYTES, LevelStore } from "#storage/level/level-store.ts";
 import { ReplaceableStore } from "#storage/replaceable-store.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
-import type { MainMethods, RequestMethods } from "../links/main-messages.ts";
+import type { GrowthMethods, MainMethods, RequestMethods } from "../links/main-messages.ts";
 import { RequestProposals } from "../links/proposal-channel.ts";
 import { Rpc } from "../links/rpc.ts";
 import { openLog } from "../logging/start-logging.ts";
+import { cacheBytesOf } from "../main/resource-plan.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { takeProfile } from "../observability/profiling/take-profile.ts";
 import { ClusterEndpoint } from "../request/cluster-endpoint.ts";
@@ -25,13 +26,15 @@ import { createThreadCore } from "../request/thread-core.ts";
 import { WebUi } from "../request/web-ui.ts";
 import { systemClock } from "../system-clock.ts";
 import { collectWhenIdle } from "./idle-collection.ts";
+import { watchDemand } from "./thread-demand.ts";
 import { reportLiveness } from "./thread-liveness.ts";
 
 rejectCodeFromStrings();
 const data = workerData as RequestThreadData;
 const { memory, ports } = data;
 const logger = openLog(data.log, memory);
-// The main thread says when the state can be opened. The code is loaded while this thread waits.
+parentPort?.postMessage("loaded");
+// The main thread says when the state can be opened.
 await once(parentPort as MessagePort, "message");
 const store = new ReplaceableStore(
   await LevelStore.openNodeState(stateDirectory(data.dataDirectory), BLOCK_CACHE_BYTES, memory.state),
@@ -39,8 +42,30 @@ const store = new ReplaceableStore(
 const status = new NodeStatus(memory.status);
 const consensus = new RequestProposals({ port: ports.consensus, status, maxEntryBytes: data.maxEntryBytes });
 
+let stopDemandWatch: (() => void) | undefined;
 const methods: RequestMethods = {
   sealed: () => server.forget(),
+  inheritance: () => ({ servedTls: listeners.servedTls, confirmations: core.confirmed.history }),
+  inherit: ({ servedTls, confirmations }) => {
+    listeners.inherit(servedTls);
+    core.confirmed.inherit(confirmations);
+    return peers.fetchView();
+  },
+  rebalance: () => {
+    listeners.rebalance();
+    server.ofMembers.rebalance();
+  },
+  threadsChanged: ({ running }) => {
+    core.thread.cache.resize(cacheBytesOf(data.plan, running));
+    stopDemandWatch?.();
+    if (running === data.plan.requestThreads) return;
+    stopDemandWatch = watchDemand({
+      queues: server.admission,
+      pendingForwards: () => core.forwarding.pending,
+      connectionsPerThread: () => data.openConnections.reduce((sum, open) => sum + open, 0) / running,
+      onDemand: () => void main.call("needThreads", { running }).catch(() => {}),
+    });
+  },
   listen: async () => {
     await peers.listen([server.ofMembers]);
     return listeners.listen();
@@ -72,7 +97,7 @@ const methods: RequestMethods = {
 };
 const credentials = await openCredentials(data.dataDirectory, data.record.nodeId);
 // Nothing is awaited from here on: calls may already be queued, and need all of the following.
-const main = new Rpc<MainMethods>(ports.main, methods);
+const main = new Rpc<MainMethods & GrowthMethods>(ports.main, methods);
 const peers = new ClusterEndpoint({
   data,
   port: ports.cluster,
@@ -96,7 +121,8 @@ const listeners = new ListenerSet({
   listeners: data.listeners,
   startTls: data.startTls,
   servesSockets: data.index === 0,
-  maxConnections: data.plan.maxConnections,
+  maxConnections: data.plan.maxConnections * data.plan.requestThreads,
+  openConnections: data.openConnections,
   logger: logger.named("http"),
   nodeHeaders: data.nodeHeaders,
   requestsLevel: data.requestsLevel,

@@ -17,6 +17,7 @@ import { EVENT_RING_BYTES } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES } from "#storage/shared/node-status.ts";
 import { RECEIPT_RING_BYTES } from "#storage/shared/receipts.ts";
 import { LOG_LEVELS_BYTES } from "../logging/log-levels.ts";
+import { StartedThreads } from "./started-threads.ts";
 import { THREAD_LIVENESS_BYTES } from "./thread-liveness.ts";
 
 export type SharedMemory = Readonly<ReturnType<typeof createSharedMemory>>;
@@ -38,6 +39,7 @@ export function createSharedMemory({ cryptoSlots = 1, keyGenerationSlots = 1 } =
     logFile: new SharedArrayBuffer(LOG_FILE_BYTES),
     /** How many records the barrier has encrypted: an EncryptionCounter. */
     encryptions: new SharedArrayBuffer(ENCRYPTION_COUNTER_BYTES),
+    startedThreads: StartedThreads.memory(),
     /** A counter for each request thread (thread-liveness.ts). */
     liveness: new SharedArrayBuffer(THREAD_LIVENESS_BYTES),
     /** Limits how many password hashes run at once. */

@@ -1,9 +1,11 @@
 // Starts the worker threads of the server: the file of their code, their memory limits, and V8's settings.
 
+import { readFileSync } from "node:fs";
 import { flushCompileCache } from "node:module";
 import { extname } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { type MessagePort, type ResourceLimits, Worker } from "node:worker_threads";
+import { crc32 } from "node:zlib";
 import { shareDirectorySlots } from "#storage/disk/directory-slots.ts";
 import { shareTurns } from "#storage/disk/in-turn.ts";
 import { COMPILE_EARLY } from "./compiler-pace.ts";
@@ -49,6 +51,8 @@ export interface SpawnedThreadOptions {
 
 export class SpawnedThread {
   readonly worker: Worker;
+  /** Resolves when a request thread has its code, and has not touched the state yet. */
+  readonly loaded: Promise<void>;
   /** Resolves when the thread is ready; never settles if it exits first. */
   readonly ready: Promise<void>;
 
@@ -67,9 +71,12 @@ export class SpawnedThread {
     worker.on("error", (error) => ended(error instanceof Error ? error : new Error(String(error))));
     worker.on("exit", (code) => ended(new Error(`the ${kind} thread exited with code ${code}`)));
     this.worker = worker;
+    const loading = Promise.withResolvers<void>();
+    this.loaded = loading.promise;
     this.ready = new Promise((resolve) => {
-      worker.on("message", (message: "ready" | ThreadFailure) => {
+      worker.on("message", (message: "loaded" | "ready" | ThreadFailure) => {
         if (message === "ready") resolve();
+        else if (message === "loaded") loading.resolve();
         else ended(Object.assign(new Error(message.message), { stack: message.stack }));
       });
     });
@@ -81,6 +88,11 @@ export function threadFile(thread: "consensus" | "key" | "log" | "request"): URL
   return new URL(`../threads/${thread}-thread${extname(import.meta.url)}`, import.meta.url);
 }
 
+/** Differs between builds, since the file names its parts by their hashes. @throws the system's error */
+export function requestCodeChecksum(): number {
+  return crc32(readFileSync(threadFile("request")));
+}
+
 /** The program of the processes that hold PKCS#11 modules. */
 export function tokenProgram(): URL {
   return new URL(`../threads/token-process${extname(import.meta.url)}`, import.meta.url);
@@ -89,7 +101,7 @@ export function tokenProgram(): URL {
 /**
  * Tunes V8 for a long-running process. As command-line flags, these would make Node recompile its own code in
  * every thread: a sixth of the start time. V8 reads them at each collection and compilation, so the main
- * thread sets them once all other threads have loaded and cached their code.
+ * thread sets them once the initial threads have loaded and cached their code.
  */
 export function tuneV8(): void {
   // Code that is compiled from now on cannot be used by a process that starts without these settings.

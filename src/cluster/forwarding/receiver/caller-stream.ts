@@ -74,6 +74,11 @@ export class CallerStream {
     if (this.isOpen) this.#options.outlet.send(encodeGoodbye());
   }
 
+  /** Asks the caller to use a new connection, but serves whatever still arrives on this one. */
+  dismiss(): void {
+    if (this.isOpen && !this.#isClosed) this.#options.outlet.send(encodeGoodbye());
+  }
+
   reject(reason: string): void {
     this.close();
     this.#options.reject(reason);

@@ -54,6 +54,11 @@ export class ForwardingService {
     while (this.#streams.size > 0 && performance.now() < untilMs) await delay(CHECK_INTERVAL_MS);
   }
 
+  /** Further threads now share the port, and get only callers that reconnect. */
+  rebalance(): void {
+    for (const calls of this.#streams) calls.dismiss();
+  }
+
   #accept(stream: ForwardingStream): void {
     const caller = callerOf(stream.metadata);
     if (caller?.member === undefined) {

@@ -28,6 +28,11 @@ interface Confirmation {
   readonly couldForward: boolean;
 }
 
+export interface ConfirmationHistory {
+  readonly confirmation: Confirmation | undefined;
+  readonly asks: number;
+}
+
 export interface ConfirmedStateOptions {
   /** The configured limit; 0: no stale reads. */
   readonly limitMs: number;
@@ -121,6 +126,16 @@ export class ConfirmedState {
   get staleMs(): number | undefined {
     const service = this.withoutLeader;
     return service?.phase === "serving" ? service.ageMs : undefined;
+  }
+
+  get history(): ConfirmationHistory {
+    return { confirmation: this.#confirmation, asks: this.#asks };
+  }
+
+  /** A thread that starts during an outage serves stale reads for as long as the others. */
+  inherit({ confirmation, asks }: ConfirmationHistory): void {
+    this.#confirmation = confirmation;
+    this.#asks = asks;
   }
 
   async ask(): Promise<void> {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { logPlan, planResources } from "#apps/server/main/resource-plan.ts";
+import { cacheBytesOf, logPlan, planResources } from "#apps/server/main/resource-plan.ts";
 
 const GIB = 2 ** 30;
 const MIB = 2 ** 20;
@@ -70,4 +70,15 @@ test("request_threads is honored, with a warning if the threads do not fit", () 
 test("a low open file limit still allows 64 outbound calls per thread", () => {
   const machine = { processors: 8, memoryBytes: 2 ** 30, descriptors: 1024 };
   assert.ok(planResources(machine, { hasPeers: true, maxBodyBytes: 1 }).outboundCalls >= 64);
+});
+
+test("a large host starts one thread, which gets the caches and key threads of all", () => {
+  const plan = planResources({ processors: 16, memoryBytes: GIB }, DEMANDS);
+  assert.deepEqual([plan.initialThreads, plan.firstKeyThreads], [1, plan.keyGenerationSlots]);
+  assert.deepEqual([cacheBytesOf(plan, 1), cacheBytesOf(plan, 5)], [5 * plan.cacheBytes, plan.cacheBytes]);
+});
+
+test("an explicit number of threads runs from the start", () => {
+  const plan = planResources({ processors: 16, memoryBytes: GIB }, { ...DEMANDS, requestThreads: 3 });
+  assert.equal(plan.initialThreads, 3);
 });
