@@ -1,5 +1,4 @@
 // Passes requests of clients and other members to this thread's core, and runs the node's tasks.
-import { setFlagsFromString } from "node:v8";
 import type { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -19,7 +18,7 @@ import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
 import type { AuditSettings } from "../main/node-settings.ts";
-import { CompilerPace } from "../threads/compiler-pace.ts";
+import { paceCompiler } from "../threads/compiler-pace.ts";
 import { AuditWatch } from "./audit.ts";
 import { ConfigClients } from "./config-clients/config-clients.ts";
 import { EventDelivery } from "./events/event-delivery.ts";
@@ -54,8 +53,7 @@ export function loadMountedEngines(
 
 function requestQueuesOf({ thread }: ThreadCore, host: ThreadAdmission, threadIndex: number): RequestQueues {
   // The flag is global, so one thread decides.
-  const pace =
-    threadIndex === 0 ? new CompilerPace({ setFlag: setFlagsFromString, after: host.after }) : undefined;
+  const pace = threadIndex === 0 ? paceCompiler() : undefined;
   return new RequestQueues({
     pendingWrites: () => thread.proposer.pending,
     host,

@@ -2,14 +2,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { COMPILE_EARLY, COMPILE_LATE, CompilerPace } from "#apps/server/threads/compiler-pace.ts";
 
-function flagsAfter(loginsByPeriod: number[]) {
+/** Each period lasts five seconds. */
+function flagsAfter(loginsByPeriod: number[], cpuByPeriod: number[] = []): string[] {
   const flags: string[] = [];
-  const timers: (() => void)[] = [];
-  const pace = new CompilerPace({ setFlag: (flag) => flags.push(flag), after: (_, end) => timers.push(end) });
-  for (const logins of loginsByPeriod) {
-    for (let login = 0; login < logins; login++) pace.noteLogin();
-    timers.shift()?.();
-  }
+  const pace = new CompilerPace((flag) => flags.push(flag));
+  for (const [period, logins] of loginsByPeriod.entries())
+    for (let second = 0; second < 5; second++) {
+      for (let login = second; login < logins; login += 5) pace.noteLogin();
+      pace.noteSecond(cpuByPeriod[period] ?? 1);
+    }
   return flags;
 }
 
@@ -19,4 +20,8 @@ test("occasional logins leave the compiler alone", () => {
 
 test("each fleet postpones compilation until it has logged in", () => {
   assert.deepEqual(flagsAfter([500, 500, 3, 0, 500]), [COMPILE_LATE, COMPILE_EARLY, COMPILE_LATE]);
+});
+
+test("a quiet node postpones compilation until it is busy", () => {
+  assert.deepEqual(flagsAfter([0, 0, 0], [0.1, 0.1, 0.5]), [COMPILE_LATE, COMPILE_EARLY]);
 });
