@@ -18,6 +18,7 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
     says: "the default: three nodes with TLS and audit, beside the last release, Vault or OpenBao",
   },
   fleet: { file: "fleet.ts", says: "thousands of pods connect, log in and read, beside Vault or OpenBao" },
+  "agent-start": { file: "agent-start.ts", says: "CPU time of an init container, beside Vault Agent" },
   kv: { file: "kv.ts", says: "a whole node under load: kv and token lookups beside bare Hono" },
   transit: {
     file: "transit.ts",

@@ -38,12 +38,14 @@ RUN ln -s /opt/coffer/bin/vault /opt/coffer/bin/coffer /usr/local/bin/ \
   && ln -s /opt/coffer/bin/vault /usr/local/bin/bao && ln -s /vault /openbao \
   && ln -s /opt/coffer/deploy/docker/docker-entrypoint.sh /usr/local/bin/docker-entrypoint.sh
 
-# Ship the compile cache, so that containers with a read-only root file system start just as fast.
-ENV HOME=/home/vault NODE_COMPILE_CACHE=/opt/coffer/.cache/compile
+# Ship the compile cache, so that containers with a read-only root file system start just as fast. A portable cache
+# does not depend on the user ID.
+ENV HOME=/home/vault NODE_COMPILE_CACHE=/opt/coffer/.cache/compile NODE_COMPILE_CACHE_PORTABLE=1
 RUN install -d -o 100 -g 0 -m 0775 /opt/coffer/.cache/compile
 USER 100:1000
 RUN /opt/coffer/scripts/node --no-warnings /opt/coffer/deploy/docker/require-binding.ts \
   && vault version \
+  && docker-entrypoint.sh agent -help >/dev/null \
   && { vault status -address=http://127.0.0.1:1 >/dev/null 2>&1 || true; } \
   && { timeout --signal=TERM 300 vault server -dev -dev-no-store-token >/dev/null 2>&1 & } \
   && until vault status -address=http://127.0.0.1:8200 >/dev/null 2>&1; do kill -0 $! && sleep 0.2 || exit 1; done \
@@ -52,6 +54,10 @@ RUN /opt/coffer/scripts/node --no-warnings /opt/coffer/deploy/docker/require-bin
 # As in Vault's image, the entrypoint starts as root, takes ownership of directories that Docker created on the host,
 # and drops to the `vault` user. The server can also write to these directories under a custom entrypoint.
 USER 0:0
+
+# All users run the cached code, so only root may change it.
+RUN chown -R 0:0 /opt/coffer/.cache/compile && chmod -R u=rwX,go=rX /opt/coffer/.cache/compile
+ENV NODE_COMPILE_CACHE_READONLY=1
 
 ARG COMMIT=unknown
 ARG VERSION=unknown

@@ -5,7 +5,6 @@ import { type Architecture, copyRuntimePackages, copyTree } from "../../scripts/
 const root = join(import.meta.dirname, "../..");
 const PARTS = [
   ...["bin", "src", "proto/generated", "scripts/node", "deploy/docker", "package.json", "LICENSE"],
-  // After its sources: bin/coffer runs it only if none of them is newer.
   ".cache/program",
 ];
 

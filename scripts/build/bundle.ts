@@ -35,20 +35,44 @@ const packages: Plugin = {
 };
 
 /**
- * The server shares no files with the commands: esbuild makes one of all modules that the same programs need, and with a hundred commands
+ * The server and the agent share no files with the commands: esbuild makes one of all modules that the same programs need, and with a hundred commands
  * beside them the threads would load twice as many files, each for a third of a millisecond.
  */
 const serverApart: Plugin = {
   name: "server apart",
   setup({ onResolve }) {
-    onResolve({ filter: /^#apps\/server\/server-command\.ts$/ }, () => ({
-      path: "./apps/server/server-command.js",
+    onResolve({ filter: /^#apps\/(server\/server|agent\/agent)-command\.ts$/ }, ({ path }) => ({
+      path: `./${path.slice(1, -".ts".length)}.js`,
       external: true,
     }));
     // It loads the server's engines, and must share their classes. The path is relative to `chunkNames`.
     onResolve({ filter: /^#apps\/policy-test\/policy-test\.ts$/ }, () => ({
       path: "../../policy-test/policy-test.js",
       external: true,
+    }));
+  },
+};
+
+/**
+ * An `import` of one of Node's modules evaluates all its lazy exports, such as the root certificates and Web Crypto. Each importer gets
+ * its own stand-in, since a shared one would become another file.
+ */
+const lazyNodeExports: Plugin = {
+  name: "lazy exports of Node",
+  setup({ onLoad, onResolve }) {
+    onResolve({ filter: /^node:(buffer|crypto|fs|net|tls|util)$/ }, ({ path, kind, importer }) =>
+      kind === "import-statement"
+        ? { path, namespace: "lazy", suffix: `?${relative(root, importer)}`, sideEffects: false }
+        : undefined,
+    );
+    onLoad({ filter: /./, namespace: "lazy" }, ({ path }) => ({
+      contents: [
+        `export default /* @__PURE__ */ process.getBuiltinModule("${path}");`,
+        ...Object.keys(process.getBuiltinModule(path) ?? {}).map(
+          (name) =>
+            `export const ${name} = /* @__PURE__ */ Reflect.get(/* @__PURE__ */ process.getBuiltinModule("${path}"), "${name}");`,
+        ),
+      ].join("\n"),
     }));
   },
 };
@@ -112,7 +136,13 @@ const options = {
   write: false,
 } satisfies BuildOptions;
 const built = await Promise.all([
-  build({ ...options, entryPoints: ["src/main.ts"], plugins: [serverApart, builtInPackages, packages] }),
+  ...["src/main.ts", "src/apps/agent/agent-command.ts"].map((entry) =>
+    build({
+      ...options,
+      entryPoints: [entry],
+      plugins: [serverApart, builtInPackages, lazyNodeExports, packages],
+    }),
+  ),
   build({
     ...options,
     entryPoints: [

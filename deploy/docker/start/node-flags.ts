@@ -2,7 +2,7 @@
 export function nodeFlags([command, subcommand]: readonly string[]): string[] {
   const own =
     command === "agent" || command === "proxy"
-      ? ["--max-semi-space-size=1", "--single-threaded-gc", "--v8-pool-size=1", "--expose-gc"]
+      ? ["--max-semi-space-size=1", "--single-threaded-gc", "--v8-pool-size=1"]
       : [
           "--no-memory-reducer",
           "--no-concurrent-array-buffer-sweeping",

@@ -1,4 +1,5 @@
 // The addresses of this machine's interfaces, and their ranges (RFC 6890, as go-sockaddr applies it).
+import type { BlockList } from "node:net";
 import { addressList } from "./cidr.ts";
 
 export interface NetworkAddress {
@@ -12,10 +13,10 @@ export interface NetworkAddress {
 
 type Family = NetworkAddress["family"];
 
-const LOOPBACK = addressList(["127.0.0.0/8", "::1/128"]);
-const LINK_LOCAL = addressList(["169.254.0.0/16", "fe80::/10"]);
+const LOOPBACK = lazyList(["127.0.0.0/8", "::1/128"]);
+const LINK_LOCAL = lazyList(["169.254.0.0/16", "fe80::/10"]);
 /** Reserved ranges that may be forwarded within a site. */
-const PRIVATE = addressList([
+const PRIVATE = lazyList([
   "10.0.0.0/8",
   "100.64.0.0/10",
   "172.16.0.0/12",
@@ -24,24 +25,33 @@ const PRIVATE = addressList([
   "fc00::/7",
 ]);
 /** Neither loopback nor link-local, but never the address of a host. */
-const UNUSABLE = addressList(["0.0.0.0/8", "224.0.0.0/3", "::/128", "ff00::/8"]);
+const UNUSABLE = lazyList(["0.0.0.0/8", "224.0.0.0/3", "::/128", "ff00::/8"]);
+
+/** Parsing the first IPv6 address takes milliseconds, which most agents and commands can save. */
+function lazyList(cidrs: readonly string[]): () => BlockList {
+  let list: BlockList | undefined;
+  return () => {
+    list ??= addressList(cidrs);
+    return list;
+  };
+}
 
 export function isLoopback(address: string, family: Family): boolean {
-  return LOOPBACK.check(address, family);
+  return LOOPBACK().check(address, family);
 }
 
 export function isLinkLocal(address: string, family: Family): boolean {
-  return LINK_LOCAL.check(address, family);
+  return LINK_LOCAL().check(address, family);
 }
 
 export function isForwardable({ address, family }: NetworkAddress): boolean {
-  return ![LOOPBACK, LINK_LOCAL, UNUSABLE].some((range) => range.check(address, family));
+  return ![LOOPBACK, LINK_LOCAL, UNUSABLE].some((range) => range().check(address, family));
 }
 
 export function isPrivate(address: NetworkAddress): boolean {
-  return isForwardable(address) && PRIVATE.check(address.address, address.family);
+  return isForwardable(address) && PRIVATE().check(address.address, address.family);
 }
 
 export function isPublic(address: NetworkAddress): boolean {
-  return isForwardable(address) && !PRIVATE.check(address.address, address.family);
+  return isForwardable(address) && !PRIVATE().check(address.address, address.family);
 }

@@ -117,6 +117,12 @@ test("without a shell Node gets the flags that bin/coffer gives it", (t) => {
   }
 });
 
+test("an agent's flags keep the compiled code of Node's own modules valid", () => {
+  const tagWith = (flags: readonly string[]): string =>
+    execFileSync(process.execPath, [...flags, "--print", "v8.cachedDataVersionTag()"], { encoding: "utf8" });
+  assert.equal(tagWith(nodeFlags(["agent"])), tagWith([]));
+});
+
 test("a server gets jemalloc, as in the image, unless its operator decides otherwise", {
   skip: existsSync(JEMALLOC) || process.env.COFFER_CI ? false : `${JEMALLOC} is not installed`,
 }, (t) => {

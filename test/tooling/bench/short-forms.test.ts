@@ -10,6 +10,7 @@ const SHORTEST: Readonly<Record<string, readonly string[]>> = {
   cluster: ["--connections=32"],
   "lost-leader": ["--only=kill"],
   idle: [],
+  "agent-start": [],
   "kv-handlers": [],
   "http-front": ["--only=http1,GET"],
   log: ["--seconds=1"],

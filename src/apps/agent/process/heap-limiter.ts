@@ -1,19 +1,30 @@
 // Limits memory usage. V8 would let garbage grow to several times the size of the live data, since it does
 // not know that the agent's container has 128 MiB. Collecting it earlier takes some milliseconds for every
 // few hundred files.
-import { getHeapStatistics } from "node:v8";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 
 const GARBAGE_BYTES = 8 * 1024 * 1024;
 const GARBAGE_PART = 0.25;
 
+let exposedGc: (() => void) | undefined;
+
+/** On the command line, the flag would make Node recompile its own modules at every start. */
+function collectGarbage(): void {
+  if (exposedGc === undefined) {
+    setFlagsFromString("--expose-gc");
+    exposedGc = runInNewContext("gc") as () => void;
+  }
+  exposedGc();
+}
+
 export class HeapLimiter {
-  /** Available only if node runs with --expose-gc, as bin/coffer does for the agent. */
-  readonly #collect: (() => void) | undefined;
+  readonly #collect: () => void;
   readonly #usedBytes: () => number;
   #keptBytes: number;
 
   constructor(
-    collect: (() => void) | undefined = globalThis.gc,
+    collect: () => void = collectGarbage,
     usedBytes: () => number = () => getHeapStatistics().used_heap_size,
   ) {
     this.#collect = collect;
@@ -23,7 +34,6 @@ export class HeapLimiter {
 
   /** Called after work that creates garbage. */
   collectIfGrown(): void {
-    if (this.#collect === undefined) return;
     if (this.#usedBytes() < this.#keptBytes * (1 + GARBAGE_PART) + GARBAGE_BYTES) return;
     this.#collect();
     this.#keptBytes = this.#usedBytes();

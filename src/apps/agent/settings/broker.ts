@@ -1,5 +1,5 @@
 // broker: a proxy for applications that use secrets without seeing them.
-import { OTHER_HOSTS, type OtherHosts } from "#apps/broker/listener/other-hosts.ts";
+import { OTHER_HOSTS, type OtherHosts } from "#apps/broker/listener/other-hosts-setting.ts";
 import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";

@@ -1,9 +1,8 @@
 // Hosts that no service names. Their traffic is tunneled unread, without a credential.
 import { BrokerRejection } from "../broker-rejection.ts";
+import type { OtherHosts } from "./other-hosts-setting.ts";
 
-/** `public`: not those of private networks. */
-export const OTHER_HOSTS = ["public", "all", "none"] as const;
-export type OtherHosts = (typeof OTHER_HOSTS)[number];
+export type { OtherHosts };
 
 /** @returns the private networks that may be reached. @throws BrokerRejection */
 export function networksOf(otherHosts: OtherHosts, host: string): readonly string[] {

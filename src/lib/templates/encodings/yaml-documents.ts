@@ -1,6 +1,7 @@
 // Parses YAML as leniently as go-yaml does: within brackets and quotes, lines may begin left of the key that
 // they belong to. `key: {{ .Data | toJSONPretty }}` produces such text.
-import { Composer, type Document, Lexer, LineCounter, Parser, type YAMLError } from "yaml";
+import type { Document, Lexer, LineCounter, YAMLError } from "yaml";
+import { yaml } from "../lazy-packages.ts";
 
 export interface YamlFault {
   /** As reported by go-yaml; 0 if it reports none. */
@@ -60,22 +61,22 @@ const REASONS: readonly Reason[] = [
 
 /** Parses lazily, so a caller that stops early does not see later errors. */
 export function* documentsOf(source: string): Generator<{ document: Document; fault?: YamlFault }> {
-  const lineCounter = new LineCounter();
-  for (const document of new Composer(OPTIONS).compose(tokensOf(source, lineCounter))) {
+  const lineCounter = new (yaml().LineCounter)();
+  for (const document of new (yaml().Composer)(OPTIONS).compose(tokensOf(source, lineCounter))) {
     const [error] = document.errors;
     yield error ? { document, fault: faultOf(error, lineCounter) } : { document };
   }
 }
 
 function* tokensOf(source: string, lineCounter: LineCounter) {
-  const parser = new Parser(lineCounter.addNewLine);
+  const parser = new (yaml().Parser)(lineCounter.addNewLine);
   lineCounter.addNewLine(0);
   for (const lexeme of lenientLexer().lex(source)) yield* parser.next(lexeme);
   yield* parser.end();
 }
 
 function lenientLexer(): Lexer {
-  const lexer = new Lexer();
+  const lexer = new (yaml().Lexer)();
   const rules = lexer as unknown as Indentation;
   for (const name of ["parseFlowCollection", "parseQuotedScalar"] as const) {
     const parse = rules[name];

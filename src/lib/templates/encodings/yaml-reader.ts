@@ -1,6 +1,7 @@
 // YAML to values as go-yaml v2 gives them: keys of any type, YAML 1.1's words for true and false.
-import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type Pair, type Scalar } from "yaml";
+import type { Document, Node, Pair, Scalar } from "yaml";
 import { FunctionError, SafeError } from "../function-error.ts";
+import { yaml } from "../lazy-packages.ts";
 import { fromBytes, ofBuffer, toBytes } from "../text/byte-text.ts";
 import { typeName } from "../values/kinds.ts";
 import { ANY, anyList, Dict, type Key, type Value } from "../values/value.ts";
@@ -47,10 +48,10 @@ class YamlReader {
 
   value(node: unknown): Value {
     if (++this.#values > MAX_VALUES) throw new SafeError("yaml: document contains excessive aliasing");
-    if (isAlias(node)) return this.#aliased(this.#resolved(node.resolve(this.#document)));
-    if (isMap(node)) return this.#map(node.items as Pair[]);
-    if (isSeq(node)) return anyList(node.items.map((item) => this.value(item)));
-    return isScalar(node) ? scalarValue(this.#withoutAddedBreak(node)) : null;
+    if (yaml().isAlias(node)) return this.#aliased(this.#resolved(node.resolve(this.#document)));
+    if (yaml().isMap(node)) return this.#map(node.items as Pair[]);
+    if (yaml().isSeq(node)) return anyList(node.items.map((item) => this.value(item)));
+    return yaml().isScalar(node) ? scalarValue(this.#withoutAddedBreak(node)) : null;
   }
 
   #aliased(node: Node): Value {
@@ -76,7 +77,7 @@ class YamlReader {
   #map(pairs: readonly Pair[]): Dict {
     const dict = new Dict({ key: ANY, value: ANY });
     for (const { key, value } of pairs) {
-      if (isScalar(key) && key.type === "PLAIN" && key.value === "<<") this.#merge(dict, value);
+      if (yaml().isScalar(key) && key.type === "PLAIN" && key.value === "<<") this.#merge(dict, value);
       else dict.entries.set(keyOf(this.value(key)), this.value(value));
     }
     return dict;
@@ -84,8 +85,8 @@ class YamlReader {
 
   /** The merge key (https://yaml.org/type/merge.html); the first of several maps takes precedence. */
   #merge(dict: Dict, node: unknown): void {
-    const source = isAlias(node) ? this.#resolved(node.resolve(this.#document)) : node;
-    if (isSeq(source)) {
+    const source = yaml().isAlias(node) ? this.#resolved(node.resolve(this.#document)) : node;
+    if (yaml().isSeq(source)) {
       for (const item of source.items.toReversed()) this.#merge(dict, item);
       return;
     }

@@ -1,8 +1,9 @@
 // Regular expressions in RE2's syntax (https://github.com/google/re2/wiki/Syntax), matched in linear time,
 // with the rules of Go's package `regexp` for empty matches and for `$name` in a replacement.
-import { type Matcher, RE2JS } from "re2js";
+import type { Matcher, RE2JS } from "re2js";
 import { compileRegex, RegexBudget, RegexLimitError } from "#lib/base/regex-limits.ts";
 import { FunctionError } from "../function-error.ts";
+import { re2 } from "../lazy-packages.ts";
 import { fromBytes, toBytes } from "./byte-text.ts";
 
 /** Templates use the same few patterns repeatedly. */
@@ -133,7 +134,7 @@ function compile(pattern: string): Compiled {
   if (known) return known;
   try {
     const budget = new RegexBudget().add(pattern);
-    const result = { expression: compileRegex(RE2JS, pattern), budget };
+    const result = { expression: compileRegex(re2().RE2JS, pattern), budget };
     if (compiled.size >= MAX_COMPILED) compiled.clear();
     compiled.set(pattern, result);
     return result;

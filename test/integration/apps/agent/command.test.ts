@@ -273,3 +273,20 @@ test("a template that reads a sink does not wait for another sink", async () => 
   await runOnce([`-config=${config}`]);
   assert.equal(readFileSync(`${sink}.env`, "utf8"), "TOKEN=given");
 });
+
+test("an agent loads YAML and regular expressions only for templates that use them", async () => {
+  const packagesFor = async (contents: string): Promise<string[]> => {
+    configure(`template { destination = "${folder}/lazy" contents = ${JSON.stringify(contents)} }`);
+    const words = ["agent", `-config=${config}`, `-address=${vault.address}`, "-exit-after-auth"];
+    // Node then names each file that it compiles.
+    const env = { ...process.env, NODE_DEBUG_NATIVE: "COMPILE_CACHE" };
+    const { stderr } = await promisify(execFile)(LAUNCHER, words, { env, maxBuffer: 2 ** 24 });
+    return ["re2js", "yaml"].filter((name) => stderr.includes(`/node_modules/${name}/`));
+  };
+  assert.deepEqual(await packagesFor("plain"), []);
+  assert.deepEqual(await packagesFor('{{ (parseYAML "a: b").a | regexReplaceAll "b" "c" }}'), [
+    "re2js",
+    "yaml",
+  ]);
+  assert.equal(readFileSync(join(folder, "lazy"), "utf8"), "c");
+});

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { GCProfiler } from "node:v8";
 import { HeapLimiter } from "#apps/agent/process/heap-limiter.ts";
 
 const MIB = 1024 * 1024;
@@ -18,4 +19,14 @@ test("garbage is collected once there is much of it beside what is in use", () =
     return collections;
   });
   assert.deepEqual(counts, [0, 0, 1, 1, 1, 2]);
+});
+
+test("a collection needs no flag on the command line", () => {
+  let used = 0;
+  const limiter = new HeapLimiter(undefined, () => used);
+  const profiler = new GCProfiler();
+  profiler.start();
+  used = 20 * MIB;
+  limiter.collectIfGrown();
+  assert.ok(profiler.stop().statistics.some(({ gcType }) => gcType === "MarkSweepCompact"));
 });
