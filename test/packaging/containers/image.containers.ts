@@ -146,3 +146,13 @@ test("a status is quick enough for a probe of three seconds", async (t) => {
   await execIn(container, ["vault", "status"]);
   assert.ok(performance.now() - startedMs < 3000);
 });
+
+test("an agent with a read-only root and any user ID starts from the compile cache", async () => {
+  const { output } = await new CofferContainer()
+    .withReadOnlyRoot()
+    .withUser("1000650000:4321")
+    .withEnvironment({ NODE_DEBUG_NATIVE: "COMPILE_CACHE" })
+    .withCommand(["agent", "-help"])
+    .outcome();
+  assert.match(output, /agent-command\.js was accepted/);
+});
