@@ -63,7 +63,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
   [
     "cluster",
     "integration/{backup,cluster,durability}/**/*",
-    "integration/server/{*seal*,*disk*,file-storage,hsm-reload,interrupted-migration,life,quorum}",
+    "integration/server/{*seal*,*disk*,file-storage,hsm-reload,interrupted-migration,life,quorum,thread-growth}",
     "docs/commands/first-cluster",
     "packaging/installing/released-data",
     "simulation/!(linearizability|operator)",

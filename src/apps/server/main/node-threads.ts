@@ -247,7 +247,9 @@ export class NodeThreads {
   async #growTo(running: number, methods: MainMethods): Promise<void> {
     const indexes = [...this.#channels.keys()].slice(this.#requestThreads.length, running);
     this.#wantedThreads = running;
-    await this.#loadAll(indexes);
+    const loaded = this.#loadAll(indexes);
+    // The initial threads are required, and even the first scrape includes them.
+    if (running > this.#options.settings.plan.initialThreads) await loaded;
     if (!this.#isRunning) return;
     await Promise.all(indexes.map((index) => this.#join(index, methods)));
     await Promise.all(this.#requestThreads.map(({ rpc }) => rpc.call("threadsChanged", { running })));
