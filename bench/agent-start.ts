@@ -1,5 +1,5 @@
 // The CPU time of an init container: an agent logs in with a JWT over TLS, writes one file and exits. This
-// checkout runs with the standard image's layout and read-only compile cache. Needs Linux.
+// checkout runs with the standard image's layout and a filled compile cache. Needs Linux.
 //
 // `npm run bench -- agent-start [COMMIT or PROGRAM …] [--runs 30] [--quick] [--json FILE] [--directory D]`
 //
@@ -44,7 +44,7 @@ try {
     { name: "coffer", path: layOutImage() },
     ...others.map((name) => programOf(name, scratch)),
   ];
-  // Fills the page cache.
+  // Fills the page cache and the compile cache.
   for (const { path } of programs) runAgent(path, config);
   const rounds = Array.from({ length: runs }, () => programs.map(({ path }) => runAgent(path, config)));
   const rows = programs.map(({ name }, at) => {
@@ -62,17 +62,15 @@ try {
   rmSync(scratch, { recursive: true, force: true });
 }
 
-/** Follows deploy/docker/Dockerfile. @returns the launcher */
+/** @returns the launcher */
 function layOutImage(): string {
   const folder = join(scratch, "image");
-  const launcher = join(folder, "bin/vault");
   execFileSync(process.execPath, [
     "--no-warnings",
     join(import.meta.dirname, "../deploy/docker/layout.ts"),
     folder,
   ]);
-  execFileSync(launcher, ["agent", "-help"], { env });
-  return launcher;
+  return join(folder, "bin/vault");
 }
 
 /** @returns the agent's configuration file */
@@ -104,7 +102,7 @@ function runAgent(program: string, config: string): { cpuMs: number; tookMs: num
   rmSync(destination, { force: true });
   const [beforeMs, startedMs] = [childrenCpuMs(), performance.now()];
   execFileSync(program, ["agent", `-config=${config}`], {
-    env: { ...env, NODE_COMPILE_CACHE_READONLY: "1" },
+    env,
     stdio: "pipe",
     timeout: 60_000,
   });

@@ -55,9 +55,9 @@ RUN /opt/coffer/scripts/node --no-warnings /opt/coffer/deploy/docker/require-bin
 # and drops to the `vault` user. The server can also write to these directories under a custom entrypoint.
 USER 0:0
 
-# All users run the cached code, so only root may change it.
+# All users run the cached code, so only root may change it. NODE_COMPILE_CACHE_READONLY would make the cache depend on
+# the user ID again.
 RUN chown -R 0:0 /opt/coffer/.cache/compile && chmod -R u=rwX,go=rX /opt/coffer/.cache/compile
-ENV NODE_COMPILE_CACHE_READONLY=1
 
 ARG COMMIT=unknown
 ARG VERSION=unknown
