@@ -19,6 +19,7 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
   },
   fleet: { file: "fleet.ts", says: "thousands of pods connect, log in and read, beside Vault or OpenBao" },
   "agent-start": { file: "agent-start.ts", says: "CPU time of an init container, beside Vault Agent" },
+  everyday: { file: "everyday.ts", says: "the cost of 30 requests per second, beside Vault or OpenBao" },
   kv: { file: "kv.ts", says: "a whole node under load: kv and token lookups beside bare Hono" },
   transit: {
     file: "transit.ts",

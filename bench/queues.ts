@@ -1,15 +1,21 @@
 // Measures the rate of each queue of three audited nodes, and then sends it 20 seconds' work at once. Clients
-// do not retry. Exits with 1 if a request fails. `external_call` needs PostgreSQL.
+// do not retry. Exits with 1 if a request fails. `external_call` needs PostgreSQL, and `hsm` SoftHSM.
 //
-// `npm run bench -- queues [--only login,key_use] [--seconds 20] [--quick] [--json FILE] [--directory D]`
+// `npm run bench -- queues [--only login,key_use] [--seconds 20] [--limit MIB] [--quick] [--json FILE]
+// [--directory D]`
+//
+// `--limit` enforces a memory limit on each node, and needs root.
+
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { choose } from "#test/command/choose.ts";
 import { readOptions } from "#test/command/read-options.ts";
 import { Exposition } from "#test/exposition.ts";
+import { SoftHsm } from "#test/pkcs11/soft-hsm.ts";
 import { THIS_CHECKOUT } from "./beside/entrants.ts";
 import { repeat, SingleRequests } from "./load/single-requests.ts";
+import { MemoryLimit } from "./process/memory-limit.ts";
 import { PeakMemory } from "./process/usage.ts";
 import { VaultCluster } from "./process/vault-cluster.ts";
 import { BURSTS, type Burst } from "./queues/bursts.ts";
@@ -24,6 +30,7 @@ const QUEUES = Object.keys(BURSTS) as (keyof typeof BURSTS)[];
 const options = readOptions({
   only: QUEUES.join(),
   seconds: undefined,
+  limit: 0,
   quick: false,
   json: "",
   directory: tmpdir(),
@@ -31,11 +38,18 @@ const options = readOptions({
 const seconds = options.seconds ?? (options.quick ? 1 : 20);
 const report = newReport("queues", { seconds });
 using folder = mkdtempDisposableSync(join(options.directory, "coffer-bench-queues-"));
+const queues = choose(QUEUES, options.only);
+using hsm = queues.includes("hsm") ? new SoftHsm("coffer") : undefined;
+using cgroup = options.limit > 0 ? new MemoryLimit(options.limit * 2 ** 20, "") : undefined;
 await using cluster = await VaultCluster.start({
-  program: THIS_CHECKOUT,
+  program: cgroup?.wrap(THIS_CHECKOUT, folder.path) ?? THIS_CHECKOUT,
   folder: folder.path,
   nodes: 3,
   isDeployed: true,
+  ...(hsm && {
+    env: hsm.environment,
+    settings: `kms_library "pkcs11" {\nname = "soft"\nlibrary = "${hsm.library}"\n}\n`,
+  }),
 });
 using root = cluster.root;
 
@@ -76,5 +90,5 @@ async function measure(queue: string, { prepare, width, nodes = [0, 1, 2] }: Bur
   report.gates.push(atMost(`${queue}: failed requests`, clients.failed, 0));
 }
 
-for (const queue of choose(QUEUES, options.only)) await measure(queue, BURSTS[queue]);
+for (const queue of queues) await measure(queue, BURSTS[queue]);
 finishReport(report, { json: options.json, isQuick: options.quick });

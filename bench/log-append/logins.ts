@@ -54,7 +54,7 @@ export async function measureLogins({
   let hashes = 0;
   for (let round = 0; round < rounds; round++) {
     quiet.push(...(await appendFor(roundMs)));
-    const logins = new LoginQueue(() => hashes++);
+    const logins = new RequestQueues(() => hashes++);
     busy.push(...(await appendFor(roundMs)));
     await logins.stop();
   }
@@ -75,7 +75,7 @@ export async function measureLogins({
 }
 
 /** Sixty-four logins wait at any time; one is hashed. */
-class LoginQueue {
+class RequestQueues {
   #waiting = QUEUED_LOGINS;
   #isStopped = false;
   readonly #finished: Promise<void>;

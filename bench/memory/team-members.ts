@@ -1,10 +1,10 @@
-// Users whose sets of policies all differ, so that each needs its own compiled ACL.
+// Users whose sets of policies all differ.
 import { randomInt } from "node:crypto";
 import { exportSPKI, generateKeyPair, SignJWT } from "jose";
 import type { HttpClient } from "#test/http-client/http-client.ts";
 import { repeat } from "../load/single-requests.ts";
 
-const TEAMS = 200;
+export const TEAMS = 200;
 const TEAMS_PER_USER = 50;
 
 function policyOf(team: string): string {
@@ -17,8 +17,10 @@ function policyOf(team: string): string {
     .join("\n");
 }
 
-/** @returns their tokens */
-export async function logInTeamMembers(root: HttpClient, users: number): Promise<string[]> {
+type LoginBodyOf = (user: string, teams: readonly number[]) => Promise<object>;
+
+/** Mounts `auth/sso`, and creates a group and a policy for each team. */
+export async function prepareTeams(root: HttpClient): Promise<LoginBodyOf> {
   const write = async (path: string, body: object) => (await root.put(`/v1/${path}`, body)).expect(200, 204);
   const { publicKey, privateKey } = await generateKeyPair("ES256");
   await write("sys/auth/sso", { type: "jwt" });
@@ -41,19 +43,28 @@ export async function logInTeamMembers(root: HttpClient, users: number): Promise
       await write("identity/group-alias", { name, mount_accessor, canonical_id: id });
     },
   );
+  return async (sub, teams) => {
+    const jwt = await new SignJWT({ sub, aud: "vault", groups: teams.map((at) => `team-${at}`) })
+      .setIssuedAt()
+      .setExpirationTime("1d")
+      .setProtectedHeader({ alg: "ES256" })
+      .sign(privateKey);
+    return { role: "staff", jwt };
+  };
+}
+
+/** @returns their tokens */
+export async function logInTeamMembers(root: HttpClient, users: number): Promise<string[]> {
+  const loginBodyOf = await prepareTeams(root);
   const tokens: string[] = [];
   await repeat(
     16,
     (at) => at < users,
     async (at) => {
-      const groups = new Set<string>();
-      while (groups.size < TEAMS_PER_USER) groups.add(`team-${randomInt(TEAMS)}`);
-      const jwt = await new SignJWT({ sub: `user-${at}`, aud: "vault", groups: [...groups] })
-        .setIssuedAt()
-        .setExpirationTime("1d")
-        .setProtectedHeader({ alg: "ES256" })
-        .sign(privateKey);
-      tokens.push((await write("auth/sso/login", { role: "staff", jwt })).json.auth.client_token);
+      const teams = new Set<number>();
+      while (teams.size < TEAMS_PER_USER) teams.add(randomInt(TEAMS));
+      const login = await root.put("/v1/auth/sso/login", await loginBodyOf(`user-${at}`, [...teams]));
+      tokens.push(login.expect(200).json.auth.client_token);
     },
   );
   return tokens;

@@ -26,6 +26,13 @@ export function rssAnonMiB(pid: number): number {
   return Number(kib) / 1024;
 }
 
+/** What the processes have sent to the disk since their start. */
+export function writtenBytes(pids: readonly number[]): number {
+  const of = (pid: number): number =>
+    Number(/^write_bytes: (\d+)$/m.exec(readFileSync(`/proc/${pid}/io`, "utf8"))?.[1]);
+  return pids.reduce((sum, pid) => sum + of(pid), 0);
+}
+
 export class PeakMemory implements Disposable {
   mib = 0;
   readonly #timer: NodeJS.Timeout;

@@ -1,9 +1,9 @@
 // For each queue, a request that waits in it. The keys are the values of the metrics' `queue` label.
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+
 import { Postgresql } from "#test/databases/postgresql.ts";
 import type { HttpResponse } from "#test/http-client/http-response.ts";
+import { PIN } from "#test/pkcs11/soft-hsm.ts";
+import { kubernetesLogin } from "../load/kubernetes-login.ts";
 import type { SingleRequest } from "../load/single-requests.ts";
 
 export interface Setup {
@@ -32,6 +32,8 @@ export const BURSTS = {
   },
   login: { width: 128, nodes: [0], prepare: (setup) => appRoleLogin(setup, "direct") },
   login_forwarding: { width: 128, nodes: [1], prepare: (setup) => appRoleLogin(setup, "forwarded") },
+  write: { width: 128, nodes: [0], prepare: tokenCreation },
+  forwarding: { width: 128, nodes: [1], prepare: tokenCreation },
   password_hash: {
     width: 4,
     async prepare({ write }) {
@@ -58,7 +60,23 @@ export const BURSTS = {
       return { path: "transit/sign/rsa", body: '{"input":"dGV4dA=="}', token };
     },
   },
-  outbound: { width: 128, prepare: slowKubernetesLogin },
+  hsm: {
+    width: 8,
+    nodes: [0],
+    async prepare({ write, token }) {
+      const key = { key_label: "bench", mechanism: "0x0001", key_bits: 2048, allow_generate_key: true };
+      await write("sys/managed-keys/pkcs11/bench", {
+        library: "soft",
+        token_label: "coffer",
+        pin: PIN,
+        ...key,
+      });
+      const path = "sys/managed-keys/pkcs11/bench/test/sign";
+      await write(path, {});
+      return { path, body: "{}", token };
+    },
+  },
+  outbound: { width: 128, prepare: (setup) => kubernetesLogin(setup, REVIEW_MS) },
   external_call: {
     width: 8,
     async prepare({ write, token, services }) {
@@ -98,32 +116,6 @@ async function appRoleLogin({ write }: Setup, mount: string): Promise<SingleRequ
   return { path: `auth/${mount}/login`, body: JSON.stringify({ role_id: "app", secret_id }) };
 }
 
-async function slowKubernetesLogin({ write, ca, services }: Setup): Promise<SingleRequest> {
-  const sub = "system:serviceaccount:default:app";
-  const review = JSON.stringify({ status: { authenticated: true, user: { username: sub, uid: "1" } } });
-  const api = createServer({ keepAliveTimeout: 60_000 }, (incoming, outgoing) => {
-    incoming.resume();
-    setTimeout(() => outgoing.writeHead(201, { "content-type": "application/json" }).end(review), REVIEW_MS);
-  });
-  await once(services.use(api).listen(0, "127.0.0.1"), "listening");
-  const kubernetes_host = `http://127.0.0.1:${(api.address() as AddressInfo).port}`;
-  await write("sys/auth/kubernetes", { type: "kubernetes" });
-  await write("auth/kubernetes/config", {
-    kubernetes_host,
-    kubernetes_ca_cert: ca,
-    disable_local_ca_jwt: true,
-  });
-  await write("auth/kubernetes/role/app", {
-    bound_service_account_names: "app",
-    bound_service_account_namespaces: "default",
-  });
-  const claims = {
-    sub,
-    exp: 4e9,
-    "kubernetes.io": { namespace: "default", serviceaccount: { name: "app", uid: "1" } },
-  };
-  const jwt = [{ alg: "RS256" }, claims, "unsigned"]
-    .map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"))
-    .join(".");
-  return { path: "auth/kubernetes/login", body: JSON.stringify({ role: "app", jwt }) };
+async function tokenCreation({ token }: Setup): Promise<SingleRequest> {
+  return { path: "auth/token/create-orphan", body: '{"policies":["app"]}', token };
 }

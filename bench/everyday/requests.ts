@@ -1,0 +1,42 @@
+// The requests of an ordinary day, and the mounts that they need.
+import { kubernetesLogin } from "../load/kubernetes-login.ts";
+import type { SingleRequest } from "../load/single-requests.ts";
+import { prepareTeams, TEAMS } from "../memory/team-members.ts";
+import { certificateRequest, prepareCertificates } from "../openbao/certificate-requests.ts";
+import type { VaultCluster } from "../process/vault-cluster.ts";
+
+export type Kind = "read" | "write" | "login" | "renewal" | "certificate" | "groups";
+export type Requests = Record<Kind, (at: number) => SingleRequest>;
+
+const APPLICATIONS = 31;
+
+/** @param services gets the imitation of the Kubernetes API */
+export async function prepareRequests(
+  cluster: VaultCluster,
+  services: AsyncDisposableStack,
+): Promise<Requests> {
+  using root = cluster.root;
+  const write = async (path: string, body: object) => (await root.put(`/v1/${path}`, body)).expect(200, 204);
+  await prepareCertificates(root);
+  const login = await kubernetesLogin({ write, services, ca: String(cluster.target.ca) }, 0);
+  const secret = { data: { username: "app", password: "x".repeat(32) } };
+  const tokens = await Array.fromAsync({ length: APPLICATIONS }, async (_, at): Promise<string> => {
+    await write(`v2/data/app/${at}`, secret);
+    return (await write(login.path, JSON.parse(login.body))).json.auth.client_token;
+  });
+  const loginBodyOf = await prepareTeams(root);
+  const member = JSON.stringify(await loginBodyOf("manager", [...Array(TEAMS).keys()]));
+  const { path, body } = certificateRequest("sign csr");
+  const ofApplication = (at: number): SingleRequest => ({
+    path: `v2/data/app/${at % APPLICATIONS}`,
+    token: tokens[at % APPLICATIONS],
+  });
+  return {
+    read: ofApplication,
+    write: (at) => ({ ...ofApplication(at), body: JSON.stringify(secret) }),
+    login: () => login,
+    renewal: (at) => ({ ...ofApplication(at), path: "auth/token/renew-self", body: "{}" }),
+    certificate: (at) => ({ ...ofApplication(at), path: path.slice("/v1/".length), body: String(body) }),
+    groups: () => ({ path: "auth/sso/login", body: member }),
+  };
+}
