@@ -1,5 +1,6 @@
 // `npm run chaos -- applications [--seed S] [--seeds N] [--program bin/coffer]`: applications keep using their
 // credentials during failovers, rotations and restarts. docs/decisions/test-suites.md has the rules.
+// With `--minutes 90`, the incidents repeat, and the resources of nodes and agents must level off.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -11,7 +12,7 @@ import { vaultProgram } from "#test/compare/vault-program.ts";
 import { pgbouncerMissing } from "#test/databases/pgbouncer.ts";
 import { postgresqlMissing } from "#test/databases/postgresql.ts";
 
-const options = readOptions({ seed: Date.now() % 1_000_000, seeds: 1, program: "bin/coffer" });
+const options = readOptions({ seed: Date.now() % 1_000_000, seeds: 1, minutes: 0, program: "bin/coffer" });
 const missing = postgresqlMissing() || pgbouncerMissing() || missingClocks();
 if (missing) leave(2, missing);
 const vault = vaultProgram() ?? leave(2, "Vault is not installed: run .ci/install, or set VAULT_PROGRAM");
@@ -22,7 +23,9 @@ for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exi
 
 for (let seed = options.seed; seed < options.seed + options.seeds; seed++) {
   const folder = mkdtempSync(join(tmpdir(), "coffer-applications-"));
-  const hasPassed = await runApplications({ seed, folder, programs, say }).catch(console.error);
+  const hasPassed = await runApplications({ seed, minutes: options.minutes, folder, programs, say }).catch(
+    console.error,
+  );
   say(hasPassed ? `seed ${seed} passed` : `seed ${seed} failed; data and logs: ${folder}`);
   if (hasPassed) rmSync(folder, { recursive: true, force: true });
   else process.exitCode = 1;

@@ -1,14 +1,17 @@
 // An application that keeps using whatever its agent has written to its files.
+
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Client, DatabaseError } from "pg";
 import { Secret } from "#lib/base/secret.ts";
 import { ApiError } from "#lib/client/response.ts";
+import { freePort } from "#test/server/free-port.ts";
 import { PrintingProcess } from "#test/server/printing-process.ts";
 import { until } from "#test/until.ts";
 import { type Environment, MAX_TTL_SECONDS, TIMEOUT_MS, TTL_SECONDS } from "./environment.ts";
 import { type Check, Violation } from "./judge.ts";
+import type { Watched } from "./leak-watch.ts";
 import type { KvWriter } from "./observers.ts";
 
 export interface ApplicationOptions {
@@ -41,6 +44,7 @@ export class Application implements AsyncDisposable {
   readonly #environment: Environment;
   readonly #options: ApplicationOptions;
   readonly #name: string;
+  #listener = "";
   #agent: PrintingProcess | undefined;
 
   constructor(environment: Environment, options: ApplicationOptions) {
@@ -53,16 +57,24 @@ export class Application implements AsyncDisposable {
   /** Resolves when the agent has written all files. */
   async start(): Promise<void> {
     const { root } = this.#environment;
+    this.#listener = `127.0.0.1:${await freePort()}`;
     const role = `auth/approle/role/${this.#name}`;
     await root.post(role, { role_id: this.#name, token_policies: "app", ...LOGINS[this.#options.login] });
     writeFileSync(this.#path("role-id"), this.#name);
     writeFileSync(this.#path("secret-id"), String((await root.post(`${role}/secret-id`))?.data?.secret_id));
     writeFileSync(this.#path("agent.json"), JSON.stringify(this.#config()));
     // The environment takes precedence over the configuration.
-    const place = { cwd: this.#path(""), env: { VAULT_ADDR: root.origin } };
+    const place = { cwd: this.#path(""), env: { ...this.#environment.env, VAULT_ADDR: root.origin } };
     this.#agent = new PrintingProcess(this.#options.program, ["agent", "-config=agent.json"], place);
     const files = [...Object.keys(TEMPLATES), "token"];
     await until(`the files of ${this.#name}`, () => files.every((file) => existsSync(this.#path(file))));
+  }
+
+  /** Empty for Vault Agent. */
+  get watched(): Watched[] {
+    if (!this.#agent || this.#options.agent !== "coffer") return [];
+    const metricsUrl = `http://${this.#listener}/agent/v1/metrics`;
+    return [{ name: this.#name, pid: this.#agent.pid, dataDirectory: this.#path(""), metricsUrl }];
   }
 
   checks(kv: KvWriter): Check[] {
@@ -104,6 +116,9 @@ export class Application implements AsyncDisposable {
     const config = { role_id_file_path: "role-id", secret_id_file_path: "secret-id" };
     return {
       vault: { address: this.#environment.root.origin },
+      ...(this.#options.agent === "coffer" && {
+        listener: [{ type: "tcp", address: this.#listener, tls_disable: true, role: "metrics_only" }],
+      }),
       auto_auth: {
         method: [{ type: "approle", config }],
         sink: [{ type: "file", config: { path: this.#path("token") } }],

@@ -21,11 +21,14 @@ export interface Environment {
   /** Connects through the load balancer. */
   readonly root: VaultClient;
   readonly caPem: string;
+  /** For nodes and agents. */
+  readonly env: Readonly<Record<string, string>>;
 }
 
 interface EnvironmentOptions {
   readonly folder: string;
   readonly program: string;
+  readonly env: Environment["env"];
   readonly poolMode: "session" | "transaction";
 }
 
@@ -51,7 +54,7 @@ const ACCOUNT = {
 
 /** @param resources owns everything that is started */
 export async function startEnvironment(
-  { folder, program, poolMode }: EnvironmentOptions,
+  { folder, program, poolMode, env }: EnvironmentOptions,
   resources: AsyncDisposableStack,
 ): Promise<Environment> {
   const database = resources.use(await Postgresql.start());
@@ -67,7 +70,7 @@ export async function startEnvironment(
       folder,
       launcher: program,
       seal: { hcl: peer.seal() },
-      envOf: (name) => clocks.environment(name),
+      envOf: (name) => ({ ...clocks.environment(name), ...env }),
     }),
   );
   const ports = cluster.nodes.map(({ address }) => Number(new URL(address).port));
@@ -77,7 +80,7 @@ export async function startEnvironment(
   for (const [path, body] of setupRequests(pooler))
     await until(path, () => root.post(path, body).then(() => true));
   const caPem = String((await root.read("pki/cert/ca"))?.data?.certificate);
-  return { folder, cluster, peer, clocks, database, pooler, root, caPem };
+  return { folder, cluster, peer, clocks, database, pooler, root, caPem, env };
 }
 
 function setupRequests(pooler: Pgbouncer): [path: string, body: JsonObject][] {

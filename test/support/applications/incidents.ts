@@ -8,9 +8,11 @@ type Incident = readonly [name: string, run: () => Promise<void>];
 
 /** After an interrupted rotation, Coffer rejects the next one for a minute. */
 const REQUEST_MS = 90_000;
+/** A process takes a moment to notice its corrected clock. */
+const CORRECTION_MS = 5000;
 
-/** Every seed has all incidents, in its own order. */
-export function incidentsOf(environment: Environment, random: SeededRandom): Incident[] {
+/** Every seed has all incidents, in its own order. Later rounds restart no node, which would hide a leak. */
+export function incidentsOf(environment: Environment, random: SeededRandom, round: number): Incident[] {
   const { cluster, peer, pooler, database, clocks, root } = environment;
   const stepSeconds = random.pick([3600, -3600]);
   const post = async (path: string): Promise<void> => {
@@ -33,17 +35,29 @@ export function incidentsOf(environment: Environment, random: SeededRandom): Inc
     await post("sys/rotate");
     await post("sys/rotate/root");
   };
+  const ofLeader: Incident[] =
+    round > 0
+      ? [["move the leader", () => post("sys/step-down")]]
+      : [
+          ["kill the leader", () => restartLeader("SIGKILL")],
+          ["kill the leader", () => restartLeader("SIGKILL")],
+          ["restart the leader", () => restartLeader("SIGTERM")],
+        ];
   const incidents: Incident[] = [
-    ["kill the leader", () => restartLeader("SIGKILL")],
-    ["kill the leader", () => restartLeader("SIGKILL")],
-    ["restart the leader", () => restartLeader("SIGTERM")],
+    ...ofLeader,
     ["restart PgBouncer", () => restart(pooler)],
     ["restart PostgreSQL", () => restart(database)],
     ["rotate the seal, barrier and root keys", rotateKeys],
     ["rotate the root password", () => post("database/rotate-root/app")],
     [
       `step the leader's clock by ${stepSeconds} s`,
-      async () => clocks.set((await cluster.leader()).name, stepSeconds),
+      async () => {
+        const leader = await cluster.leader();
+        // The majority's clocks must stay right.
+        for (const { name } of cluster.nodes) if (name !== leader.name) clocks.set(name, 0);
+        if (round > 0) await delay(CORRECTION_MS);
+        clocks.set(leader.name, stepSeconds);
+      },
     ],
   ];
   return incidents

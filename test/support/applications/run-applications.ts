@@ -1,4 +1,5 @@
 // One seed of the application test.
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -9,10 +10,13 @@ import { Application } from "./application.ts";
 import { type Environment, MAX_TTL_SECONDS, startEnvironment } from "./environment.ts";
 import { incidentsOf } from "./incidents.ts";
 import { Judge } from "./judge.ts";
+import { LeakWatch, type Watched } from "./leak-watch.ts";
 import { accountExpiry, jobAccounts, KvWriter, MAX_DROP_DELAY_SECONDS, rootPasswords } from "./observers.ts";
 
 interface RunOptions {
   readonly seed: number;
+  /** Repeats the incidents for this long, and looks for leaks. 0: one round. */
+  readonly minutes: number;
   readonly folder: string;
   /** Coffer's runs the nodes too. */
   readonly programs: Readonly<Record<"coffer" | "vault", string>>;
@@ -23,13 +27,25 @@ interface RunOptions {
 const RUN_MS = (MAX_TTL_SECONDS + 10) * 1000;
 /** Separates outages even if a busy host has delayed the schedule. */
 const RECOVERY_MS = 5000;
+/** A trend needs three samples, and the first round has none. */
+const MIN_ROUNDS = 4;
 
 /** @returns whether it passed */
-export async function runApplications({ seed, folder, programs, say }: RunOptions): Promise<boolean> {
+export async function runApplications({
+  seed,
+  minutes,
+  folder,
+  programs,
+  say,
+}: RunOptions): Promise<boolean> {
   const poolMode = seed % 2 === 0 ? "session" : "transaction";
   say(`seed ${seed}, ${poolMode} pooling`);
   await using resources = new AsyncDisposableStack();
-  const environment = await startEnvironment({ folder, program: programs.coffer, poolMode }, resources);
+  const leaks = minutes > 0 ? new LeakWatch(folder) : undefined;
+  const environment = await startEnvironment(
+    { folder, program: programs.coffer, poolMode, env: leaks?.env ?? {} },
+    resources,
+  );
   resources.defer(() => writeFileSync(join(folder, "nodes.log"), environment.cluster.output));
   const agents = resources.use(new AsyncDisposableStack());
   const applications = (["coffer", "vault"] as const).flatMap((agent) =>
@@ -52,17 +68,31 @@ export async function runApplications({ seed, folder, programs, say }: RunOption
     return run().catch((error: Error) => judge.report(name, reasonInOneLine(error.cause ?? error)));
   };
   const random = new SeededRandom(seed);
-  const incidents = incidentsOf(environment, random.fork());
-  const [startMs, slotMs] = [performance.now(), RUN_MS / (incidents.length + 1)];
-  const awaitSlot = (slot: number) =>
-    delay(Math.max(startMs + slot * slotMs - performance.now(), RECOVERY_MS));
-  for (const [index, [name, run]] of incidents.entries()) {
-    await awaitSlot(index + random.below(100) / 100);
-    await attempt(name, run);
+  const { nodes, rootToken } = environment.cluster;
+  const watched = (): Watched[] => [
+    ...nodes.map(({ name, pid, dataDirectory, address }) => ({
+      name,
+      pid,
+      dataDirectory,
+      metricsUrl: `${address}/v1/sys/metrics`,
+    })),
+    ...applications.flatMap((application) => application.watched),
+  ];
+  const rounds = leaks ? Math.max(MIN_ROUNDS, (minutes * 60_000) / RUN_MS) : 1;
+  for (let round = 0; round < rounds; round++) {
+    const incidents = incidentsOf(environment, random.fork(), round);
+    const [startMs, slotMs] = [performance.now(), RUN_MS / (incidents.length + 1)];
+    const awaitSlot = (slot: number) =>
+      delay(Math.max(startMs + slot * slotMs - performance.now(), RECOVERY_MS));
+    for (const [index, [name, run]] of incidents.entries()) {
+      await awaitSlot(index + random.below(100) / 100);
+      await attempt(name, run);
+    }
+    await awaitSlot(incidents.length + 1);
+    if (leaks && round > 0) await attempt("sample the resources", () => leaks.sample(watched(), rootToken));
   }
-  await awaitSlot(incidents.length + 1);
   done.abort();
-  for (const summary of await summaries) say(summary);
+  for (const summary of [...(await summaries), ...(leaks?.conclude(judge) ?? [])]) say(summary);
 
   await agents.disposeAsync();
   await attempt("revoke all leases", () => revokeAll(environment));

@@ -10,8 +10,8 @@ const ALLOWED_GROWTH = { memoryMiB: 48, descriptors: 24, diskMiB: 96 };
 type Resource = keyof typeof ALLOWED_GROWTH;
 export type Sample = Readonly<Record<Resource, number>>;
 
-export interface Trend {
-  readonly resource: Resource;
+export interface Trend<Name = Resource> {
+  readonly resource: Name;
   readonly before: number;
   readonly after: number;
   readonly leaks: boolean;
@@ -28,14 +28,21 @@ export function sampleOf({ pid, dataDirectory }: { pid: number; dataDirectory: s
   };
 }
 
-/** Compares the medians of the last two thirds. In the first third, caches and the retained log fill up. */
 export function trendsOf(samples: readonly Sample[]): Trend[] {
+  return growthOf(samples, ALLOWED_GROWTH);
+}
+
+/** Compares the medians of the last two thirds. In the first third, caches and the retained log fill up. */
+export function growthOf<Name extends string>(
+  samples: readonly Record<Name, number>[],
+  allowed: Record<Name, number>,
+): Trend<Name>[] {
   const third = Math.floor(samples.length / 3);
   if (third === 0) throw new RangeError("a trend needs at least three samples");
-  return (Object.keys(ALLOWED_GROWTH) as Resource[]).map((resource) => {
+  return (Object.keys(allowed) as Name[]).map((resource) => {
     const values = samples.map((sample) => sample[resource]);
     const before = Math.round(median(values.slice(third, -third)));
     const after = Math.round(median(values.slice(-third)));
-    return { resource, before, after, leaks: after - before > ALLOWED_GROWTH[resource] };
+    return { resource, before, after, leaks: after - before > allowed[resource] };
   });
 }

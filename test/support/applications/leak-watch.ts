@@ -1,0 +1,61 @@
+// Samples nodes and agents during a long run, and reports what keeps growing.
+import { appendFileSync, globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { growthOf, sampleOf } from "#test/soak/resource-use.ts";
+import type { Judge } from "./judge.ts";
+
+/** Between the last two thirds of a run. The heap includes compiled code, and the log grows by segments. */
+const ALLOWED_GROWTH = { liveHeapKiB: 3072, memoryMiB: 48, descriptors: 12, diskMiB: 96, series: 40 };
+
+type Sample = Record<keyof typeof ALLOWED_GROWTH, number>;
+
+export interface Watched {
+  readonly name: string;
+  readonly pid: number;
+  readonly dataDirectory: string;
+  readonly metricsUrl: string;
+}
+
+export class LeakWatch {
+  readonly #folder: string;
+  readonly #samples = new Map<string, Sample[]>();
+
+  /** @param folder gets `samples.jsonl` */
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** For each watched process. */
+  get env(): Record<string, string> {
+    const probe = join(import.meta.dirname, "live-heap.ts");
+    return { COFFER_TEST_HEAPS: this.#folder, NODE_OPTIONS: `--expose-gc --import=${probe}` };
+  }
+
+  async sample(processes: readonly Watched[], token: string): Promise<void> {
+    for (const watched of processes) {
+      const { name, pid, metricsUrl } = watched;
+      const response = await fetch(`${metricsUrl}?format=prometheus`, {
+        headers: { "X-Vault-Token": token },
+      });
+      if (!response.ok) throw new Error(`the metrics of ${name} returned ${response.status}`);
+      const series = (await response.text()).match(/^\w/gm)?.length ?? 0;
+      const heaps = globSync(join(this.#folder, `${pid}-*.heap`)).map((file) =>
+        Number(readFileSync(file, "utf8")),
+      );
+      if (heaps.length === 0) throw new Error(`${name} has not reported its heap`);
+      const sample = { ...sampleOf(watched), series, liveHeapKiB: heaps.reduce((a, b) => a + b) / 1024 };
+      this.#samples.set(name, [...(this.#samples.get(name) ?? []), sample]);
+      appendFileSync(join(this.#folder, "samples.jsonl"), `${JSON.stringify({ name, ...sample })}\n`);
+    }
+  }
+
+  /** @returns a summary of each process */
+  conclude(judge: Judge): string[] {
+    return [...this.#samples].map(([name, samples]) => {
+      const trends = growthOf(samples, ALLOWED_GROWTH);
+      for (const { resource, leaks } of trends)
+        if (leaks) judge.report(`${name} ${resource}`, "it keeps growing");
+      return `${name}: ${trends.map(({ resource, before, after }) => `${resource} ${before} to ${after}`).join(", ")}`;
+    });
+  }
+}
