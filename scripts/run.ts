@@ -39,6 +39,10 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
     mutants: ["scripts/test/sim-mutants.ts"],
     "crash-matrix": ["scripts/test/crash-matrix.ts"],
   },
+  release: {
+    "": ["scripts/release/main.ts"],
+    record: ["scripts/release/record.ts"],
+  },
   compare: {
     "": ["scripts/test/compare.ts"],
     policies: ["scripts/test/policy-oracle.ts"],

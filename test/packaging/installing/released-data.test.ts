@@ -6,28 +6,17 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import type { HttpClient } from "#test/http-client/http-client.ts";
+import {
+  RECORDED_NODE,
+  RECORDINGS,
+  type RecordedRequest,
+  type RecordedResponse,
+  responseTo,
+  untilServing,
+} from "#test/installing/recording.ts";
 import { type Api, differences, removedFrom } from "#test/installing/release-promises.ts";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf } from "#test/server/unsealed-server.ts";
-import { until } from "#test/until.ts";
-
-const RECORDINGS = process.env.COFFER_RELEASED ?? join(import.meta.dirname, "testdata");
-const NODE = {
-  tls: false,
-  storageKeys: 'node_id = "one"',
-  config: `seal "static" {
-    current_key_id = "k1"
-    current_key    = "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff"
-  }`,
-};
-
-interface Exchange {
-  readonly method: string;
-  readonly path: string;
-  readonly body?: unknown;
-  readonly status: number;
-  readonly answer: unknown;
-}
 
 const releases = globSync("*/answers.json", { cwd: RECORDINGS }).map(dirname);
 assert.ok(releases.length > 0, `${RECORDINGS} has no recordings`);
@@ -42,7 +31,7 @@ for (const release of releases) {
     mkdirSync(data);
     execFileSync("tar", ["-xzf", join(RECORDINGS, release, "data.tar.gz"), "-C", data]);
     chmodSync(data, 0o700);
-    await using server = await ServerProcess.start({ ...NODE, folder: folder.path });
+    await using server = await ServerProcess.start({ ...RECORDED_NODE, folder: folder.path });
     using root = clientOf(server).with({ token });
 
     assert.deepEqual(await replay(root, answers), []);
@@ -51,7 +40,7 @@ for (const release of releases) {
   });
 
   test(`a snapshot of release ${release} restores`, async () => {
-    await using server = await ServerProcess.start(NODE);
+    await using server = await ServerProcess.start(RECORDED_NODE);
     using anonymous = clientOf(server);
     const keys = await anonymous.put("/v1/sys/init", { recovery_shares: 1, recovery_threshold: 1 });
     using operator = anonymous.with({ token: keys.expect(200).json.root_token });
@@ -78,21 +67,19 @@ test("a removed operation or field is reported", () => {
   ]);
 });
 
-async function untilServing(client: HttpClient): Promise<void> {
-  for (const path of ["sys/health", "auth/token/lookup-self"])
-    await until(path, async () => (await client.get(`/v1/${path}`)).expect(200));
-}
-
 /** @returns how today's responses differ */
-async function replay(client: HttpClient, exchanges: readonly Exchange[]): Promise<string[]> {
+async function replay(
+  client: HttpClient,
+  exchanges: readonly (RecordedRequest & RecordedResponse)[],
+): Promise<string[]> {
   await untilServing(client);
   const found: string[] = [];
-  for (const { method, path, body, status, answer } of exchanges) {
-    const { pathname, search } = new URL(`http://localhost/v1/${path}`);
-    const response = await client.send({ method, path: pathname + search, body });
-    const isJson = response.headers["content-type"]?.includes("json") && response.bytes.length > 0;
-    const now = { status: response.status, answer: isJson ? response.json : response.bytes };
-    found.push(...differences({ status, answer }, now, `${method} ${path}`));
+  for (const { status, answer, ...request } of exchanges) {
+    const now = await responseTo(client, request);
+    // The tokens of the older recordings live for 32 days.
+    const expiresAt = (answer as { data?: { expire_time?: string } } | undefined)?.data?.expire_time;
+    if (now.status === 403 && expiresAt && Date.parse(expiresAt) <= Date.now()) continue;
+    found.push(...differences({ status, answer }, now, `${request.method} ${request.path}`));
   }
   return found;
 }

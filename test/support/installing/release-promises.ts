@@ -30,15 +30,25 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null;
 }
 
+export function apiOf(document: OpenApi): Api {
+  const api: Api = {};
+  for (const [path, item] of Object.entries(document.paths)) {
+    const operations = Object.entries(item).filter(([method]) =>
+      /^(get|post|put|patch|delete)$/.test(method),
+    );
+    api[path.replace(/\{[^}]*\}/g, "{}")] = Object.fromEntries(
+      operations.map(([method, operation]) => [method, fieldsOf(operation, document).sort()]),
+    );
+  }
+  return api;
+}
+
 export function removedFrom(released: Api, document: OpenApi): string[] {
-  const paths = new Map(
-    Object.entries(document.paths).map(([path, item]) => [path.replace(/\{[^}]*\}/g, "{}"), item]),
-  );
+  const api = apiOf(document);
   return Object.entries(released).flatMap(([path, operations]) =>
     Object.entries(operations).flatMap(([method, fields]) => {
-      const operation = paths.get(path)?.[method];
-      if (!operation) return [`${method} ${path}`];
-      const current = fieldsOf(operation, document);
+      const current = api[path]?.[method];
+      if (!current) return [`${method} ${path}`];
       return fields.filter((field) => !current.includes(field)).map((field) => `${method} ${path}: ${field}`);
     }),
   );
