@@ -36,6 +36,7 @@ export async function kubernetesLogin(
   });
   const claims = {
     sub,
+    nbf: 1e9,
     exp: 4e9,
     "kubernetes.io": { namespace: "default", serviceaccount: { name: "app", uid: "1" } },
   };

@@ -17,7 +17,7 @@ import type { Request } from "#sdk/logical/request.ts";
 import { MAX_FORWARDED_CALLS } from "./forwarding/request-forwarding.ts";
 import { sizeOf } from "./large-bodies.ts";
 
-/** With this many uncommitted writes, further ones wait. Each mount still runs a few, so that none starves. */
+/** With this many uncommitted writes, further ones wait. Each mount still runs a few. */
 const LAGGING = { writes: 512, runningPerMount: STARTS_PER_TURN };
 /** Further logins wait on their standby, which can reject an excess without burdening the leader. */
 const FORWARDED_LOGINS_PER_MOUNT = 2 * RUNNING_PER_MOUNT;
