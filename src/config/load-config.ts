@@ -1,5 +1,7 @@
 // Loads a configuration: reads the -config files, derives the settings, and checks the files that they name.
+
 import type { NetworkAddress } from "#lib/address/network-address.ts";
+import type { HclObject } from "#lib/base/hcl/ast.ts";
 import { type ConfigProblem, ProblemList } from "#lib/config-reader/config-problem.ts";
 import { Environment, type EnvironmentVariables } from "#lib/config-reader/read-context.ts";
 import { checkSealFiles, checkSecretFile, checkTlsFiles, FileProblems } from "./files/check-files.ts";
@@ -15,6 +17,8 @@ export interface LoadConfigInputs {
   readonly paths: readonly string[];
   /** Additional sources that precede the files, such as that of -dev. */
   readonly sources?: readonly ConfigSource[];
+  /** Used instead of the files. */
+  readonly tree?: HclObject | undefined;
   readonly environment: EnvironmentVariables;
   readonly flags?: Readonly<Record<string, string | undefined>>;
   readonly reloading?: boolean;
@@ -40,9 +44,11 @@ export function loadConfigHere(
 export function loadConfig(inputs: LoadConfigInputs): LoadedConfig {
   const problems = new ProblemList();
   const builtIn = inputs.sources ?? [];
-  const files = readConfigSources(pathsOf(inputs), inputs.files, problems, builtIn.length > 0);
+  const files = inputs.tree
+    ? []
+    : readConfigSources(pathsOf(inputs), inputs.files, problems, builtIn.length > 0);
   const sources = [...builtIn, ...files];
-  if (sources.length === 0 && problems.of("error").length === 0) {
+  if (!inputs.tree && sources.length === 0 && problems.of("error").length === 0) {
     problems.error({ source: "-config", line: 0, column: 0 }, "", "is required: a file or a directory");
   }
   const decision = decideConfig({ ...inputs, sources });

@@ -39,6 +39,8 @@ export type ServerConfig = SettingsOf<typeof readServer> & {
 export interface ConfigInputs {
   /** In order: the last value of a key applies, and repeatable blocks add up. */
   readonly sources: readonly ConfigSource[];
+  /** Used instead of the sources. */
+  readonly tree?: HclObject | undefined;
   readonly environment: EnvironmentVariables;
   /** By name without a dash: `log-level`. */
   readonly flags?: Readonly<Record<string, string | undefined>>;
@@ -64,7 +66,7 @@ export interface ConfigDecision {
 export function decideConfig(inputs: ConfigInputs): ConfigDecision {
   const problems = new ProblemList();
   const settings = new Map<string, Setting>();
-  const tree = parseSources(inputs.sources, problems);
+  const tree = inputs.tree ?? parseSources(inputs.sources, problems);
   const context: ReadContext = {
     problems,
     settings,

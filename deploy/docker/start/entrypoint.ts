@@ -9,7 +9,6 @@ import {
   withProgram,
   withSettings,
 } from "./container-command.ts";
-import { isEdited, PINNED_FLAG } from "./edited-config.ts";
 
 const OWNER_ONLY = { mode: 0o600 };
 
@@ -18,10 +17,7 @@ const environment = withAddresses(process.env);
 let words = withProgram(
   environment.COFFER_CONFIG_CHECK ? ["kubernetes", "check-config"] : process.argv.slice(2),
 );
-if (words.includes(PINNED_FLAG) && isEdited(CONFIG_FOLDER)) {
-  process.stderr.write(`Warning: the chart's ConfigMap was edited, so this pod reads ${CONFIG_FOLDER}\n`);
-  words = words.with(words.indexOf(PINNED_FLAG), `-config=${CONFIG_FOLDER}`);
-} else if (startsServer(words)) {
+if (startsServer(words)) {
   const localConfig = environment.VAULT_LOCAL_CONFIG ? keep(environment.VAULT_LOCAL_CONFIG) : undefined;
   words = withSettings(words, { environment, localConfig, isFolderEmpty: isEmpty(CONFIG_FOLDER) });
 }

@@ -6,11 +6,14 @@ import type { ServerConfig } from "#config/server-config.ts";
 import { SEAL_CONFIG_KEY } from "#core/sealing/seal-records.ts";
 import { isSelfInitPending } from "#core/sealing/self-init-record.ts";
 import { ServiceManager } from "#integrations/systemd/service-manager.ts";
+import type { HclObject } from "#lib/base/hcl/ast.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VAULT_VERSION } from "#lib/base/version.ts";
 import { formatProblem } from "#lib/config-reader/config-problem.ts";
 import { thisMachine } from "#lib/process/machine.ts";
 import { type DataDirectory, prepareDataDirectory, startFailure } from "./disk/data-directory.ts";
+import { ConfigFallback } from "./fallback/config-fallback.ts";
+import { needsSavedSeals } from "./fallback/seal-trial.ts";
 import { type RunningLog, startLogging } from "./logging/start-logging.ts";
 import { DevMode } from "./main/dev-mode.ts";
 import { nodeSettings } from "./main/node-settings.ts";
@@ -18,7 +21,7 @@ import { openSeals } from "./main/open-seals.ts";
 import { exitNow, writePidFile } from "./main/process.ts";
 import { Reloader } from "./main/reload.ts";
 import type { RunningServer } from "./main/running-server.ts";
-import { banner, reportProblems, reportStart, type StartReportOptions } from "./main/start-report.ts";
+import { banner, reportProblems, reportStart, type StartReportOptions, serves } from "./main/start-report.ts";
 import { startServer } from "./main/start-server.ts";
 import { stopInTime } from "./main/stop-in-time.ts";
 import { beginConsulRegistration } from "./registration/consul-registration.ts";
@@ -29,6 +32,9 @@ import { parseServerFlags, type ServerFlags, serverHelp } from "./server-flags.t
 import { createSharedMemory } from "./threads/shared-memory.ts";
 
 const REMOVED = "this node was removed from its cluster: to rejoin, restart it with an empty data directory";
+const USES_SAVED =
+  "the changed configuration failed, so this node uses its saved configuration: correct or roll back the change";
+const WRONG_SEAL = "the changed seal does not unseal this node, but the previous one does";
 
 const DRAIN_MS = 10_000;
 /** A failed node exits after this time even if a thread hangs. */
@@ -56,9 +62,14 @@ export async function run(words: readonly string[]): Promise<number> {
   const dev = flags.dev ? await DevMode.prepare(flags) : undefined;
   const [devProblem] = dev?.errors ?? [];
   if (devProblem) return reject(formatProblem(devProblem));
-  const loaded = load(flags, dev, false);
+  const fallback = new ConfigFallback({
+    environment: dev ? {} : process.env,
+    load: (tree) => load(flags, dev, false, tree),
+    warn: (message) => process.stderr.write(`Warning: ${message}\n`),
+  });
+  const { loaded } = fallback;
   if (!loaded.config) return reject(loaded.errors[0] ? formatProblem(loaded.errors[0]) : "no configuration");
-  return serve({ flags, dev, loaded, config: loaded.config });
+  return serve({ flags, dev, loaded, config: loaded.config, fallback });
 }
 
 interface Started {
@@ -66,20 +77,21 @@ interface Started {
   dev: DevMode | undefined;
   loaded: LoadedConfig;
   config: ServerConfig;
+  fallback: ConfigFallback;
 }
 
-async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
+async function serve({ flags, dev, loaded, config, fallback }: Started): Promise<number> {
   const startReloading = awaitHangups();
   let directory: DataDirectory;
   try {
     directory = prepareDataDirectory(config, loaded.tighten);
   } catch (error) {
-    return reject(`Error starting the server: ${(error as Error).message}`);
+    return rejectStart((error as Error).message, fallback);
   }
   const settings = nodeSettings(config, await thisMachine(), directory.path);
   const ended = Promise.withResolvers<number>();
   const memory = createSharedMemory(settings.plan);
-  const failure = failedStart(directory);
+  const failure = failedStart(directory, fallback);
   let log: RunningLog;
   let server: RunningServer;
   let removePidFile: () => void;
@@ -89,7 +101,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
     server = await startServer({
       settings,
       memory,
-      ...configuredParts({ config, loaded }),
+      ...configuredParts({ config, loaded, fallback }),
       fail: (reason, abandon) => endFailed(directory, reason, abandon),
       logger: log.logger,
       reportFailure: failure.report,
@@ -112,16 +124,16 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   const abandon = (reason: string): void => endFailed(directory, reason, async () => removePidFile());
   // Registered before any output: a process that reads the banner may stop the server immediately.
   watchSignals({ logger, stop, abandon, ended: ended.resolve });
-  startReloading(reloadOf({ flags, dev, loaded, config, server, log, systemd }));
+  startReloading(reloadOf({ flags, dev, loaded, config, fallback, server, log, systemd }));
   process.stdout.write(banner(config, settings));
+  void watchStart(server, fallback, logger, stopping.signal);
   if (server.cluster.membership.isRemoved) logger.error(REMOVED);
   else void reportStart(startReport(server, { config, dev, logger }), stopping.signal);
   void systemd.ready();
   directory.tidy();
   void departure?.deleteFormerData(stopping.signal);
   await Promise.race([dev?.begin(server, config, stopping.signal), ended.promise]);
-  const code = await ended.promise;
-  stopping.abort();
+  const code = await ended.promise.finally(() => stopping.abort());
   removePidFile();
   log.close();
   directory.remove();
@@ -131,22 +143,27 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
 function configuredParts({
   config,
   loaded,
-}: Pick<Started, "config" | "loaded">): Pick<
+  fallback,
+}: Pick<Started, "config" | "loaded" | "fallback">): Pick<
   Parameters<typeof startServer>[0],
-  "config" | "configuration" | "openSeals"
+  "config" | "configuration" | "openSeals" | "usesSavedConfig"
 > {
   return {
     config,
     configuration: sanitizedConfig(config, loaded),
     openSeals: (logger) => openSeals(config, logger),
+    usesSavedConfig: () => fallback.isActive,
   };
 }
 
 /** Both functions print the cause unless it has been printed, and return the exit code. */
-function failedStart(directory: DataDirectory): Record<"report" | "end", (error: unknown) => number> {
+function failedStart(
+  directory: DataDirectory,
+  fallback: ConfigFallback,
+): Record<"report" | "end", (error: unknown) => number> {
   let code: number | undefined;
   const print = (error: unknown): number => {
-    code ??= reject(`Error starting the server: ${startFailure(error, directory.path)}`);
+    code ??= rejectStart(startFailure(error, directory.path), fallback);
     return code;
   };
   const end = (error: unknown): number => {
@@ -156,6 +173,32 @@ function failedStart(directory: DataDirectory): Record<"report" | "end", (error:
     return print(error);
   };
   return { report: print, end };
+}
+
+function rejectStart(reason: string, fallback: ConfigFallback): number {
+  fallback.noteFailure(reason);
+  return reject(`Error starting the server: ${reason}`);
+}
+
+/** Tells the fallback how the start ends. Never rejects. */
+async function watchStart(
+  server: RunningServer,
+  fallback: ConfigFallback,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const { reason } = fallback;
+  if (reason !== undefined) logger.error(USES_SAVED, { reason });
+  void serves(server.status, signal).then((isServing) => isServing && fallback.noteServing());
+  try {
+    const saved = fallback.withOtherSeals();
+    if (!saved || !(await needsSavedSeals(server, saved, { logger, signal }))) return;
+    if (!fallback.noteFailure(WRONG_SEAL)) return;
+    logger.error("stopping, to restart with the saved configuration", { reason: WRONG_SEAL });
+    process.kill(process.pid, "SIGTERM");
+  } catch (error) {
+    logger.warn("cannot open the saved configuration's seal", { reason: (error as Error).message });
+  }
 }
 
 function endFailed(directory: DataDirectory, reason: string, abandon: () => Promise<void>): void {
@@ -205,13 +248,19 @@ function podState({ status, cluster }: RunningServer): PodState {
   };
 }
 
-function load(flags: ServerFlags, dev: DevMode | undefined, reloading: boolean): LoadedConfig {
+function load(
+  flags: ServerFlags,
+  dev: DevMode | undefined,
+  reloading: boolean,
+  tree?: HclObject,
+): LoadedConfig {
   return loadConfigHere({
     paths: flags.config,
     ...(dev && { sources: [dev.source], isDev: true }),
     environment: process.env,
     flags: flags.settings,
     reloading,
+    tree,
   });
 }
 
@@ -267,8 +316,12 @@ interface ReloadInput extends Started {
 }
 
 /** @returns what SIGHUP does. Reloads wait for each other, or older settings might be applied last. */
-function reloadOf({ systemd, flags, dev, ...running }: ReloadInput): () => void {
-  const reloader = new Reloader({ ...running, load: () => load(flags, dev, true) });
+function reloadOf({ systemd, flags, dev, fallback, ...running }: ReloadInput): () => void {
+  const reloader = new Reloader({
+    ...running,
+    load: () => load(flags, dev, true),
+    onApplied: (loaded) => fallback.noteReload(loaded),
+  });
   const reload = async (): Promise<void> => {
     void systemd.reloading();
     await reloader.reload();

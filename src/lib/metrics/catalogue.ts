@@ -112,6 +112,7 @@ const NODE_GAUGES = {
   "raft_storage.follower.applied_index_delta": "Log entries that a follower has not applied yet",
   "raft_storage.follower.last_heartbeat_ms": "Milliseconds since a follower's last message",
   "seal.unreachable.time": "Seconds since the seal became unreachable; milliseconds with vault_units",
+  "coffer.config_fallback": "Whether the pod runs with its saved configuration because a changed one failed",
   "coffer.seal_healthy": "Whether the seal's last operation or health check succeeded",
   "coffer.seal_key_replaced":
     "Whether a seal's key was replaced and the earlier key is not retired; reported by the active node",

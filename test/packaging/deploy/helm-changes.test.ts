@@ -1,14 +1,9 @@
-// What a change of the values does to pods of the old revision, and what the hook makes of it.
+// What a change of the values does to the pods, and what the hook makes of it.
 
 import assert from "node:assert/strict";
-import { mkdtempDisposableSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { describe, test } from "node:test";
 import { parseAllDocuments } from "yaml";
 import { checkRelease } from "#apps/maintenance/diagnose/check-release.ts";
-import { isEdited } from "../../../deploy/docker/start/edited-config.ts";
-import { decide, lines } from "../../unit/config/decide.ts";
 import { type Manifest, manifestsWith, run, skip } from "./rendered-chart.ts";
 
 const TYPO = { extraConfig: 'default_lease_ttl = "1 day"' };
@@ -28,36 +23,19 @@ function environmentOf({ env }: Manifest): Record<string, string> {
   return all;
 }
 
-/** The configuration of a pod of the `old` values, when only the objects of the `next` ones exist. */
-function restarted(old: object, next: object) {
-  const { containers, volumes } = podIn(manifestsWith(old), "StatefulSet");
-  const objects = manifestsWith(next);
-  const environment = environmentOf(containers[0]);
-  const sources = [{ name: "local.json", text: environment.VAULT_LOCAL_CONFIG ?? "" }];
-  for (const { configMap } of volumes.find((one: Manifest) => one.projected).projected.sources) {
-    const [{ key, path }] = configMap.items;
-    const text = objects.find(({ metadata }) => metadata.name === configMap.name).data[key];
-    if (text !== undefined || !configMap.optional) sources.push({ name: path, text });
-  }
-  const { config, errors, warnings } = decide("", { sources, environment });
-  assert.deepEqual(lines([...errors, ...warnings]), []);
-  return config ?? assert.fail();
-}
-
 function checked(server: object) {
   const environment = environmentOf(podIn(manifestsWith({ server }), "Job").containers.at(-1));
   return checkRelease(JSON.parse(environment.COFFER_CONFIG_CHECK ?? ""), environment);
 }
 
 describe("a change to a Helm release", { skip }, () => {
-  test("does not reach a pod of the old revision", () => {
-    const next = { global: { tlsDisable: true }, server: { ...TYPO, ...INITIALIZED } };
-    assert.deepEqual(restarted({}, next), restarted({}, {}));
-  });
-
-  test("gives such a pod the new join list, and lets it start without the requests", () => {
-    const { storage } = restarted({ server: INITIALIZED }, { server: { ha: { replicas: 5 } } });
-    assert.equal(storage.cluster?.retryJoin.length, 5);
+  test("makes the last pod the canary, without changing the pod template", () => {
+    const [three = [], five = []] = [3, 5].map((replicas) => manifestsWith({ server: { ha: { replicas } } }));
+    const pod = podIn(three, "StatefulSet");
+    const { name, key } = pod.containers[0].env.find((one: Manifest) => one.name === "COFFER_CANARY_POD")
+      .valueFrom.configMapKeyRef;
+    assert.equal(five.find(({ metadata }) => metadata.name === name).data[key], "vault-4");
+    assert.deepEqual(podIn(five, "StatefulSet"), pod);
   });
 
   test("changes no rendered Job that keeps its name", () => {
@@ -79,20 +57,10 @@ describe("a change to a Helm release", { skip }, () => {
       assert.doesNotMatch(JSON.stringify(manifestsWith({ server }).map(({ spec }) => spec)), /hidden/);
   });
 
-  test("is noticed by a starting pod if an overlay makes it in the ConfigMap", () => {
-    using directory = mkdtempDisposableSync(join(tmpdir(), "coffer-config-"));
-    const server = { ...INITIALIZED, auditStorage: { enabled: true }, auditRotation: { maxFiles: 2 } };
-    const { data } = manifestsWith({ server }).find(({ metadata }) => metadata.name === "vault-config");
-    for (const name of Object.keys(data)) writeFileSync(join(directory.path, name), data[name]);
-    assert.equal(isEdited(directory.path), false);
-    writeFileSync(join(directory.path, "own.hcl"), "ui = false");
-    assert.equal(isEdited(directory.path), true);
-  });
-
   test("keeps dollar signs", () => {
     const extraConfig = "# $(VAULT_ADDR) $$ $";
-    const [container] = podIn(manifestsWith({ server: { extraConfig } }), "StatefulSet").containers;
-    assert.ok(environmentOf(container).VAULT_LOCAL_CONFIG?.includes(extraConfig));
+    const container = podIn(manifestsWith({ server: { extraConfig } }), "Job").containers.at(-1);
+    assert.ok(environmentOf(container).COFFER_CONFIG_CHECK?.includes(extraConfig));
   });
 
   test("keeps the values' own configuration sources, with a warning", () => {
@@ -106,18 +74,18 @@ describe("a change to a Helm release", { skip }, () => {
       );
   });
 
-  test("fails the hook if a setting is invalid", async () => {
-    assert.match(JSON.stringify(await checked(TYPO)), /"fail","message":"coffer.hcl:\d+: default_lease_ttl/);
+  test("fails the hook if a setting is invalid", () => {
+    assert.match(JSON.stringify(checked(TYPO)), /"fail","message":"coffer.hcl:\d+: default_lease_ttl/);
   });
 
-  test("passes the hook without the servers' files, Secrets and injected variables", async () => {
+  test("passes the hook without the servers' files, Secrets and injected variables", () => {
     for (const server of [
       INITIALIZED,
       { initialize: { enabled: true }, seal: { config: 'seal "awskms" {}' } },
       { seal: { config: 'seal "azurekeyvault" {\nvault_name = "coffer"\nkey_name = "seal"\n}' } },
       { extraSecretEnvironmentVars: [{ envName: "VAULT_API_ADDR", secretName: "a", secretKey: "a" }] },
     ])
-      assert.doesNotMatch(JSON.stringify(await checked(server)), /"fail"/);
+      assert.doesNotMatch(JSON.stringify(checked(server)), /"fail"/);
   });
 
   test("adds a Job to a release without one only on request", () => {

@@ -76,6 +76,12 @@ groups:
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
           summary: "{{ $labels.instance }} cannot use its seal: a restart would leave it sealed"
+      - alert: CofferConfigFallback
+        expr: coffer_config_fallback == 1
+        labels: { severity: warning }
+        annotations:
+          runbook: docs/operate/troubleshooting.md#alerts
+          summary: "{{ $labels.instance }} runs with its saved configuration because a changed one failed"
       - alert: CofferSealKeyReplaced
         expr: max by (job, namespace) (coffer_seal_key_replaced) == 1
         labels: { severity: warning }

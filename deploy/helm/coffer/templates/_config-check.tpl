@@ -22,13 +22,6 @@ Job has none, because its user may lack the permission.
 {{- $variables := list }}
 {{- range $server.extraSecretEnvironmentVars }}{{ $variables = append $variables .envName }}{{ end }}
 {{- $check := dict "files" $files "variables" $variables }}
-{{- if and .Release.IsUpgrade $server.seal.transit.address }}
-{{- $stanza := `(?s)\nseal "transit" \{\n.*?\n\}` }}
-{{- $present := regexFind $stanza (include "coffer.presentConfig" (list . "coffer.hcl")) }}
-{{- if and $present (ne $present (regexFind $stanza (get $files "coffer.hcl"))) }}
-{{- $_ := set $check "formerSealAddress" (regexFind `https?://[^"]+` $present) }}
-{{- end }}
-{{- end }}
 {{- if lt (len (toJson $check)) 120000 }}{{ toJson $check }}{{ end }}
 {{- end }}
 {{- end }}
@@ -52,8 +45,5 @@ Job has none, because its user may lack the permission.
   resources:
     requests: { cpu: 100m, memory: 64Mi }
     limits: { memory: 192Mi }
-  {{- if (fromJson $check).formerSealAddress }}
-  volumeMounts: [{ name: seal-transit, mountPath: /vault/transit, readOnly: true }]
-  {{- end }}
 {{- end }}
 {{- end }}

@@ -1,10 +1,9 @@
-{{/* Takes a list of the context and the scheme. */}}
 {{- define "coffer.storageStanza" -}}
-{{- $name := include "coffer.name" (first .) }}
-{{- $scheme := last . -}}
+{{- $name := include "coffer.name" . }}
+{{- $scheme := include "coffer.scheme" . -}}
 storage "raft" {
   path = "/vault/data"
-{{- range until (int (first .).Values.server.ha.replicas) }}
+{{- range until (int .Values.server.ha.replicas) }}
 
   retry_join {
     leader_api_addr = "{{ $scheme }}://{{ $name }}-{{ . }}.{{ $name }}-internal:8200"
@@ -33,7 +32,7 @@ storage "raft" {
     snapshot_folder = "/vault/snapshots"
 {{- end }}
 
-{{ include "coffer.storageStanza" (list . (include "coffer.scheme" .)) | indent 4 }}
+{{ include "coffer.storageStanza" . | indent 4 }}
 
     listener "tcp" {
       address = "[::]:8200"
@@ -123,13 +122,13 @@ storage "raft" {
 {{- end }}
 {{ end }}
 
-{{/* Leaves out what only a pod without data uses: the join list, which depends on the replica count, and self-initialization. */}}
+{{/* A change to this text starts a rollout. It omits what only a pod without data uses: the join list and self-initialization. */}}
 {{- define "coffer.revisionConfig" -}}
 {{- $files := include "coffer.configFiles" . | fromYaml }}
 {{- with $files.Error }}{{ fail (print "the server's configuration cannot be rendered: " .) }}{{ end }}
 {{- $text := print (get $files "coffer.hcl") (get $files "audit.hcl") }}
 {{- if .Values.server.ha.raft.config }}{{ $text }}
-{{- else }}{{ $text | replace (print (include "coffer.storageStanza" (list . (include "coffer.scheme" .))) "\n\n") "" }}
+{{- else }}{{ $text | replace (print (include "coffer.storageStanza" .) "\n\n") "" }}
 {{- end }}
 {{- end }}
 
@@ -140,29 +139,13 @@ storage "raft" {
 {{- if regexMatch (printf `(?i)(%s)"?\s*[=:]\s*["<]|\bpin"?\s*[=:]\s*\d|\bdata"?\s*[=:]?\s*\{` $names) $text }}true{{ end }}
 {{- end }}
 
-{{/* Why the whole configuration cannot be passed in a variable, if it cannot. Linux allows 128 KiB. */}}
+{{/* Why the check cannot get the whole configuration in a variable, if it cannot. Linux allows 128 KiB. */}}
 {{- define "coffer.configObstacle" -}}
 {{- $server := .Values.server }}
 {{- if contains `"VAULT_LOCAL_CONFIG"` (toJson (list $server.extraEnvironmentVars $server.extraSecretEnvironmentVars)) }}the values set VAULT_LOCAL_CONFIG
 {{- else if contains `"/vault/config/` (toJson $server.volumeMounts) }}server.volumeMounts adds files to /vault/config
 {{- else if include "coffer.hasCredentials" (include "coffer.revisionConfig" .) }}the configuration contains credentials; pass them with server.extraSecretEnvironmentVars
 {{- else if gt (len (include "coffer.revisionConfig" .)) 100000 }}the configuration exceeds 100 kB
-{{- else if and (include "coffer.declaresAudit" .) (hasPrefix "{" (trim (toString $server.ha.raft.config))) }}server.ha.raft.config is JSON, and server.auditRotation adds HCL
-{{- end }}
-{{- end }}
-
-{{/* Whether the pod template contains the configuration (docs/decisions/rollouts.md). */}}
-{{- define "coffer.pinsConfig" -}}
-{{- if and (ne (toString .Values.server.pinConfig) "false") (not (include "coffer.configObstacle" .)) }}true{{ end -}}
-{{- end }}
-
-{{/* Whether this upgrade pins the configuration, while a ready pod still reads it from the ConfigMap. */}}
-{{- define "coffer.hasUnpinnedPods" -}}
-{{- if and .Release.IsUpgrade (include "coffer.pinsConfig" .) }}
-{{- range until (int .Values.server.ha.replicas) }}
-{{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" (include "coffer.name" $) .) }}
-{{- if and (include "coffer.isReady" $pod) (not (contains "-config=/vault/bootstrap" (toJson $pod.spec))) }}true{{ end }}
-{{- end }}
 {{- end }}
 {{- end }}
 

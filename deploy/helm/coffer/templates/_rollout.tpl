@@ -44,7 +44,7 @@ upgrade repeats the choice that the StatefulSet records. Without a record, only 
 {{- if .Release.IsUpgrade }}
 {{- $name := include "coffer.name" . }}
 {{- /* The StatefulSet is deleted to change its volumes, so a ConfigMap has the record too. */}}
-{{- $record := or (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-join")) }}
+{{- $record := or (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-rollout")) }}
 {{- $present := dig "metadata" "annotations" dict $record }}
 {{- $choice = get $present "coffer/admission-policy" | default (and $choice (hasKey $present "coffer/pod-template")) }}
 {{- end }}

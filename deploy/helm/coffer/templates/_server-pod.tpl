@@ -18,6 +18,12 @@
 - { name: VAULT_CLUSTER_ADDR, value: "https://$(VAULT_K8S_POD_NAME).{{ $name }}-internal:8201" }
 - { name: VAULT_LOG_LEVEL, value: {{ $server.logLevel | quote }} }
 - { name: VAULT_LOG_FORMAT, value: {{ $server.logFormat | quote }} }
+# If a changed configuration fails, each pod but the rollout's canary starts from its saved one.
+- { name: COFFER_SAVED_CONFIG, value: /vault/data/saved-config }
+- name: COFFER_POD_REVISION
+  valueFrom: { fieldRef: { fieldPath: "metadata.labels['controller-revision-hash']" } }
+- name: COFFER_CANARY_POD
+  valueFrom: { configMapKeyRef: { name: {{ $name }}-rollout, key: canary, optional: true } }
 # For running the CLI inside the pod.
 - { name: VAULT_ADDR, value: "{{ $scheme }}://127.0.0.1:8200" }
 {{- if $tls }}
@@ -31,7 +37,6 @@
 {{- $server := .Values.server }}
 {{- $scheme := include "coffer.scheme" . }}
 {{- $tls := eq $scheme "https" }}
-{{- $isPinned := include "coffer.pinsConfig" . }}
 {{- $isPeer := and $server.initialize.enabled $server.initialize.unsealPeer -}}
 metadata:
   labels:
@@ -66,14 +71,9 @@ spec:
     - name: vault
       image: {{ include "coffer.image" (list . $server.image) }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
-      args: [server{{ if $isPinned }}, -config=/vault/bootstrap{{ end }}]
+      args: [server]
       securityContext: {{- include "coffer.containerSecurity" . | nindent 8 }}
       env: {{- include "coffer.environment" (list (include "coffer.serverVariables" .) $server) | nindent 8 }}
-        {{- if $isPinned }}
-        {{- /* Kubernetes expands $(NAME), and reduces $$ to $. */}}
-        - name: VAULT_LOCAL_CONFIG
-          value: {{ include "coffer.revisionConfig" . | replace "$" "$$" | toJson }}
-        {{- end }}
       ports:
         - { name: {{ $scheme }}, containerPort: 8200 }
         - { name: https-internal, containerPort: 8201 }
@@ -101,9 +101,6 @@ spec:
       volumeMounts:
         - { name: data, mountPath: /vault/data }
         - { name: config, mountPath: /vault/config, readOnly: true }
-        {{- if $isPinned }}
-        - { name: coffer-bootstrap, mountPath: /vault/bootstrap, readOnly: true }
-        {{- end }}
         {{- if $tls }}
         - { name: tls, mountPath: /vault/tls, readOnly: true }
         {{- end }}
@@ -142,21 +139,6 @@ spec:
   volumes:
     - name: config
       configMap: { name: {{ $name }}-config }
-    {{- if $isPinned }}
-    - name: coffer-bootstrap
-      projected:
-        sources:
-          - configMap:
-              name: {{ $name }}-join
-              items: [{ key: {{ if $server.ha.raft.config }}custom{{ else }}{{ $scheme }}{{ end }}, path: storage.hcl }]
-          {{- /* A pod without auto-unseal would reject this file of a later revision. */}}
-          {{- if or $server.initialize.enabled (include "coffer.autoUnseals" .) }}
-          - configMap:
-              name: {{ $name }}-config
-              optional: true
-              items: [{ key: initialize.hcl, path: initialize.hcl }]
-          {{- end }}
-    {{- end }}
     {{- if $tls }}
     - name: tls
       secret: { secretName: {{ include "coffer.tlsSecret" . }}, defaultMode: 0440 }

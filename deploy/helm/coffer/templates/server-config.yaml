@@ -21,15 +21,7 @@ metadata:
   namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 data:
-{{- $files := include "coffer.configFiles" . | fromYaml }}
-{{- if include "coffer.hasUnpinnedPods" . }}
-{{- /* Those pods read this ConfigMap when they restart. If it has added files, so will the new ones. */}}
-{{- $present := omit (dig "data" $files (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-config"))) "initialize.hcl" }}
-{{- if not (omit $present "audit.hcl" "coffer.hcl" "checksum") }}{{ $files = $present }}{{ end }}
-{{- end }}
-{{- /* The image's entrypoint prefers these files to a pinned configuration if they were edited. */}}
-{{- $_ := set $files "checksum" (print (trim (get $files "audit.hcl")) (trim (get $files "coffer.hcl")) | sha256sum | print "# ") }}
-{{- toYaml $files | nindent 2 }}
+{{- include "coffer.configFiles" . | trimSuffix "\n" }}
 {{- if $initialize.enabled }}
   initialize.hcl: | {{- include "coffer.initialize" . | nindent 4 }}
 {{- with $initialize.recovery.pgpKeys }}
@@ -47,20 +39,15 @@ data:
 {{- end }}
 {{- end }}
 ---
-# The join list is not in the pod template, so that scaling restarts no pod. Every revision finds its key here, also during
-# a rollback to a chart without this object.
+# The canary's name is not in the pod template, so that scaling restarts no pod.
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $name }}-join
+  name: {{ $name }}-rollout
   namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
   annotations:
-    helm.sh/resource-policy: keep
     coffer/admission-policy: {{ include "coffer.hasAdmissionPolicy" . | default "false" | quote }}
 data:
-  custom: "# The storage stanza is in server.ha.raft.config."
-  {{- range list "http" "https" }}
-  {{ . }}: | {{- include "coffer.storageStanza" (list $ .) | nindent 4 }}
-  {{- end }}
+  canary: {{ $name }}-{{ sub (max 1 (int .Values.server.ha.replicas)) 1 }}
 {{- end }}

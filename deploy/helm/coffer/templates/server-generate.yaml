@@ -69,9 +69,6 @@ spec:
       {{- end }}
       securityContext: {{- include "coffer.podSecurity" . | nindent 8 }}
       {{- include "coffer.placement" (list . .Values.server) | nindent 6 }}
-      {{- if (fromJson $check).formerSealAddress }}
-      volumes: [{ name: seal-transit, secret: { secretName: {{ .Values.server.seal.transit.secretName }}, optional: true } }]
-      {{- end }}
       containers:
         {{- if $generates }}
         - name: generate-secrets

@@ -148,7 +148,7 @@ async function portCheck(name: string, places: readonly { host: string; port: nu
 }
 
 /** Checks that each seal can wrap and unwrap a key. */
-export async function checkSeals(config: ServerConfig): Promise<Check> {
+async function checkSeals(config: ServerConfig): Promise<Check> {
   const name = "Check Seals";
   try {
     const { seals } = await openSeals(

@@ -16,6 +16,8 @@ interface ReloaderOptions {
   readonly loaded: LoadedConfig;
   readonly config: ServerConfig;
   readonly load: () => LoadedConfig;
+  /** Called if a reload leaves no setting rejected or waiting for a restart. */
+  readonly onApplied: (loaded: LoadedConfig) => void;
   readonly server: Pick<RunningServer, "reload">;
   readonly log: Pick<RunningLog, "logger" | "reload">;
 }
@@ -47,7 +49,9 @@ export class Reloader {
       const sealOutcome = await server.reload(this.#accepted, errors.length === 0, logger);
       const { config, settings } = found;
       if (!config || errors.length > 0) return;
-      reportChanges(this.#settings.reloaded({ config, settings }, sealOutcome), logger);
+      const changes = this.#settings.reloaded({ config, settings }, sealOutcome);
+      if (changes.needsRestart.length === 0 && sealOutcome !== "rejected") this.#options.onApplied(found);
+      reportChanges(changes, logger);
     } catch (error) {
       logger.error("reload failed", { reason: (error as Error).message });
     }

@@ -56,7 +56,7 @@ function reportWait({ sealManager, hasJoinTargets, logger }: StartReportOptions)
 }
 
 /** A node serves when it is unsealed and knows the leader. */
-async function serves(status: StartReportOptions["status"], stopping: AbortSignal): Promise<boolean> {
+export async function serves(status: StartReportOptions["status"], stopping: AbortSignal): Promise<boolean> {
   while (!stopping.aborted) {
     const seen = status.announcements;
     if (status.get("unsealed") === 1 && status.get("leader") !== 0) return true;

@@ -14,6 +14,7 @@ import type { HostPort } from "#lib/address/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { COFFER_COMMIT } from "#lib/base/version.ts";
 import { removeStaleSocket } from "#lib/http/unix-socket.ts";
+import { gauge } from "#lib/metrics/reading.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import type { ReplaceableStore } from "#storage/replaceable-store.ts";
 import { logTimeNow } from "#storage/shared/log-time.ts";
@@ -51,6 +52,7 @@ const CLEANUP_MS = 5000;
 export interface StartOptions extends Omit<RequestThreadInput, "identity" | "startTls"> {
   /** Opens the configured seals that unseal automatically. @throws when one cannot be opened */
   readonly openSeals: (logger: Logger) => Promise<OpenedSeals>;
+  readonly usesSavedConfig: () => boolean;
   /** A thread failed: reports the reason, stops the others with `abandon`, and exits the process. */
   readonly fail: (reason: string, abandon: () => Promise<void>) => void;
   readonly logger: Logger;
@@ -82,6 +84,7 @@ export async function startServer(
     lockedUsers: () => loginFailures.locked().reduce((sum, { names }) => sum + names.length, 0),
     isSelfInitPending: () => store !== undefined && isSelfInitPending(store),
   });
+  observability.meter.gauges(() => [gauge("coffer.config_fallback", Number(options.usesSavedConfig()))]);
   const fail = (reason: string): void => options.fail(reason, () => threads.abandon());
   const threads = new NodeThreads({ ...options, identity, startTls, observability, fail });
   try {

@@ -20,18 +20,33 @@ async function restart(release: ChartRelease, pod: string): Promise<void> {
 export async function rejectBadChanges(release: ChartRelease): Promise<void> {
   const generation = () => release.kubectl("get statefulset vault -o jsonpath={.metadata.generation}");
   const before = await generation();
-  await release.operate("three changes that the hook rejects", async () => {
+  await release.operate("two changes that the hook rejects", async () => {
     await assert.rejects(release.upgrade(TYPO), /coffer.hcl:\d+: default_lease_ttl/);
-    await assert.rejects(release.upgrade(WRONG_SEAL), /failure \] Check Seals/);
     await assert.rejects(release.upgrade(`${MISSING_IMAGE} --timeout=15s`), /pre-upgrade hooks failed/);
     assert.equal(await generation(), before);
     await restart(release, "vault-1");
   });
   const warning = /server.initialize changed/;
   assert.match(await release.upgrade("--dry-run=server --set server.initialize.kvPath=kv"), warning);
-  const otherName = "--set server.seal.transit.address=https://peer.vault:8200";
-  assert.doesNotMatch(await release.upgrade(`${otherName},server.updateStrategyType=OnDelete`), warning);
-  await release.upgrade(`${CORRECTED},server.updateStrategyType=`);
+  // The Secret may be part of the release, and so not exist when the hook runs.
+  const otherSeal =
+    "--set server.seal.transit.secretName=later,server.seal.transit.address=https://peer.vault:8200";
+  assert.doesNotMatch(await release.upgrade(`${otherSeal},server.updateStrategyType=OnDelete`), warning);
+  await release.upgrade(`${CORRECTED},server.seal.transit.secretName=peer-unseal,server.updateStrategyType=`);
+}
+
+export async function reloadEditedConfig(release: ChartRelease): Promise<void> {
+  const edit = (script: string) =>
+    release.kubectl(
+      `get configmap vault-config -o yaml | sed '${script}' | kubectl replace --field-manager=helm -f -`,
+    );
+  const setting = 'log_requests_level = "trace"';
+  await edit(`s/^    cluster_name/    ${setting}\\n&/`);
+  await eventually("the edit to be loaded", async () => {
+    await release.kubectl("exec vault-0 -- sh -c 'kill -HUP 1'");
+    return /configuration reloaded.*log_requests_level/.test(await release.kubectl("logs vault-0"));
+  });
+  await edit(`/${setting}/d`);
 }
 
 /** Without the hook, as `kubectl apply` makes them. */
@@ -48,6 +63,9 @@ export async function applyBadChanges(release: ChartRelease): Promise<void> {
         await release.upgrade(`--no-hooks ${change}`);
         await eventually("the new revision", async () => (await revision()) !== good);
         await restart(release, "vault-0");
+        // Kubernetes recreates this pod from the new revision, so it needs that revision's image.
+        if (change !== MISSING_IMAGE) await restart(release, "vault-1");
+        assert.match(await release.kubectl("get pod vault-2"), / 0\/1 /, "the rollout did not stop");
         await repair();
         await release.rolledOut();
       };
@@ -57,7 +75,7 @@ export async function applyBadChanges(release: ChartRelease): Promise<void> {
       const invalid = "--set server.priorityClassName=NOT_A_NAME";
       await assert.rejects(release.upgrade(`--no-hooks ${TYPO} ${invalid}`), /priorityClassName/);
       assert.match(await release.kubectl("get configmap vault-config -o yaml"), /1 day/);
-      await restart(release, "vault-1");
+      for (const pod of ["vault-0", "vault-1", "vault-2"]) await restart(release, pod);
       await repair();
       await release.rolledOut();
     });

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { breakApplicationLogins, reissueCertificate } from "./chart-access.ts";
-import { applyBadChanges, rejectBadChanges } from "./chart-bad-changes.ts";
+import { applyBadChanges, rejectBadChanges, reloadEditedConfig } from "./chart-bad-changes.ts";
 import { replaceInjector } from "./chart-injector.ts";
 import { checkMonitoring } from "./chart-monitoring.ts";
 import { loseAndRestorePeer } from "./chart-peer.ts";
@@ -24,6 +24,7 @@ const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   tutorial: () => runTutorial(directory),
   rejected: () => rejectBadChanges(release),
   applied: () => applyBadChanges(release),
+  edited: () => reloadEditedConfig(release),
   injector: () => replaceInjector(release),
   rehearsal: () => runSections("storage.md", directory, "Rehearse a restore"),
   quorum: () => rollOutWithPodDown(release),

@@ -16,7 +16,7 @@ export const checkConfig = defineCommand({
     const { environment } = call.terminal;
     if (!environment.COFFER_CONFIG_CHECK) throw new CliError("this command must run in the Helm chart's Job");
     const { checkRelease } = await import("#apps/maintenance/diagnose/check-release.ts");
-    const found = await checkRelease(JSON.parse(environment.COFFER_CONFIG_CHECK), environment);
+    const found = checkRelease(JSON.parse(environment.COFFER_CONFIG_CHECK), environment);
     for (const line of linesOf(found, call.terminal, 0)) call.say(line);
     if (found.status === "fail")
       throw new CliError("correct the values, or set server.checkConfig=false to skip this check", 2);

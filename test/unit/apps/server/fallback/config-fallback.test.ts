@@ -1,0 +1,102 @@
+import assert from "node:assert/strict";
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { ConfigFallback } from "#apps/server/fallback/config-fallback.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { decide, MINIMAL } from "../../../config/decide.ts";
+
+const GOOD = 'log_level = "debug"\n';
+const TYPO = 'default_lease_ttl = "1 day"\n';
+const transit = (more = "", host = "peer") =>
+  `seal "transit" {\naddress = "https://${host}"\nkey_name = "a"\ntoken = "hidden"\n${more}\n}\n`;
+
+/** A pod that has served with `first` in revision 1. */
+function podWith(t: TestContext, first: string, name = "vault-1") {
+  const directory = mkdtempDisposableSync(join(tmpdir(), "coffer-fallback-"));
+  t.after(() => directory.remove());
+  const path = join(directory.path, "saved-config");
+  const environment = { COFFER_SAVED_CONFIG: path, COFFER_CANARY_POD: "vault-2", VAULT_K8S_POD_NAME: name };
+  const file = { text: first };
+  const warnings: string[] = [];
+  const start = (text: string, revision = "2"): ConfigFallback => {
+    file.text = text;
+    return new ConfigFallback({
+      environment: { ...environment, COFFER_POD_REVISION: revision },
+      load: (tree) => ({ ...decide(MINIMAL + file.text, { tree }), tighten: undefined }),
+      warn: (message) => warnings.push(message),
+    });
+  };
+  start(first, "1").noteServing();
+  return { path, file, warnings, start };
+}
+
+test("a valid change applies, but is not saved before the node serves", (t) => {
+  const { start } = podWith(t, GOOD);
+  assert.equal(start('log_level = "warn"').loaded.config?.log.level, "warn");
+  for (const bad of [TYPO, "seal {", 'initialize "a" { request "b" {} }'])
+    assert.equal(start(bad).loaded.config?.log.level, "debug");
+});
+
+test("the canary falls back only within its revision", (t) => {
+  const { start } = podWith(t, GOOD, "vault-2");
+  assert.equal(start(TYPO, "2").loaded.config, undefined);
+  assert.equal(start(TYPO, "1").loaded.config?.log.level, "debug");
+});
+
+test("a rollback ends the report without a restart", (t) => {
+  const { start, file } = podWith(t, GOOD);
+  const fallback = start(TYPO);
+  assert.equal(fallback.isActive, true);
+  file.text = GOOD;
+  assert.equal(fallback.isActive, false);
+});
+
+test("a failed start counts once, and only against the configuration that failed", (t) => {
+  const { start } = podWith(t, GOOD);
+  start("ui = true").noteFailure("a port");
+  assert.deepEqual([start("ui = true").reason, start("ui = true").reason], ["a port", undefined]);
+  start("ui = true").noteFailure("a port");
+  assert.equal(start("ui = false").reason, undefined);
+});
+
+test("no credential is saved", (t) => {
+  for (const text of [
+    transit('# hidden\nsecretkey = "hidden"\nauth "userpass" { PASSWORD = "hidden" }'),
+    transit("", "user:hidden@peer"),
+    'seal "static" { current_key = <<KEY\nhidden\nKEY\n}',
+    'seal "pkcs11" { pin = 987654 }',
+    'initialize "a" { request "b" { data = { a = "hidden" } } }',
+    'audit "http" "a" { options { headers = "hidden" } }',
+  ]) {
+    const saved = readFileSync(podWith(t, text).path, "utf8");
+    assert.match(saved, /listener/);
+    assert.doesNotMatch(saved, /hidden|987654/);
+  }
+});
+
+test("credentials come from the present files", (t) => {
+  const { start, warnings } = podWith(t, transit());
+  const token = start(transit() + TYPO).loaded.settings.get("seal[transit].token")?.value;
+  assert.ok(token instanceof Secret);
+  assert.equal(Buffer.from(token.reveal()).toString(), "hidden");
+  assert.equal(start(TYPO).loaded.config, undefined);
+  assert.match(warnings.join(), /provide no seal.transit.token/);
+});
+
+test("the saved seal is tried after a change of the seal, but not during a migration", (t) => {
+  const { start } = podWith(t, transit());
+  assert.ok(start(transit("", "pear")).withOtherSeals());
+  assert.equal(start(transit() + GOOD).withOtherSeals(), undefined);
+  assert.equal(start(transit("disabled = true")).withOtherSeals(), undefined);
+});
+
+test("a damaged copy does not prevent a start", (t) => {
+  const { start, path, warnings } = podWith(t, GOOD);
+  for (const damage of ["", "null", '{"copy":{}}']) {
+    writeFileSync(path, damage);
+    assert.ok(start(GOOD).loaded.config);
+  }
+  assert.equal(warnings.length, 3);
+});
