@@ -2,7 +2,6 @@
 import { ALL_STANZAS } from "#config/all-stanzas.ts";
 import type { HclItem, HclObject, HclValue } from "#lib/base/hcl/ast.ts";
 
-const POSITION = { source: "the saved configuration", line: 0, column: 0 };
 /** Stands in for a credential. */
 const OMITTED = "\0omitted";
 const RULES = ALL_STANZAS.flatMap(({ keys }) => Object.entries(keys));
@@ -16,7 +15,7 @@ const REFERENCE = /^(?:file|env):\/\/|^$/;
 export function copyOf(tree: HclObject): HclObject {
   const items = tree.items.filter((item) => nameOf(item) !== "initialize");
   return mapValues({ ...tree, items }, (value, path) =>
-    isCredential(value, path) ? { kind: "string", value: OMITTED, position: POSITION } : value,
+    isCredential(value, path) ? { kind: "string", value: OMITTED, position: value.position } : value,
   );
 }
 
@@ -35,8 +34,15 @@ export function withCredentials(copy: HclObject, present: HclObject): HclObject 
   });
 }
 
-export function sealsIn(copy: HclObject): readonly HclItem[] {
-  return copy.items.filter((item) => nameOf(item) === "seal");
+/** Ignores positions, and what a copy omits. */
+export function isSame(a: HclObject, b: HclObject): boolean {
+  const textOf = (tree: HclObject): string =>
+    JSON.stringify(copyOf(tree), (key, value) => (key === "position" ? undefined : value));
+  return textOf(a) === textOf(b);
+}
+
+export function sealsIn(tree: HclObject): HclObject {
+  return { ...tree, items: tree.items.filter((item) => nameOf(item) === "seal") };
 }
 
 function nameOf({ keys }: HclItem): string {
@@ -52,18 +58,16 @@ function isCredential(value: HclValue, path: readonly string[]): boolean {
 
 type Replace = (value: HclValue, path: readonly string[]) => HclValue;
 
-/** Replaces each single value. Positions are reset, so that trees with the same content are equal. */
-function mapValues({ items }: HclObject, replace: Replace, parent: readonly string[] = []): HclObject {
-  const position = POSITION;
+/** Positions must stay: readers use them to tell files from each other, and from the environment. */
+function mapValues(object: HclObject, replace: Replace, parent: readonly string[] = []): HclObject {
   const mapped = (value: HclValue, path: readonly string[]): HclValue => {
     if (value.kind === "object") return mapValues(value, replace, path);
-    if (value.kind !== "list") return { ...replace(value, path), position };
-    return { kind: "list", values: value.values.map((one) => mapped(one, path)), position };
+    if (value.kind !== "list") return replace(value, path);
+    return { ...value, values: value.values.map((one) => mapped(one, path)) };
   };
-  const mapItem = ({ keys, value, assigned }: HclItem): HclItem => ({
-    keys: [{ name: keys[0].name, position }, ...keys.slice(1).map(({ name }) => ({ name, position }))],
-    value: mapped(value, [...parent, ...keys.map(({ name }) => name.toLowerCase())]),
-    assigned,
-  });
-  return { kind: "object", items: items.map(mapItem), position };
+  const items = object.items.map((item) => ({
+    ...item,
+    value: mapped(item.value, [...parent, ...item.keys.map(({ name }) => name.toLowerCase())]),
+  }));
+  return { ...object, items };
 }

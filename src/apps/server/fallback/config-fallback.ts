@@ -1,13 +1,12 @@
 // A pod saves the configuration with which it serves, and starts from that copy if a changed one fails. The
 // canary of a rollout does not, so that the rollout stops there (docs/decisions/rollouts.md).
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
-import { isDeepStrictEqual } from "node:util";
 import type { LoadedConfig } from "#config/load-config.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import type { HclObject } from "#lib/base/hcl/ast.ts";
 import { formatProblem } from "#lib/config-reader/config-problem.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
-import { copyOf, sealsIn, withCredentials } from "./config-copy.ts";
+import { copyOf, isSame, sealsIn, withCredentials } from "./config-copy.ts";
 
 interface Saved {
   /** Of the StatefulSet. */
@@ -53,23 +52,23 @@ export class ConfigFallback {
 
   /** Whether the node runs with its copy, and the files still differ from it. */
   get isActive(): boolean {
-    if (this.reason === undefined) return false;
+    if (this.reason === undefined || !this.#saved) return false;
     const { config, tree } = this.#options.load();
-    return !config || !isDeepStrictEqual(copyOf(tree), this.#saved?.copy);
+    return !config || !isSame(tree, this.#saved.copy);
   }
 
   /** The saved configuration, if this start tries other seals without a seal migration. */
   withOtherSeals(): ServerConfig | undefined {
     const { config, tree } = this.loaded;
     if (!this.#saved || config?.formerSeals.length !== 0) return undefined;
-    if (isDeepStrictEqual(sealsIn(copyOf(tree)), sealsIn(this.#saved.copy))) return undefined;
+    if (isSame(sealsIn(tree), sealsIn(this.#saved.copy))) return undefined;
     return this.#restore(this.loaded)?.config;
   }
 
   /** @returns whether the next start will use the copy */
   noteFailure(reason: string): boolean {
     const copy = copyOf(this.loaded.tree);
-    if (!this.#saved || isDeepStrictEqual(copy, this.#saved.copy)) return false;
+    if (!this.#saved || isSame(copy, this.#saved.copy)) return false;
     return this.#write({ ...this.#saved, failed: { copy, reason } });
   }
 
@@ -129,5 +128,5 @@ export class ConfigFallback {
 
 function failureOf({ errors: [error], tree }: LoadedConfig, { failed }: Saved): string | undefined {
   if (error) return formatProblem(error);
-  return isDeepStrictEqual(failed?.copy, copyOf(tree)) ? failed?.reason : undefined;
+  return failed && isSame(failed.copy, tree) ? failed.reason : undefined;
 }

@@ -3,6 +3,7 @@ import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { copyOf, withCredentials } from "#apps/server/fallback/config-copy.ts";
 import { ConfigFallback } from "#apps/server/fallback/config-fallback.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { decide, MINIMAL } from "../../../config/decide.ts";
@@ -37,6 +38,18 @@ test("a valid change applies, but is not saved before the node serves", (t) => {
   assert.equal(start('log_level = "warn"').loaded.config?.log.level, "warn");
   for (const bad of [TYPO, "seal {", 'initialize "a" { request "b" {} }'])
     assert.equal(start(bad).loaded.config?.log.level, "debug");
+});
+
+test("a copy has the meaning of its files, also beside variables and overriding files", () => {
+  const environment = { VAULT_TLS_SERVER_NAME: "self", VAULT_ADDR: "https://self" };
+  const sources = [
+    { name: "a.hcl", text: MINIMAL + transit("tls_skip_verify = false") },
+    { name: "b.json", text: '{"storage":{"file":{"path":"/data"}}}' },
+  ];
+  const { config, tree } = decide("", { sources, environment });
+  assert.ok(config);
+  const restored = withCredentials(JSON.parse(JSON.stringify(copyOf(tree))), tree);
+  assert.deepEqual(decide("", { tree: restored, environment }).config, config);
 });
 
 test("the canary falls back only within its revision", (t) => {
