@@ -17,6 +17,13 @@ async function restart(release: ChartRelease, pod: string): Promise<void> {
   (await admin.put("/v1/secret/data/restarted", { data: { pod } })).expect(200);
 }
 
+/** After a rollback, `rollout status` succeeds as soon as all pods are ready, whatever their revision. */
+async function restored(release: ChartRelease): Promise<void> {
+  await release.rolledOut();
+  await release.kubectl("wait --for=jsonpath={.status.updatedReplicas}=3 statefulset/vault --timeout=300s");
+  await release.rolledOut();
+}
+
 export async function rejectBadChanges(release: ChartRelease): Promise<void> {
   const generation = () => release.kubectl("get statefulset vault -o jsonpath={.metadata.generation}");
   const before = await generation();
@@ -67,7 +74,7 @@ export async function applyBadChanges(release: ChartRelease): Promise<void> {
         if (change !== MISSING_IMAGE) await restart(release, "vault-1");
         assert.match(await release.kubectl("get pod vault-2"), / 0\/1 /, "the rollout did not stop");
         await repair();
-        await release.rolledOut();
+        await restored(release);
       };
       await release.operate(`${change}, a restart and ${how}`, operation, RESTART);
     }
@@ -77,7 +84,7 @@ export async function applyBadChanges(release: ChartRelease): Promise<void> {
       assert.match(await release.kubectl("get configmap vault-config -o yaml"), /1 day/);
       for (const pod of ["vault-0", "vault-1", "vault-2"]) await restart(release, pod);
       await repair();
-      await release.rolledOut();
+      await restored(release);
     });
   }
 }
