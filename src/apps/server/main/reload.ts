@@ -50,7 +50,9 @@ export class Reloader {
       const { config, settings } = found;
       if (!config || errors.length > 0) return;
       const changes = this.#settings.reloaded({ config, settings }, sealOutcome);
-      if (changes.needsRestart.length === 0 && sealOutcome !== "rejected") this.#options.onApplied(found);
+      // Self-initialization concerns only a node without data.
+      const isInEffect = changes.needsRestart.every((path) => path.startsWith("initialize."));
+      if (isInEffect && sealOutcome !== "rejected") this.#options.onApplied(found);
       reportChanges(changes, logger);
     } catch (error) {
       logger.error("reload failed", { reason: (error as Error).message });

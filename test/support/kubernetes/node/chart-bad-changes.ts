@@ -43,17 +43,17 @@ export async function rejectBadChanges(release: ChartRelease): Promise<void> {
 }
 
 export async function reloadEditedConfig(release: ChartRelease): Promise<void> {
-  const edit = (script: string) =>
+  const write = (text: string) =>
     release.kubectl(
-      `get configmap vault-config -o yaml | sed '${script}' | kubectl replace --field-manager=helm -f -`,
+      `patch configmap vault-config -p '${JSON.stringify({ data: { "coffer.hcl": text } }).replaceAll("'", "\\u0027")}'`,
     );
-  const setting = 'log_requests_level = "trace"';
-  await edit(`s/^    cluster_name/    ${setting}\\n&/`);
+  const before = JSON.parse(await release.kubectl("get configmap vault-config -o json")).data["coffer.hcl"];
+  await write(`${before}log_requests_level = "trace"`);
   await eventually("the edit to be loaded", async () => {
     await release.kubectl("exec vault-0 -- sh -c 'kill -HUP 1'");
     return /configuration reloaded.*log_requests_level/.test(await release.kubectl("logs vault-0"));
   });
-  await edit(`/${setting}/d`);
+  await write(before);
 }
 
 /** Without the hook, as `kubectl apply` makes them. */

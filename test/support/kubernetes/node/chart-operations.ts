@@ -24,7 +24,6 @@ const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   tutorial: () => runTutorial(directory),
   rejected: () => rejectBadChanges(release),
   applied: () => applyBadChanges(release),
-  edited: () => reloadEditedConfig(release),
   injector: () => replaceInjector(release),
   rehearsal: () => runSections("storage.md", directory, "Rehearse a restore"),
   quorum: () => rollOutWithPodDown(release),
@@ -34,6 +33,8 @@ const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   scaling: () => scale(release),
   peer: () => loseAndRestorePeer(release, directory),
   volumes: () => changeVolumes(release, directory),
+  // Follows every upgrade, because Helm 4 refuses to change a field that kubectl has edited.
+  edited: () => reloadEditedConfig(release),
   alerts: async () => checkMonitoring(run, await release.logIn(), directory),
   policy: checkQuorumPolicy,
   outage: readWithoutQuorum,
