@@ -1,5 +1,5 @@
 // Checks a Helm release's configuration in a pod that lacks the servers' volumes, labels and cloud identity.
-// It must not fail for what only this pod lacks, or for what the release has yet to create, so it opens no seal.
+// It must not fail for what only this pod lacks or the release has yet to create, so it opens no seal.
 import { nodeNetworkAddresses } from "#config/files/node-network.ts";
 import { decideConfig } from "#config/server-config.ts";
 import { type Check, groupOf } from "#lib/base/check.ts";

@@ -1,4 +1,4 @@
-// A configuration in a form that may be stored beside the data: without credentials, comments and `initialize`.
+// A configuration that may be stored beside the data: without credentials, comments and `initialize`.
 import { ALL_STANZAS } from "#config/all-stanzas.ts";
 import type { HclItem, HclObject, HclValue } from "#lib/base/hcl/ast.ts";
 
