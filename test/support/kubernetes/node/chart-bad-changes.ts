@@ -51,7 +51,7 @@ export async function reloadEditedConfig(release: ChartRelease): Promise<void> {
   await write(`${before}log_requests_level = "trace"`);
   await eventually("the edit to be loaded", async () => {
     await release.kubectl("exec vault-0 -- sh -c 'kill -HUP 1'");
-    return /configuration reloaded.*log_requests_level/.test(await release.kubectl("logs vault-0"));
+    return release.kubectl("logs vault-0 | grep 'configuration reloaded.*log_requests_level'");
   });
   await write(before);
 }
