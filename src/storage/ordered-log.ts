@@ -34,13 +34,13 @@ export interface OrderedLog {
   readonly membership: Membership;
   /** Appended bytes that are not stored yet. If there are too many, the node accepts no more proposals. */
   readonly pendingBytes: number;
-  /** The time until `tick` is to be called next. Inputs may shorten it. */
+  /** The time from the last call of `tick` to the next. Each `work` may change it. */
   readonly nextTickMs: number;
 
   /** Starts the log after the last entry of the state. */
   start(): void;
 
-  /** To be called about every `nextTickMs`, after waiting messages were received. */
+  /** To be called after `nextTickMs`, once waiting messages were received. */
   tick(): void;
 
   /** Carries out what follows from the inputs of this turn. */

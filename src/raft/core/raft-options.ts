@@ -34,6 +34,8 @@ const DEFAULTS = {
    * checks on them, which helps where a heartbeat can overtake entries.
    */
   repeatsProbes: true,
+  /** The leader's own reads ask all members; otherwise the fastest quorum, and all only if that is late. */
+  broadcastsReads: true,
   /** A leader that applies its own removal or demotion stops leading. */
   stepDownOnRemoval: true,
   /** Followers forward proposals to the leader, and leaders accept them. Nothing reports their outcome. */

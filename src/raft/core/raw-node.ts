@@ -18,7 +18,7 @@ import type { RaftOptions } from "./raft-options.ts";
 import type { Ready } from "./ready.ts";
 import { type CampaignRejection, tryCampaign } from "./roles/elections.ts";
 import { forgetLeader, forwardRead, forwardTransfer } from "./roles/follower.ts";
-import { elapse, tick, tickGap } from "./roles/ticks.ts";
+import { elapse, tick, tickGap, ticksUntilDue } from "./roles/ticks.ts";
 import { becomeFollower, randomizeElection } from "./roles/transitions.ts";
 import { RaftState } from "./state/raft-state.ts";
 import { ReadyBuilder } from "./state/ready-builder.ts";
@@ -41,8 +41,14 @@ export class RawNode {
     this.#ready = new ReadyBuilder(this.#state);
   }
 
-  tick(): void {
-    tick(this.#state);
+  /** Counts ticks, and does the work that is due. */
+  tick(ticks = 1): void {
+    tick(this.#state, ticks);
+  }
+
+  /** For this many ticks, `tick` has nothing to do unless there is an input. */
+  ticksUntilDue(): number {
+    return ticksUntilDue(this.#state);
   }
 
   /** Counts ticks while a message waits. Work that they make due is reconsidered at the next `tick`. */

@@ -7,6 +7,7 @@ import type { LogPort, NodeObserver, PeerNote, SnapshotPort, StateMachinePort, T
 
 export interface NodeTiming {
   readonly tickMs: number;
+  /** The shortest heartbeat interval. A healthy leader uses a longer one (`NodeTime`). */
   readonly heartbeatMs: number;
   readonly electionFloorMs: number;
   readonly electionCeilingMs: number;
@@ -37,6 +38,7 @@ export const CORE_DEFAULTS = {
   asyncStorageWrites: true,
   promptCommits: false,
   repeatsProbes: false,
+  broadcastsReads: false,
 } satisfies Partial<RaftOptions>;
 
 /** Limits of the core that an embedding may choose. */

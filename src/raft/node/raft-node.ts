@@ -26,11 +26,13 @@ import { LeaderLoss } from "./receiving/leader-loss.ts";
 import { OwnLogCheck } from "./receiving/own-log-check.ts";
 import { SnapshotPulls } from "./receiving/snapshot-pulls.ts";
 import { NodeStorage, type NodeStorageOptions } from "./storage/node-storage.ts";
-import { NodeTime } from "./timing/node-time.ts";
+import { type Backlog, NodeTime } from "./timing/node-time.ts";
 import { Readiness } from "./timing/readiness.ts";
 import { WaitReport } from "./wait-report.ts";
 
 const CACHE_BYTES = 32 * 1024 * 1024;
+/** A follower must apply the entries that it deferred before it can serve a read or lead. */
+const MAX_DEFERRED_ENTRIES = 16;
 
 export class RaftNode {
   readonly #options: RaftNodeOptions;
@@ -139,7 +141,7 @@ export class RaftNode {
     return this.#storage.backlog;
   }
 
-  /** The time until the next call of `tick`. May get shorter with each input. */
+  /** The time from the last call of `tick` to the next. Each `work` may change it. */
   get nextTickMs(): number {
     return this.#time.nextTickMs;
   }
@@ -154,24 +156,24 @@ export class RaftNode {
   }
 
   /**
-   * Call about every `nextTickMs`, and never before messages that already wait are received: after a pause
+   * Call after `nextTickMs`, and never before messages that already wait are received: after a pause
    * the inbox knows better than the clock whether the leader is alive.
    */
   tick(): void {
     const nowMs = this.#time.nowMs;
     this.#readiness.timing.measuredLateness(this.#time.latenessMs(nowMs), nowMs);
-    this.#time.count(nowMs);
-    this.#readiness.diskIsStalled(this.#storage.oldestAppendMs(nowMs) >= this.#stallLimitMs(nowMs));
+    const stallShare = this.#storage.oldestAppendMs(nowMs) / this.#stallLimitMs(nowMs);
+    // A handover needs a voter that has just responded.
+    if (stallShare >= 0.5) this.#time.alert();
+    this.#time.tick(nowMs);
+    this.#readiness.diskIsStalled(stallShare >= 1);
     this.#loss.tick(nowMs);
     if (this.#role.role === "leader") this.#maintenance.tick(nowMs);
     this.#storage.replicated(this.logNeeds().slowest);
     for (const question of this.#check.questions(nowMs, this.#timing.heartbeatMs))
       this.#outgoing.add(question);
     this.#waits.tick(nowMs, this.#wait());
-    const isSettled = !this.#outgoing.hasNews && !this.#loss.isPending && this.#storage.isSettled;
     this.#outgoing.tick();
-    const needsLeader = this.#role.role !== "leader" && this.membership.voters.length > 0;
-    this.#time.rest(nowMs, { needsLeader, isSettled });
   }
 
   /**
@@ -180,7 +182,7 @@ export class RaftNode {
    */
   receive(from: number, batch: PeerBatch): void {
     this.#countLeaseTime();
-    const arrival = this.#time.received(batch, from === this.#role.leader);
+    const arrival = this.#time.received(batch);
     if (!this.#check.hear(from, batch)) return;
     for (const message of batch.messages) this.#reasons.received(message);
     this.#inbox.receive(from, batch, arrival);
@@ -189,26 +191,26 @@ export class RaftNode {
 
   /** Appends one entry per element, together or not at all. */
   propose(batch: readonly Uint8Array[]): ProposalOutcome {
-    this.#time.wake();
+    this.#time.requested();
     return this.#raw.propose(batch);
   }
 
   /** `change.context` is applied as an entry's data is, at the moment when the change takes effect. */
   proposeMembership(change: ConfChange): ProposalOutcome {
-    this.#time.wake();
+    this.#time.alert();
     return this.#raw.proposeConfChange(change);
   }
 
   /** The result arrives through `observer.readReady`, or never if the role changes first. */
   readIndex(): ReadOutcome {
     this.#countLeaseTime();
-    this.#time.wake();
+    this.#time.requested();
     return this.#raw.readIndex();
   }
 
   /** Leader: transfers leadership to `to`, or to the best voter that accepts it. @returns if it began. */
   transferLeadership(to?: number): boolean {
-    this.#time.wake();
+    this.#time.alert();
     if (this.#role.role === "leader") this.#reasons.expect("a step-down or shutdown was requested");
     return to === undefined
       ? this.#maintenance.leave(this.#time.nowMs)
@@ -219,11 +221,13 @@ export class RaftNode {
   setReluctant(isReluctant: boolean): void {
     if (isReluctant && this.#role.role === "leader")
       this.#reasons.expect("the leader is sealed, starting or stopping");
+    if (isReluctant && this.#readiness.isFit) this.#time.alert();
     this.#readiness.setReluctant(isReluctant);
   }
 
   /** The request threads are stalled or cannot serve any request. */
   setRequestsStalled(isStalled: boolean, reason = "a request thread of the leader hangs"): void {
+    if (isStalled && this.#readiness.isFit) this.#time.alert();
     this.#readiness.setRequestFault(isStalled ? reason : undefined);
   }
 
@@ -234,7 +238,7 @@ export class RaftNode {
 
   /** The connection to `peer` broke and it refuses new ones: its process is gone. */
   peerConnectionLost(peer: number): void {
-    this.#time.wake();
+    this.#time.alert();
     this.#raw.reportUnreachable(peer);
     if (peer === this.#role.leader) this.#reasons.expect("the leader's process has exited");
     this.#loss.connectionLost(peer, this.#time.nowMs);
@@ -263,7 +267,17 @@ export class RaftNode {
     while (this.#raw.hasReady()) this.#handle(this.#raw.ready());
     this.#options.log.flush();
     this.#outgoing.flush();
+    this.#time.plan(this.#time.nowMs, this.#tickBacklog());
     this.#isWorking = false;
+  }
+
+  #tickBacklog(): Backlog {
+    const isLeaderless = this.#role.leader === 0 && this.membership.voters.length > 0;
+    if (isLeaderless || this.#loss.isPending || this.#outgoing.hasNews) return "urgent";
+    const unapplied = this.#committed - this.applied;
+    if (unapplied <= 0) return "none";
+    // The core hands out a limited number of bytes, and the rest wait until those are applied.
+    return unapplied > Math.min(this.backlog.applying, MAX_DEFERRED_ENTRIES) ? "urgent" : "deferrable";
   }
 
   /** A lease expires by the clock, so time that no tick counted must be counted before serving a read. */
@@ -298,7 +312,7 @@ export class RaftNode {
     if (softState !== undefined || term !== this.#role.term) {
       const reason = this.#reasons.explain(this.#role, { role, term, leader });
       this.#role = { role, term, leader };
-      this.#time.wake();
+      this.#time.alert();
       this.#maintenance.reset();
       this.#readiness.roleChanged(this.#role);
       observer.roleChanged({ ...this.#role, reason });
@@ -339,7 +353,7 @@ export class RaftNode {
         const { leader } = this.#role;
         if (!membership.voters.includes(leader)) this.#reasons.expect("the leader is no longer a voter");
         this.#loss.applied(membership);
-        if (this.#loss.isPending) this.#time.wake();
+        if (this.#loss.isPending) this.#time.alert();
         observer.applied(index, membership);
       },
       staged: (snapshot) => this.#pulls.take(snapshot),

@@ -49,6 +49,11 @@ export class PendingReads {
     return this.#confirmed.length > 0;
   }
 
+  /** Whether confirmed reads need entries after `committed`. */
+  awaitsCommit(committed: number): boolean {
+    return (this.#confirmed.at(-1)?.index ?? 0) > committed;
+  }
+
   add(listener: OutcomeListener, gate: number): void {
     this.#queued.push({ listener, gate });
   }

@@ -63,6 +63,11 @@ export class ProposalService {
     return this.#isOpen ? this.#options.nowMs() - this.#openedAtMs : 0;
   }
 
+  /** Whether proposals wait for their turn on a contended key. */
+  get hasParked(): boolean {
+    return this.#checks.parked > 0;
+  }
+
   get figures(): { readonly pending: number; readonly parked: number; readonly uncertain: number } {
     const pending = this.#pending.length - this.#settled + this.#accepted.length;
     return { pending, parked: this.#checks.parked, uncertain: this.#uncertain.size };

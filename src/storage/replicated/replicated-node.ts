@@ -79,6 +79,8 @@ class StatusPublisher {
 
 /** A standby that does not hear from the leader for this long forwards the read. */
 const READ_WAIT_MS = 500;
+/** No event ends the wait for a key's reservation, or for a commit index that overtook its entries. */
+const POLL_MS = 10;
 
 export class ReplicatedNode<L extends OrderedLog> {
   readonly log: L;
@@ -131,7 +133,13 @@ export class ReplicatedNode<L extends OrderedLog> {
     this.work();
   }
 
-  /** About every `log.nextTickMs`, after waiting messages were received. */
+  /** The time from the last call of `tick` to the next. Each `work` may change it. */
+  get nextTickMs(): number {
+    const isPolling = this.proposals.hasParked || this.pendingReads.awaitsCommit(this.log.committed);
+    return isPolling ? Math.min(POLL_MS, this.log.nextTickMs) : this.log.nextTickMs;
+  }
+
+  /** Call after `nextTickMs`, once waiting messages were received. */
   tick(): void {
     const { status, clock } = this.#options;
     // Sealed, or its state is not checked yet: others should lead.

@@ -28,6 +28,10 @@ export class LoneNode {
   readonly applied: number[] = [];
   notes: PeerNote[] = [];
   nowMs = 1000;
+  /** How often a timer ended its sleep during `rest`. */
+  wakeUps = 0;
+  confirmedReads = 0;
+  #tickedAtMs = this.nowMs;
   #applies: (() => void)[] = [];
 
   constructor({
@@ -113,27 +117,37 @@ export class LoneNode {
   }
 
   /** Time passes, and the node is called when it wants to be. */
-  rest(ms: number): void {
-    for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) {
-      this.nowMs = Math.min(endMs, this.nowMs + this.raft.nextTickMs);
-      this.raft.tick();
-      this.turn();
+  rest(ms: number, alive: readonly number[] = []): void {
+    const endMs = this.nowMs + ms;
+    while (this.#tickedAtMs + this.raft.nextTickMs <= endMs) {
+      const dueMs = this.#tickedAtMs + this.raft.nextTickMs;
+      if (dueMs > this.nowMs) this.wakeUps++;
+      this.#tickAt(Math.max(this.nowMs, dueMs), alive);
     }
+    this.nowMs = endMs;
   }
 
   /** Time passes tick by tick; peers that are named answer each heartbeat at once. */
   pass(ms: number, alive: readonly number[] = []): void {
-    for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) {
-      this.nowMs += TICK_MS;
-      this.raft.tick();
-      this.turn();
-      for (const message of this.sent.filter(isHeartbeat).slice(-2)) {
-        if (!alive.includes(message.to) || message.round <= (this.#received.get(message.to) ?? 0)) continue;
-        this.#received.set(message.to, message.round);
-        const { term, round, to } = message;
-        this.hear({ kind: "heartbeat-response", from: to, to: 1, term, round });
-      }
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) this.#tickAt(this.nowMs + TICK_MS, alive);
+  }
+
+  /** These peers respond to their latest heartbeat. */
+  respond(alive: readonly number[]): void {
+    for (const message of this.sent.filter(isHeartbeat).slice(-2)) {
+      if (!alive.includes(message.to) || message.round <= (this.#received.get(message.to) ?? 0)) continue;
+      this.#received.set(message.to, message.round);
+      const { term, round, to } = message;
+      this.hear({ kind: "heartbeat-response", from: to, to: 1, term, round });
     }
+  }
+
+  #tickAt(nowMs: number, alive: readonly number[]): void {
+    this.nowMs = nowMs;
+    this.#tickedAtMs = nowMs;
+    this.raft.tick();
+    this.turn();
+    this.respond(alive);
   }
 
   readonly #received = new Map<number, number>();
@@ -152,7 +166,7 @@ export class LoneNode {
       roleChanged: () => {},
       committed: () => {},
       applied: () => {},
-      readReady: () => {},
+      readReady: () => this.confirmedReads++,
       noteHeard: () => {},
       alarm: ({ kind }) => this.alarms.push(kind),
       stuck: () => this.alarms.push("stuck"),

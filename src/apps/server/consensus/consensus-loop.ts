@@ -19,6 +19,9 @@ export interface ConsensusLoopOptions {
   readonly onTick: () => void;
 }
 
+/** A node that has left Raft sets no deadlines. */
+const STOPPED_TICK_MS = 100;
+
 export class ConsensusLoop {
   readonly #options: ConsensusLoopOptions;
   readonly #pulses: LivenessWatch;
@@ -31,14 +34,18 @@ export class ConsensusLoop {
     this.#options = options;
     this.#pulses = new LivenessWatch(data.memory.liveness);
     this.#links = data.ports.map((port) => new ProposalResponses(port));
-    this.#ticker = new Ticker({ status, tick: (everyMs) => this.#tick(everyMs) });
+    this.#ticker = new Ticker({
+      status,
+      nextTickMs: () => (options.lifecycle.isInRaft ? options.runner.node.nextTickMs : STOPPED_TICK_MS),
+      tick: (sleptMs) => this.#tick(sleptMs),
+    });
   }
 
   /** Call once the first node exists. */
   start(): void {
     for (const link of this.#links)
       link.port.on("message", (message: ProposalMessage) => this.#received(link, message));
-    this.#ticker.start(this.#options.runner.node.log.nextTickMs);
+    this.#ticker.start();
   }
 
   /** Stops ticking at once, and closes the links when `stopped` has responded to everything. */
@@ -68,7 +75,7 @@ export class ConsensusLoop {
     const node = this.#options.runner.current;
     if (node !== undefined) {
       node.work();
-      this.#ticker.pace(node.log.nextTickMs);
+      this.#ticker.schedule();
     }
     this.flush();
   }
@@ -84,18 +91,17 @@ export class ConsensusLoop {
     this.wake();
   }
 
-  #tick(everyMs: number): void {
+  #tick(sleptMs: number): void {
     const { status, lifecycle, runner, onTick } = this.#options;
     const { node } = runner;
     const cluster = this.#options.cluster();
-    const fault = requestFault(status, this.#pulses.tick(everyMs));
+    const fault = requestFault(status, this.#pulses.tick(sleptMs));
     node.log.setRequestsStalled(fault !== undefined, fault);
     cluster.tick();
     onTick();
     if (lifecycle.isInRaft) {
       status.set("leaderHeardAtMs", cluster.heardAtMs(status.get("leader")));
       node.tick();
-      this.#ticker.pace(node.log.nextTickMs);
     } else {
       // Callers of a stopped node still need a response.
       node.proposals.tick();

@@ -6,7 +6,10 @@ import { send } from "../state/outbox.ts";
 import type { RaftState } from "../state/raft-state.ts";
 import type { ReadRequest } from "../state/read-queue.ts";
 import { hasCommittedInTerm } from "./leader-log.ts";
-import { broadcastHeartbeat } from "./replication.ts";
+import { broadcastHeartbeat, sendHeartbeats } from "./replication.ts";
+
+/** All members are asked after this long. The current tick may be almost over. */
+const LATE_TICKS = 2;
 
 /** Leader: accepts a read. False when too many are waiting already. */
 export function acceptRead(state: RaftState, request: ReadRequest): boolean {
@@ -27,8 +30,8 @@ export function releasePostponedReads(state: RaftState): void {
 export function handleReadRound(state: RaftState, from: number, round: number): void {
   const leased = state.options.readMode === "lease";
   state.reads.acknowledge(from, round);
-  if (!leased && state.reads.waiting === 0) return;
   const confirmed = state.reads.quorumRound(state.tracker.membership);
+  state.reads.noteFastest(confirmed, state.tracker.membership);
   if (leased) state.lease.confirm(confirmed);
   for (const { request, index } of state.reads.confirm(confirmed)) respondToRead(state, request, index);
 }
@@ -37,8 +40,11 @@ function serveRead(state: RaftState, request: ReadRequest): void {
   const index = state.log.committed;
   if (state.tracker.isSoleVoter(state.id) || mayUseLease(state) || isConfirmedByAsker(state, request)) {
     respondToRead(state, request, index);
-  } else {
+  } else if (state.options.broadcastsReads || request.from !== state.id || state.reads.fastest.length === 0) {
     state.reads.wait({ request, index, round: broadcastHeartbeat(state) });
+  } else {
+    const round = sendHeartbeats(state, state.reads.fastest);
+    state.reads.wait({ request, index, round, lateAtTick: state.ticks + LATE_TICKS });
   }
 }
 

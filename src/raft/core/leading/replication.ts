@@ -56,7 +56,11 @@ export function broadcastAppend(state: RaftState): void {
 export function broadcastCommit(state: RaftState): void {
   const isChanging = state.pendingConfIndex > state.log.applied;
   if (state.options.promptCommits || isChanging) broadcastAppend(state);
-  else broadcastEntries(state);
+  else {
+    broadcastEntries(state);
+    // Each commit postpones this, because its append has announced the earlier ones.
+    state.announceAtTick = state.ticks + state.options.heartbeatTicks;
+  }
 }
 
 /** Sends entries to members that lack some, and nothing to the others. */
@@ -64,12 +68,19 @@ export function broadcastEntries(state: RaftState): void {
   for (const id of state.tracker.members) if (id !== state.id) sendAppend(state, id, false);
 }
 
-/** Begins a round of heartbeats and returns it. */
+/** Begins a round of heartbeats to all members and returns it. */
 export function broadcastHeartbeat(state: RaftState): number {
+  state.announceAtTick = Number.POSITIVE_INFINITY;
+  state.reads.askedAll();
+  return sendHeartbeats(state, state.tracker.members);
+}
+
+/** Begins a round of heartbeats and returns it. */
+export function sendHeartbeats(state: RaftState, members: readonly number[]): number {
   const round = state.reads.beginRound();
   if (state.options.readMode === "lease")
     state.lease.beginRound(round, state.ticks, state.options.electionTicks);
-  for (const to of state.tracker.members) {
+  for (const to of members) {
     const progress = state.tracker.progressOf(to);
     if (to === state.id || progress === undefined) continue;
     // Beyond `match` the member's log may differ: it must not commit what it happens to have there.

@@ -6,8 +6,8 @@ import type { RaftState } from "../state/raft-state.ts";
 import { isPromotable, tryCampaign } from "./elections.ts";
 import { becomeFollower } from "./transitions.ts";
 
-export function tick(state: RaftState): void {
-  elapse(state, 1);
+export function tick(state: RaftState, ticks: number): void {
+  elapse(state, ticks);
   if (state.role === "leader") tickLeader(state);
   else tickElection(state);
 }
@@ -34,10 +34,27 @@ export function tickGap(state: RaftState): void {
   }
 }
 
-function tickElection(state: RaftState): void {
+export function ticksUntilDue(state: RaftState): number {
+  if (state.role !== "leader") return ticksUntilCampaign(state);
+  const heartbeat = ticksUntilHeartbeat(state);
+  const check = state.electionTicks - state.electionElapsed;
+  // A check that will pass can wait for the heartbeat.
+  return check >= heartbeat || (state.transferee === 0 && state.tracker.quorumActive()) ? heartbeat : check;
+}
+
+function ticksUntilCampaign(state: RaftState): number {
   // A reluctant node waits longer: better suited nodes have had a whole timeout to campaign.
-  const timeout = state.randomizedElectionTicks * (state.reluctant ? 2 : 1);
-  if (state.electionElapsed < timeout || !isPromotable(state)) return;
+  const left = state.randomizedElectionTicks * (state.reluctant ? 2 : 1) - state.electionElapsed;
+  return left > 0 || isPromotable(state) ? left : Number.POSITIVE_INFINITY;
+}
+
+function ticksUntilHeartbeat(state: RaftState): number {
+  const neededAtTick = Math.min(state.announceAtTick, state.reads.lateAtTick);
+  return Math.min(state.heartbeatTicks - state.heartbeatElapsed, neededAtTick - state.ticks);
+}
+
+function tickElection(state: RaftState): void {
+  if (ticksUntilCampaign(state) > 0) return;
   state.electionElapsed = 0;
   if (!awaitsOnlyOwnVote(state)) tryCampaign(state, state.options.preVote ? "pre-vote" : "vote");
 }
@@ -53,7 +70,7 @@ function tickLeader(state: RaftState): void {
     if (state.options.checkQuorum) checkQuorum(state);
     abandonTransfer(state);
   }
-  if (state.role !== "leader" || state.heartbeatElapsed < state.heartbeatTicks) return;
+  if (state.role !== "leader" || ticksUntilHeartbeat(state) > 0) return;
   state.heartbeatElapsed = 0;
   broadcastHeartbeat(state);
   handOverIfReluctant(state);

@@ -1,7 +1,7 @@
 // Reads that a leader must not serve yet, and the heartbeat rounds that will confirm them (thesis §6.4). A
 // read waits for a round that begins after it; a quorum's responses to that round, or any later one, prove
 // that no other node was leader when the read came.
-import type { Membership } from "../confchange/membership.ts";
+import { allVoters, type Membership } from "../confchange/membership.ts";
 import { jointCommitted } from "../quorum.ts";
 
 export interface ReadRequest {
@@ -16,6 +16,8 @@ export interface WaitingRead {
   /** The index that must be applied before the read. */
   readonly index: number;
   readonly round: number;
+  /** When to ask all members, if the round went only to some. */
+  readonly lateAtTick?: number;
 }
 
 export class ReadQueue {
@@ -24,6 +26,10 @@ export class ReadQueue {
   // Never restarts: a round that was used once must not confirm another read.
   #round = 0;
   #acknowledged = new Map<number, number>();
+  /** Reads up to this round are covered by a later one that went to all members. */
+  #askedAllAfter = 0;
+  #fastest: readonly number[] = [];
+  #fastestRound = 0;
   #waiting: WaitingRead[] = [];
   #postponed: ReadRequest[] = [];
 
@@ -36,8 +42,28 @@ export class ReadQueue {
     return this.#waiting.length + this.#postponed.length >= this.#limit;
   }
 
-  get waiting(): number {
-    return this.#waiting.length;
+  /** The other voters that completed the last quorum; empty before the term's first. */
+  get fastest(): readonly number[] {
+    return this.#fastest;
+  }
+
+  /** When a waiting read needs a round to all members. */
+  get lateAtTick(): number {
+    for (const { round, lateAtTick } of this.#waiting)
+      if (lateAtTick !== undefined && round > this.#askedAllAfter) return lateAtTick;
+    return Number.POSITIVE_INFINITY;
+  }
+
+  /** The next round goes to all members. */
+  askedAll(): void {
+    this.#askedAllAfter = this.#round;
+  }
+
+  /** @param round the result of `quorumRound` after a response */
+  noteFastest(round: number, membership: Membership): void {
+    if (round <= this.#fastestRound) return;
+    this.#fastestRound = round;
+    this.#fastest = allVoters(membership).filter((id) => (this.#acknowledged.get(id) ?? 0) >= round);
   }
 
   beginRound(): number {
@@ -80,6 +106,7 @@ export class ReadQueue {
   /** Call when the term or role changes. Waiting reads must be requested again. */
   clear(): void {
     this.#acknowledged = new Map();
+    this.#fastest = [];
     this.#waiting = [];
     this.#postponed = [];
   }

@@ -67,11 +67,6 @@ export class NodeStorage {
     return { appends: length, applying: this.#applies.pendingEntries, cacheBytes: this.#cache.bytes };
   }
 
-  /** No write and no apply is in progress. */
-  get isSettled(): boolean {
-    return this.#appends.length === 0 && this.#applies.pendingEntries === 0;
-  }
-
   /** All other members have the entries up to `index`. */
   replicated(index: number): void {
     this.#cache.release(Math.min(index, this.applied));

@@ -22,7 +22,7 @@ export class ElectionTiming {
   readonly #options: ElectionTimingOptions;
   readonly #roundTrips = new RecentQuantile(0.99, WINDOW_MS);
   readonly #syncs = new RecentQuantile(0.99, WINDOW_MS);
-  /** At a hundred readings a second, a few stalls in half a minute are ignored. */
+  /** A slow node takes a hundred readings a second, so a few stalls in half a minute are ignored. */
   readonly #lateness = new RecentQuantile(0.999, WINDOW_MS);
   readonly #required = new Map<number, number>();
   #smoothMs: number;

@@ -20,9 +20,18 @@ export class TickCounter {
     return Math.max(0, nowMs - this.#dueMs);
   }
 
-  /** Sets the time until the next tick, as a minimum. */
-  restUntil(nextTickMs: number): void {
-    this.#dueMs = this.#countedMs + nextTickMs;
+  get dueMs(): number {
+    return this.#dueMs;
+  }
+
+  /** When this many more ticks will have passed. */
+  timeAfter(ticks: number): number {
+    return this.#countedMs + ticks * this.#tickMs;
+  }
+
+  /** Moves the next reading. An overdue one stays, or the input that ends a pause would hide the pause. */
+  sleepUntil(dueMs: number, nowMs: number): void {
+    if (this.#dueMs > nowMs) this.#dueMs = Math.max(dueMs, nowMs);
   }
 
   /** Counts elapsed ticks between calls of `advance`, which alone reports gaps. */
@@ -43,7 +52,7 @@ export class TickCounter {
     }
     // The remainder of a tick is kept, so that a timer that fires a little late does not slow time down.
     this.#countedMs += Math.max(0, count) * this.#tickMs;
-    this.#dueMs = this.#countedMs + this.#tickMs;
+    this.#dueMs = nowMs + this.#tickMs;
     return { kind: "ticks", count: Math.max(0, count) };
   }
 

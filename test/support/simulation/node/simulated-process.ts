@@ -44,6 +44,7 @@ export class SimulatedProcess {
   readonly #logClock: LogClock;
   #repair: StateRepair | undefined;
   #progress: NodeProgress | undefined;
+  #tickedAtMs = 0;
   #ticking: { readonly tickMs: number } | undefined;
   #isTurnDue = false;
   #responsesDue: (() => void)[] = [];
@@ -320,12 +321,18 @@ export class SimulatedProcess {
     );
   }
 
-  /** As the server's ticker does: the interval begins anew when the node wants another one. */
+  /** As the server's ticker does: the time counts from the last tick. */
   #tickLater(): void {
-    const tickMs = this.#node?.log.nextTickMs ?? 0;
+    const tickMs = this.#nextTickMs;
     const ticking = { tickMs };
     this.#ticking = ticking;
-    this.threads.later("consensus", this.machine.clock.worldMs(tickMs), () => this.#tick(ticking));
+    const { clock } = this.machine;
+    const leftMs = this.#tickedAtMs + tickMs - clock.monotonicMs();
+    this.threads.later("consensus", clock.worldMs(Math.max(0, Math.ceil(leftMs))), () => this.#tick(ticking));
+  }
+
+  get #nextTickMs(): number {
+    return this.node?.nextTickMs ?? 100;
   }
 
   #tick(ticking: { tickMs: number }): void {
@@ -336,6 +343,7 @@ export class SimulatedProcess {
       return;
     }
     const { machine } = this;
+    this.#tickedAtMs = machine.clock.monotonicMs();
     this.status.set("unsealed", machine.isSealed ? 0 : 1);
     this.node?.log.setRequestsStalled(machine.requestsStalled);
     if (this.node) this.node.tick();
@@ -355,7 +363,7 @@ export class SimulatedProcess {
 
   #turn(): void {
     this.#node?.work();
-    if (this.#ticking && this.#ticking.tickMs !== this.#node?.log.nextTickMs) this.#tickLater();
+    if (this.#ticking && this.#ticking.tickMs !== this.#nextTickMs) this.#tickLater();
     this.#checked();
   }
 

@@ -91,12 +91,12 @@ describe("time that nobody counted", () => {
     assert.equal(node.raft.role.role, "leader");
   });
 
-  test("a little of it is caught up with", () => {
+  test("missed heartbeats are sent once", () => {
     const node = LoneNode.leading();
     node.nowMs += 100;
     node.raft.tick();
     node.turn();
-    assert.equal(node.kinds().filter((kind) => kind === "heartbeat").length, 4, "two rounds of 50 ms");
+    assert.equal(node.kinds().filter((kind) => kind === "heartbeat").length, 2);
   });
 });
 
