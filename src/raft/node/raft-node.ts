@@ -333,7 +333,7 @@ export class RaftNode {
   }
 
   #note() {
-    const neededAfter = this.logNeeds().far;
+    const neededAfter = (this.#role.role === "leader" ? this.#maintenance : this.#readiness).neededAfter;
     return { ...this.#readiness.note(this.#options.logTimeNote(), this.#time.nowMs), neededAfter };
   }
 

@@ -12,9 +12,10 @@ const PREFIX_BYTES = 5;
 
 /** Prepends gRPC's prefix to the message. */
 export function framed(message: Uint8Array, isCompressed = false): Uint8Array {
-  const bytes = new Uint8Array(PREFIX_BYTES + message.length);
+  // Node's pool saves a native allocation for each small message. Every byte is overwritten.
+  const bytes = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
   bytes[0] = Number(isCompressed);
-  new DataView(bytes.buffer).setUint32(1, message.length);
+  bytes.writeUInt32BE(message.length, 1);
   bytes.set(message, PREFIX_BYTES);
   return bytes;
 }

@@ -121,6 +121,11 @@ export class LeaderMaintenance {
     return true;
   }
 
+  /** The part of the log that non-voters need. */
+  get neededAfter(): number {
+    return this.#far.neededAfter;
+  }
+
   logNeeds(): LogNeeds {
     let transfer = Number.MAX_SAFE_INTEGER;
     let slowest = Number.MAX_SAFE_INTEGER;

@@ -34,6 +34,7 @@ export class NodeTime {
   readonly #intervalMs: number;
   #tickedAtMs: number;
   #alertUntilMs = Number.NEGATIVE_INFINITY;
+  /** This process has just paused for longer than the election timeout allows for. */
   #isSlow = false;
   #hasHeartbeat = false;
 
@@ -63,9 +64,9 @@ export class NodeTime {
   }
 
   tick(nowMs: number): void {
-    const { raw, election, timing } = this.#options;
+    const { raw, election } = this.#options;
     this.#tickedAtMs = nowMs;
-    this.#isSlow = election.patienceMs(nowMs) > timing.electionFloorMs;
+    this.#isSlow = election.patienceMs(nowMs) > election.agreedMs;
     raw.setHeartbeatTicks(this.#heartbeatTicks[nowMs < this.#alertUntilMs ? "alert" : "healthy"]);
     this.count(nowMs);
   }
@@ -89,7 +90,7 @@ export class NodeTime {
     return { nowMs, latenessMs: this.latenessMs(nowMs) };
   }
 
-  /** A read or write begins. A slow cluster needs many measurements to adapt its election timeout. */
+  /** A read or write begins. A slow node needs many measurements to raise the election timeout. */
   requested(): void {
     if (this.#isSlow) this.alert();
     else this.#elapse();
