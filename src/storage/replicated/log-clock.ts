@@ -41,7 +41,7 @@ const LEADER_SILENCE_MS = 3000;
 const COMPARE_MS = 100;
 const SAVE_MS = 60_000;
 /** After a full stop, the nodes that could decide between two clocks are probably starting too. */
-const PATIENCE_MS = 5000;
+export const PATIENCE_MS = 5000;
 
 export class LogClock {
   readonly #options: LogClockOptions;

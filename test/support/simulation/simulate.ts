@@ -2,6 +2,7 @@
 
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
+import { PATIENCE_MS } from "#storage/replicated/log-clock.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
 import { isQuorum } from "./checkers/quorums.ts";
 import { ACTIONS, type Plan } from "./plan/draw-plan.ts";
@@ -152,6 +153,9 @@ class Simulation {
     // Nodes that are starting, or end in their last disk fault, are part of the healing.
     const isLed = (): boolean => cluster.leader()?.process?.node?.proposals.isOpen === true;
     await cluster.run(time.nowMs + TIMEOUTS_TO_LEAD * timeoutMs, isLed);
+    // After a full stop, a leader waits for a majority of clocks, and old versions report none.
+    if (cluster.leader()?.process?.node?.clock.isWarm === false && cluster.up().some(({ isOld }) => isOld))
+      await cluster.run(time.nowMs + PATIENCE_MS + timeoutMs, isLed);
     if (!isLed())
       throw new Violation(
         "liveness",
