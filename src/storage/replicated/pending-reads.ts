@@ -58,9 +58,14 @@ export class PendingReads {
     this.#queued.push({ listener, gate });
   }
 
+  /** Whether `submit` would start a round. */
+  get canSubmit(): boolean {
+    return this.#queued.length > 0 && this.#rounds.size < MAX_ROUNDS;
+  }
+
   /** Starts a round for this turn's reads. */
   submit(): void {
-    if (this.#queued.length === 0 || this.#rounds.size >= MAX_ROUNDS) return;
+    if (!this.canSubmit) return;
     const reads = this.#queued;
     this.#queued = [];
     this.#begin(reads);

@@ -177,8 +177,11 @@ export class ReplicatedNode<L extends OrderedLog> {
   work(): void {
     if (this.#phase === "abandoned") return;
     this.proposals.submit();
-    this.pendingReads.submit();
-    this.log.work();
+    // Confirmed rounds make room for queued reads, and no further input may come to start theirs.
+    do {
+      this.pendingReads.submit();
+      this.log.work();
+    } while (this.pendingReads.canSubmit);
   }
 
   /** Accepts no more proposals or reads, but keeps applying committed entries until `close`. */

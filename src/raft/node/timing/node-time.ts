@@ -83,7 +83,7 @@ export class NodeTime {
   received({ messages }: PeerBatch): Arrival {
     const nowMs = this.#elapse();
     for (const message of messages) {
-      if (message.kind === "heartbeat") this.#hasHeartbeat = true;
+      if (isHeartbeat(message)) this.#hasHeartbeat = true;
       else if (message.kind !== "heartbeat-response" && (this.#isSlow || !isRoutine(message)))
         this.#alertUntilMs = nowMs + ALERT_MS;
     }
@@ -122,6 +122,11 @@ export class NodeTime {
   get #mostTicks(): number {
     return Math.ceil((this.#options.election.agreedMs * GAP_SHARE) / this.#options.timing.tickMs);
   }
+}
+
+/** A member that lagged at the last heartbeat gets the commit index in an empty append. */
+function isHeartbeat(message: Message): boolean {
+  return message.kind === "heartbeat" || (message.kind === "append" && message.entries.length === 0);
 }
 
 /** Whether a read or write sends this in a healthy cluster. */

@@ -2,88 +2,15 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setImmediate } from "node:timers/promises";
-import { utf8, utf8Text } from "#lib/base/bytes.ts";
-import { SeededRandom } from "#lib/base/seeded-random.ts";
-import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 import type { Check, Outcome } from "#storage/consensus.ts";
 import { diskSpaceNumber } from "#storage/disk/disk-space.ts";
 import { ProposalBatch } from "#storage/proposal-codec.ts";
-import { LogClock } from "#storage/replicated/log-clock.ts";
-import { ReplicatedNode } from "#storage/replicated/replicated-node.ts";
 import { DEFAULT_NODE_LIMITS } from "#storage/replicated/replicated-node-options.ts";
-import { ChangeRingReader, ChangeRingWriter } from "#storage/shared/change-ring.ts";
-import { EventRingWriter } from "#storage/shared/event-ring.ts";
-import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
-import type { StateWrite } from "#storage/state/applied-state.ts";
 import { restoredWrite } from "#storage/state/restored-mark.ts";
-import { StateMachine } from "#storage/state/state-machine.ts";
-import { decodeStored } from "#storage/state/stored-value.ts";
-import { SharedList, SharedLog } from "#test/shared-log.ts";
-import { SimulatedStatePort, storeOf } from "#test/simulation/node/simulated-state-port.ts";
-import { SimulatedStateStore } from "#test/simulation/node/simulated-state-store.ts";
-
-const RING_BYTES = 64 * 1024 + 8;
-const KEY = "settings/greeting";
-const MEMBERSHIP = { ...EMPTY_MEMBERSHIP, voters: [1, 2] };
-let nowMs = 0;
-
-async function aNode(id: number, list: SharedList, records: readonly StateWrite[] = [], isVerified = true) {
-  const store = new SimulatedStateStore();
-  const opened = await StateMachine.open(storeOf(store));
-  store.write([...opened.begin(1, 1), ...records]);
-  const machine = await StateMachine.open(storeOf(store));
-  const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
-  status.set("unsealed", 1);
-  const due: (() => void | Promise<void>)[] = [];
-  const reports: string[] = [];
-  const changeRing = new SharedArrayBuffer(RING_BYTES);
-  const clock = { wallMs: () => 1e12 + nowMs, monotonicMs: () => nowMs };
-  const node = new ReplicatedNode({
-    id,
-    clock,
-    logClock: new LogClock({ id, clock, status }),
-    openLog: (user) => new SharedLog(id, list, user),
-    state: new SimulatedStatePort({
-      store: () => store,
-      replace: () => assert.fail("nothing is replaced"),
-      random: new SeededRandom(id),
-      slowFactor: () => 1,
-      later: (_ms, run) => due.push(run),
-      onOperation: () => {},
-      recentIds: 64,
-    }),
-    status,
-    changes: new ChangeRingWriter(changeRing),
-    events: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
-    receipts: new EventRingWriter(new SharedArrayBuffer(RING_BYTES)),
-    limits: DEFAULT_NODE_LIMITS,
-    start: { machine, membership: MEMBERSHIP, isVerified },
-    onRole: () => {},
-    onSound: () => reports.push("sound"),
-    onVerified: () => reports.push("verified"),
-  });
-  node.start();
-  const valueNow = () => {
-    const bytes = store.getRaw(KEY);
-    return bytes && utf8Text(decodeStored(bytes).value);
-  };
-  return { node, status, due, reports, valueNow, changes: new ChangeRingReader(changeRing) };
-}
-
-type Running = Awaited<ReturnType<typeof aNode>>;
-
-/** A few turns of both nodes. */
-async function pass(nodes: readonly Running[]): Promise<void> {
-  for (let turn = 0; turn < 12; turn++) {
-    nowMs += 10;
-    for (const { node, due } of nodes) {
-      for (const run of due.splice(0)) await run();
-      node.tick();
-    }
-    await setImmediate();
-  }
-}
+import { SharedList } from "#test/shared-log.ts";
+import { advance, aNode, KEY, MEMBERSHIP, pass, type Running } from "#test/shared-log-node.ts";
+import { SimulatedStatePort } from "#test/simulation/node/simulated-state-port.ts";
 
 let sequence = 0;
 async function write(at: Running, nodes: readonly Running[], value: string, checks: Check[] = []) {
@@ -140,6 +67,28 @@ test("writes reach all nodes in one order, and who was replaced without hearing 
   await pass(both);
   assert.deepEqual([first.valueNow(), second.valueNow()], ["next", "next"]);
   assert.equal(first.node.machine.applied.setHash.toHex(), second.node.machine.applied.setHash.toHex());
+});
+
+test("reads that waited for earlier rounds need no tick", async () => {
+  const list = new SharedList(2);
+  const both = [await aNode(1, list), await aNode(2, list)] as const;
+  const [{ node }] = both;
+  list.lead(1);
+  await pass(both);
+  const opened: boolean[] = [];
+  const responses = {
+    committed: () => {},
+    other: () => {},
+    gate: (_gate: number, isOpen: boolean) => void opened.push(isOpen),
+  };
+  node.log.isCutOff = true;
+  for (let gate = 1; gate <= 10; gate++) {
+    node.submit(responses, undefined, gate);
+    node.work();
+  }
+  node.log.isCutOff = false;
+  node.work();
+  assert.deepEqual(opened, Array(10).fill(true));
 });
 
 test("a leader that stops serving is closed to request threads before its state is durable", async () => {
@@ -225,7 +174,7 @@ test("a slow network extends the wait for the outcome of a membership change", a
     [DEFAULT_NODE_LIMITS.doubtMs + 499, []],
     [1, ["unknown"]],
   ] as const) {
-    nowMs += ms;
+    advance(ms);
     node.tick();
     assert.deepEqual(outcomes, expected);
   }
@@ -389,7 +338,7 @@ test("a standby gives up a read that the leader does not confirm within 500 ms p
   node.requestFollowerRead({ committed() {}, other() {}, gate: (_gate, isOpen) => gates.push(isOpen) }, 1);
   node.work();
   const gatesAfter = (ms: number): boolean[] => {
-    nowMs += ms;
+    advance(ms);
     node.tick();
     return [...gates];
   };
