@@ -34,6 +34,7 @@ for (const name of ["", ...others]) {
     folder: mkdtempSync(join(scratch.path, "cluster-")),
     nodes: 3,
     isDeployed: true,
+    settings: 'telemetry { prometheus_retention_time = "24h" }\n',
   });
   const rows = await runWorkloads(cluster, names, seconds);
   const program = name.endsWith("coffer") ? name : basename(name) || "this checkout";

@@ -84,7 +84,7 @@ async function measure(
     // Vault's standbys redirect authenticated scrapes.
     monitor(NODES.length / SCRAPE_SECONDS, [0], { path: "sys/metrics?format=prometheus", token }),
   ];
-  const before = { ms: performance.now(), micros: processMicros(pids), bytes: writtenBytes(pids) };
+  const before = { bytes: writtenBytes(), ms: performance.now(), micros: processMicros(pids) };
   const all = await Promise.all([...streams, ...monitors].map((stream) => sendPaced(stream, seconds)));
   const tookSeconds = (performance.now() - before.ms) / 1000;
   const cpuMs = (processMicros(pids) - before.micros) / 1000;
@@ -97,7 +97,7 @@ async function measure(
     cpuPercent: cpuMs / tookSeconds / 10,
     ...(p99Ms !== undefined && { cpuMs: cpuMs / latencies.length, p50Ms: median(latencies), p99Ms }),
     memoryMiB: Math.max(...pids.map(rssAnonMiB)),
-    writtenKiBPerSecond: (writtenBytes(pids) - before.bytes) / 1024 / tookSeconds,
+    writtenKiBPerSecond: (writtenBytes() - before.bytes) / 1024 / tookSeconds,
     failed,
   };
 }

@@ -1,4 +1,5 @@
 // Resources that another process has used: processor time by thread and memory that is its own, as Linux counts them.
+import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 
 /** Microseconds on a processor since the start, by thread name and id; threads that have ended are not there. */
@@ -26,11 +27,10 @@ export function rssAnonMiB(pid: number): number {
   return Number(kib) / 1024;
 }
 
-/** What the processes have sent to the disk since their start. */
-export function writtenBytes(pids: readonly number[]): number {
-  const of = (pid: number): number =>
-    Number(/^write_bytes: (\d+)$/m.exec(readFileSync(`/proc/${pid}/io`, "utf8"))?.[1]);
-  return pids.reduce((sum, pid) => sum + of(pid), 0);
+/** By the whole machine. A process's own count includes the unchanged parts of large cached pages. */
+export function writtenBytes(): number {
+  execFileSync("sync");
+  return 1024 * Number(/^pgpgout (\d+)$/m.exec(readFileSync("/proc/vmstat", "utf8"))?.[1]);
 }
 
 export class PeakMemory implements Disposable {
