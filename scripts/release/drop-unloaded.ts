@@ -7,8 +7,11 @@ import { entriesBelow } from "./tree.ts";
 
 /** Of a package of which something is loaded: what is read as a file, and the terms under which it may be passed on. */
 const NOT_IMPORTED = "**/{package.json,*.node,*.wasm,{LICEN[CS]E,NOTICE,COPYING,AUTHORS}*}";
-/** The program asks for LevelDB's compiled part by a path, which esbuild does not see (scripts/build/built-in-packages.ts). */
-const FOUND_BY_PATH = "level";
+/**
+ * Loaded in ways that esbuild does not see: LevelDB's compiled part by a path
+ * (scripts/build/built-in-packages.ts), and the Brainpool support of OpenPGP.js by its own `require`.
+ */
+const LOADED_UNSEEN = ["level", "eckey-utils"];
 const PACKAGE = /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//;
 
 /** Optional modules that packages try to load, such as native parts of drivers. */
@@ -33,7 +36,7 @@ export async function dropUnloaded(program: string): Promise<void> {
     absWorkingDir: program,
     entryPoints: [
       ...globSync("dist/**/*.js", { cwd: program, exclude: ["dist/apps/ui/**"] }),
-      createRequire(join(program, "dist/main.js")).resolve(FOUND_BY_PATH),
+      ...LOADED_UNSEEN.map((name) => createRequire(join(program, "dist/main.js")).resolve(name)),
     ],
     outdir: "unused",
     bundle: true,

@@ -76,8 +76,5 @@ export class PgpKey {
 
 function reasonOf(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error);
-  // OpenPGP.js needs another package for these curves, and its error shows the installation path.
-  if (text.includes("eckey-utils"))
-    return "Brainpool and secp256k1 keys are not supported: use RSA, Curve25519 or a NIST curve";
   return text.replace(/[^\x20-\x7e]+/g, " ").slice(0, 200);
 }

@@ -16,7 +16,6 @@ import {
 } from "node:http2";
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
-import { getRequestListener } from "@hono/node-server";
 import { canSharePorts } from "#lib/process/platform.ts";
 import { countClients } from "./admission/count-clients.ts";
 import { PROBE_TARGET } from "./admission/probe-paths.ts";
@@ -25,6 +24,7 @@ import { ThreadAdmission } from "./admission/thread-admission.ts";
 import type { App } from "./app.ts";
 import type { Exchange } from "./exchange.ts";
 import { shortenHostAddress } from "./framing.ts";
+import { adapterOf } from "./hono-adapter.ts";
 import { MAX_CONNECTIONS, MAX_HEADER_BYTES, MAX_HEADERS, WINDOW_BYTES } from "./limits.ts";
 import { acceptListMethod, proveListMethod } from "./list-method.ts";
 import { listen } from "./listen.ts";
@@ -37,7 +37,7 @@ import {
   type ProxyProtocolRules,
   readProxyHeaders,
 } from "./proxy-protocol.ts";
-import { rejectConnect, rejectExpectation, respondToMalformed } from "./reject-connection.ts";
+import { rejectConnect, rejectExpectation } from "./reject-connection.ts";
 import { Http2Response, JoinedResponse } from "./responses.ts";
 import { limitConnections, Rebalancing } from "./shared-port.ts";
 import { secureContextOf, type TlsOptions } from "./tls-options.ts";
@@ -160,15 +160,7 @@ export class Listener {
   #attend(app: Pick<App, "fetch">, admission: ThreadAdmission): void {
     const server = this.#server as Server;
     const { writeTimeoutMs = 0 } = this.#options;
-    const listener = getRequestListener(app.fetch as never, {
-      // For requests without Host, which the app rejects. The name has no effect.
-      hostname: "coffer",
-      errorHandler: respondToMalformed,
-      // The app deals with unread bodies itself (streamed-body.ts).
-      autoCleanupIncoming: false,
-    });
-    const respond = ({ incoming, outgoing }: Exchange): void =>
-      void listener(incoming as never, outgoing as never);
+    const respond = adapterOf(app);
     const arrived = new TurnQueue({
       schedule: (turn) => admission.nextTurn(turn),
       take: respond,

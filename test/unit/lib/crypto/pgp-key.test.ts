@@ -20,7 +20,7 @@ test("rejects a key that cannot encrypt", async (t) => {
   await assert.rejects(PgpKey.parse(publicKey.write().toBase64()), PgpKeyError);
 });
 
-test("names the supported key types for a Brainpool key", async () => {
+test("accepts a Brainpool key", async () => {
   const fromGnupg =
     "mFMEazMGWRMJKyQDAwIIAQEHAgMET9j1Z9OeDhoLH+CyJaXyZ98cpq7t6RrMe6xbqMNQKm9IaVOTY6fOOj+QahegVxkvTmMnjAtq" +
     "YUxnrROvnHLDO7QDQW5uiJAEExMIADgWIQSiV4a185HyD61kF4YqXpc9bHOJYgUCazMGWQIbAwULCQgHAgYVCgkICwIEFgIDAQIe" +
@@ -28,5 +28,5 @@ test("names the supported key types for a Brainpool key", async () => {
     "2zb4q9r3WUW3hri4VwRrMwZaEgkrJAMDAggBAQcCAwQqauAKvRlNIwctc5Mrtk8YOFldhgxZdb+hGrKBcRAhxRfQdU53AwcE1Ian" +
     "l0wzxa2tTsXfbS/Mtpw1mqwksrWmAwEIB4h4BBgTCAAgFiEEoleGtfOR8g+tZBeGKl6XPWxziWIFAmszBloCGwwACgkQKl6XPWxz" +
     "iWKU9QD/R1/KBlbKEWDUj6of2yKQKSf8iIyzRracS1OsbA6mqDkA/i2ZrhbzzoETRhEP4b8xizQ9CygL8krQwC5Lse0m0CJ7";
-  await assert.rejects(PgpKey.parse(fromGnupg), /use RSA, Curve25519 or a NIST curve/);
+  assert.equal((await PgpKey.parse(fromGnupg)).fingerprint, "a25786b5f391f20fad6417862a5e973d6c738962");
 });
