@@ -5,6 +5,8 @@ import type { Server, Socket } from "node:net";
 
 /** A client with fewer requests, such as a pod that starts, would gain nothing from another handshake. */
 const BUSY_REQUESTS = 16;
+/** Vault's Go client. Node's `fetch` fails requests after a GOAWAY, and httpx even loses their responses. */
+const SURVIVES_GOAWAY = "Go-http-client/2.0";
 
 /** Limits the connections of all threads together. @param open their count, in shared memory */
 export function limitConnections(server: Server, limit: number, open: Int32Array): void {
@@ -35,7 +37,7 @@ export class Rebalancing {
     const earlier = this.#requests.get(connection);
     if (earlier === undefined) return;
     if (earlier + 1 < BUSY_REQUESTS) this.#requests.set(connection, earlier + 1);
-    else if (session) session.close();
-    else outgoing.shouldKeepAlive = false;
+    else if (!session) outgoing.shouldKeepAlive = false;
+    else if (incoming.headers["user-agent"] === SURVIVES_GOAWAY) session.close();
   }
 }

@@ -48,8 +48,11 @@ export class ThreadDemand {
     this.#busySince ??= { ...now, starvedMs: this.#load.starvedMs() };
     const since = this.#busySince;
     const activeMs = now.active - since.active;
-    if (activeMs + now.idle - since.idle < SUSTAINED_MS) return false;
+    const totalMs = activeMs + now.idle - since.idle;
+    if (totalMs < SUSTAINED_MS) return false;
     this.#busySince = undefined;
+    // A thread with time to spare lacks slots, and more threads bring those even without a free core.
+    if (activeMs < BUSY_SHARE * totalMs) return true;
     return this.#load.starvedMs() - since.starvedMs <= STARVED_SHARE * activeMs;
   }
 }

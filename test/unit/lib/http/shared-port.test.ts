@@ -25,17 +25,23 @@ for (const tls of [false, true])
     assert.deepEqual([await lastResponse(earlier), await lastResponse(later)], [16, undefined]);
   });
 
-test("a busy HTTP/2 client gets GOAWAY and its response", async (t) => {
-  await using front = await aFront({ tls: true });
-  const session = connect(`https://127.0.0.1:${front.port}`, { rejectUnauthorized: false });
-  t.after(() => session.destroy());
-  const get = async (): Promise<number> =>
-    (await once(session.request({ ":path": "/v1/a" }).resume(), "response"))[0][":status"];
-  await get();
-  front.listener.rebalance();
-  for (let count = 0; count < 16; count++) assert.equal(await get(), 200);
-  await until("GOAWAY", () => session.closed);
-});
+for (const [agent, isClosed] of [
+  ["Go-http-client/2.0", true],
+  ["python-httpx/0.28.1", false],
+] as const)
+  test(`a busy HTTP/2 session of ${agent} ${isClosed ? "gets GOAWAY and its response" : "stays open"}`, async (t) => {
+    await using front = await aFront({ tls: true });
+    const session = connect(`https://127.0.0.1:${front.port}`, { rejectUnauthorized: false });
+    t.after(() => session.destroy());
+    const get = async (): Promise<number> =>
+      (await once(session.request({ ":path": "/v1/a", "user-agent": agent }).resume(), "response"))[0][
+        ":status"
+      ];
+    await get();
+    front.listener.rebalance();
+    for (let count = 0; count < (isClosed ? 16 : 40); count++) assert.equal(await get(), 200);
+    await until("the session's state", () => session.closed === isClosed);
+  });
 
 test("listeners that share a count share their limit of connections", async () => {
   const listener = { maxConnections: 1, openConnections: new Int32Array(1) };

@@ -33,3 +33,7 @@ test("a lasting backlog asks for more, even with little CPU time", () => {
 test("a host without a spare core starts no thread", () => {
   assert.equal(demands(Array(100).fill(1), { starved: 0.5, hasBacklog: true }), false);
 });
+
+test("a backlog behind a slow provider asks for more on a busy host too", () => {
+  assert.equal(demands(Array(5).fill(0.3), { starved: 0.5, hasBacklog: true }), true);
+});
