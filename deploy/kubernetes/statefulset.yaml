@@ -85,6 +85,8 @@ spec:
             # If a changed configuration fails, each pod but the rollout's canary starts from its saved one.
             - name: COFFER_SAVED_CONFIG
               value: /vault/data/saved-config
+            - name: COFFER_SAVED_CONFIG_KEY_FILE
+              value: /vault/tls/tls.key
             - name: COFFER_POD_REVISION
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['controller-revision-hash']" } }
             - name: COFFER_CANARY_POD

@@ -36,6 +36,7 @@ const USES_SAVED =
   "the changed configuration failed, so this node uses its saved configuration: correct or roll back the change";
 const WRONG_SEAL = "the changed seal does not unseal this node, but the previous one does";
 
+const KEY_CHECK_MS = 30_000;
 const DRAIN_MS = 10_000;
 /** A failed node exits after this time even if a thread hangs. */
 const ABANDON_MS = 2000;
@@ -190,6 +191,7 @@ async function watchStart(
   const { reason } = fallback;
   if (reason !== undefined) logger.error(USES_SAVED, { reason });
   void serves(server.status, signal).then((isServing) => isServing && fallback.noteServing());
+  setInterval(() => fallback.followKey(), KEY_CHECK_MS).unref();
   try {
     const saved = fallback.withOtherSeals();
     if (!saved || !(await needsSavedSeals(server, saved, { logger, signal }))) return;
@@ -321,6 +323,7 @@ function reloadOf({ systemd, flags, dev, fallback, ...running }: ReloadInput): (
     ...running,
     load: () => load(flags, dev, true),
     onApplied: (loaded) => fallback.noteReload(loaded),
+    onPartlyApplied: () => fallback.notePartialReload(),
   });
   const reload = async (): Promise<void> => {
     void systemd.reloading();

@@ -20,7 +20,7 @@ const SEAL = sealWith("1");
 const cluster = await startCluster({
   nodes: 1,
   seal: { hcl: SEAL },
-  envOf: () => ({ COFFER_SAVED_CONFIG: saved }),
+  envOf: () => ({ COFFER_SAVED_CONFIG: saved, COFFER_SAVED_CONFIG_KEY_FILE: join(directory.path, "1") }),
 });
 const node = cluster.node(0);
 await node.printed(/ready to serve/);

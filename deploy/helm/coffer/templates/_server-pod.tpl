@@ -20,6 +20,11 @@
 - { name: VAULT_LOG_FORMAT, value: {{ $server.logFormat | quote }} }
 # If a changed configuration fails, each pod but the rollout's canary starts from its saved one.
 - { name: COFFER_SAVED_CONFIG, value: /vault/data/saved-config }
+{{- if $server.seal.static }}
+- { name: COFFER_SAVED_CONFIG_KEY_FILE, value: /vault/seal/key }
+{{- else if $tls }}
+- { name: COFFER_SAVED_CONFIG_KEY_FILE, value: /vault/tls/tls.key }
+{{- end }}
 - name: COFFER_POD_REVISION
   valueFrom: { fieldRef: { fieldPath: "metadata.labels['controller-revision-hash']" } }
 - name: COFFER_CANARY_POD

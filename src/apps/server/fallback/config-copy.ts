@@ -41,8 +41,22 @@ export function isSame(a: HclObject, b: HclObject): boolean {
   return textOf(a) === textOf(b);
 }
 
-export function sealsIn(tree: HclObject): HclObject {
-  return { ...tree, items: tree.items.filter((item) => nameOf(item) === "seal") };
+/** What `copyOf` replaces, as one text. */
+export function credentialsIn(tree: HclObject): string {
+  const found: unknown[] = [];
+  mapValues(tree, (value, path) => {
+    if (path[0] !== "initialize" && "value" in value && isCredential(value, path)) found.push(value.value);
+    return value;
+  });
+  return JSON.stringify(found);
+}
+
+export function hasSameStanzas(name: string, a: HclObject, b: HclObject): boolean {
+  return isSame(stanzasIn(a, name), stanzasIn(b, name));
+}
+
+function stanzasIn(tree: HclObject, name: string): HclObject {
+  return { ...tree, items: tree.items.filter((item) => nameOf(item) === name) };
 }
 
 function nameOf({ keys }: HclItem): string {

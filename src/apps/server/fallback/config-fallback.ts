@@ -1,17 +1,22 @@
 // A pod saves the configuration with which it serves, and starts from that copy if a changed one fails. The
 // canary of a rollout does not, so that the rollout stops there (docs/decisions/rollouts.md).
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+
+import { existsSync } from "node:fs";
 import type { LoadedConfig } from "#config/load-config.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import type { HclObject } from "#lib/base/hcl/ast.ts";
 import { formatProblem } from "#lib/config-reader/config-problem.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
-import { copyOf, isSame, sealsIn, withCredentials } from "./config-copy.ts";
+import { auditFileProblems } from "../main/node-settings.ts";
+import { copyOf, credentialsIn, hasSameStanzas, isSame, withCredentials } from "./config-copy.ts";
+import { SignedFile } from "./signed-file.ts";
 
 interface Saved {
   /** Of the StatefulSet. */
   readonly revision: string;
   readonly copy: HclObject;
+  /** A MAC of the omitted credentials. New ones must not go to the addresses of the copy. */
+  readonly credentials: string;
   /** A valid configuration with which the previous start failed. */
   readonly failed?: { readonly copy: HclObject; readonly reason: string } | undefined;
 }
@@ -32,19 +37,27 @@ export class ConfigFallback {
   readonly #revision: string;
   /** `undefined`: this start cannot fall back. */
   readonly #saved: Saved | undefined;
-  #inEffect: HclObject;
+  readonly #file: SignedFile | undefined;
+  /** `undefined`: a reload has applied only a part of the files. */
+  #inEffect: HclObject | undefined;
+  /** What the file holds since the node serves. */
+  #written: Saved | undefined;
   #hasServed = false;
 
   constructor(options: FallbackOptions) {
     this.#options = options;
     this.#revision = options.environment.COFFER_POD_REVISION ?? "";
-    const saved = this.#read();
+    const { COFFER_SAVED_CONFIG: path, COFFER_SAVED_CONFIG_KEY_FILE: keyPath } = options.environment;
+    this.#file = path && keyPath ? new SignedFile(path, keyPath) : undefined;
+    const stored = this.#read();
+    const saved =
+      stored?.revision === this.#revision || !mayBeCanary(options.environment) ? stored : undefined;
     this.#saved = saved;
-    const present = options.load();
+    const present = stored ? requireAudit(options.load(), stored) : options.load();
     const failure = saved && failureOf(present, saved);
     const restored = failure === undefined ? undefined : this.#restore(present);
     // The cause may be temporary, so each failure counts for one start.
-    if (saved?.failed) this.#write({ ...saved, failed: undefined });
+    if (saved?.failed) this.#write(() => ({ ...saved, failed: undefined }));
     this.reason = restored && failure;
     this.loaded = restored ?? present;
     this.#inEffect = this.loaded.tree;
@@ -61,20 +74,46 @@ export class ConfigFallback {
   withOtherSeals(): ServerConfig | undefined {
     const { config, tree } = this.loaded;
     if (!this.#saved || config?.formerSeals.length !== 0) return undefined;
-    if (isSame(sealsIn(tree), sealsIn(this.#saved.copy))) return undefined;
+    if (hasSameStanzas("seal", tree, this.#saved.copy)) return undefined;
     return this.#restore(this.loaded)?.config;
   }
 
   /** @returns whether the next start will use the copy */
   noteFailure(reason: string): boolean {
     const copy = copyOf(this.loaded.tree);
-    if (!this.#saved || isSame(copy, this.#saved.copy)) return false;
-    return this.#write({ ...this.#saved, failed: { copy, reason } });
+    const saved = this.#saved;
+    if (!saved || isSame(copy, saved.copy)) return false;
+    return this.#write(() => ({ ...saved, failed: { copy, reason } })) !== undefined;
   }
 
   noteServing(): void {
     this.#hasServed = true;
-    if (this.reason === undefined) this.#write({ revision: this.#revision, copy: copyOf(this.#inEffect) });
+    const tree = this.#inEffect;
+    if (!tree) return;
+    const revision = (this.reason !== undefined && this.#saved?.revision) || this.#revision;
+    this.#written = this.#write((file) => ({
+      revision,
+      copy: copyOf(tree),
+      credentials: file.mac(credentialsIn(tree)),
+    }));
+    // An older copy could undo restrictions that are now in force.
+    if (!this.#written && !(this.#saved && isSame(tree, this.#saved.copy))) this.#remove();
+  }
+
+  /** Call regularly: the key is usually that of a certificate, which is renewed while the node runs. */
+  followKey(): void {
+    if (!this.#written || !this.#inEffect) return;
+    try {
+      if (this.#file?.mac(credentialsIn(this.#inEffect)) !== this.#written.credentials) this.noteServing();
+    } catch {
+      // The key may be missing while it is replaced.
+    }
+  }
+
+  /** Call when a reload has applied some changes but not all, so that no copy matches what is in force. */
+  notePartialReload(): void {
+    this.#inEffect = undefined;
+    this.#remove();
   }
 
   /** Call when a reload has put the whole configuration into effect. */
@@ -87,7 +126,10 @@ export class ConfigFallback {
   #restore(present: LoadedConfig): LoadedConfig | undefined {
     if (!this.#saved) return undefined;
     try {
-      const restored = this.#options.load(withCredentials(this.#saved.copy, present.tree));
+      const tree = withCredentials(this.#saved.copy, present.tree);
+      if (this.#file?.mac(credentialsIn(tree)) !== this.#saved.credentials)
+        throw new Error("the credentials in the configuration files have changed");
+      const restored = this.#options.load(tree);
       if (restored.errors[0]) throw new Error(formatProblem(restored.errors[0]));
       return restored;
     } catch (error) {
@@ -97,33 +139,55 @@ export class ConfigFallback {
   }
 
   #read(): Saved | undefined {
-    const { COFFER_SAVED_CONFIG: path, COFFER_CANARY_POD, VAULT_K8S_POD_NAME } = this.#options.environment;
-    if (!path) return undefined;
+    return this.#attempt("read", (file) => (existsSync(file.path) ? JSON.parse(file.read()) : undefined));
+  }
+
+  #write(make: (file: SignedFile) => Saved): Saved | undefined {
+    return this.#attempt("write", (file) => {
+      const saved = make(file);
+      file.write(JSON.stringify(saved));
+      return saved;
+    });
+  }
+
+  #remove(): void {
+    this.#attempt("remove", (file) => file.remove());
+  }
+
+  /** No problem with the copy may stop a node. */
+  #attempt<T>(verb: string, work: (file: SignedFile) => T): T | undefined {
     try {
-      const saved: Saved = JSON.parse(readFileSync(path, "utf8"));
-      const mayBeCanary = !COFFER_CANARY_POD || COFFER_CANARY_POD === VAULT_K8S_POD_NAME;
-      if (mayBeCanary && saved.revision !== this.#revision) return undefined;
-      // Copying throws if the tree is malformed.
-      return { ...saved, copy: copyOf(saved.copy) };
+      return this.#file && work(this.#file);
     } catch (error) {
-      const { code, message } = error as NodeJS.ErrnoException;
-      if (code !== "ENOENT") this.#options.warn(`cannot read ${path}: ${message}`);
+      this.#options.warn(`cannot ${verb} ${this.#file?.path}: ${(error as Error).message}`);
       return undefined;
     }
   }
+}
 
-  #write(saved: Saved): boolean {
-    const path = this.#options.environment.COFFER_SAVED_CONFIG;
-    if (!path) return false;
-    try {
-      writeFileSync(`${path}.new`, JSON.stringify(saved), { mode: 0o600, flush: true });
-      renameSync(`${path}.new`, path);
-      return true;
-    } catch (error) {
-      this.#options.warn(`cannot save the configuration: ${(error as Error).message}`);
-      return false;
-    }
+function mayBeCanary({ COFFER_CANARY_POD, VAULT_K8S_POD_NAME }: EnvironmentVariables): boolean {
+  return !COFFER_CANARY_POD || COFFER_CANARY_POD === VAULT_K8S_POD_NAME;
+}
+
+/** Rejects a change that leaves only broken audit devices: the node would be ready, and fail all requests. */
+function requireAudit(present: LoadedConfig, { copy }: Saved): LoadedConfig {
+  const { config, tree } = present;
+  if (!config || hasSameStanzas("audit", tree, copy)) return present;
+  let problems: string[];
+  try {
+    problems = auditFileProblems(config);
+  } catch {
+    // The start fails with the same error.
+    return present;
   }
+  if (problems.length === 0 || problems.length < config.auditDevices.length) return present;
+  const error = {
+    severity: "error",
+    position: tree.position,
+    field: "",
+    reason: problems.join("; "),
+  } as const;
+  return { ...present, config: undefined, errors: [error] };
 }
 
 function failureOf({ errors: [error], tree }: LoadedConfig, { failed }: Saved): string | undefined {

@@ -18,6 +18,8 @@ interface ReloaderOptions {
   readonly load: () => LoadedConfig;
   /** Called if a reload leaves no setting rejected or waiting for a restart. */
   readonly onApplied: (loaded: LoadedConfig) => void;
+  /** Called if it applies some settings, but not all. */
+  readonly onPartlyApplied: () => void;
   readonly server: Pick<RunningServer, "reload">;
   readonly log: Pick<RunningLog, "logger" | "reload">;
 }
@@ -53,6 +55,7 @@ export class Reloader {
       // Self-initialization concerns only a node without data.
       const isInEffect = changes.needsRestart.every((path) => path.startsWith("initialize."));
       if (isInEffect && sealOutcome !== "rejected") this.#options.onApplied(found);
+      else if (changes.applied.length > 0) this.#options.onPartlyApplied();
       reportChanges(changes, logger);
     } catch (error) {
       logger.error("reload failed", { reason: (error as Error).message });

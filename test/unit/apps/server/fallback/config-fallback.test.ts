@@ -18,7 +18,14 @@ function podWith(t: TestContext, first: string, name = "vault-1") {
   const directory = mkdtempDisposableSync(join(tmpdir(), "coffer-fallback-"));
   t.after(() => directory.remove());
   const path = join(directory.path, "saved-config");
-  const environment = { COFFER_SAVED_CONFIG: path, COFFER_CANARY_POD: "vault-2", VAULT_K8S_POD_NAME: name };
+  const key = join(directory.path, "key");
+  writeFileSync(key, "first");
+  const environment = {
+    COFFER_SAVED_CONFIG: path,
+    COFFER_SAVED_CONFIG_KEY_FILE: key,
+    COFFER_CANARY_POD: "vault-2",
+    VAULT_K8S_POD_NAME: name,
+  };
   const file = { text: first };
   const warnings: string[] = [];
   const start = (text: string, revision = "2"): ConfigFallback => {
@@ -30,7 +37,7 @@ function podWith(t: TestContext, first: string, name = "vault-1") {
     });
   };
   start(first, "1").noteServing();
-  return { path, file, warnings, start };
+  return { path, key, file, warnings, start };
 }
 
 test("a valid change applies, but is not saved before the node serves", (t) => {
@@ -112,4 +119,38 @@ test("a damaged copy does not prevent a start", (t) => {
     assert.ok(start(GOOD).loaded.config);
   }
   assert.equal(warnings.length, 3);
+});
+
+test("an edited copy is not used", (t) => {
+  const { start, path, warnings } = podWith(t, GOOD);
+  writeFileSync(path, readFileSync(path, "utf8").replace("debug", "trace"));
+  assert.equal(start(TYPO).loaded.config, undefined);
+  assert.match(warnings.join(), /it was modified/);
+});
+
+test("the copy survives a key that is renewed while the node serves", (t) => {
+  const { start, key } = podWith(t, GOOD);
+  const running = start(GOOD);
+  running.noteServing();
+  writeFileSync(key, "renewed");
+  running.followKey();
+  assert.equal(start(TYPO).loaded.config?.log.level, "debug");
+});
+
+test("a new credential is not combined with the saved address", (t) => {
+  const { start } = podWith(t, transit());
+  assert.equal(start(transit("", "other").replace("hidden", "new")).withOtherSeals(), undefined);
+});
+
+test("no fallback undoes a reload that applied only some changes", (t) => {
+  const { start } = podWith(t, GOOD);
+  start(GOOD).notePartialReload();
+  assert.equal(start(TYPO).loaded.config, undefined);
+});
+
+test("a change to an unusable audit file stops the canary, and another pod falls back", (t) => {
+  const audit = `audit "file" "a" { options { file_path = "${import.meta.filename}/audit.log" } }`;
+  assert.match(podWith(t, GOOD, "vault-2").start(audit).loaded.errors[0]?.reason ?? "", /^audit "file"/);
+  assert.equal(podWith(t, GOOD).start(audit).loaded.config?.log.level, "debug");
+  assert.ok(podWith(t, audit, "vault-2").start(audit).loaded.config, "an unchanged device stops nothing");
 });
