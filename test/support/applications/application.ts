@@ -65,7 +65,8 @@ export class Application implements AsyncDisposable {
     writeFileSync(this.#path("agent.json"), JSON.stringify(this.#config()));
     // The environment takes precedence over the configuration.
     const place = { cwd: this.#path(""), env: { ...this.#environment.env, VAULT_ADDR: root.origin } };
-    this.#agent = new PrintingProcess(this.#options.program, ["agent", "-config=agent.json"], place);
+    const [program, ...flags] = this.#command();
+    this.#agent = new PrintingProcess(program, [...flags, "agent", "-config=agent.json"], place);
     const files = [...Object.keys(TEMPLATES), "token"];
     await until(`the files of ${this.#name}`, () => files.every((file) => existsSync(this.#path(file))));
   }
@@ -106,6 +107,13 @@ export class Application implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#agent?.end("SIGKILL");
     writeFileSync(this.#path("agent.log"), this.#agent?.output ?? "");
+  }
+
+  /** The launcher keeps preloaded modules from an agent, so a watched one starts without it. */
+  #command(): [string, ...string[]] {
+    const { agent, program } = this.#options;
+    if (agent !== "coffer" || !this.#environment.env.NODE_OPTIONS) return [program];
+    return [process.execPath, "--max-semi-space-size=1", join(program, "../../.cache/program/main.js")];
   }
 
   #path(file: string): string {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { growthOf, sampleOf } from "#test/soak/resource-use.ts";
 import type { Judge } from "./judge.ts";
 
-/** Between the last two thirds of a run. The heap includes compiled code, and the log grows by segments. */
-const ALLOWED_GROWTH = { liveHeapKiB: 3072, memoryMiB: 48, descriptors: 12, diskMiB: 96, series: 40 };
+/** Between the last two thirds of a run. Allows for compiled code, log segments and a leader's series. */
+const ALLOWED_GROWTH = { liveHeapKiB: 3072, memoryMiB: 48, descriptors: 12, diskMiB: 96, series: 160 };
 
 type Sample = Record<keyof typeof ALLOWED_GROWTH, number>;
 
