@@ -13,7 +13,7 @@ import { formatProblem } from "#lib/config-reader/config-problem.ts";
 import { thisMachine } from "#lib/process/machine.ts";
 import { type DataDirectory, prepareDataDirectory, startFailure } from "./disk/data-directory.ts";
 import { ConfigFallback } from "./fallback/config-fallback.ts";
-import { needsSavedSeals } from "./fallback/seal-trial.ts";
+import { watchStart } from "./fallback/watch-start.ts";
 import { type RunningLog, startLogging } from "./logging/start-logging.ts";
 import { DevMode } from "./main/dev-mode.ts";
 import { nodeSettings } from "./main/node-settings.ts";
@@ -21,7 +21,7 @@ import { openSeals } from "./main/open-seals.ts";
 import { exitNow, writePidFile } from "./main/process.ts";
 import { Reloader } from "./main/reload.ts";
 import type { RunningServer } from "./main/running-server.ts";
-import { banner, reportProblems, reportStart, type StartReportOptions, serves } from "./main/start-report.ts";
+import { banner, reportProblems, reportStart, type StartReportOptions } from "./main/start-report.ts";
 import { startServer } from "./main/start-server.ts";
 import { stopInTime } from "./main/stop-in-time.ts";
 import { beginConsulRegistration } from "./registration/consul-registration.ts";
@@ -32,11 +32,7 @@ import { parseServerFlags, type ServerFlags, serverHelp } from "./server-flags.t
 import { createSharedMemory } from "./threads/shared-memory.ts";
 
 const REMOVED = "this node was removed from its cluster: to rejoin, restart it with an empty data directory";
-const USES_SAVED =
-  "the changed configuration failed, so this node uses its saved configuration: correct or roll back the change";
-const WRONG_SEAL = "the changed seal does not unseal this node, but the previous one does";
 
-const KEY_CHECK_MS = 30_000;
 const DRAIN_MS = 10_000;
 /** A failed node exits after this time even if a thread hangs. */
 const ABANDON_MS = 2000;
@@ -179,28 +175,6 @@ function failedStart(
 function rejectStart(reason: string, fallback: ConfigFallback): number {
   fallback.noteFailure(reason);
   return reject(`Error starting the server: ${reason}`);
-}
-
-/** Tells the fallback how the start ends. Never rejects. */
-async function watchStart(
-  server: RunningServer,
-  fallback: ConfigFallback,
-  logger: Logger,
-  signal: AbortSignal,
-): Promise<void> {
-  const { reason } = fallback;
-  if (reason !== undefined) logger.error(USES_SAVED, { reason });
-  void serves(server.status, signal).then((isServing) => isServing && fallback.noteServing());
-  setInterval(() => fallback.followKey(), KEY_CHECK_MS).unref();
-  try {
-    const saved = fallback.withOtherSeals();
-    if (!saved || !(await needsSavedSeals(server, saved, { logger, signal }))) return;
-    if (!fallback.noteFailure(WRONG_SEAL)) return;
-    logger.error("stopping, to restart with the saved configuration", { reason: WRONG_SEAL });
-    process.kill(process.pid, "SIGTERM");
-  } catch (error) {
-    logger.warn("cannot open the saved configuration's seal", { reason: (error as Error).message });
-  }
 }
 
 function endFailed(directory: DataDirectory, reason: string, abandon: () => Promise<void>): void {

@@ -62,3 +62,13 @@ test("stops if only the saved seal can unseal it, and then starts with that seal
   await node.printed(/uses its saved configuration.*changed seal/);
   await untilGauge(1);
 });
+
+test("stops if a new audit socket is unreachable, and then starts without it", async () => {
+  const options = `socket_type = "unix"\naddress = "${directory.path}/missing"`;
+  node.configure(`${SEAL}audit "socket" "a" {\noptions {\n${options}\n}\n}`);
+  await node.restart();
+  await until("the server to stop", async () => !node.isRunning, 120_000);
+  await node.start();
+  await node.printed(/uses its saved configuration.*no audit device works/);
+  await untilGauge(1);
+});

@@ -11,6 +11,9 @@ import { auditFileProblems } from "../main/node-settings.ts";
 import { copyOf, credentialsIn, hasSameStanzas, isSame, withCredentials } from "./config-copy.ts";
 import { SignedFile } from "./signed-file.ts";
 
+/** The transit seal sends these to its address. */
+const SEAL_TOKEN = /^(VAULT|BAO)_(TRANSIT_SEAL_)?TOKEN$/;
+
 interface Saved {
   /** Of the StatefulSet. */
   readonly revision: string;
@@ -33,6 +36,8 @@ export class ConfigFallback {
   readonly loaded: LoadedConfig;
   /** Why the configuration files are not used, if they are not. */
   reason: string | undefined;
+  /** Whether this start has `audit` stanzas that must prove to work. */
+  readonly triesAudit: boolean;
   readonly #options: FallbackOptions;
   readonly #revision: string;
   /** `undefined`: this start cannot fall back. */
@@ -61,6 +66,11 @@ export class ConfigFallback {
     this.reason = restored && failure;
     this.loaded = restored ?? present;
     this.#inEffect = this.loaded.tree;
+    // Without a copy, only the canary gains from stopping.
+    const isUntried = stored
+      ? !hasSameStanzas("audit", this.loaded.tree, stored.copy)
+      : this.#file !== undefined && mayBeCanary(options.environment);
+    this.triesAudit = isUntried && Boolean(this.loaded.config?.auditDevices.length);
   }
 
   /** Whether the node runs with its copy, and the files still differ from it. */
@@ -94,7 +104,7 @@ export class ConfigFallback {
     this.#written = this.#write((file) => ({
       revision,
       copy: copyOf(tree),
-      credentials: file.mac(credentialsIn(tree)),
+      credentials: file.mac(this.#credentialsOf(tree)),
     }));
     // An older copy could undo restrictions that are now in force.
     if (!this.#written && !(this.#saved && isSame(tree, this.#saved.copy))) this.#remove();
@@ -104,7 +114,8 @@ export class ConfigFallback {
   followKey(): void {
     if (!this.#written || !this.#inEffect) return;
     try {
-      if (this.#file?.mac(credentialsIn(this.#inEffect)) !== this.#written.credentials) this.noteServing();
+      if (this.#file?.mac(this.#credentialsOf(this.#inEffect)) !== this.#written.credentials)
+        this.noteServing();
     } catch {
       // The key may be missing while it is replaced.
     }
@@ -127,8 +138,8 @@ export class ConfigFallback {
     if (!this.#saved) return undefined;
     try {
       const tree = withCredentials(this.#saved.copy, present.tree);
-      if (this.#file?.mac(credentialsIn(tree)) !== this.#saved.credentials)
-        throw new Error("the credentials in the configuration files have changed");
+      if (this.#file?.mac(this.#credentialsOf(tree)) !== this.#saved.credentials)
+        throw new Error("its credentials have changed");
       const restored = this.#options.load(tree);
       if (restored.errors[0]) throw new Error(formatProblem(restored.errors[0]));
       return restored;
@@ -136,6 +147,12 @@ export class ConfigFallback {
       this.#options.warn(`cannot use the saved configuration: ${(error as Error).message}`);
       return undefined;
     }
+  }
+
+  /** The prefix keeps this text's MAC from being valid for a file. */
+  #credentialsOf(tree: HclObject): string {
+    const variables = Object.entries(this.#options.environment).filter(([name]) => SEAL_TOKEN.test(name));
+    return `credentials ${credentialsIn(tree)} ${JSON.stringify(variables.sort())}`;
   }
 
   #read(): Saved | undefined {

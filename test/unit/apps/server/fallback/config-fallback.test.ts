@@ -37,7 +37,7 @@ function podWith(t: TestContext, first: string, name = "vault-1") {
     });
   };
   start(first, "1").noteServing();
-  return { path, key, file, warnings, start };
+  return { path, key, environment, file, warnings, start };
 }
 
 test("a valid change applies, but is not saved before the node serves", (t) => {
@@ -140,6 +140,12 @@ test("the copy survives a key that is renewed while the node serves", (t) => {
 test("a new credential is not combined with the saved address", (t) => {
   const { start } = podWith(t, transit());
   assert.equal(start(transit("", "other").replace("hidden", "new")).withOtherSeals(), undefined);
+});
+
+test("a new VAULT_TOKEN is not combined with the saved address", (t) => {
+  const { start, environment } = podWith(t, transit());
+  Object.assign(environment, { VAULT_TOKEN: "new" });
+  assert.equal(start(transit("", "other")).withOtherSeals(), undefined);
 });
 
 test("no fallback undoes a reload that applied only some changes", (t) => {
