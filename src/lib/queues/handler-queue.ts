@@ -26,7 +26,7 @@ export class HandlerQueue {
     this.#host = host;
     this.#slots = slots;
     // All logins that a mount has started, for clients and for standbys, find a place.
-    const assuredLength = 2 * RUNNING_PER_MOUNT;
+    const assuredLength = 2 * Math.max(running, RUNNING_PER_MOUNT);
     this.#queue = new AdmissionQueue(host, { name, assuredLength, maxRunning: () => running });
   }
 

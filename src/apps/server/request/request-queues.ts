@@ -30,6 +30,8 @@ export type Sender = "client" | "member";
 
 export interface RequestQueuesOptions {
   readonly host: QueueHost;
+  /** Multiplies the logins that a mount runs or forwards concurrently. Default: 1. */
+  readonly shares?: number;
   /** The number of this thread's writes that are waiting to be committed. */
   pendingWrites(): number;
   /** Called as each login leaves the queue for its handler or the leader. */
@@ -50,7 +52,7 @@ export class RequestQueues {
   readonly #isLagging: () => boolean;
   #forwarded = 0;
 
-  constructor({ host, pendingWrites, ...observers }: RequestQueuesOptions) {
+  constructor({ host, pendingWrites, shares = 1, ...observers }: RequestQueuesOptions) {
     this.#isLagging = () => pendingWrites() >= LAGGING.writes;
     const queue = (name: QueueName, maxRunning: () => number, rules?: Partial<QueueRules>): AdmissionQueue =>
       new AdmissionQueue(host, {
@@ -62,11 +64,15 @@ export class RequestQueues {
       });
     const running = (usual: number) => (): number => (this.#isLagging() ? LAGGING.runningPerMount : usual);
     this.#toRun = {
-      login: queue("login", running(RUNNING_PER_MOUNT), { ...observers, perTurn: STARTS_PER_TURN }),
+      login: queue("login", running(shares * RUNNING_PER_MOUNT), { ...observers, perTurn: STARTS_PER_TURN }),
       write: queue("write", running(UNLIMITED)),
     };
     this.#toForward = {
-      login: queue("login_forwarding", () => this.#maxForwarded(FORWARDED_LOGINS_PER_MOUNT), observers),
+      login: queue(
+        "login_forwarding",
+        () => this.#maxForwarded(shares * FORWARDED_LOGINS_PER_MOUNT),
+        observers,
+      ),
       write: queue("forwarding", () => this.#maxForwarded(UNLIMITED)),
     };
   }

@@ -1,4 +1,5 @@
 // Passes requests of clients and other members to this thread's core, and runs the node's tasks.
+
 import type { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -18,6 +19,7 @@ import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
 import type { AuditSettings } from "../main/node-settings.ts";
+import { slotSharesOf } from "../main/resource-plan.ts";
 import { paceCompiler } from "../threads/compiler-pace.ts";
 import { AuditWatch } from "./audit.ts";
 import { ConfigClients } from "./config-clients/config-clients.ts";
@@ -51,12 +53,17 @@ export function loadMountedEngines(
   return end;
 }
 
-function requestQueuesOf({ thread }: ThreadCore, host: ThreadAdmission, threadIndex: number): RequestQueues {
+function requestQueuesOf(
+  { thread }: ThreadCore,
+  host: ThreadAdmission,
+  { index, plan }: ThreadCoreOptions["data"],
+): RequestQueues {
   // The flag is global, so one thread decides.
-  const pace = threadIndex === 0 ? paceCompiler() : undefined;
+  const pace = index === 0 ? paceCompiler() : undefined;
   return new RequestQueues({
     pendingWrites: () => thread.proposer.pending,
     host,
+    shares: slotSharesOf(plan, index),
     onStarted: () => pace?.noteLogin(),
   });
 }
@@ -96,7 +103,7 @@ export class RequestServer {
     this.admission = core.admission;
     const life = new RequestHandler({
       ...serving,
-      queues: requestQueuesOf(core, this.admission, data.index),
+      queues: requestQueuesOf(core, this.admission, data),
     });
     const largeBodies = largeBodiesOf({ data, thread, parts, forwarding, host: this.admission });
     this.ofMembers = serveMembers({ ...core, largeBodies, admission: this.admission, life });

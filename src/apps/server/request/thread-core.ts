@@ -34,6 +34,7 @@ import { cleanUpOnRelease } from "#vault-import/release-cleanup.ts";
 import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
 import { openSeal } from "../main/open-seals.ts";
+import { slotSharesOf } from "../main/resource-plan.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { meterStaleReads } from "../observability/metrics/stale-reads.ts";
 import { RequestInstruments } from "../observability/threads/request-instruments.ts";
@@ -250,7 +251,7 @@ function dependenciesOf(
     systemLimits: data.systemLimits,
     origin: data.origin,
     cacheBytes: data.plan.cacheBytes,
-    outbound: { host, maxCalls: data.plan.outboundCalls },
+    outbound: { host, maxCalls: data.plan.outboundCalls * slotSharesOf(data.plan, data.index) },
     ...sharedWorkers(main, keyThreads, data, host),
     recordDamaged: (key) => peers.state.checkRecord(key),
     rootKeyLost: () => void main.call("rootKeyLost").catch(() => {}),

@@ -1,13 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
+import { planResources, slotSharesOf } from "#apps/server/main/resource-plan.ts";
 import { RequestQueues, type Sender } from "#apps/server/request/request-queues.ts";
+import type { Machine } from "#lib/process/machine.ts";
 import { MemoryBudget } from "#lib/queues/memory-budget.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
 
 /** By default, with the budget of a node of 1 GiB. */
-function aQueue(budgetMib = 512) {
+function aQueue(budgetMib = 512, shares = 1) {
   const host = new ManualAdmission(new MemoryBudget(budgetMib * 1024 * 1024), {
     started: () => {},
     refused: () => state.rejected++,
@@ -15,6 +17,7 @@ function aQueue(budgetMib = 512) {
   const state = { pendingWrites: 0, rejected: 0, started: [] as number[], errors: [] as string[] };
   const queue = new RequestQueues({
     host,
+    shares,
     pendingWrites: () => state.pendingWrites,
   });
   const running: (() => void)[] = [];
@@ -48,6 +51,17 @@ test("a burst starts 8 logins per turn, until 128 are running", () => {
   assert.equal(state.started.length, 8);
   host.turns(100);
   assert.equal(state.started.length, 128);
+});
+
+test("the only running thread of a large host starts as many logins as its five planned threads", () => {
+  const plan = planResources({ processors: 16, memoryBytes: 2 ** 30 } as Machine, {
+    hasPeers: true,
+    maxBodyBytes: 1,
+  });
+  const { host, state, send } = aQueue(512, slotSharesOf(plan, 0));
+  send(1000);
+  host.turns(200);
+  assert.equal(state.started.length, 640);
 });
 
 test("3,000 logins at one node all start in order, although that takes 48 s", async () => {
