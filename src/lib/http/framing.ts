@@ -23,17 +23,19 @@ export function checkFraming(incoming: IncomingMessage, { host, transferEncoding
   }
 }
 
-const IPV6_HOST = /^\[[0-9A-Fa-f:.]+\](?::\d{1,5})?$/;
+const HOST = /^(?:\[[0-9A-Fa-f:.]+\]|[\w.\x80-\xff-]+)(?::\d{1,5})?$/;
+/** Spares almost all requests the URL parser. */
+const USUAL_HOST = /^(?:[A-Za-z][\w.-]*|(?:(?:0|[1-9]\d*)\.){3}(?:0|[1-9]\d*))(?::\d+)?$/;
 
 /**
- * Rewrites an IPv6 Host to its shortest form (RFC 4291 §2.2), the only one that the Hono adapter accepts. The
- * adapter rejects invalid addresses.
+ * Rewrites a Host such as `[0::1]` or `127.1` to its form in a URL, the only one that the Hono adapter accepts.
+ * The adapter rejects invalid addresses.
  */
-export function shortenHostAddress({ headers }: IncomingMessage): void {
+export function normalizeHost({ headers }: IncomingMessage): void {
   // `:authority` is the Host header of HTTP/2.
   const name = headers[":authority"] === undefined ? "host" : ":authority";
   const host = headers[name];
-  if (typeof host !== "string" || !host.startsWith("[") || !IPV6_HOST.test(host)) return;
-  const shortest = URL.parse(`http://${host}`)?.host;
-  if (shortest !== undefined) headers[name] = shortest;
+  if (typeof host !== "string" || USUAL_HOST.test(host) || !HOST.test(host)) return;
+  const normal = URL.parse(`http://${host}`)?.host;
+  if (normal !== undefined) headers[name] = normal;
 }

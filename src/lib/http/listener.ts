@@ -23,7 +23,7 @@ import { queueHandshakes } from "./admission/queue-handshakes.ts";
 import { ThreadAdmission } from "./admission/thread-admission.ts";
 import type { App } from "./app.ts";
 import type { Exchange } from "./exchange.ts";
-import { shortenHostAddress } from "./framing.ts";
+import { normalizeHost } from "./framing.ts";
 import { adapterOf } from "./hono-adapter.ts";
 import { MAX_CONNECTIONS, MAX_HEADER_BYTES, MAX_HEADERS, WINDOW_BYTES } from "./limits.ts";
 import { acceptListMethod, proveListMethod } from "./list-method.ts";
@@ -180,7 +180,7 @@ export class Listener {
       }
       if (incoming.httpVersionMajor === 1 && !isHost(incoming.headers.host)) outgoing.shouldKeepAlive = false;
       this.#rebalancing.noteRequest(incoming, outgoing);
-      shortenHostAddress(incoming);
+      normalizeHost(incoming);
       if (!(outgoing instanceof JoinedResponse)) {
         begin({ incoming, outgoing });
         return;

@@ -5,9 +5,16 @@ import { aFront } from "#test/http/front.ts";
 import { Http2Connection } from "#test/http/http2-connection.ts";
 import { RawConnection } from "#test/http/raw-connection.ts";
 
-const SPELLINGS = ["[::1]", "[0:0:0:0:0:0:0:1]:8200", "[2001:0DB8::0010]:443", "[::ffff:127.0.0.1]:8200"];
+const SPELLINGS = [
+  "[::1]",
+  "[0:0:0:0:0:0:0:1]:8200",
+  "[2001:0DB8::0010]:443",
+  "[::ffff:127.0.0.1]:8200",
+  "127.1:443",
+  "0X7F.0.01",
+];
 
-test("a server may be called by its IPv6 address, however that is written", async () => {
+test("a server may be called by its IP address, however that is written", async () => {
   await using front = await aFront({ tls: false });
   await using connection = await RawConnection.open(front);
   for (const host of SPELLINGS) {
