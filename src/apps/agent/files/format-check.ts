@@ -45,13 +45,20 @@ function withoutPrinted(pieces: readonly Piece[]): string[] {
 /** Between the template's own quotes, even composed text is only a value. */
 function printedValues(pieces: readonly Piece[]): Set<Piece> {
   const values = new Set<Piece>();
-  let isQuoted = false;
+  let quote = "";
   for (const piece of pieces) {
-    if (piece.action === undefined)
-      for (const [mark] of piece.text.matchAll(/(?<!\\)"|\n/g)) isQuoted = mark === '"' && !isQuoted;
-    else if (isQuoted || !COMPOSES.test(describe(piece.action))) values.add(piece);
+    if (piece.action === undefined) quote = openQuoteAfter(piece.text, quote);
+    else if (quote !== "" || !COMPOSES.test(describe(piece.action))) values.add(piece);
   }
   return values;
+}
+
+/** A quote ends with its line, only double quotes have escapes, and an apostrophe opens nothing. */
+function openQuoteAfter(text: string, before: string): string {
+  const start = text.lastIndexOf("\n") + 1;
+  const line = (start === 0 ? before : "") + text.slice(start);
+  const last = [...line.matchAll(/"(?:\\.?|[^"\\])*("?)|(?<!\w)'[^']*('?)/g)].at(-1);
+  return last && !last[1] && !last[2] ? last[0].charAt(0) : "";
 }
 
 /** Finds values within composed text. */

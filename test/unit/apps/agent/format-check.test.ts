@@ -5,6 +5,7 @@ import { until } from "#test/until.ts";
 import { Place } from "./place.ts";
 
 const QUOTED = '"{{ (secret "kv/a").Data.data.url }}"';
+const COMPOSED = '{{ (secret "kv/a").Data.data.url | base64Decode | printf "u:%s" }}';
 
 async function placeWithQuote(): Promise<Place> {
   const place = await Place.open();
@@ -32,7 +33,9 @@ test("a withheld file's recovery is logged", async () => {
 
 for (const [file, template, url] of [
   ["a.json", QUOTED.replace(" }}", " | base64Decode }}"), btoa('x"y')],
-  ["b.json", QUOTED.replace(" }}", ' | base64Decode | printf "u:%s" }}'), btoa('x"y')],
+  ["b.json", `"${COMPOSED}"`, btoa('x"y')],
+  ["c.json", `["C:\\\\", "${COMPOSED}"]`, btoa('x"y')],
+  ["b.yaml", `user's: '${COMPOSED}'`, btoa("x'y")],
   ["a.yaml", `origins: ${QUOTED.slice(1, -1)}`, "*"],
 ] as const) {
   test(`the value ${url} does not break ${file}`, async () => {
