@@ -11,8 +11,10 @@ import type { FailureLog } from "./failure-log.ts";
 export interface ActiveDeviceOptions {
   path: string;
   device: AuditDevice;
-  /** Undefined: entries cannot be built; `device` throws the reason. */
+  /** Undefined: entries cannot be built, for lack of a salt or for the reason that `device` throws. */
   entry: AuditEntry | undefined;
+  /** It records nothing yet, but counts as ready if its destination opens. */
+  awaitsSalt: boolean;
   failures: FailureLog;
   meter: AuditMeter;
   monotonicMs(): number;
@@ -37,6 +39,7 @@ export class ActiveDevice {
   append(lines: Uint8Array, count: number, decided: Promise<unknown>): MaybePromise<boolean> {
     const startedAtMs = this.#options.monotonicMs();
     try {
+      if (this.#options.awaitsSalt) throw new Error("its salt is not stored yet: waiting for the leader");
       const taken = this.#options.device.append(lines, decided);
       if (!isPromise(taken)) return this.#took(count, startedAtMs);
       return taken.then(
@@ -64,6 +67,7 @@ export class ActiveDevice {
     return orElse(
       () =>
         andThen(device.append(EMPTY_BYTES), () => {
+          if (this.#options.awaitsSalt) return true;
           failures.foundReady();
           return !this.#hasFailedRecently;
         }),

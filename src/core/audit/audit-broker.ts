@@ -105,8 +105,7 @@ export class AuditBroker implements AuditLog {
   /** Whether all devices fail, so that no request can be served. @throws VaultError sealed */
   async isBlocked(): Promise<boolean> {
     const { devices } = this.#set;
-    // Devices that wait for the leader to store a salt do not count as failed.
-    if (devices.length === 0 || this.lacksSalts) return false;
+    if (devices.length === 0) return false;
     return !(await Promise.all(devices.map((device) => device.isReady()))).includes(true);
   }
 
@@ -269,7 +268,8 @@ export class AuditBroker implements AuditLog {
     const { path } = wanted.request;
     const monotonicMs = () => clock.monotonicMs();
     const failures = new FailureLog({ logger, device: path, monotonicMs });
-    return new ActiveDevice({ path, failures, meter, monotonicMs, ...this.#open(wanted) });
+    const awaitsSalt = wanted.stored === undefined;
+    return new ActiveDevice({ path, failures, meter, monotonicMs, awaitsSalt, ...this.#open(wanted) });
   }
 
   #open({ request, isDeclared, stored }: DesiredDevice): {
@@ -277,10 +277,9 @@ export class AuditBroker implements AuditLog {
     entry: AuditEntry | undefined;
   } {
     try {
-      if (!stored) throw new Error("its salt is not stored yet: waiting for the leader");
       const settings = readDeviceSettings(request);
       const device = this.#options.factory.make(settings, isDeclared);
-      return { device, entry: entryOf(settings, stored, this.#shared) };
+      return { device, entry: stored && entryOf(settings, stored, this.#shared) };
     } catch (error) {
       return { device: unusable(error), entry: undefined };
     }

@@ -7,7 +7,6 @@ import type { ServerConfig } from "#config/server-config.ts";
 import type { HclObject } from "#lib/base/hcl/ast.ts";
 import { formatProblem } from "#lib/config-reader/config-problem.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
-import { auditFileProblems } from "../main/node-settings.ts";
 import { copyOf, credentialsIn, hasSameStanzas, isSame, withCredentials } from "./config-copy.ts";
 import { SignedFile } from "./signed-file.ts";
 
@@ -58,7 +57,7 @@ export class ConfigFallback {
     const saved =
       stored?.revision === this.#revision || !mayBeCanary(options.environment) ? stored : undefined;
     this.#saved = saved;
-    const present = stored ? requireAudit(options.load(), stored) : options.load();
+    const present = options.load();
     const failure = saved && failureOf(present, saved);
     const restored = failure === undefined ? undefined : this.#restore(present);
     // The cause may be temporary, so each failure counts for one start.
@@ -184,27 +183,6 @@ export class ConfigFallback {
 
 function mayBeCanary({ COFFER_CANARY_POD, VAULT_K8S_POD_NAME }: EnvironmentVariables): boolean {
   return !COFFER_CANARY_POD || COFFER_CANARY_POD === VAULT_K8S_POD_NAME;
-}
-
-/** Rejects a change that leaves only broken audit devices: the node would be ready, and fail all requests. */
-function requireAudit(present: LoadedConfig, { copy }: Saved): LoadedConfig {
-  const { config, tree } = present;
-  if (!config || hasSameStanzas("audit", tree, copy)) return present;
-  let problems: string[];
-  try {
-    problems = auditFileProblems(config);
-  } catch {
-    // The start fails with the same error.
-    return present;
-  }
-  if (problems.length === 0 || problems.length < config.auditDevices.length) return present;
-  const error = {
-    severity: "error",
-    position: tree.position,
-    field: "",
-    reason: problems.join("; "),
-  } as const;
-  return { ...present, config: undefined, errors: [error] };
 }
 
 function failureOf({ errors: [error], tree }: LoadedConfig, { failed }: Saved): string | undefined {

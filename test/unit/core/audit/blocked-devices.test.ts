@@ -61,6 +61,22 @@ test("all blocked: every request fails, before its handler and before its respon
   assert.equal(await outcomeOf(later), "kept");
 });
 
+for (const [destination, isBlocked] of [
+  ["a.log", false],
+  ["directory", true],
+] as const) {
+  test(`a device that awaits its salt is judged by its destination: ${destination}`, async () => {
+    using scratch = new ScratchDirectory();
+    mkdirSync(scratch.file("directory"));
+    const { audit, scheduler } = await auditedHarness({ declared: [] });
+    audit.declare([declaredFile("new/", scratch.file(destination))]);
+    const waiting = audit.request(aSubject(), {});
+    scheduler.endTurn();
+    assert.equal(await outcomeOf(waiting), "failed to audit request, cannot continue");
+    assert.equal(await audit.isBlocked(), isBlocked);
+  });
+}
+
 test("a node that has lost entries, or could not take any, says that it is blocked", async () => {
   using scratch = new ScratchDirectory();
   const { files, broken } = failingFiles();

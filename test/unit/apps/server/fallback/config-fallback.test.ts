@@ -154,9 +154,8 @@ test("no fallback undoes a reload that applied only some changes", (t) => {
   assert.equal(start(TYPO).loaded.config, undefined);
 });
 
-test("a change to an unusable audit file stops the canary, and another pod falls back", (t) => {
+test("changed audit stanzas start on trial, because a device enabled through the API may work", (t) => {
   const audit = `audit "file" "a" { options { file_path = "${import.meta.filename}/audit.log" } }`;
-  assert.match(podWith(t, GOOD, "vault-2").start(audit).loaded.errors[0]?.reason ?? "", /^audit "file"/);
-  assert.equal(podWith(t, GOOD).start(audit).loaded.config?.log.level, "debug");
-  assert.ok(podWith(t, audit, "vault-2").start(audit).loaded.config, "an unchanged device stops nothing");
+  assert.equal(podWith(t, GOOD, "vault-2").start(audit).triesAudit, true);
+  assert.equal(podWith(t, audit, "vault-2").start(audit).triesAudit, false);
 });
