@@ -156,6 +156,7 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
     });
     core.clock.jumpWallSeconds(-7200);
     assert.equal((await core.get("database/static-creds/stepped")).data.ttl, 3600);
+    await server.query("DROP ROLE stepped");
   });
 
   test("the password of a static role changes when it is made, on request, and when its time has come", async () => {
