@@ -28,8 +28,8 @@ const HOST = /^(?:\[[0-9A-Fa-f:.]+\]|[\w.\x80-\xff-]+)(?::\d{1,5})?$/;
 const USUAL_HOST = /^(?:[A-Za-z][\w.-]*|(?:(?:0|[1-9]\d*)\.){3}(?:0|[1-9]\d*))(?::\d+)?$/;
 
 /**
- * Rewrites a Host such as `[0::1]` or `127.1` to its form in a URL, the only one that the Hono adapter accepts.
- * The adapter rejects invalid addresses.
+ * Rewrites a Host such as `[0::1]` or `127.1` to its form in a URL, the only one that the Hono adapter
+ * accepts. The adapter rejects invalid addresses.
  */
 export function normalizeHost({ headers }: IncomingMessage): void {
   // `:authority` is the Host header of HTTP/2.
