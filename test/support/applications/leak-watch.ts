@@ -1,11 +1,13 @@
 // Samples nodes and agents during a long run, and reports what keeps growing.
 import { appendFileSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { DEFAULT_CHECKPOINT_LIMITS } from "#storage/replicated/state/checkpoints.ts";
 import { growthOf, sampleOf } from "#test/soak/resource-use.ts";
 import type { Judge } from "./judge.ts";
 
-/** Between the last two thirds of a run. Allows for compiled code, log segments and a leader's series. */
-const ALLOWED_GROWTH = { liveHeapKiB: 3072, memoryMiB: 48, descriptors: 12, diskMiB: 96, series: 160 };
+/** Between the last two thirds of a run. Allows for compiled code, one log segment and a leader's series. */
+const ALLOWED_GROWTH = { liveHeapKiB: 3072, memoryMiB: 48, descriptors: 12, diskMiB: 20, series: 160 };
 
 type Sample = Record<keyof typeof ALLOWED_GROWTH, number>;
 
@@ -14,6 +16,14 @@ export interface Watched {
   readonly pid: number;
   readonly dataDirectory: string;
   readonly metricsUrl: string;
+}
+
+/** The applications alone would take over an hour to fill the retained log, which would look like a leak. */
+export async function fillRaftLog(root: VaultClient): Promise<void> {
+  const { trailingBytes, checkpointBytes } = DEFAULT_CHECKPOINT_LIMITS;
+  const filler = "x".repeat(64 * 1024);
+  for (let bytes = 0; bytes < trailingBytes + 2 * checkpointBytes; bytes += filler.length)
+    await root.post("cubbyhole/filler", { filler });
 }
 
 export class LeakWatch {

@@ -10,7 +10,7 @@ import { Application } from "./application.ts";
 import { type Environment, MAX_TTL_SECONDS, startEnvironment } from "./environment.ts";
 import { incidentsOf } from "./incidents.ts";
 import { Judge } from "./judge.ts";
-import { LeakWatch, type Watched } from "./leak-watch.ts";
+import { fillRaftLog, LeakWatch, type Watched } from "./leak-watch.ts";
 import { accountExpiry, jobAccounts, KvWriter, MAX_DROP_DELAY_SECONDS, rootPasswords } from "./observers.ts";
 
 interface RunOptions {
@@ -47,6 +47,7 @@ export async function runApplications({
     resources,
   );
   resources.defer(() => writeFileSync(join(folder, "nodes.log"), environment.cluster.output));
+  if (leaks) await fillRaftLog(environment.root);
   const agents = resources.use(new AsyncDisposableStack());
   const applications = (["coffer", "vault"] as const).flatMap((agent) =>
     (["periodic", "expiring"] as const).map((login) =>
