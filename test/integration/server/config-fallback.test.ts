@@ -72,3 +72,24 @@ test("stops if a new audit socket is unreachable, and then starts without it", a
   await node.printed(/uses its saved configuration.*no audit device works/);
   await untilGauge(1);
 });
+
+// A regular file is in the place of the log's directory.
+const BROKEN_AUDIT_FILE = `audit "file" "b" {\noptions {\nfile_path = "${directory.path}/1/audit.log"\n}\n}`;
+
+test("stops if a new audit file cannot be written, and then starts without it", async () => {
+  node.configure(SEAL + BROKEN_AUDIT_FILE);
+  await node.restart();
+  await until("the server to stop", async () => !node.isRunning, 120_000);
+  await node.start();
+  await node.printed(/uses its saved configuration.*no audit device works/);
+  await untilGauge(1);
+});
+
+test("accepts a broken audit file beside a working device that the API enabled", async () => {
+  const device = { type: "file", options: { file_path: "stdout" } };
+  (await cluster.root(node).put("/v1/sys/audit/api", device)).expect(204);
+  node.configure(`${SEAL}log_level = "info"\n${BROKEN_AUDIT_FILE}`);
+  await node.restart();
+  await until("the configuration to be saved", async () => readFileSync(saved, "utf8").includes("audit.log"));
+  await untilGauge(0);
+});
