@@ -36,6 +36,14 @@ async function untilGauge(value: number): Promise<void> {
   });
 }
 
+async function expectStopThenFallback(message: RegExp): Promise<void> {
+  await node.restart();
+  await until("the server to stop", async () => !node.isRunning, 120_000);
+  await node.start();
+  await node.printed(message);
+  await untilGauge(1);
+}
+
 test("serves despite an invalid setting, and reports it until a reload corrects it", async () => {
   node.configure(`${SEAL}default_lease_ttl = "1 day"`);
   await node.restart();
@@ -56,21 +64,13 @@ test("serves at the second start if a valid setting fails the first", async () =
 
 test("stops if only the saved seal can unseal it, and then starts with that seal", async () => {
   node.configure(sealWith("2"));
-  await node.restart();
-  await until("the server to stop", async () => !node.isRunning, 120_000);
-  await node.start();
-  await node.printed(/uses its saved configuration.*changed seal/);
-  await untilGauge(1);
+  await expectStopThenFallback(/uses its saved configuration.*changed seal/);
 });
 
 test("stops if a new audit socket is unreachable, and then starts without it", async () => {
   const options = `socket_type = "unix"\naddress = "${directory.path}/missing"`;
   node.configure(`${SEAL}audit "socket" "a" {\noptions {\n${options}\n}\n}`);
-  await node.restart();
-  await until("the server to stop", async () => !node.isRunning, 120_000);
-  await node.start();
-  await node.printed(/uses its saved configuration.*no audit device works/);
-  await untilGauge(1);
+  await expectStopThenFallback(/uses its saved configuration.*no audit device works/);
 });
 
 // A regular file is in the place of the log's directory.
@@ -78,11 +78,7 @@ const BROKEN_AUDIT_FILE = `audit "file" "b" {\noptions {\nfile_path = "${directo
 
 test("stops if a new audit file cannot be written, and then starts without it", async () => {
   node.configure(SEAL + BROKEN_AUDIT_FILE);
-  await node.restart();
-  await until("the server to stop", async () => !node.isRunning, 120_000);
-  await node.start();
-  await node.printed(/uses its saved configuration.*no audit device works/);
-  await untilGauge(1);
+  await expectStopThenFallback(/uses its saved configuration.*no audit device works/);
 });
 
 test("accepts a broken audit file beside a working device that the API enabled", async () => {

@@ -13,7 +13,7 @@ const PATH = "/v1/sys/storage/raft/snapshot";
 /** Not for the state that is made of them. */
 const ROOM_FOR_PIECES_BYTES = 90 * 1024 * 1024;
 const WAITS = /\[ERROR\] raft: the disk cannot hold both the restored snapshot /;
-/** A node exits if the disk fills during a compaction that LevelDB has started by itself. */
+/** A node exits if the disk fills during an automatic LevelDB compaction. */
 const WAITS_OR_EXITS = new RegExp(`${WAITS.source}|restart this node: no data is lost`);
 /** In secrets of 500 kB. Only the large state makes LevelDB compact more than the reserve holds. */
 const [SMALL, LARGE] = [1, 64];
@@ -32,17 +32,23 @@ after(() => {
   rmSync(parent, { recursive: true, force: true });
 });
 
-test("a snapshot that does not fit on the disk is rejected", { skip }, async () => {
+test("a snapshot that does not fit on the disk is rejected until space is freed", { skip }, async () => {
   await using server = await startServer();
   const body = await outdatedSnapshot(server, LARGE);
   const { bavail, bsize } = statfsSync(folder);
-  spawnSync("fallocate", ["--length", String(bavail * bsize - ROOM_FOR_PIECES_BYTES), join(folder, "other")]);
+  const other = join(folder, "other");
+  spawnSync("fallocate", ["--length", String(bavail * bsize - ROOM_FOR_PIECES_BYTES), other]);
   const rejected = await server.root.send({ method: "POST", path: PATH, body });
   assert.equal(rejected.status, 423, rejected.text);
   assert.match(
     rejected.errors[0] ?? "",
     /^not restored: the disk of node \S+ .* needs \d+ MiB more free space$/,
   );
+
+  rmSync(other);
+  const restored = await server.root.send({ method: "POST", path: PATH, body });
+  assert.ok(restored.isDone, restored.text);
+  assert.equal((await server.root.get("/v1/kv/0")).expect(200).data.value, "then");
 });
 
 test("a node whose disk fills during a restore serves, starts, and finishes later", { skip }, async () => {
@@ -98,7 +104,8 @@ async function fillDuringRestore({ root, process }: UnsealedServer, body: Uint8A
     disks.fill(folder);
     process.signal("SIGCONT");
     const printed = process.printed(outcome).then(() => false);
-    if (!(await Promise.race([restoring.then((isDone) => isDone || printed), printed]))) return;
+    const isTooLate = await Promise.race([restoring.then((isDone) => isDone || printed), printed]);
+    if (!isTooLate) return;
     disks.clear(folder);
     await until("it takes writes again", async () => (await root.put("/v1/kv/0", { value: "now" })).isDone);
   }
