@@ -1,4 +1,4 @@
-// Compiles LevelDB's binding from the installed classic-level's sources and verify-tables.patch. It needs
+// Compiles LevelDB's binding from the installed classic-level's sources and our patches. It needs
 // `patch` and g++, and downloads nothing: the Node package that npm installs contains the headers.
 import { execFile, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -12,7 +12,9 @@ import type { Architecture } from "../runtime-packages.ts";
 
 const run = promisify(execFile);
 const MODULES = join(import.meta.dirname, "../../../node_modules");
-const PATCH = join(import.meta.dirname, "verify-tables.patch");
+const PATCHES = ["verify-tables.patch", "wait-for-space.patch"].map((name) =>
+  join(import.meta.dirname, name),
+);
 const LEVELDB = "deps/leveldb/leveldb-1.20";
 const CRC_SOURCE = `${LEVELDB}/port/port_posix_sse.cc`;
 
@@ -64,7 +66,7 @@ export async function installBinding(root: string, toolchain: Toolchain): Promis
   const inputs = [
     JSON.stringify(toolchain),
     version,
-    readFileSync(PATCH),
+    ...PATCHES.map((patch) => readFileSync(patch)),
     FLAGS.join(" ").replaceAll(MODULES, ""),
   ];
   const hash = inputs.reduce((all, input) => all.update(input), createHash("sha256")).digest("hex");
@@ -78,7 +80,7 @@ async function compile({ compiler, architecture, linkFlags }: Toolchain, target:
   const cwd = work.path;
   for (const part of ["binding.cc", "deps"])
     cpSync(join(MODULES, "classic-level", part), join(cwd, part), { recursive: true });
-  await run("patch", ["--strip=1", `--input=${PATCH}`], { cwd });
+  for (const patch of PATCHES) await run("patch", ["--strip=1", `--input=${patch}`], { cwd });
   const sources = sourcesIn(cwd);
   const waiting = sources.values();
   const compileWaiting = async (): Promise<void> => {

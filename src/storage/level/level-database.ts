@@ -33,6 +33,8 @@ export interface DatabaseOptions {
   mustExist: boolean;
   /** Reads corrupt blocks as they are, so that a salvage finds their intact records. */
   isSalvage?: true;
+  /** A flush or compaction that finds no space waits for it, instead of failing all later writes. */
+  waitsForSpace?: true;
 }
 
 export interface Walk {
@@ -95,8 +97,8 @@ export class LevelDatabase implements IteratorSource {
       blockSize: options.blockBytes ?? BLOCK_BYTES,
       writeBufferSize: options.tableBytes ?? WRITE_BUFFER_BYTES,
       maxFileSize: options.tableBytes ?? TABLE_BYTES,
-      // The stock binding ignores this option.
-      ...{ verifyTables: !options.isSalvage },
+      // The stock binding ignores these options.
+      ...{ verifyTables: !options.isSalvage, waitsForSpace: options.waitsForSpace === true },
     }) as Binding;
     await binding.open().catch((error: unknown) => {
       throw openError(options.directory, error);

@@ -73,8 +73,11 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
   /** @throws StateDamageError; Error when another process uses the directory */
   static async open(options: LevelStoreOptions): Promise<LevelStore> {
     const { memory = LevelStore.memory() } = options;
+    if (options.isNodeState) {
+      const database = await LevelDatabase.open({ ...options, waitsForSpace: true }, memory.snapshots);
+      return new LevelStore(database, options, memory);
+    }
     const open = (): Promise<LevelDatabase> => LevelDatabase.open(options, memory.snapshots);
-    if (options.isNodeState) return new LevelStore(await open(), options, memory);
     const { handle, close } = await openShared(options.directory, open);
     return new LevelStore(handle, options, memory, close);
   }

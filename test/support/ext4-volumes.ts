@@ -1,0 +1,41 @@
+// Real ext4 volumes without blocks reserved for root, as Kubernetes formats them. Needs the right to mount.
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statfsSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+const MAKE =
+  'truncate -s "$1"M "$0.image" && mkfs.ext4 -q -m 0 -b 4096 "$0.image" && mount -o loop "$0.image" "$0"';
+const FOREIGN = "foreign-";
+
+export class Ext4Volumes implements Disposable {
+  /** Each volume is mounted here under its name. */
+  readonly folder = mkdtempSync(join(tmpdir(), "coffer-volumes-"));
+  readonly areMounted: boolean;
+  readonly #paths: readonly string[];
+  #files = 0;
+
+  constructor(names: readonly string[], mib: number) {
+    this.#paths = names.map((name) => join(this.folder, name));
+    for (const path of this.#paths) mkdirSync(path);
+    this.areMounted = this.#paths.every((path) => spawnSync("sh", ["-c", MAKE, path, `${mib}`]).status === 0);
+  }
+
+  /** Another program takes the free space of every volume, except for `leftBytes`. */
+  fill(leftBytes = 0): void {
+    for (const path of this.#paths) {
+      const { bavail, bsize } = statfsSync(path);
+      spawnSync("fallocate", ["-l", `${bavail * bsize - leftBytes}`, join(path, FOREIGN + this.#files++)]);
+    }
+  }
+
+  removeForeignFiles(): void {
+    for (const path of this.#paths)
+      for (const name of readdirSync(path)) if (name.startsWith(FOREIGN)) rmSync(join(path, name));
+  }
+
+  [Symbol.dispose](): void {
+    for (const path of this.#paths) spawnSync("umount", ["--lazy", path]);
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}
