@@ -791,6 +791,9 @@ export namespace coffer {
                 /** Note appliedVoters. */
                 appliedVoters: coffer.cluster.v1.AppliedVoters;
 
+                /** Note opensTerm. */
+                opensTerm: boolean;
+
                 /**
                  * Creates a new Note instance using the specified properties.
                  * @param [properties] Properties to set
@@ -855,6 +858,9 @@ export namespace coffer {
 
                     /** Note appliedVoters */
                     appliedVoters?: coffer.cluster.v1.AppliedVoters.$Properties;
+
+                    /** Note opensTerm */
+                    opensTerm?: boolean;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

@@ -1183,6 +1183,8 @@ export const coffer = $root.coffer = (() => {
 
                 Note.prototype.appliedVoters = null;
 
+                Note.prototype.opensTerm = false;
+
                 Note.create = function(properties) {
                     return new Note(properties);
                 };
@@ -1217,6 +1219,8 @@ export const coffer = $root.coffer = (() => {
                         $root.coffer.cluster.v1.ClockOffset.encode(message.offset, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                     if (message.appliedVoters != null && $Object.hasOwnProperty.call(message, "appliedVoters"))
                         $root.coffer.cluster.v1.AppliedVoters.encode(message.appliedVoters, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                    if (message.opensTerm != null && $Object.hasOwnProperty.call(message, "opensTerm") && message.opensTerm !== false)
+                        writer.uint32(/* id 12, wireType 0 =*/96).bool(message.opensTerm);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -1340,6 +1344,15 @@ export const coffer = $root.coffer = (() => {
                                 if (wireType !== 2)
                                     break;
                                 message.appliedVoters = $root.coffer.cluster.v1.AppliedVoters.decode(reader, reader.size(), $undefined, _depth + 1, message.appliedVoters);
+                                continue;
+                            }
+                        case 12: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.opensTerm = value;
+                                else
+                                    delete message.opensTerm;
                                 continue;
                             }
                         }

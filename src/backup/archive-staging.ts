@@ -7,7 +7,7 @@ import type { Clock } from "#lib/base/clock.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Check } from "#storage/consensus.ts";
-import { type DiskSpaceLevel, diskSpaceOf } from "#storage/disk/disk-space.ts";
+import { accepts, type DiskSpaceLevel, diskSpaceOf } from "#storage/disk/disk-space.ts";
 import { isArchived } from "#storage/key-areas.ts";
 import type { Write } from "#storage/kv-store.ts";
 import { clockOffsetOf, requireOwnMeta } from "#storage/snapshot/archive-format.ts";
@@ -34,6 +34,8 @@ const AROUND_PIECE_BYTES = 512;
 /** Number of pending pieces: enough to keep the log busy. */
 const WINDOW = 4;
 const DISK_CHECK_MS = 100;
+/** A disk is often short only until its log is trimmed, or a compaction has ended. */
+const MAX_DISK_CHECKS = 30;
 
 export class ArchiveStaging {
   readonly #needs: Needs;
@@ -57,6 +59,7 @@ export class ArchiveStaging {
   /** The caller must call `discard` unless `putInPlace` succeeds. @throws VaultError */
   static async begin(needs: Needs): Promise<ArchiveStaging> {
     const staging = new ArchiveStaging(needs);
+    await staging.#requireWell();
     const value = utf8(staging.#claim);
     using lock = new DisposableStack();
     lock.use(await lockClaim(value));
@@ -81,7 +84,7 @@ export class ArchiveStaging {
   async flush(): Promise<void> {
     if (this.#held > 0) await this.#send();
     await this.#awaitPending(0);
-    this.#requireWell();
+    await this.#requireWell();
   }
 
   /**
@@ -119,7 +122,7 @@ export class ArchiveStaging {
     this.#pending.add(sent);
     void sent.then(() => this.#pending.delete(sent));
     await this.#awaitPending(WINDOW - 1);
-    this.#requireWell();
+    await this.#requireWell();
   }
 
   /** Stops waiting when the disks are full, since no piece is committed until they have space again. */
@@ -132,13 +135,18 @@ export class ArchiveStaging {
     return diskSpaceOf(this.#needs.status.get("writeRoom"));
   }
 
-  #requireWell(): void {
+  /** The reserve is for revocations and deletions. Only a small restore may use it. */
+  get #hasRoom(): boolean {
+    return accepts(this.#space, this.#pieces <= WINDOW ? "cleanup" : "data");
+  }
+
+  async #requireWell(): Promise<void> {
+    for (let checks = 0; checks < MAX_DISK_CHECKS && !this.#hasRoom; checks++)
+      await this.#needs.pause(DISK_CHECK_MS);
     // A leader that runs short hands over, so its proposals fail for another reason.
     const isOwnDiskShort = this.#needs.status.get("diskRoom") > 0;
     if (this.#failure !== undefined && !isOwnDiskShort) throw this.#failure;
-    // The reserve is for revocations and deletions. Only a small restore may use it.
-    const hasRoom = this.#space === "ample" || (this.#space === "short" && this.#pieces <= WINDOW);
-    if (hasRoom && this.#failure === undefined) return;
+    if (this.#hasRoom && this.#failure === undefined) return;
     throw new VaultError(
       "disk_full",
       "not applied: the cluster is out of disk space: each node needs several times the size of the data",

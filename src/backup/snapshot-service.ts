@@ -132,10 +132,15 @@ export class SnapshotService implements SnapshotPort {
         "not restored: this node's data is damaged: replace the node, or restore to a new cluster",
       );
     const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes: data.maxEntryBytes });
+    let tooLarge: VaultError | undefined;
+    const requireSpace = async (stateBytes: number): Promise<void> => {
+      tooLarge = await requireSpaceToStage(data, stateBytes);
+    };
     try {
-      await this.#stageAndSwitch(archive, staging, options);
+      await this.#switchTo(await stage(archive, staging, requireSpace, thread.clock), staging, options);
     } catch (error) {
       await staging.discard();
+      if (tooLarge && error instanceof VaultError && error.code === "disk_full") throw tooLarge;
       throw error instanceof ArchiveError ? rejectionOf(error) : error;
     }
     thread.logger.warn("restored a snapshot: all data was replaced", { forced: options.isForced });
@@ -152,13 +157,12 @@ export class SnapshotService implements SnapshotPort {
     }
   }
 
-  async #stageAndSwitch(
-    archive: AsyncIterable<Uint8Array>,
+  async #switchTo(
+    staged: Awaited<ReturnType<typeof stage>>,
     staging: ArchiveStaging,
     { isForced, authorizeAgain }: RestoreOptions,
   ): Promise<void> {
     const { data, thread, verifier, membership, effectsOwner } = this.#options;
-    const staged = await stage(archive, staging, (bytes) => requireSpaceToStage(data, bytes), thread.clock);
     const { sums, sealedSums = "", stateBytes, sealConfig: archivedConfig } = staged;
     const isArchivedKey = (key: Uint8Array): boolean => isSealOfSums(key, sums, sealedSums);
     const hasOwnKey = thread.barrier.withRootKey(isArchivedKey);

@@ -73,8 +73,8 @@ export interface OrderedLog {
 export interface LogCheckpoints {
   /** The last checkpoint that was recorded; 0: none. */
   readonly last: number;
-  /** Little room is left for the log. */
-  readonly isShortOfSpace: boolean;
+  /** The disk is nearly full, and a checkpoint would now return space to it. */
+  readonly canFreeSpace: boolean;
   /** A checkpoint would now remove a damaged part of the log. */
   readonly canDiscardDamage?: boolean;
 

@@ -66,7 +66,7 @@ export class SharedLog implements OrderedLog {
     this.applied = list.first - 1;
     this.checkpoints = {
       last: 0,
-      isShortOfSpace: false,
+      canFreeSpace: false,
       position: () => undefined,
       bytesAfter: () => 0,
       record: (_position, _isClean, done) => queueMicrotask(done),

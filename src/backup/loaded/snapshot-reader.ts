@@ -113,7 +113,7 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
     const { mount } =
       this.findRoute(namespace, entry.path) ?? throwInvalid(`the snapshot has no ${entry.path}`);
     if (entry.type === "kmip") await requireFreePorts(this.#core.thread, entry);
-    const requireRoom = (): void => requireSpace(spaceForWrites(thread.status, this.#options), false);
+    const requireRoom = (): void => requireSpace(spaceForWrites(thread.status, this.#options), "data");
     const requireLoaded = (transaction: Transaction): void => {
       if (transaction.read(loadedRecord, LOADED_KEY)?.id !== this.id)
         throwInvalid("not recovered: the snapshot was unloaded during the request: load it again");

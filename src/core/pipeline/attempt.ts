@@ -30,6 +30,7 @@ import type { Effect } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { RequestProgress } from "#sdk/logical/request-progress.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { WriteKind } from "#storage/disk/disk-space.ts";
 import type { KvReader, KvStore } from "#storage/kv-store.ts";
 import type { ListRule } from "../model/acl.ts";
 import { actingPrincipal, authorize, listRuleOf } from "../model/authorize.ts";
@@ -244,10 +245,10 @@ export class Attempt {
     return !declaration.writes || (declaration.writesOnlyNew === true && operation !== "create");
   }
 
-  /** Whether the request is served on nearly full disks: it frees space, or returns a token. */
-  get isServedWhenFull(): boolean {
-    const freesSpace = this.#authorized?.declaration.freesSpace === true;
-    return this.operation === "delete" || freesSpace || this.#givesToken;
+  /** Decides up to which level of a full disk the request is served. */
+  get writeKind(): WriteKind {
+    if (this.operation === "delete" || this.#authorized?.declaration.freesSpace) return "cleanup";
+    return this.#givesToken ? "login" : "data";
   }
 
   /** Whether the state may have changed since the caller was identified, here or by the parent request. */

@@ -18,6 +18,7 @@ import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request, Ticket } from "#sdk/logical/request.ts";
 import { type RequestEffect, RequestProgress } from "#sdk/logical/request-progress.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
+import { accepts } from "#storage/disk/disk-space.ts";
 import type { AuditLog } from "../model/audit-log.ts";
 import { isAuthorized, listRuleOf } from "../model/authorize.ts";
 import {
@@ -40,6 +41,7 @@ import type { Committed, Proposer, Try } from "../state/proposer.ts";
 import { Transaction } from "../state/transaction.ts";
 import { Attempt, type AttemptDependencies } from "./attempt.ts";
 import { AuditTrail } from "./audit-trail.ts";
+import { CleanupLogins } from "./cleanup-logins.ts";
 import { HandoverGate } from "./handover-gate.ts";
 import { type CallerRecorders, callerIfValid, identifyAfterUse, identifyCaller } from "./identify-caller.ts";
 import { receiptOf } from "./receipt.ts";
@@ -82,6 +84,7 @@ export class Pipeline {
   readonly handover = new HandoverGate();
   readonly #dependencies: PipelineDependencies;
   readonly #dispatcher: Dispatcher;
+  readonly #cleanupLogins: CleanupLogins;
 
   constructor(dependencies: PipelineDependencies) {
     this.#dependencies = dependencies;
@@ -112,6 +115,7 @@ export class Pipeline {
       hasNamespace: (path) => cache.read(namespaceRecord, namespaceKey(path)).value !== undefined,
       findRoute,
     };
+    this.#cleanupLogins = new CleanupLogins(this.#dispatcher);
   }
 
   /** Serves a request whose namespace is resolved: see `Dispatcher`. @throws VaultError */
@@ -418,13 +422,21 @@ export class Pipeline {
     const { run: attempt, result } = await first.runConsistently();
     if (result.begun) await this.handover.enter(attempt);
     const { proposer, spaceForWrites } = this.#dependencies;
-    if (spaceForWrites && attempt.transaction.hasWrites)
-      requireSpace(spaceForWrites(), attempt.isServedWhenFull);
+    const space = attempt.transaction.hasWrites ? spaceForWrites?.() : undefined;
+    if (space && !accepts(space.level, attempt.writeKind)) await this.#requireExempt(space, attempt, result);
     const proposed = attempt.toCommit(result);
     if (!attempt.transaction.hasWrites) return result;
     const committed = await commitAttempt(proposer, attempt, proposed);
     if (committed.version !== undefined && !committed.result.begun) attempt.progress?.record("commit");
     return committed.result;
+  }
+
+  /** @throws VaultError disk_full, except for the login of an administrator */
+  async #requireExempt(space: SpaceForWrites, attempt: Attempt, { auth }: CoreResponse): Promise<void> {
+    const { request, transaction, writeKind } = attempt;
+    const mayBeExempt = auth !== undefined && accepts(space.level, "cleanup");
+    if (mayBeExempt && (await this.#cleanupLogins.admit(request, auth, transaction.nowMs))) return;
+    requireSpace(space, writeKind);
   }
 
   /** Authorizes the request again, and commits the outcome of its external call. */

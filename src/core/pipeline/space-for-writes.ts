@@ -1,22 +1,24 @@
 // Rejects writes while the cluster's disks are nearly full, except those that operators need to free space.
 import { VaultError } from "#lib/base/vault-error.ts";
-import { diskSpaceOf } from "#storage/disk/disk-space.ts";
+import { accepts, type DiskSpaceLevel, diskSpaceOf, type WriteKind } from "#storage/disk/disk-space.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 
 export interface SpaceForWrites {
-  /** `short`: only deletes, logins and the cluster's own work are written. `none`: nothing is. */
-  readonly level: "ample" | "short" | "none";
+  readonly level: DiskSpaceLevel;
   readonly fullDisk: string;
 }
 
-/** @param isServedWhenFull true for deletes and logins @throws VaultError disk_full */
-export function requireSpace({ level, fullDisk }: SpaceForWrites, isServedWhenFull: boolean): void {
-  if (level === "ample" || (isServedWhenFull && level === "short")) return;
-  const advice =
-    level === "short"
-      ? "free some space on it, or delete secrets; reads, deletes and logins still work"
-      : "free some space on it; reads still work";
-  throw new VaultError("disk_full", `not stored: ${fullDisk} is full: ${advice}`);
+const ADVICE = {
+  short: "free some space on it, or delete secrets; reads, deletes and logins still work",
+  reserved:
+    "free some space on it, revoke leases or delete secrets; reads, deletes and logins of administrators still work",
+  none: "free some space on it; reads still work",
+};
+
+/** @throws VaultError disk_full */
+export function requireSpace({ level, fullDisk }: SpaceForWrites, kind: WriteKind): void {
+  if (level === "ample" || accepts(level, kind)) return;
+  throw new VaultError("disk_full", `not stored: ${fullDisk} is full: ${ADVICE[level]}`);
 }
 
 interface NodeDisk {

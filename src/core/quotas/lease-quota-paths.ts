@@ -51,7 +51,7 @@ export function leaseQuotaPaths(options: LeaseQuotaOptions): AnyPath<unknown>[] 
       description: "A token or lease counts toward the most specific quota that covers it.",
       operations: {
         read: systemReads(show),
-        update: systemWrites((call) => save(options, call)),
+        update: systemWrites((call) => save(options, call), { freesSpace: true }),
         delete: systemWrites((call) => remove(options, call), { summary: "Delete a lease count quota." }),
       },
     }),

@@ -82,7 +82,7 @@ export function quotaPaths(findMount: FindMount): AnyPath<unknown>[] {
         "Clients are identified by IP address, unless group_by is set. If several limits match, only the most specific one applies; a limit for a role takes precedence over one for a path. Each node counts the requests that it serves.",
       operations: {
         read: systemReads((call) => showLimit(call)),
-        update: systemWrites((call) => saveLimit(call, findMount)),
+        update: systemWrites((call) => saveLimit(call, findMount), { freesSpace: true }),
         delete: systemWrites((call) => removeLimit(call), { summary: "Delete a rate limit quota." }),
       },
     }),

@@ -161,6 +161,7 @@ const NODE_GAUGES = {
   "coffer.state_damaged": "Whether this node has found damage in its state that is not repaired yet",
   "coffer.storage_full":
     "Data disk state: 0 enough space, 1 nearly full (writes are rejected), 2 full or no room for a restored snapshot",
+  "coffer.storage_reserved": "Whether the data disk has too little room for logins and renewals",
   "coffer.snapshot_interval_seconds": "Configured interval of a snapshot schedule",
   "coffer.barrier_keys":
     "Barrier keys. At 7168 or more, rotation waits until a key reaches the cipher's limit",

@@ -49,6 +49,8 @@ export interface LogPort {
 
   /** Approximate disk space of the entries after `index`. */
   bytesAfter(index: number): number;
+  /** The lowest index up to which a compaction frees as much disk space as one up to `index`. */
+  freesAsMuchAs(index: number): number;
 
   /** Requests that `work` be made durable after all before it. `done` is never called synchronously. */
   write(work: LogWork, done: () => void): void;
@@ -169,8 +171,10 @@ export interface PeerNote {
   readonly isLogTimeWarm: boolean;
   readonly wallMs: number;
   readonly offset?: ClockOffset | undefined;
-  /** 0: its disk has space. 1: it is nearly full. 2: it accepts no entries anymore. */
+  /** The level of its disk (storage/disk/disk-space.ts); 0: it has space. */
   readonly diskRoom: number;
+  /** It leads, and has not committed an entry of its term yet. */
+  readonly opensTerm?: boolean;
   /** Non-voters still need the log after this index. Followers keep what their leader says. */
   readonly neededAfter?: number;
   /** How far each member has acknowledged the log. Absent from batches that only replicate entries. */

@@ -58,7 +58,10 @@ export type CoreLimits = Partial<
 >;
 
 /** The part of a note that the owner of log time fills in. */
-export type LogTimeNote = Pick<PeerNote, "logTimeMs" | "isLogTimeWarm" | "wallMs" | "offset" | "diskRoom">;
+export type LogTimeNote = Pick<
+  PeerNote,
+  "logTimeMs" | "isLogTimeWarm" | "wallMs" | "offset" | "diskRoom" | "opensTerm"
+>;
 
 /** The starting point of the state machine. */
 export interface NodeStart {

@@ -128,7 +128,7 @@ interface OperationOptions {
   summary?: string;
   /** Overrides the access of the path. */
   access?: Access;
-  /** The operation reduces the stored data, so it is served on nearly full disks. `delete` always is. */
+  /** The operation frees space or stops its use, so it is served on nearly full disks, like `delete`. */
   freesSpace?: true;
   /** It only writes where the existence check finds nothing: otherwise it is served like a read. */
   writesOnlyNew?: true;

@@ -1,16 +1,30 @@
-// Decides whether a node's disk has enough space before a write fails, since a failed log write stops the
-// process. The reserve consists of free space and a file that can be deleted. Pure.
+// The rule for disk space (docs/decisions/disk-space.md): a write is accepted only while it leaves room for
+// the work that frees space. Admission, replication and leadership all derive from a disk's level. Pure.
 
-/** `short`: only deletes, logins and the node's own work are written. `none`: nothing is. */
-export type DiskSpaceLevel = "ample" | "short" | "none";
-const LEVELS: readonly DiskSpaceLevel[] = ["ample", "short", "none"];
+/** From the most room to the least. Each level rejects one more kind of write than the one before. */
+const LEVELS = ["ample", "short", "reserved", "none"] as const;
+export type DiskSpaceLevel = (typeof LEVELS)[number];
+
+/** `login` includes token renewals. `cleanup` frees space, or is the cluster's own work. */
+export type WriteKind = "data" | "login" | "cleanup";
+const LAST_LEVEL: Readonly<Record<WriteKind, DiskSpaceLevel>> = {
+  data: "ample",
+  login: "short",
+  cleanup: "reserved",
+};
+
+/** For shared memory and the wire. Nodes before 0.6 know the first three, and take others for `none`. */
+const NUMBERED: readonly DiskSpaceLevel[] = ["ample", "short", "none", "reserved"];
 
 export interface DiskFigures {
   /** As the file system reports it. */
   readonly freeBytes: number;
+  /** Size of the reserve file. */
   readonly heldBytes: number;
   /** Free space is shrinking: another process would consume whatever is released, so the file is kept. */
   readonly isShrinking: boolean;
+  /** Free space that the log and the state need now for work that was already accepted. */
+  readonly wantedBytes: number;
 }
 
 export interface DiskSpaceLimits {
@@ -30,16 +44,27 @@ const MIB = 1024 * 1024;
 const LEAST_RESERVE_BYTES = 12 * MIB;
 const MAX_RESERVE_BYTES = 64 * MIB;
 /**
- * Bytes that LevelDB writes when it opens: a table with the content of its own log. Only a start may use this
- * part of the file.
+ * Bytes that LevelDB writes when it opens: a table with the content of its own log. No level counts this part
+ * of the file, so it remains for a start and for accepted work.
  */
 export const START_BYTES = 12 * MIB;
-/** After such a start, this much is left free; the rest refills the file for the next start. */
-const RUNNING_BYTES = 4 * MIB;
-/** Below this share of the reserve LevelDB might fail, and could not continue until it is reopened. */
-const NEEDED_SHARE = 0.5;
+/** After that part was used, this much is left free; the rest refills the file. */
+const RUNNING_BYTES = MIB;
+/** The share of the reserve that only cleanup may use. */
+const CLEANUP_SHARE = 0.75;
+/** Cleanup pauses below this, until a checkpoint or a compaction has returned space. */
+const LAST_BYTES = 4 * MIB;
 /** Free space must grow by this before writes are accepted again, or every write would switch the level. */
 const RETURN_FACTOR = 1.125;
+
+export function accepts(level: DiskSpaceLevel, kind: WriteKind): boolean {
+  return byRoom(level, LAST_LEVEL[kind]) <= 0;
+}
+
+/** Sorts levels from the most room to the least. */
+export function byRoom(a: DiskSpaceLevel, b: DiskSpaceLevel): number {
+  return LEVELS.indexOf(a) - LEVELS.indexOf(b);
+}
 
 /** @param stateBytes size of the state store; space above the result need not be counted */
 export function defaultReserveBytes(stateBytes: number): number {
@@ -53,19 +78,30 @@ export function evaluateDiskSpace(
 ): DiskSpaceVerdict {
   const { reserveBytes, holdsFile } = limits;
   if (reserveBytes === 0) return { level: "ample", holdBytes: 0 };
-  const startBytes = holdsFile ? START_BYTES : 0;
-  const fileBytes = holdsFile ? reserveBytes + startBytes : 0;
-  const room = figures.freeBytes + figures.heldBytes;
-  const factor = (level: DiskSpaceLevel): number => (before === level ? RETURN_FACTOR : 1);
-  if (room >= (reserveBytes + fileBytes) * (before === "ample" ? 1 : RETURN_FACTOR)) {
-    return { level: "ample", holdBytes: fileBytes };
-  }
-  const isNone = room - startBytes < reserveBytes * NEEDED_SHARE * factor("none");
-  const holdBytes = holdsFile ? heldWhenShort(figures, reserveBytes) : 0;
-  return { level: isNone ? "none" : "short", holdBytes: Math.floor(holdBytes) };
+  const level = levelOf(figures, limits, before);
+  if (!holdsFile) return { level, holdBytes: 0 };
+  const { freeBytes, heldBytes, wantedBytes } = figures;
+  const usual = level === "ample" ? reserveBytes + START_BYTES : heldWhenShort(figures, reserveBytes);
+  return { level, holdBytes: Math.floor(Math.max(0, Math.min(usual, freeBytes + heldBytes - wantedBytes))) };
 }
 
-/** Releases enough of the file to keep the reserve free. The last part is released only at startup. */
+function levelOf(
+  { freeBytes, heldBytes }: DiskFigures,
+  { reserveBytes, holdsFile }: DiskSpaceLimits,
+  before: DiskSpaceLevel,
+): DiskSpaceLevel {
+  const factor = (level: DiskSpaceLevel): number => (byRoom(before, level) > 0 ? RETURN_FACTOR : 1);
+  const startBytes = holdsFile ? START_BYTES : 0;
+  const fileBytes = holdsFile ? reserveBytes + startBytes : 0;
+  if (freeBytes + heldBytes >= (reserveBytes + fileBytes) * factor("ample")) return "ample";
+  const room = freeBytes + heldBytes - startBytes;
+  // The file is released only once the disk stops filling, so logins must pause before they reach its end.
+  const isFileInTheWay = freeBytes < reserveBytes * (1 - CLEANUP_SHARE);
+  if (room >= reserveBytes * CLEANUP_SHARE * factor("short") && !isFileInTheWay) return "short";
+  return room >= Math.min(LAST_BYTES, reserveBytes / 2) * factor("reserved") ? "reserved" : "none";
+}
+
+/** Releases enough of the file to keep the reserve free, except for its last part. */
 function heldWhenShort({ freeBytes, heldBytes, isShrinking }: DiskFigures, reserveBytes: number): number {
   if (isShrinking) return heldBytes;
   const aboveReserve = freeBytes + heldBytes - reserveBytes;
@@ -73,14 +109,13 @@ function heldWhenShort({ freeBytes, heldBytes, isShrinking }: DiskFigures, reser
   return Math.min(START_BYTES, heldBytes + Math.max(0, freeBytes - RUNNING_BYTES));
 }
 
-/** For shared memory and the wire, where nodes without this feature send 0. */
 export function diskSpaceNumber(level: DiskSpaceLevel): number {
-  return LEVELS.indexOf(level);
+  return NUMBERED.indexOf(level);
 }
 
 /** A number of a later version counts as the worst known level. */
 export function diskSpaceOf(number: number): DiskSpaceLevel {
-  return LEVELS[number] ?? "none";
+  return NUMBERED[number] ?? "none";
 }
 
 export function isNoSpace(error: unknown): boolean {

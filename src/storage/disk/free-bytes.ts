@@ -11,8 +11,8 @@ export async function freeBytesAt(directory: string): Promise<number> {
 }
 
 /** Total size of the files in a directory. Files may be created and deleted meanwhile. */
-export async function sizeOfFiles(folder: string): Promise<number> {
-  const names = await readdir(folder).catch(() => []);
+export async function sizeOfFiles(folder: string, suffix = ""): Promise<number> {
+  const names = (await readdir(folder).catch(() => [])).filter((name) => name.endsWith(suffix));
   const sizes = await Promise.all(
     names.map((name) =>
       stat(join(folder, name)).then(

@@ -3,7 +3,7 @@
 // Takes no lock: its caller already holds the data directory's lock.
 import { assert } from "#lib/base/assert.ts";
 import { type Disk, DiskError } from "../disk/disk.ts";
-import { isNoSpace } from "../disk/disk-space.ts";
+import { type DiskSpaceLevel, isNoSpace } from "../disk/disk-space.ts";
 import { BufferPool, draftWrites } from "./draft-writes.ts";
 import { PAGE_BYTES, positionOf, roundUp, segmentName } from "./format/layout.ts";
 import { type ChainLink, sealRecord } from "./format/record.ts";
@@ -24,7 +24,17 @@ export interface OpenLogOptions {
   limits?: LogLimits;
   /** `refuse` when the rest of the node's data proves that there must be a log. */
   whenAbsent?: "create" | "refuse";
+  /** Absent: the disk counts as ample, and a full one fails the log. */
+  space?: LogSpace;
 }
+
+export interface LogSpace {
+  level(): DiskSpaceLevel;
+  /** Runs `allocate`, and repeats it while it fails because the disk lacks these bytes. */
+  withRoom(bytes: number, allocate: () => void): void;
+}
+
+const UNWATCHED: LogSpace = { level: () => "ample", withRoom: (_bytes, allocate) => allocate() };
 
 /** A spare is begun once this much of the current segment is used, and is ready when the segment is full. */
 const SPARE_FROM = 0.5;
@@ -37,6 +47,7 @@ export class SegmentedLog {
   readonly #reader: LogReader;
   readonly #buffers: BufferPool;
   readonly #spare: SpareSegments;
+  readonly #space: LogSpace;
   #current: SegmentFile;
   #oldestSegment: number;
   /** The link that the next record continues. */
@@ -82,6 +93,7 @@ export class SegmentedLog {
     directory,
     limits = DEFAULT_LOG_LIMITS,
     whenAbsent = "create",
+    space = UNWATCHED,
   }: OpenLogOptions) {
     const recovered = recoverLog({ disk, directory, segmentBytes: limits.segmentBytes, whenAbsent });
     this.#disk = disk;
@@ -91,6 +103,7 @@ export class SegmentedLog {
     this.#reader = new LogReader(disk, directory, recovered.state);
     this.#buffers = new BufferPool(limits.recordBytes);
     this.#spare = recovered.spare;
+    this.#space = space;
     this.#current = recovered.current;
     this.#oldestSegment = recovered.oldestSegment;
     this.#link = recovered.link;
@@ -123,6 +136,7 @@ export class SegmentedLog {
       assert(this.#state.writtenCommit <= this.#state.lastIndex, "the commit index lies beyond the log");
       this.#flush();
       this.#removeUnneeded();
+      if (this.#space.level() === "none") this.#spare.release(this.#usedShare > SPARE_FROM ? 1 : 0);
       return positions;
     });
   }
@@ -145,7 +159,7 @@ export class SegmentedLog {
     if (segment !== this.#current.segment) return;
     this.#changing(() => {
       try {
-        while (this.#spare.progress < 1) this.#spare.prepareSlice();
+        this.#spare.complete();
       } catch (error) {
         if (isNoSpace(error)) return;
         throw error;
@@ -158,11 +172,12 @@ export class SegmentedLog {
     return !this.#isNoted;
   }
 
-  /** Whether the next segment's file is behind schedule: time for `prepareSpare`. */
+  /** Whether the next segment's file is behind schedule. A disk that is nearly full gets none in advance. */
   get needsSpare(): boolean {
     if (this.#current.nextOffset === this.#noSpareAt) return false;
-    const used = this.#current.nextOffset / this.#current.segmentBytes;
-    return used > SPARE_FROM && this.#spare.progress < Math.min(1, (used - SPARE_FROM) / (0.9 - SPARE_FROM));
+    const used = this.#usedShare;
+    if (used <= SPARE_FROM || this.#space.level() !== "ample") return false;
+    return this.#spare.progress < Math.min(1, (used - SPARE_FROM) / (0.9 - SPARE_FROM));
   }
 
   /**
@@ -187,6 +202,10 @@ export class SegmentedLog {
     this.#reader.close();
     this.#spare.close();
     this.#current.close();
+  }
+
+  get #usedShare(): number {
+    return this.#current.nextOffset / this.#current.segmentBytes;
   }
 
   #changing<T>(change: () => T): T {
@@ -241,6 +260,7 @@ export class SegmentedLog {
   /** Starts a new segment. The old one's last acknowledgement records this, so a lost segment is detected. */
   #roll(): void {
     const old = this.#current;
+    this.#space.withRoom(this.#spare.missingBytes, () => this.#spare.complete());
     const started = beginSegment({
       disk: this.#disk,
       directory: this.#directory,

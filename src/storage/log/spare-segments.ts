@@ -48,6 +48,25 @@ export class SpareSegments {
     return this.#best().bytes / this.#segmentBytes;
   }
 
+  /** Bytes that the next segment has yet to allocate. */
+  get missingBytes(): number {
+    return this.#segmentBytes - this.#best().bytes;
+  }
+
+  /** Allocates the rest of the next segment. After a failure, it continues where it stopped. */
+  complete(): void {
+    const spare = this.#best();
+    while (spare.bytes < this.#segmentBytes) this.#fillSlice(spare, this.#open(spare));
+  }
+
+  /** Returns the space of the spares to the disk, except for the `kept` most complete ones. */
+  release(kept: number): void {
+    for (const spare of this.#spares.toSorted((a, b) => b.bytes - a.bytes).slice(kept)) {
+      if (spare.bytes > 0) this.#open(spare).truncate(0);
+      spare.bytes = 0;
+    }
+  }
+
   /** Prepares one more slice, durably, so that no later sync has to write a whole segment. */
   prepareSlice(): void {
     const spare = this.#best();
@@ -70,9 +89,9 @@ export class SpareSegments {
   }
 
   take(): AcquiredSpare {
+    this.complete();
     const spare = this.#best();
     const file = this.#open(spare);
-    while (spare.bytes < this.#segmentBytes) this.#fillSlice(spare, file);
     spare.file = undefined;
     spare.bytes = 0;
     return { path: spare.path, file };

@@ -4,6 +4,7 @@ import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { Acknowledgement } from "#raft/node/acknowledged-logs.ts";
 import type { LogNeeds } from "#raft/node/leading/log-needs.ts";
 import type { LogPort, LogWork } from "#raft/node/ports.ts";
+import type { DiskSpaceLevel } from "../disk/disk-space.ts";
 import type { LogCheckpoints, LogPosition } from "../ordered-log.ts";
 import type { CheckpointLimits } from "../replicated/state/checkpoints.ts";
 import { encodeNodeMark } from "./recovery/recovery-marks.ts";
@@ -15,20 +16,21 @@ export interface LogCompactionOptions {
   readonly applied: () => { readonly index: number; readonly membership: Membership };
   readonly needs: () => LogNeeds;
   readonly acknowledged: () => readonly Acknowledgement[];
-  /** The disk is nearly full: less of the log is kept for others. */
-  readonly isShort: () => boolean;
+  /** The less room the disk has, the less of the log is kept for others. */
+  readonly level: () => DiskSpaceLevel;
 }
 
 type KeptBytes = Pick<CheckpointLimits, "trailingBytes" | "laggingBytes" | "farBytes">;
 
-const MIB = 1024 * 1024;
-
-/** The size of the log kept on a disk that is nearly full. A member that lags further pulls the state. */
-const SHORT: KeptBytes = {
-  trailingBytes: MIB,
-  laggingBytes: 16 * MIB,
-  farBytes: 16 * MIB,
-};
+/** On a nearly full disk, a member may lag by one checkpoint. One that lags further pulls the state. */
+function keptAt(level: DiskSpaceLevel, limits: CheckpointLimits): KeptBytes {
+  if (level === "ample") return limits;
+  const { checkpointBytes: much } = limits;
+  const little = much / 16;
+  return level === "none"
+    ? { trailingBytes: 0, laggingBytes: little, farBytes: 0 }
+    : { trailingBytes: little, laggingBytes: much, farBytes: much };
+}
 
 export class LogCompaction implements LogCheckpoints {
   readonly #options: LogCompactionOptions;
@@ -41,8 +43,9 @@ export class LogCompaction implements LogCheckpoints {
     return this.#options.log.mark?.index ?? 0;
   }
 
-  get isShortOfSpace(): boolean {
-    return this.#options.isShort();
+  get canFreeSpace(): boolean {
+    const { level, applied } = this.#options;
+    return level() !== "ample" && this.#compaction(applied().index).compactTo !== undefined;
   }
 
   get canDiscardDamage(): boolean {
@@ -79,19 +82,22 @@ export class LogCompaction implements LogCheckpoints {
   }
 
   #compaction(checkpoint: number): Pick<LogWork, "compactTo"> {
-    const { log, needs } = this.#options;
+    const { log, needs, level } = this.#options;
     const { transfer, slowest, far } = needs();
     let limit = Math.min(checkpoint, transfer);
     if (slowest < limit && log.bytesAfter(slowest) <= this.#kept.laggingBytes) limit = slowest;
     if (far < limit && log.bytesAfter(far) <= this.#kept.farBytes) limit = far;
+    const unneeded = this.#largestWithTrailing(limit);
+    // A member with a full disk cannot pull the state, so entries that cost no space stay for it.
+    const dropped = level() === "ample" ? unneeded : log.freesAsMuchAs(unneeded);
     // Damaged entries go even if a member needs them. It then pulls the state.
-    const index = Math.max(this.#largestWithTrailing(limit), Math.min(checkpoint, log.damagedThrough ?? 0));
+    const index = Math.max(dropped, Math.min(checkpoint, log.damagedThrough ?? 0));
     const term = log.term(index);
     return index < log.firstIndex || term === undefined ? {} : { compactTo: { index, term } };
   }
 
   get #kept(): KeptBytes {
-    return this.#options.isShort() ? SHORT : this.#options.limits;
+    return keptAt(this.#options.level(), this.#options.limits);
   }
 
   /** The highest index up to `limit` after which enough of the log stays. */

@@ -1,6 +1,13 @@
 // Raft as the log of a node: its members vote for a leader and keep the entries on their own disks.
 import type { Clock } from "#lib/base/clock.ts";
-import type { ElectionWait, NodeAlarm, PeerBatch, StateMachinePort, Transport } from "#raft/node/ports.ts";
+import type {
+  ElectionWait,
+  NodeAlarm,
+  PeerBatch,
+  PeerNote,
+  StateMachinePort,
+  Transport,
+} from "#raft/node/ports.ts";
 import { RaftNode } from "#raft/node/raft-node.ts";
 import type { CoreLimits, NodeTiming, RaftNodeOptions } from "#raft/node/raft-node-options.ts";
 import { diskSpaceNumber } from "../disk/disk-space.ts";
@@ -38,15 +45,21 @@ export interface RaftMeter {
   received(peer: number, batch: PeerBatch): void;
 }
 
+type DiskNote = Pick<PeerNote, "diskRoom" | "opensTerm">;
+
 export class RaftLog extends RaftNode implements OrderedLog {
   readonly checkpoints: LogCompaction;
   readonly #options: RaftLogOptions;
   readonly #diskSpace: ClusterDiskSpace;
 
   constructor(options: RaftLogOptions, user: LogUser) {
-    const { id, status, log, limits } = options;
-    const diskSpace = new ClusterDiskSpace(id, status);
-    super(nodeOptions(options, user, diskSpace));
+    const { id, status, clock, log, limits } = options;
+    const diskSpace = new ClusterDiskSpace(id, status, clock);
+    const diskNote = (): DiskNote => ({
+      diskRoom: diskSpaceNumber(diskSpace.own),
+      opensTerm: this.#opensTerm,
+    });
+    super(nodeOptions(options, user, diskNote));
     this.#options = options;
     this.#diskSpace = diskSpace;
     this.checkpoints = new LogCompaction({
@@ -55,7 +68,7 @@ export class RaftLog extends RaftNode implements OrderedLog {
       applied: () => ({ index: this.applied, membership: this.membership }),
       needs: () => this.logNeeds(),
       acknowledged: () => this.acknowledged,
-      isShort: () => diskSpace.own !== "ample",
+      level: () => diskSpace.own,
     });
   }
 
@@ -73,12 +86,26 @@ export class RaftLog extends RaftNode implements OrderedLog {
   override tick(): void {
     super.tick();
     this.#options.status.set("slackMs", this.slackMs);
+    const before = this.#diskSpace.own;
     this.#diskSpace.check(this.membership);
+    // Any write makes the log release its spare segments.
+    if (this.#diskSpace.own === "none" && before !== "none") this.checkpoints.settle(() => {});
+  }
+
+  override setRequestsStalled(isStalled: boolean, reason?: string): void {
+    if (isStalled || !this.#diskSpace.isOutranked) super.setRequestsStalled(isStalled, reason);
+    else super.setRequestsStalled(true, "the leader's disk is nearly full");
   }
 
   override receive(from: number, batch: PeerBatch): void {
     this.#options.meter?.received(from, batch);
     super.receive(from, this.#diskSpace.receive(from, batch));
+  }
+
+  /** Whether this node leads, and has not committed an entry of its term yet. */
+  get #opensTerm(): boolean {
+    const { role, term } = this.role;
+    return role === "leader" && this.#options.log.term(this.committed) !== term;
   }
 
   /** Records in the log, before the state changes, that a stop without `close` is no longer clean. */
@@ -90,7 +117,7 @@ export class RaftLog extends RaftNode implements OrderedLog {
   }
 }
 
-function nodeOptions(options: RaftLogOptions, user: LogUser, diskSpace: ClusterDiskSpace): RaftNodeOptions {
+function nodeOptions(options: RaftLogOptions, user: LogUser, diskNote: () => DiskNote): RaftNodeOptions {
   const { id, random, clock, log, transport, snapshots, start, limits, meter } = options;
   return {
     id,
@@ -110,7 +137,7 @@ function nodeOptions(options: RaftLogOptions, user: LogUser, diskSpace: ClusterD
       stuck: (stillMs) => options.onStuck?.(stillMs),
       waiting: (wait) => options.onWaiting?.(wait),
     },
-    logTimeNote: () => ({ ...user.timeNote(), diskRoom: diskSpaceNumber(diskSpace.own) }),
+    logTimeNote: () => ({ ...user.timeNote(), ...diskNote() }),
     start: {
       applied: start.machine.position,
       membership: start.membership,

@@ -67,6 +67,21 @@ export class ReaderLogPort implements LogPort {
     return segments * this.#segmentBytes + offsets + last.recordBytes;
   }
 
+  freesAsMuchAs(index: number): number {
+    const { state } = this.#reader;
+    const segmentOf = (entry: number): number => segmentAt(state.locate(entry)?.recordPosition ?? 0);
+    // Without a later entry, the last one's segment stays as the current one.
+    let high = Math.min(index + 1, state.lastIndex);
+    let low = state.firstIndex;
+    const kept = segmentOf(high);
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2);
+      if (segmentOf(middle) === kept) high = middle;
+      else low = middle + 1;
+    }
+    return low - 1;
+  }
+
   write(work: LogWork, done: () => void): void {
     this.#writer.write(work, done);
   }

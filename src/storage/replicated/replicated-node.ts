@@ -2,7 +2,7 @@
 // proposals, reads, log time and checkpoints. The consensus thread runs it, and so does the simulator.
 import { allVoters, type Membership } from "#raft/core/confchange/membership.ts";
 import type { Entry } from "#raft/core/entry.ts";
-import { diskSpaceOf } from "../disk/disk-space.ts";
+import { accepts, diskSpaceOf } from "../disk/disk-space.ts";
 import { isAnnounced } from "../key-areas.ts";
 import type { AppendOutcome, LogRole, LogUser, OrderedLog } from "../ordered-log.ts";
 import type { NodeStatus } from "../shared/node-status.ts";
@@ -369,7 +369,7 @@ export class ReplicatedNode<L extends OrderedLog> {
       maxPending: limits.maxPending,
       doubtMs: () => limits.doubtMs + status.get("slackMs"),
       overload: () => {
-        if (diskSpaceOf(status.get("writeRoom")) === "none") return "the disk is full";
+        if (!accepts(diskSpaceOf(status.get("writeRoom")), "cleanup")) return "the disk is full";
         if (this.log.committed - this.log.applied > limits.maxUnapplied)
           return "too many writes are waiting to be applied";
         return this.log.pendingBytes > limits.maxUnwrittenBytes

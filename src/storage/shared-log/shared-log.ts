@@ -95,7 +95,7 @@ interface SharedLogOptions
 /** With a shared store, a node's state is only a cache and needs no checkpoints. */
 const NO_CHECKPOINTS: LogCheckpoints = {
   last: 0,
-  isShortOfSpace: false,
+  canFreeSpace: false,
   position: () => undefined,
   bytesAfter: () => 0,
   record: (_position, _isClean, done) => queueMicrotask(done),

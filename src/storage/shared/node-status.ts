@@ -91,8 +91,8 @@ const CELLS = [
   "irrevocable",
   /** Level of this node's disk, as `diskSpaceNumber` encodes it. */
   "diskRoom",
-  /** 1: the reserve is free, so LevelDB may compact tables. */
-  "diskIsSafe",
+  /** Bytes of free space that threads need for accepted work (disk/disk-room.ts). */
+  "diskWanted",
   /** 1: a restored snapshot is not in use yet, since the disk has no room for it. */
   "restoreWaits",
   /** Level of the disks that a write needs, as this leader sees it. */

@@ -34,8 +34,6 @@ test("a full disk rejects writes alone, also to a server that starts on it", {
   const rejected = await until(
     "the disk is noticed",
     async () => {
-      // If the disk fills while LevelDB writes a table, the node exits and its supervisor restarts it.
-      if (!server.process.isRunning) await server.restart();
       const response = await write("c");
       return response.status === 423 ? response : undefined;
     },

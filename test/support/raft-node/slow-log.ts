@@ -38,6 +38,10 @@ export class SlowLog implements LogPort {
     return this.#entries.slice(low - 1, high - 1);
   }
 
+  freesAsMuchAs(index: number): number {
+    return index;
+  }
+
   bytesAfter(): number {
     return 0;
   }

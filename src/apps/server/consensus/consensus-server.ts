@@ -11,6 +11,7 @@ import { NodeRunner } from "#cluster/repair/node-runner.ts";
 import { assert } from "#lib/base/assert.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { randomBelow } from "#lib/crypto/secure-random.ts";
+import { DiskRoom } from "#storage/disk/disk-room.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LogClock } from "#storage/replicated/log-clock.ts";
@@ -138,6 +139,7 @@ export class ConsensusServer {
     // LevelDB's lock keeps a second process out of the whole data directory: the log has no lock of its own.
     const state = await StateHolder.open({
       dataDirectory,
+      room: new DiskRoom(this.#status),
       memory: data.memory.state,
       isCopy: data.sharedStore !== undefined,
       notifyThreads: (directory) => this.#threads.replaceState(directory),

@@ -1,89 +1,13 @@
 // The state machine's port to LevelDB, which also handles a full or nearly full disk.
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
-import { type DiskSpaceLevel, diskSpaceOf, isNoSpace } from "#storage/disk/disk-space.ts";
-import { freeBytesAt } from "#storage/disk/free-bytes.ts";
+import { SpaceReclaim } from "#storage/disk/space-reclaim.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import type { TableCheck } from "#storage/level/table-damage.ts";
 import type { StagedState } from "#storage/ordered-log.ts";
 import type { RestoreEntry, StatePort, StateScan } from "#storage/replicated/state/state-port.ts";
-import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { LAST_OWN_KEY, type RawRecord, type StateWrite } from "#storage/state/applied-state.ts";
 import type { StateMachine } from "#storage/state/state-machine.ts";
-
-const AGAIN_MS = 50;
-/** Room for LevelDB's newest writes, and for those that arrive while they are written. */
-const TABLE_BYTES = 12 * 1024 * 1024;
-/** Below this, LevelDB cannot write either. */
-const WRITE_BYTES = 1024 * 1024;
-/** After a failed table write, LevelDB may reject writes even with free space, until reopened. */
-const MAX_TRIES_WITH_ROOM = 40;
-const REOPEN = "the disk was full during a compaction of the state store; restart this node: no data is lost";
-
-/** Waits until the disk has room for the table of a flush: LevelDB cannot continue after a failed one. */
-async function waitForTableSpace({ dataDirectory }: DiskView): Promise<void> {
-  while ((await freeBytesAt(dataDirectory)) < TABLE_BYTES) await delay(AGAIN_MS);
-}
-
-/**
- * Repeats a write to LevelDB while the disk is full: the node frees its reserve file within a second. That is
- * safe, since a write is a set of plain puts and deletes.
- * @throws the error of `write` if it has another cause
- */
-export async function retryWhileFull(
-  write: () => Promise<void>,
-  disk: Pick<DiskView, "hasRoom">,
-): Promise<void> {
-  for (let triesWithRoom = 0; ; ) {
-    try {
-      return await write();
-    } catch (error) {
-      if (!isNoSpace(error)) throw error;
-      if (triesWithRoom >= MAX_TRIES_WITH_ROOM) throw new Error(REOPEN, { cause: error });
-    }
-    if (await disk.hasRoom()) triesWithRoom++;
-    await delay(AGAIN_MS);
-  }
-}
-
-interface SpaceReclaimOptions {
-  /** How many batches the store has written. */
-  readonly writes: () => number;
-  readonly compact: () => Promise<void>;
-}
-
-const MIN_PAUSE_MS = 2000;
-const PAUSE_FACTOR = 10;
-
-/** Makes LevelDB drop deleted records while disk space is short, for a tenth of the time at most. */
-class SpaceReclaim {
-  readonly #options: SpaceReclaimOptions;
-  #compacted = 0;
-  #startedAtMs = 0;
-  #nextAtMs = 0;
-  #isInProgress = false;
-
-  constructor(options: SpaceReclaimOptions) {
-    this.#options = options;
-  }
-
-  /** Called at each tick while space is short. */
-  tick(nowMs: number): void {
-    const { writes, compact } = this.#options;
-    if (this.#isInProgress) {
-      this.#nextAtMs = nowMs + Math.max(MIN_PAUSE_MS, (nowMs - this.#startedAtMs) * PAUSE_FACTOR);
-      return;
-    }
-    if (writes() === this.#compacted || nowMs < this.#nextAtMs) return;
-    this.#isInProgress = true;
-    this.#startedAtMs = nowMs;
-    this.#compacted = writes();
-    const ended = (): void => {
-      this.#isInProgress = false;
-    };
-    // A store that fails reports it at its next write.
-    compact().then(ended, ended);
-  }
-}
+import { retryWhileFull, type StateDisk, tableBytes, withRoom } from "./state-room.ts";
 
 /** A background scan pauses for this many times the duration of its work. */
 const CALM_FACTOR = 4;
@@ -98,7 +22,7 @@ export interface LevelStatePortOptions {
   readonly store: () => LevelStore;
   /** Checks the store's tables; `undefined`: they cannot prove that the state is intact. */
   readonly tables?: TableSteps | undefined;
-  readonly disk: DiskView;
+  readonly disk: StateDisk;
   /** Replaces the store's content by a staged snapshot. */
   readonly install: (staged: StagedState) => Promise<StateMachine>;
   /** Replaces the store's content by that of an archive. */
@@ -122,13 +46,15 @@ export class LevelStatePort implements StatePort {
 
   constructor(options: LevelStatePortOptions) {
     this.#options = options;
-    this.#reclaim = new SpaceReclaim({ writes: () => this.#writes, compact: () => this.#compact() });
+    this.#reclaim = new SpaceReclaim({
+      writes: () => this.#writes,
+      compact: (ended) => this.#compact(ended),
+    });
   }
 
   /** Called at each tick while the state is complete. */
   tick(nowMs: number): void {
-    const { disk } = this.#options;
-    if (disk.room() === "short" && disk.isSafe()) this.#reclaim.tick(nowMs);
+    this.#reclaim.tick(this.#options.disk.room.level, nowMs);
   }
 
   /** No callback follows. Resolves when the store may be closed. */
@@ -146,7 +72,11 @@ export class LevelStatePort implements StatePort {
     const startedMs = performance.now();
     this.#writes++;
     this.#then(
-      retryWhileFull(() => (this.#isAbandoned ? NEVER : store().write(batch)), disk),
+      retryWhileFull(
+        () => (this.#isAbandoned ? NEVER : store().write(batch)),
+        () => sizeOf(batch),
+        disk,
+      ),
       () => {
         written(performance.now() - startedMs);
         done();
@@ -155,16 +85,27 @@ export class LevelStatePort implements StatePort {
   }
 
   flush(done: () => void): void {
-    const { store, disk } = this.#options;
-    this.#flushing = waitForTableSpace(disk).then(() => retryWhileFull(() => store().flush(), disk));
-    this.#then(this.#flushing, done);
+    this.#then(
+      this.#writeTable((store) => store.flush()),
+      done,
+    );
   }
 
-  /** Counts as a flush, so that the store is not closed meanwhile (see `#replace`). */
-  #compact(): Promise<void> {
-    const compacting = this.#options.store().compact();
-    this.#flushing = Promise.allSettled([this.#flushing, compacting]).then(() => {});
-    return compacting;
+  #compact(ended: () => void): void {
+    // A store that fails reports it at its next write.
+    this.#writeTable((store) => store.compact()).then(ended, ended);
+  }
+
+  /** Runs work that begins with a flush. The store is not closed meanwhile (see `#replace`). */
+  #writeTable(work: (store: LevelStore) => Promise<void>): Promise<void> {
+    const { store, disk } = this.#options;
+    const writing = withRoom(
+      () => work(store()),
+      () => tableBytes(store().directory),
+      disk,
+    );
+    this.#flushing = Promise.allSettled([this.#flushing, writing]).then(() => {});
+    return writing;
   }
 
   /** Damage is not fatal here, since a replay may write these records again. The scan decides. */
@@ -222,6 +163,10 @@ export class LevelStatePort implements StatePort {
   }
 }
 
+function sizeOf(batch: readonly StateWrite[]): number {
+  return batch.reduce((sum, { key, value }) => sum + 3 * key.length + (value?.length ?? 0), 0);
+}
+
 /** One table per turn of the event loop. */
 async function compareAll(tables: TableSteps | undefined): Promise<boolean> {
   if (tables === undefined) return false;
@@ -234,24 +179,4 @@ async function compareAll(tables: TableSteps | undefined): Promise<boolean> {
   } finally {
     tables.close();
   }
-}
-
-export interface DiskView {
-  readonly dataDirectory: string;
-  room(): DiskSpaceLevel;
-  /** Whether a write would succeed, even if the disk watch is off. */
-  hasRoom(): Promise<boolean>;
-  /** Whether there is room to rewrite tables. */
-  isSafe(): boolean;
-}
-
-/** Reads what the main thread's DiskWatch saw last. */
-export function diskView(status: NodeStatus, dataDirectory: string): DiskView {
-  const room = (): DiskSpaceLevel => diskSpaceOf(status.get("diskRoom"));
-  return {
-    dataDirectory,
-    room,
-    hasRoom: async () => room() !== "none" && (await freeBytesAt(dataDirectory)) >= WRITE_BYTES,
-    isSafe: () => status.get("diskIsSafe") === 1,
-  };
 }

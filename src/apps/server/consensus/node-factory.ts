@@ -4,6 +4,7 @@
 import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
+import { DiskRoom } from "#storage/disk/disk-room.ts";
 import type { LogClock } from "#storage/replicated/log-clock.ts";
 import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
@@ -13,7 +14,7 @@ import type { ConsensusThreadData } from "../main/thread-data.ts";
 import { type ConsensusTelemetry, nodeReports } from "../observability/threads/consensus-telemetry.ts";
 import { systemClock } from "../system-clock.ts";
 import type { ClusterRpc } from "./cluster-rpc.ts";
-import { diskView, LevelStatePort } from "./level-state-port.ts";
+import { LevelStatePort } from "./level-state-port.ts";
 import type { LogSource, RunningNode } from "./log-source.ts";
 import { RoomForRestore } from "./room-for-restore.ts";
 import type { StateHolder } from "./state-holder.ts";
@@ -107,7 +108,7 @@ export class NodeFactory {
     this.#statePort = new LevelStatePort({
       store: () => state.store,
       tables: isFirst ? state.tables : undefined,
-      disk: diskView(status, data.dataDirectory),
+      disk: { room: new DiskRoom(status), dataDirectory: data.dataDirectory },
       install: (staged) => state.install(staged),
       restore: (entry) => state.restore(this.#room.wait(() => threads.restoreState(entry))),
       work,

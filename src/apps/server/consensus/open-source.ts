@@ -41,6 +41,7 @@ export async function openSource(options: SourceOptions): Promise<LogSource> {
   return RaftSource.open({
     ...context,
     mustHaveLog,
+    statusMemory: data.memory.status,
     threads,
     meters: telemetry.meters,
     reports: raftReports(logger, telemetry.meters, (member) => context.cluster().nameOf(member)),

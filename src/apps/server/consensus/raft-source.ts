@@ -108,6 +108,7 @@ export interface RaftSourceOptions extends SourceContext {
   readonly record: Pick<NodeRecord, "incarnation" | "leadsFrom">;
   /** The node already had a log and a state, so it must not start without its log. */
   readonly mustHaveLog: boolean;
+  readonly statusMemory: SharedArrayBuffer;
   readonly threads: ClusterRpc;
   readonly meters: ConsensusMeters;
   readonly reports: Pick<RaftReplicatedNodeOptions, "onAlarm" | "onStuck" | "onWaiting">;
@@ -299,14 +300,14 @@ interface LogWorker {
 
 /** Opens the log; errors go to `fail`. @param onGroup called after a group's waiters are notified */
 async function openLog(
-  { dataDirectory, mustHaveLog, fail, logger }: RaftSourceOptions,
+  { dataDirectory, mustHaveLog, statusMemory: status, fail, logger }: RaftSourceOptions,
   onGroup: (timing: GroupTiming) => void,
 ): Promise<LogWorker> {
   const { port1, port2 } = new MessageChannel();
   const doorbell = new WakeSignal();
   const directory = join(dataDirectory, "log");
   const whenAbsent = mustHaveLog ? "refuse" : "create";
-  const workerData: LogThreadData = { port: port1, bell: doorbell.memory, directory, whenAbsent };
+  const workerData: LogThreadData = { port: port1, bell: doorbell.memory, status, directory, whenAbsent };
   const worker = new Worker(threadFile("log"), {
     workerData,
     transferList: [port1],

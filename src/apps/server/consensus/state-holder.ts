@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { readPeers } from "#cluster/membership/peer-list.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import { DiskError } from "#storage/disk/disk.ts";
+import type { DiskRoom } from "#storage/disk/disk-room.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import {
@@ -28,6 +29,7 @@ import type { NodeStart } from "#storage/replicated/replicated-node-options.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import { READ_AGAIN, StateDamageError } from "#storage/storage-errors.ts";
 import type { TableSteps } from "./level-state-port.ts";
+import { retryWhileFull, tableBytes } from "./state-room.ts";
 
 const DISK = new NodeDisk();
 /** About 0.1 s. Further tables are checked while the node already votes. */
@@ -40,6 +42,7 @@ export interface SnapshotDirectory extends StagedState {
 
 export interface StateHolderOptions {
   readonly dataDirectory: string;
+  readonly room: DiskRoom;
   readonly memory: StoreMemory;
   /** The state is a copy of what a shared store has. */
   readonly isCopy: boolean;
@@ -159,10 +162,16 @@ export class StateHolder {
   async adopt(directory: string, replaced: "delete" | "keep" = "delete"): Promise<StateMachine> {
     const { dataDirectory, memory, notifyThreads } = this.#options;
     const before = { held: this.#held, directory: stateDirectory(dataDirectory) };
-    const store = await LevelStore.openNodeState(directory, BLOCK_CACHE_BYTES, memory);
-    markUnsplit(DISK, directory);
+    const patiently = <T>(step: () => T | Promise<T>): Promise<T> =>
+      retryWhileFull(
+        async () => step(),
+        () => tableBytes(directory),
+        this.#options,
+      );
+    const store = await patiently(() => LevelStore.openNodeState(directory, BLOCK_CACHE_BYTES, memory));
+    await patiently(() => markUnsplit(DISK, directory));
     const machine = await StateMachine.open(store);
-    adoptStateDirectory(dataDirectory, directory);
+    await patiently(() => adoptStateDirectory(dataDirectory, directory));
     this.tables?.close();
     this.tables = undefined;
     this.#held = { kind: "open", store, isSuspect: false };

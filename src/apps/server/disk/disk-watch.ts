@@ -33,7 +33,6 @@ const STEADY_BYTES = 1024 * 1024;
 const LATEST_MS = 1000;
 /** Faster than most disks can be filled. */
 const FILLED_BYTES_A_MS = 1024 * 1024;
-const SAFE_SHARE = 0.8;
 const MIB = 1024 * 1024;
 
 export class DiskWatch {
@@ -46,8 +45,8 @@ export class DiskWatch {
   #derivedAtRoomBytes = Number.NEGATIVE_INFINITY;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
-  /** False when the file could not grow although there seemed to be space, as with a quota. */
-  #canGrow = true;
+  /** `failed`: the file could not grow although there seemed to be space, as with a quota. */
+  #growth: "after-start" | "allowed" | "failed" = "after-start";
 
   private constructor(options: DiskWatchOptions) {
     this.#options = options;
@@ -59,9 +58,14 @@ export class DiskWatch {
     const watch = new DiskWatch(options);
     if (options.reserveBytes === 0) return watch;
     await watch.#makeRoomForStart();
-    await watch.#check(false);
+    await watch.#check();
     watch.#checkAgain(SOONEST_MS);
     return watch;
+  }
+
+  /** The node has opened its files, so the space that was freed for that can return to the reserve file. */
+  started(): void {
+    this.#growth = "allowed";
   }
 
   close(): void {
@@ -76,7 +80,7 @@ export class DiskWatch {
   #checkAgain(afterMs: number): void {
     if (this.#isClosed) return;
     this.#timer = setTimeout(() => {
-      this.#check(true).then(
+      this.#check().then(
         (pauseMs) => this.#checkAgain(pauseMs),
         () => this.#checkAgain(LATEST_MS),
       );
@@ -91,7 +95,7 @@ export class DiskWatch {
   }
 
   /** @returns the milliseconds until the next check */
-  async #check(mayGrow: boolean): Promise<number> {
+  async #check(): Promise<number> {
     const { dataDirectory, holdsFile, status } = this.#options;
     const [freeBytes, heldBytes] = await Promise.all([freeBytesAt(dataDirectory), this.#reserve.size()]);
     await this.#deriveReserve(freeBytes + heldBytes);
@@ -99,26 +103,22 @@ export class DiskWatch {
     const isShrinking = freeBytes < this.#freeBytes - STEADY_BYTES;
     this.#freeBytes = freeBytes;
     const { level, holdBytes } = evaluateDiskSpace(
-      { freeBytes, heldBytes, isShrinking },
+      { freeBytes, heldBytes, isShrinking, wantedBytes: status.get("diskWanted") },
       limits,
       this.#level,
     );
     status.set("diskRoom", diskSpaceNumber(level));
-    status.set("diskIsSafe", Number(freeBytes >= this.#reserveBytes * SAFE_SHARE));
     if (level !== this.#level) this.#changed(level, freeBytes);
-    const isGrowing = holdBytes > heldBytes;
-    if (isGrowing ? mayGrow && this.#canGrow : holdBytes < heldBytes)
-      await this.#resize(heldBytes, holdBytes);
-    return isGrowing && this.#canGrow ? SOONEST_MS : this.#pauseMs(freeBytes);
+    const grows = holdBytes > heldBytes && this.#growth === "allowed";
+    if (grows || holdBytes < heldBytes) await this.#resize(heldBytes, holdBytes);
+    return grows ? SOONEST_MS : this.#pauseMs(freeBytes);
   }
 
   /** Skipped while nothing is written, since it has to check the files of the state. */
   async #deriveReserve(roomBytes: number): Promise<void> {
     const { dataDirectory, reserveBytes } = this.#options;
     if (Math.abs(roomBytes - this.#derivedAtRoomBytes) < STEADY_BYTES) return;
-    const derived = reserveBytes ?? (await reserveFor(dataDirectory));
-    // On a full disk it only shrinks: a compaction's temporary tables must not block deletes.
-    this.#reserveBytes = this.#level === "ample" ? derived : Math.min(derived, this.#reserveBytes);
+    this.#reserveBytes = reserveBytes ?? (await reserveFor(dataDirectory));
     this.#derivedAtRoomBytes = roomBytes;
   }
 
@@ -127,7 +127,9 @@ export class DiskWatch {
       await this.#reserve.resize(from, to);
     } catch (error) {
       if (!isNoSpace(error)) throw error;
-      this.#canGrow = false;
+      // On a disk that is nearly full, another write has taken the space meanwhile.
+      if (this.#level !== "ample") return;
+      this.#growth = "failed";
       this.#options.logger.warn(
         "could not create the reserve file although the disk has space: check for a disk quota",
         {
@@ -147,6 +149,8 @@ export class DiskWatch {
     }
     const what = {
       short: "the disk is full: only reads, deletes and logins are accepted. Free some space",
+      reserved:
+        "the disk is full: only reads, deletes and logins of administrators are accepted. Free some space",
       none: "the disk is full, and its reserve is exhausted: all writes are rejected. Free some space",
     };
     logger.error(what[level], { ...fields, reserve_mib: Math.floor(this.#reserveBytes / MIB) });

@@ -71,6 +71,7 @@ export class RunningServer {
     this.cluster = parts.cluster;
     this.sealManager = parts.sealManager;
     this.#parts = parts;
+    parts.disk.started();
   }
 
   /** Initializes a cluster with a single unseal key and unseals it, for -dev. */

@@ -23,6 +23,7 @@ export interface LogThreadData {
   port: MessagePort;
   /** Wakes the log thread. */
   bell: SharedArrayBuffer;
+  status: SharedArrayBuffer;
   directory: string;
   whenAbsent: "create" | "refuse";
 }

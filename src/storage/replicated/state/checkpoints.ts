@@ -42,7 +42,6 @@ export class Checkpoints {
   readonly #waiting: (() => void)[] = [];
   #last: number;
   #lastAtMs: number;
-  #wasShort = false;
   /** The state was replaced up to here: an older checkpoint must not be recorded after that. */
   #replacedThrough = 0;
 
@@ -55,10 +54,7 @@ export class Checkpoints {
 
   /** To be called regularly once the state is verified. */
   tick(nowMs: number): void {
-    const { isShortOfSpace } = this.#options.log;
-    const isShortNow = isShortOfSpace && !this.#wasShort;
-    this.#wasShort = isShortOfSpace;
-    if (isShortNow || (!this.#isInProgress && this.#isDue(nowMs))) this.begin(nowMs);
+    if (!this.#isInProgress && this.#isDue(nowMs)) this.begin(nowMs);
   }
 
   /** Starts a checkpoint after any running one. Calls `done` when the log has recorded it durably. */
@@ -104,7 +100,7 @@ export class Checkpoints {
 
   #isDue(nowMs: number): boolean {
     const { log, limits, applied } = this.#options;
-    if (log.canDiscardDamage && nowMs - this.#lastAtMs >= DISCARD_AGAIN_MS) return true;
+    if (nowMs - this.#lastAtMs >= DISCARD_AGAIN_MS && (log.canDiscardDamage || log.canFreeSpace)) return true;
     if (applied() <= this.#last) return false;
     if (nowMs - this.#lastAtMs >= limits.checkpointMs) return true;
     return log.bytesAfter(this.#last) >= limits.checkpointBytes;

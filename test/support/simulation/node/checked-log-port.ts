@@ -46,6 +46,10 @@ export class CheckedLogPort implements LogPort {
     return this.#log.bytesAfter(index);
   }
 
+  freesAsMuchAs(index: number): number {
+    return this.#log.freesAsMuchAs(index);
+  }
+
   write(work: LogWork, done: () => void): void {
     this.#onWrite(work);
     this.#log.write(work, () => {

@@ -14,9 +14,14 @@ const evaluate = (
   freeMib: number,
   heldMib: number,
   before: DiskSpaceLevel = "ample",
-  isShrinking = false,
+  { isShrinking = false, wantedMib = 0 } = {},
 ) => {
-  const figures = { freeBytes: freeMib * MIB, heldBytes: heldMib * MIB, isShrinking };
+  const figures = {
+    freeBytes: freeMib * MIB,
+    heldBytes: heldMib * MIB,
+    isShrinking,
+    wantedBytes: wantedMib * MIB,
+  };
   const { level, holdBytes } = evaluateDiskSpace(figures, LIMITS, before);
   return [level, holdBytes / MIB];
 };
@@ -31,24 +36,43 @@ test("once free space goes below the reserve, writes end before any can fail", (
 });
 
 test("the file is given up as far as the reserve needs it", () => {
-  assert.deepEqual(evaluate(10, 76, "short"), ["short", 22]);
-  assert.deepEqual(evaluate(0, 70, "short"), ["short", 12]);
+  assert.deepEqual(evaluate(20, 76, "short"), ["short", 32]);
+  assert.deepEqual(evaluate(0, 70, "short"), ["reserved", 12]);
 });
 
 test("its last part is for the next start, and is put by again after one", () => {
   assert.deepEqual(evaluate(0, 12, "none"), ["none", 12]);
-  assert.deepEqual(evaluate(10, 0, "none"), ["none", 6]);
-  assert.deepEqual(evaluate(4, 6, "none"), ["none", 6]);
+  assert.deepEqual(evaluate(10, 0, "none"), ["none", 9]);
+  assert.deepEqual(evaluate(1, 9, "none"), ["none", 9]);
 });
 
 test("nothing is given to a program that fills the disk just now: it would have all of it", () => {
-  assert.deepEqual(evaluate(10, 76, "short", true), ["short", 76]);
+  assert.deepEqual(evaluate(20, 76, "short", { isShrinking: true }), ["short", 76]);
 });
 
-test("with less than half of the reserve nothing is written", () => {
-  assert.deepEqual(evaluate(31, 12, "short"), ["none", 12]);
-  assert.deepEqual(evaluate(33, 12, "none"), ["none", 12]);
-  assert.deepEqual(evaluate(37, 12, "none"), ["short", 12]);
+test("work that was accepted gets the space that it wants from any part of the file", () => {
+  assert.deepEqual(evaluate(0, 76, "short", { isShrinking: true, wantedMib: 16 }), ["reserved", 60]);
+  assert.deepEqual(evaluate(1, 12, "none", { wantedMib: 3 }), ["none", 10]);
+  assert.deepEqual(evaluate(8, 5, "none", { wantedMib: 8 }), ["none", 5]);
+});
+
+test("logins stop at three quarters of the reserve, and before the free space ends", () => {
+  assert.deepEqual(evaluate(48, 12, "short"), ["short", 12]);
+  assert.deepEqual(evaluate(47, 12, "short"), ["reserved", 12]);
+  assert.deepEqual(evaluate(53, 12, "reserved"), ["reserved", 12]);
+  assert.deepEqual(evaluate(54, 12, "reserved"), ["short", 12]);
+  assert.deepEqual(evaluate(15, 76, "short", { isShrinking: true }), ["reserved", 76]);
+});
+
+test("a disk that another program has filled once accepts logins when the file is released", () => {
+  assert.deepEqual(evaluate(0, 76), ["reserved", 12]);
+  assert.deepEqual(evaluate(64, 12, "reserved"), ["short", 12]);
+});
+
+test("cleanup may use all but the last 4 MiB", () => {
+  assert.deepEqual(evaluate(4, 12, "reserved"), ["reserved", 12]);
+  assert.deepEqual(evaluate(3, 12, "reserved"), ["none", 12]);
+  assert.deepEqual(evaluate(4, 12, "none"), ["none", 12]);
 });
 
 test("writes come back with some room to spare, not with the first byte", () => {
@@ -57,7 +81,7 @@ test("writes come back with some room to spare, not with the first byte", () => 
 });
 
 test("a reserve of nothing turns all of it off", () => {
-  const figures = { freeBytes: 0, heldBytes: 0, isShrinking: false };
+  const figures = { freeBytes: 0, heldBytes: 0, isShrinking: false, wantedBytes: 0 };
   const limits = { reserveBytes: 0, holdsFile: true };
   assert.deepEqual(evaluateDiskSpace(figures, limits, "ample"), { level: "ample", holdBytes: 0 });
 });

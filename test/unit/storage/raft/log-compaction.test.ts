@@ -47,9 +47,31 @@ test("compaction keeps what a restart or a transfer needs, and what lagging memb
       applied: () => ({ index, membership: EMPTY_MEMBERSHIP }),
       needs: () => ({ ...NO_NEEDS, ...needs }),
       acknowledged: () => [],
-      isShort: () => false,
+      level: () => "ample",
     });
     compaction.record(compaction.position() ?? assert.fail("no position"), false, () => {});
     assert.deepEqual([log.firstIndex, compaction.last], [firstIndex, index], JSON.stringify(needs));
+  }
+});
+
+test("a nearly full disk drops only whole segments, and none that a slightly lagging member needs", () => {
+  for (const [index, slowest, firstIndex] of [
+    [12, 12, 9],
+    [8, 8, 9],
+    [7, 7, 1],
+    [12, 7, 1],
+  ] as const) {
+    const log = aPort();
+    const compaction = new LogCompaction({
+      log,
+      limits: DEFAULT_CHECKPOINT_LIMITS,
+      applied: () => ({ index, membership: EMPTY_MEMBERSHIP }),
+      needs: () => ({ ...NO_NEEDS, slowest }),
+      acknowledged: () => [],
+      level: () => "none",
+    });
+    assert.equal(compaction.canFreeSpace, firstIndex > 1);
+    compaction.record(compaction.position() ?? assert.fail("no position"), false, () => {});
+    assert.deepEqual([log.firstIndex, compaction.canFreeSpace], [firstIndex, false]);
   }
 });

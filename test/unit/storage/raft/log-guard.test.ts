@@ -63,7 +63,7 @@ function aDamagedLog(t: TestContext, applied: { index: number }) {
     // A member that lags needs the whole log.
     needs: () => ({ transfer: 0, slowest: 0, far: 0 }),
     acknowledged: () => [],
-    isShort: () => false,
+    level: () => "ample",
   });
   const checkpoint = (): void => compaction.record(compaction.position() ?? assert.fail(), false, () => {});
   return { path, open, write, guard, port, compaction, checkpoint, check: () => guard.check(async () => {}) };

@@ -24,7 +24,7 @@ function aNode() {
     applied: () => position,
     needs: () => NO_NEEDS,
     acknowledged: () => [],
-    isShort: () => false,
+    level: () => "ample",
   });
   const port = { flush: (done: () => void) => flushes.push(done) };
   const checkpoints = new Checkpoints({ log: compaction, port, limits, applied: () => position.index }, 0);
@@ -58,15 +58,16 @@ test("all who wait come to their turn, also behind one that finds nothing to not
   assert.deepEqual(done, ["first", "behind a snapshot", "the stop"]);
 });
 
-test("a checkpoint is due after a time or a size of log, and once when the disk runs short", () => {
-  for (const [nowMs, bytes, applied, isShortOfSpace, expected] of [
+test("a checkpoint is due after a time or a size of log, and when it would free space on a short disk", () => {
+  for (const [nowMs, bytes, applied, canFreeSpace, expected] of [
     [109, 49, 2, false, 0],
     [110, 0, 2, false, 1],
     [10, 50, 2, false, 1],
     [110, 50, 1, false, 0],
-    [10, 0, 1, true, 1],
+    [1009, 0, 1, true, 0],
+    [1010, 0, 1, true, 1],
   ] as const) {
-    const { checkpoints, recorded } = overLog({ bytesAfter: () => bytes, isShortOfSpace }, applied);
+    const { checkpoints, recorded } = overLog({ bytesAfter: () => bytes, canFreeSpace }, applied);
     for (let tick = 0; tick < 2; tick++) checkpoints.tick(nowMs);
     assert.deepEqual(recorded, Array(expected).fill({ index: applied, isClean: false }));
   }
@@ -90,7 +91,7 @@ function overLog(changes: Partial<LogCheckpoints>, applied: number) {
   const recorded: { index: number; isClean: boolean }[] = [];
   const log: LogCheckpoints = {
     last: 1,
-    isShortOfSpace: false,
+    canFreeSpace: false,
     position: () => ({ index: applied, term: 1, membership: EMPTY_MEMBERSHIP }),
     bytesAfter: () => 0,
     record: ({ index }, isClean, done) => {

@@ -1,5 +1,7 @@
 // Gauges of the node as a whole, sealed or not, from memory that all threads share.
+
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
+import { accepts, type DiskSpaceLevel, diskSpaceOf } from "#storage/disk/disk-space.ts";
 import type { NodeStatus, Role } from "#storage/shared/node-status.ts";
 
 export interface NodeGaugesOptions {
@@ -10,6 +12,7 @@ export interface NodeGaugesOptions {
   isSelfInitPending(): boolean;
 }
 
+const STORAGE_FULL: Readonly<Record<DiskSpaceLevel, number>> = { ample: 0, short: 1, reserved: 1, none: 2 };
 const ROLES: readonly Role[] = ["follower", "candidate", "leader"];
 
 export function nodeGauges({
@@ -55,6 +58,7 @@ function raftGauges(status: NodeStatus, nodeId: string): GaugeReading[] {
   const appliedIndex = status.get("appliedIndex");
   const voters = status.get("votersBeside") + 1;
   const labels = { peer_id: nodeId };
+  const level = diskSpaceOf(status.get("diskRoom"));
   return [
     gauge("raft.peers", voters),
     gauge("raft_storage.stats.commit_index", commitIndex, labels),
@@ -62,7 +66,8 @@ function raftGauges(status: NodeStatus, nodeId: string): GaugeReading[] {
     gauge("raft_storage.stats.fsm_pending", Math.max(0, commitIndex - appliedIndex), labels),
     gauge("raft_storage.stats.term", status.get("term"), labels),
     gauge("coffer.raft_voters", voters),
-    gauge("coffer.storage_full", status.get("restoreWaits") > 0 ? 2 : status.get("diskRoom")),
+    gauge("coffer.storage_full", status.get("restoreWaits") > 0 ? 2 : STORAGE_FULL[level]),
+    gauge("coffer.storage_reserved", Number(!accepts(level, "login"))),
     gauge("coffer.state_damaged", status.get("stateDamaged")),
     gauge("coffer.raft_leader_known", Number(status.get("leader") !== 0)),
     ...ROLES.map((role) => gauge("coffer.raft_role", Number(status.role === role), { role })),

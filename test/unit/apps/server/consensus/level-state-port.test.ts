@@ -6,6 +6,7 @@ import { after, test } from "node:test";
 import { LevelStatePort } from "#apps/server/consensus/level-state-port.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
+import { aDiskRoom } from "#test/disk-room.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "coffer-state-port-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -26,7 +27,7 @@ test("a state that is replaced while it is looked through ends nothing", async (
     return StateMachine.open(store);
   };
   const port = new LevelStatePort({
-    disk: { room: () => "ample", hasRoom: async () => true, isSafe: () => true, dataDirectory: folder },
+    disk: { room: aDiskRoom(), dataDirectory: folder },
     store: () => store,
     install: replace,
     restore: replace,
@@ -51,7 +52,7 @@ test("a store that is closed while it is looked through without haste ends nothi
   const failures: unknown[] = [];
   const reject = async (): Promise<never> => assert.fail("nothing replaces it");
   const port = new LevelStatePort({
-    disk: { room: () => "ample", hasRoom: async () => true, isSafe: () => true, dataDirectory: folder },
+    disk: { room: aDiskRoom(), dataDirectory: folder },
     store: () => store,
     install: reject,
     restore: reject,

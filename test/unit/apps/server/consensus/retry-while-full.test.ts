@@ -1,26 +1,31 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { retryWhileFull } from "#apps/server/consensus/level-state-port.ts";
+import { retryWhileFull } from "#apps/server/consensus/state-room.ts";
+import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
+import { aDiskRoom } from "#test/disk-room.ts";
+import { fakeFreeBytes } from "#test/fake-free-bytes.ts";
 
-const noSpace = () => new Error("IO error: 000005.log: No space left on device");
-
-test("a write that finds the disk full is made once there is room again", async () => {
-  let hasRoom = false;
+test("a write that finds the disk full asks for its space, and is repeated only once it has that", async () => {
+  const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
+  const releases = [0, 0.5, 1];
+  let freeBytes = 0;
+  using _disk = fakeFreeBytes(() => {
+    freeBytes = (releases.shift() ?? 1) * status.get("diskWanted");
+    return freeBytes;
+  });
   let tries = 0;
-  await retryWhileFull(
-    async () => {
-      tries++;
-      if (tries === 3) hasRoom = true;
-      if (tries < 4) throw noSpace();
-    },
-    { hasRoom: async () => hasRoom },
-  );
-  assert.equal(tries, 4);
+  const write = async () => {
+    tries++;
+    if (freeBytes < 500_000) throw new Error("IO error: 000005.log: No space left on device");
+  };
+  await retryWhileFull(write, () => 500_000, { room: aDiskRoom(status), dataDirectory: "/" });
+  assert.deepEqual([tries, status.get("diskWanted")], [2, 0]);
 });
 
 test("any other failure is told at once", async () => {
-  const failing = retryWhileFull(() => Promise.reject(new Error("IO error: bad sector")), {
-    hasRoom: async () => false,
-  });
-  await assert.rejects(failing, /bad sector/);
+  const write = () => Promise.reject(new Error("IO error: bad sector"));
+  await assert.rejects(
+    retryWhileFull(write, () => 1, { room: aDiskRoom(), dataDirectory: "/" }),
+    /bad sector/,
+  );
 });

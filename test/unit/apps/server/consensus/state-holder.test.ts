@@ -7,6 +7,7 @@ import { StateHolder } from "#apps/server/consensus/state-holder.ts";
 import { writePeers } from "#cluster/membership/peer-list.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { StateDamageError } from "#storage/storage-errors.ts";
+import { aDiskRoom } from "#test/disk-room.ts";
 
 const memory = LevelStore.memory();
 
@@ -15,6 +16,7 @@ test("after damage was found, checksums alone vouch for no state until it was ve
   t.after(() => rmSync(dataDirectory, { recursive: true }));
   const opened = async (work: (holder: StateHolder) => void): Promise<boolean> => {
     const holder = await StateHolder.open({
+      room: aDiskRoom(),
       dataDirectory,
       memory,
       isCopy: false,
@@ -35,6 +37,7 @@ test("who has only a copy of the state is told to restart, not to copy a directo
   const dataDirectory = mkdtempSync(join(tmpdir(), "coffer-state-holder-"));
   t.after(() => rmSync(dataDirectory, { recursive: true }));
   const holder = await StateHolder.open({
+    room: aDiskRoom(),
     dataDirectory,
     memory,
     isCopy: true,
@@ -52,6 +55,7 @@ test("a restore that fails on a damaged table names the table", async (t) => {
   const dataDirectory = mkdtempSync(join(tmpdir(), "coffer-state-holder-"));
   t.after(() => rmSync(dataDirectory, { recursive: true }));
   const holder = await StateHolder.open({
+    room: aDiskRoom(),
     dataDirectory,
     memory,
     isCopy: false,
@@ -69,7 +73,13 @@ async function aStateWithTable(t: TestContext) {
   const dataDirectory = mkdtempSync(join(tmpdir(), "coffer-state-holder-"));
   t.after(() => rmSync(dataDirectory, { recursive: true }));
   const open = () =>
-    StateHolder.open({ dataDirectory, memory, isCopy: false, notifyThreads: async () => {} });
+    StateHolder.open({
+      room: aDiskRoom(),
+      dataDirectory,
+      memory,
+      isCopy: false,
+      notifyThreads: async () => {},
+    });
   const holder = await open();
   await holder.store.write([{ key: "a", value: new Uint8Array(200) }]);
   await holder.store.flush();

@@ -18,7 +18,7 @@ test("the reserve shrinks with the state, so a full disk accepts writes again", 
   writeFileSync(table, "");
   truncateSync(table, 10 * MIB);
   using _disk = fakeFreeBytes(() => 23 * MIB - statSync(table).size);
-  const status = new Map<string, number>();
+  const status = new Map([["diskWanted", 0]]);
   const level = (): string => diskSpaceOf(status.get("diskRoom") ?? -1);
   const watch = await DiskWatch.begin({
     dataDirectory: directory.path,
@@ -28,7 +28,7 @@ test("the reserve shrinks with the state, so a full disk accepts writes again", 
     logger: recordingLogger(),
   });
   t.after(() => watch.close());
-  assert.equal(level(), "short");
+  assert.equal(level(), "reserved");
   truncateSync(table, 0);
   await until("writes are accepted", async () => level() === "ample");
 });
