@@ -34,6 +34,7 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
     "": ["scripts/test/sim.ts"],
     effects: ["scripts/test/sim-effects.ts"],
     sites: ["scripts/test/sim-sites.ts"],
+    disks: ["scripts/test/sim-disks.ts"],
     clocks: ["scripts/test/sim-clocks.ts"],
     stores: ["scripts/test/sim-stores.ts"],
     mutants: ["scripts/test/sim-mutants.ts"],

@@ -60,6 +60,7 @@ export function stagesOf(profile: Profile): Stage[] {
     ...beside("packages", [stage("fresh-clone", "npm test -- --fresh-clone")]),
     simulation("sim", `npm run sim -- --seeds ${size(2000, 100)}`),
     simulation("sim-effects", `npm run sim -- effects --seeds ${size(10_000, 500)}`),
+    simulation("sim-disks", `npm run sim -- disks --seeds ${size(100, 5)}`),
     simulation("sim-clocks", `npm run sim -- clocks --seeds ${size(300, 15)}`),
     simulation("sim-sites", `npm run sim -- sites --seeds ${size(300, 15)}`),
     simulation("sim-stores", `npm run sim -- stores --seeds ${size(300, 15)}`),

@@ -38,7 +38,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "integration/apps/{ui,kubernetes,cli/commands/import}/**/*",
     "integration/cluster/{acme,aws,broker,certificates,config-clients,database,kmip,plugins,secrets-in-pods}",
     "integration/cluster/{moved-mount-snapshots,recover-large,recover-merged-entities,snapshot-comparison}",
-    "integration/cluster/{migrate,peer-loss,shared-storage*,sites}",
+    "integration/cluster/{full-volumes,migrate,peer-loss,shared-storage*,sites}",
     "integration/server/{recover-*,vault-import-*,vault-export,broker-run,*plugins*}",
     "packaging/installing/package",
     "tooling/{bench/*,scripts/options}",

@@ -292,6 +292,7 @@ export class SimulatedProcess {
       replace: (store) => {
         machine.store = store;
       },
+      volume: machine.diskFaults.volume,
       random: this.#random,
       slowFactor: () => machine.diskFaults.slowFactor,
       later: (ms, run) =>

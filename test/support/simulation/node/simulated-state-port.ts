@@ -5,6 +5,7 @@ import type { StagedState } from "#storage/ordered-log.ts";
 import type { StatePort, StateScan } from "#storage/replicated/state/state-port.ts";
 import { LAST_OWN_KEY, type StateWrite } from "#storage/state/applied-state.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
+import type { SimulatedVolume } from "../disks/simulated-volume.ts";
 import { SimulatedStateStore } from "./simulated-state-store.ts";
 
 /** Content that was pulled and verified; it survives only once it is in the place of the state. */
@@ -15,6 +16,8 @@ export interface SimulatedStaged extends StagedState {
 export interface SimulatedStatePortOptions {
   readonly store: () => SimulatedStateStore;
   readonly replace: (store: SimulatedStateStore) => void;
+  /** Absent: the disk has no limit. */
+  readonly volume?: Pick<SimulatedVolume, "store" | "replaced"> | undefined;
   readonly random: SeededRandom;
   readonly slowFactor: () => number;
   /** On the consensus thread, after so much time, with a turn of its loop to follow. */
@@ -38,8 +41,13 @@ export class SimulatedStatePort implements StatePort {
 
   write(batch: readonly StateWrite[], done: () => void): void {
     this.#later(0.02, 0.4, () => {
-      this.#options.store().write(batch);
-      done();
+      const { volume, store } = this.#options;
+      const write = (): void => {
+        store().write(batch);
+        done();
+      };
+      if (volume) volume.store(batch, write);
+      else write();
     });
   }
 
@@ -85,6 +93,7 @@ export class SimulatedStatePort implements StatePort {
     this.#later(1, 10, async () => {
       const store = SimulatedStateStore.holding(content);
       this.#options.replace(store);
+      this.#options.volume?.replaced();
       done(await StateMachine.open(storeOf(store), this.#options.recentIds));
     });
   }
