@@ -108,6 +108,13 @@ groups:
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
           summary: "No audit device is enabled"
+      - alert: CofferDiskFilling
+        expr: predict_linear(coffer_storage_free_bytes[1h], 8 * 3600) < 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          runbook: docs/operate/troubleshooting.md#disk-full
+          summary: "The data disk of {{ $labels.instance }} will be full within 8 hours at the current rate"
       - alert: CofferDiskFull
         expr: coffer_storage_full > 0 or coffer_storage_free_bytes < 2e9
         for: 1m
