@@ -1,4 +1,5 @@
 import type { IncomingMessage } from "node:http";
+import { isIPv6 } from "node:net";
 import { VaultError } from "#lib/base/vault-error.ts";
 
 /** The request's boundaries are ambiguous. It is rejected, and the connection is not read further. */
@@ -28,14 +29,23 @@ const HOST = /^(?:\[[0-9A-Fa-f:.]+\]|[\w.\x80-\xff-]+)(?::\d{1,5})?$/;
 const USUAL_HOST = /^(?:[A-Za-z][\w.-]*|(?:(?:0|[1-9]\d*)\.){3}(?:0|[1-9]\d*))(?::\d+)?$/;
 
 /**
- * Rewrites a Host such as `[0::1]` or `127.1` to its form in a URL, the only one that the Hono adapter
- * accepts. The adapter rejects invalid addresses.
+ * Rewrites a Host such as `[0::1]`, `127.1` or `name:` to its form in a URL, the only one that the Hono
+ * adapter accepts. The adapter rejects invalid addresses.
  */
 export function normalizeHost({ headers }: IncomingMessage): void {
   // `:authority` is the Host header of HTTP/2.
   const name = headers[":authority"] === undefined ? "host" : ":authority";
-  const host = headers[name];
-  if (typeof host !== "string" || USUAL_HOST.test(host) || !HOST.test(host)) return;
-  const normal = URL.parse(`http://${host}`)?.host;
+  const given = headers[name];
+  if (typeof given !== "string" || USUAL_HOST.test(given)) return;
+  const host = withStandardPort(given);
+  const normal = HOST.test(host) ? URL.parse(`http://${host}`)?.host : undefined;
   if (normal !== undefined) headers[name] = normal;
+}
+
+/** Clients that join a host and a port as text leave out brackets, repeat the port, or send an empty one. */
+function withStandardPort(host: string): string {
+  if (isIPv6(host)) return `[${host}]`;
+  const [, address = "", port = ""] = /^(.*):(\d*)$/.exec(host) ?? [];
+  if (isIPv6(address)) return port === "" ? `[${address}]` : `[${address}]:${port}`;
+  return address !== "" && (port === "" || /:\d+$/.test(address)) ? address : host;
 }

@@ -5,6 +5,8 @@
 import { createServer, type Server } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { assert } from "#lib/base/assert.ts";
+import { continueAfterDeclinedUpgrades } from "./declined-upgrades.ts";
+import { probeWithCrlf } from "./lenient-probes.ts";
 import { MAX_HEADER_BYTES } from "./limits.ts";
 import { errorListenerOf, type HttpSocket, restartParser } from "./node-internals.ts";
 import { type ParserError, rejectConnection } from "./reject-connection.ts";
@@ -31,6 +33,7 @@ export function acceptListMethod(server: Server, maxHeaderBytes: number): void {
   server.on("connection", (socket) => rescuer.remember(socket));
   server.on("secureConnection" as "connection", (socket) => rescuer.remember(socket));
   server.on("clientError", (error: ParserError, socket) => rescuer.onError(error, socket as HttpSocket));
+  continueAfterDeclinedUpgrades(server);
 }
 
 class MethodAdapter {
@@ -54,9 +57,25 @@ class MethodAdapter {
 
   onError(error: ParserError, socket: HttpSocket): void {
     const bytes = error.code === "HPE_INVALID_METHOD" ? this.#fromWord(error, socket) : undefined;
-    if (!bytes || !socket.parser || !socket.writable) rejectConnection(error, socket);
+    if (!socket.parser || !socket.writable) rejectConnection(error, socket);
+    else if (!bytes) this.#serveProbeOrReject(error, socket);
     else if (this.#feeding.has(socket)) this.#feeding.set(socket, bytes);
     else this.#feed(socket, bytes);
+  }
+
+  #serveProbeOrReject(error: ParserError, socket: HttpSocket): void {
+    const probe = probeWithCrlf(error.rawPacket, socket);
+    if (!probe || !socket.parser) {
+      rejectConnection(error, socket);
+      return;
+    }
+    this.#listenAgain(socket);
+    restartParser(socket.parser, {
+      server: this.#server,
+      maxHeaderBytes: this.#maxHeaderBytes,
+      method: probe.method,
+    });
+    socket.emit("data", probe.bytes);
   }
 
   /** The packet from the method name on, if the parser stopped inside one of these methods. */
@@ -140,13 +159,15 @@ function unknownMethod(rawPacket: Buffer): ParserError {
 const TIMEOUT_MS = 2000;
 /** On an overloaded machine, an attempt can time out before its packet is read. */
 const ATTEMPTS = 15;
+const OFFER = "Connection: Upgrade\r\nUpgrade: h2c\r\n";
 const LINES = ["LIST /1", "GET /2", "LIST /3", "LIST /4"];
 
 let proof: Promise<void> | undefined;
 
 /**
- * Self-test, once per thread: sends LISTs and GETs in one packet to a temporary server. If Node's internals
- * have changed, the server must fail at startup, not on a client's LIST. @throws InvariantError
+ * Self-test, once per thread: sends LISTs and GETs with offers of HTTP/2 in one packet to a temporary server.
+ * If Node's internals have changed, the server must fail at startup, not on a client's LIST.
+ * @throws InvariantError
  */
 export function proveListMethod(): Promise<void> {
   proof ??= prove();
@@ -177,7 +198,7 @@ async function selfTest(): Promise<"passed" | "failed" | "timed out"> {
     });
     socket.on("error", () => {});
     socket.on("close", () => resolve());
-    socket.write(LINES.map((line) => `${line} HTTP/1.1\r\nHost: self\r\n\r\n`).join(""));
+    socket.write(LINES.map((line) => `${line} HTTP/1.1\r\nHost: self\r\n${OFFER}\r\n`).join(""));
     socket.resume();
   });
   server.close();

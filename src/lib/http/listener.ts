@@ -178,9 +178,9 @@ export class Listener {
         respondToPing(outgoing);
         return;
       }
+      normalizeHost(incoming);
       if (incoming.httpVersionMajor === 1 && !isHost(incoming.headers.host)) outgoing.shouldKeepAlive = false;
       this.#rebalancing.noteRequest(incoming, outgoing);
-      normalizeHost(incoming);
       if (!(outgoing instanceof JoinedResponse)) {
         begin({ incoming, outgoing });
         return;

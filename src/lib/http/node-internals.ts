@@ -6,7 +6,15 @@ import type { TLSSocket, Server as TlsServer } from "node:tls";
 
 type Incoming = (request: IncomingMessage, keepAlive: boolean) => unknown;
 
+/** @returns how many bytes the parser has taken, or its error */
+export type Parse = (packet: Buffer) => number | (Error & { bytesParsed?: number });
+
+/** May replace the parser's result for a packet before Node acts on it. */
+type Review = (socket: HttpSocket, packet: Buffer, result: number | Error, parse: Parse) => number | Error;
+
 interface Parser {
+  readonly socket: HttpSocket;
+  execute: Parse;
   onIncoming: Incoming;
   incoming?: IncomingMessage | null;
   /** The packet that is being parsed. */
@@ -57,6 +65,58 @@ export function restartParser(
     request.method = method;
     return onIncoming.call(this, request, keepAlive);
   };
+}
+
+/** Reports each request whose offer to change the protocol is ignored, while its packet is being parsed. */
+export function onDeclinedUpgrade(server: Server, declined: (incoming: IncomingMessage) => void): void {
+  const deciding = server as Server & { shouldUpgradeCallback(incoming: IncomingMessage): boolean };
+  const { shouldUpgradeCallback } = deciding;
+  deciding.shouldUpgradeCallback = (incoming) => {
+    const isAccepted = shouldUpgradeCallback.call(server, incoming);
+    if (!isAccepted) declined(incoming);
+    return isAccepted;
+  };
+}
+
+function nativeParse(parser: Parser): Parse {
+  return (packet) => Object.getPrototypeOf(parser).execute.call(parser, packet);
+}
+
+/** For packets that JavaScript passes to the parser. Node reuses parsers, so this outlasts the connection. */
+export function reviewFedPackets(parser: Parser, review: Review): void {
+  if (Object.hasOwn(parser, "execute")) return;
+  const parse = nativeParse(parser);
+  parser.execute = (packet) => review(parser.socket, packet, parse(packet), parse);
+}
+
+/** For packets that the parser reads from the socket itself, until the connection closes. */
+export function reviewConsumedPackets(parser: Parser, review: Review): void {
+  const { kOnExecute } = parser.constructor as unknown as { kOnExecute: number };
+  const callbacks = parser as unknown as Record<number, ((result: number | Error) => void) | null>;
+  const onExecute = callbacks[kOnExecute];
+  if (!onExecute) return;
+  callbacks[kOnExecute] = (result) => {
+    const packet = parser.getCurrentBuffer?.() ?? Buffer.alloc(0);
+    const reviewed = review(parser.socket, packet, result, nativeParse(parser));
+    // Node asks for the packet again, and further parsing has made the parser forget it.
+    parser.getCurrentBuffer = () => packet;
+    try {
+      onExecute(reviewed);
+    } finally {
+      delete parser.getCurrentBuffer;
+    }
+  };
+}
+
+const PLAIN_REQUEST = Buffer.from("GET / HTTP/1.1\r\n\r\n");
+
+/** Parses a request that nobody sees. A restart would start the header timeout on an idle connection. */
+export function leaveUpgradeMode({ parser }: HttpSocket, parse: Parse): void {
+  if (!parser) return;
+  const { onIncoming, incoming = null } = parser;
+  parser.onIncoming = () => 0;
+  parse(PLAIN_REQUEST);
+  Object.assign(parser, { onIncoming, incoming });
 }
 
 /** The server's list of connections, which its timeouts use. */

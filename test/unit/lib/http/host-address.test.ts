@@ -25,7 +25,23 @@ test("a server may be called by its IP address, however that is written", async 
   assertRejection(await connection.respond(), 400, "malformed request");
 });
 
-test("so it may over HTTP/2", async () => {
+test("a Host may have an empty or repeated port, or an IPv6 address without brackets", async () => {
+  await using front = await aFront({ tls: false });
+  await using connection = await RawConnection.open(front);
+  for (const host of [
+    "vault:",
+    "vault:8200:8200",
+    "[::1]:8200:8200",
+    "::1",
+    "fd00::1:8200",
+    "fd00::1:18200",
+  ]) {
+    await connection.send(`GET /v1/secret/a HTTP/1.1\r\nHost: ${host}\r\n\r\n`);
+    assert.equal((await connection.respond()).status, 200, host);
+  }
+});
+
+test("an IP address may be written in any way over HTTP/2", async () => {
   await using front = await aFront({ tls: true });
   await using connection = await Http2Connection.open(front);
   for (const host of SPELLINGS) {
