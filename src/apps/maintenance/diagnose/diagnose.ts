@@ -2,6 +2,7 @@
 import { existsSync, statfsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { inspectStore, storeSettings } from "#apps/server/consensus/open-store.ts";
+import { requireAccess } from "#apps/server/disk/data-directory.ts";
 import { auditFileProblems } from "#apps/server/main/node-settings.ts";
 import { openSeals } from "#apps/server/main/open-seals.ts";
 import { assertPortsFree } from "#apps/server/main/process.ts";
@@ -186,6 +187,11 @@ function checkStorage(folder: string | undefined): Check {
       message: "nothing is stored on disk",
       advice: 'Use storage "raft" { path = … }.',
     };
+  try {
+    if (existsSync(folder)) requireAccess(folder);
+  } catch (error) {
+    return { name, status: "fail", message: (error as Error).message };
+  }
   const log = join(folder, "log");
   if (!existsSync(log))
     return { name, status: "ok", message: `${folder} is empty: a new server will start there` };

@@ -1,5 +1,5 @@
 // Prepares the data directory before anything is opened. Errors name the path and what to do.
-import fs, { accessSync, chmodSync, constants, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import fs, { chmodSync, constants, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
@@ -34,10 +34,7 @@ export function prepareDataDirectory(
     return makeTemporary("storage inmem", join(memoryDirectory(LEAST_MEMORY_BYTES), "coffer-inmem-"));
   createDataDirectory(path);
   if (tighten) close(tighten);
-  attempt(`the data directory ${path} is not writable`, () =>
-    accessSync(path, constants.R_OK | constants.W_OK | constants.X_OK),
-  );
-  for (const name of readdirSync(path)) requireAccess(join(path, name));
+  requireAccess(path);
   return { path, tidy: () => {}, remove: () => {} };
 }
 
@@ -46,9 +43,27 @@ export function createDataDirectory(path: string): void {
   attempt(`the data directory ${path} cannot be created`, () => makeDirectories(fs, path, 0o700));
 }
 
-/** A server that once ran as root leaves files that it cannot open as another user. */
-function requireAccess(path: string): void {
-  attempt(`${path} cannot be opened`, () => accessSync(path, constants.R_OK | constants.W_OK));
+/** What a server writes (docs/internals/storage-layout.md). A volume holds more, such as `lost+found`. */
+const OWN_ENTRIES = [
+  /^(log|reserve|repair\.lock|state(-\d+|\.damaged)?)$/,
+  /^((node|state|clock|routes|repair-peers)\.json|(node|node-next|listener-\d+(-ca)?)\.pem|saved-config)(\.new)?$/,
+  /^(loaded-\d+|missing-writes|replaced-state|former-member)-/,
+  /^import(ed)?-[0-9a-f]{16}(\.|$)/,
+];
+
+/**
+ * A server that once ran as root leaves files that it cannot open as another user.
+ * @throws Error with a message for the operator
+ */
+export function requireAccess(directory: string): void {
+  const { R_OK, W_OK, X_OK } = constants;
+  attempt(`the data directory ${directory} is not writable`, () =>
+    fs.accessSync(directory, R_OK | W_OK | X_OK),
+  );
+  for (const name of readdirSync(directory).filter((one) => OWN_ENTRIES.some((own) => own.test(one)))) {
+    const path = join(directory, name);
+    attempt(`${path} cannot be opened`, () => fs.accessSync(path, R_OK | W_OK));
+  }
 }
 
 /** Explains errors of the start whose own message says too little. */
@@ -93,12 +108,24 @@ const ADVICE: Readonly<Record<string, string>> = {
   ENOTDIR: "a part of its path is not a directory",
 };
 
+const MODE_ADVICE = "its mode denies access to its owner; run chmod -R u+rwX on it";
+
+function isOwnFile(path: string | undefined): boolean {
+  try {
+    return path !== undefined && fs.statSync(path).uid === process.geteuid?.();
+  } catch {
+    return false;
+  }
+}
+
 function attempt<T>(what: string, run: () => T): T {
   try {
     return run();
   } catch (error) {
     const code = error instanceof Error && "code" in error ? String(error.code) : "";
-    throw new Error(`${what}: ${ADVICE[code] ?? (error as Error).message} (${code || "unknown reason"})`, {
+    const advice =
+      code === "EACCES" && isOwnFile((error as NodeJS.ErrnoException).path) ? MODE_ADVICE : ADVICE[code];
+    throw new Error(`${what}: ${advice ?? (error as Error).message} (${code || "unknown reason"})`, {
       cause: error,
     });
   }
