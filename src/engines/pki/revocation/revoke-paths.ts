@@ -180,7 +180,7 @@ async function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>
   const { cachedStorage, fields } = call;
   await parsedIssuers(cachedStorage);
   const issuer = requireIssuer(cachedStorage, fields.issuer_ref ?? "");
-  if (issuer.revokedAtMs > 0) return { data: describeIssuer(cachedStorage, issuer) };
+  if (issuer.revokedAtMs > 0) return { data: describeRevoked(cachedStorage, issuer) };
   const certificate = certificateOf(issuer);
   const above = await issuerOf(cachedStorage, certificate);
   // A root cannot be in its own CRL: clients must remove it from their trust stores.
@@ -195,7 +195,13 @@ async function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>
   const warnings = isInList
     ? []
     : ["This issuer was not signed in this mount: also revoke it at the CA that signed it"];
-  return { data: describeIssuer(cachedStorage, revoked), warnings };
+  return { data: describeRevoked(cachedStorage, revoked), warnings };
+}
+
+/** The Quarkus client expects a string as this response's `manual_chain`. It parses only Vault's `null`. */
+function describeRevoked(cachedStorage: ReadStorageView, issuer: Issuer): JsonObject {
+  const described = describeIssuer(cachedStorage, issuer);
+  return issuer.manualChain.length === 0 ? { ...described, manual_chain: null } : described;
 }
 
 // A leased certificate (`generate_lease`) is revoked with its lease or token.

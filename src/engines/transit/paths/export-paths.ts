@@ -96,7 +96,7 @@ function requireExportable(key: TransitKey, kind: ExportKind): void {
   if (kind.isSecret) requireUsable(key);
 }
 
-/** Parses the version at the end of a path: a number, "latest", or none for all usable versions. */
+/** Parses the version at the end of a path: `1`, `v1`, `latest`, or none for all usable versions. */
 function selectVersions(
   cachedStorage: ReadStorageView,
   key: TransitKey,
@@ -104,8 +104,8 @@ function selectVersions(
 ): readonly KeyVersion[] {
   if (asked === undefined || asked === "") return usableVersions(cachedStorage, key);
   if (asked === "latest") return [newestOf(key)];
-  if (!/^-?\d{1,9}$/.test(asked)) throwInvalid("invalid key version");
-  const number = Number(asked);
+  if (!/^v?-?\d{1,9}$/.test(asked)) throwInvalid("invalid key version");
+  const number = Number(asked.replace("v", ""));
   if (number < key.settings.minDecryption)
     throwInvalid("version for export is below minimum decryption version");
   const version = findVersion(cachedStorage, key, number);

@@ -55,6 +55,7 @@ interface SigningAccess extends KeyAccess {
   signer: Signer;
   scheme: SignatureScheme;
   keyVersion: number;
+  isBatch: boolean;
 }
 
 const signing = new ItemOperation(itemFields, {
@@ -77,7 +78,9 @@ function signData({ work }: TransitMount, call: SignCall): MaybePromise<Response
   const signer = requireSigner(key, "signing");
   const keyVersion = fields.key_version ?? 0;
   const access = { key, cachedStorage, work, signer, scheme: schemeOf(fields, key), keyVersion };
-  return signing.withItems(fields.batch_input, (items) => signing.respond(call, items, access));
+  return signing.withItems(fields.batch_input, (items) =>
+    signing.respond(call, items, { ...access, isBatch: items !== undefined }),
+  );
 }
 
 /** @throws VaultError invalid_request for a type of key that cannot sign */
@@ -88,6 +91,8 @@ function requireSigner({ type }: TransitKey, purpose: "signing" | "verification"
 
 function sign(access: SigningAccess, values: FieldValues<typeof itemFields>): MaybePromise<Signature> {
   const { key, cachedStorage, work, signer, scheme } = access;
+  // As in Vault, only a single request without input signs the empty message.
+  if (access.isBatch && values.input === undefined) throwInvalid("missing input");
   signer.requireScheme?.(scheme, values.signature_context ?? "");
   const version = versionToUse(cachedStorage, key, access.keyVersion, "signing");
   const use: KeyUse = { settings: key.settings, version, context: contextOf(values), work };

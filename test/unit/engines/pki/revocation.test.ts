@@ -268,6 +268,12 @@ test("a revoked intermediate issues no more, and is in the list of its root", as
   assert.match(errors[0] ?? "", /issuing-certificates/);
 });
 
+test("the response to an issuer's revocation has no manual_chain unless one is set", async () => {
+  const core = await withRole();
+  const revoke = async () => (await done(core.post("pki/issuer/default/revoke"))).manual_chain;
+  assert.deepEqual([await revoke(), await revoke()], [null, null]);
+});
+
 test("lists with one's own entries are signed, and joined with others of the same key", async () => {
   const core = await withRole();
   const sign = (serial: string, more = {}) =>

@@ -304,3 +304,11 @@ test("an imported signing key signs as itself", async () => {
   const { data } = await core.post("transit/sign/k", { input: b64("m"), hash_algorithm: "sha2-384" });
   assert.ok(verify("sha384", Buffer.from("m"), publicKey, bytesOf(data?.signature)));
 });
+
+test("the version to export may begin with v", async () => {
+  const core = await withTransit();
+  await core.post("transit/keys/k", { exportable: true });
+  await core.post("transit/keys/k/rotate");
+  const { data } = await core.get("transit/export/encryption-key/k/v1");
+  assert.deepEqual(Object.keys(data?.keys ?? {}), ["1"]);
+});

@@ -187,6 +187,15 @@ test("signatures of old versions stay valid until the minimum passes them", asyn
   assert.equal((await verified()).status, 400);
 });
 
+test("a batch item without input is not signed, but one with an empty input is", async () => {
+  const core = await withTransit();
+  await made(core, "k", { type: "ed25519" });
+  const { data } = await core.post("transit/sign/k", { batch_input: [{ reference: "a" }, { input: "" }] });
+  const [missing, empty] = data?.batch_results ?? [];
+  assert.deepEqual([missing.signature, missing.error], [undefined, "missing input"]);
+  assert.equal(empty.signature, (await core.post("transit/sign/k")).data?.signature);
+});
+
 test("batches sign and verify item by item, and tell which item failed", async () => {
   const core = await withTransit();
   await made(core, "k", { type: "ed25519" });
