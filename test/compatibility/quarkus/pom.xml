@@ -1,0 +1,13 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>coffer</groupId>
+  <artifactId>quarkus-client</artifactId>
+  <version>1</version>
+  <dependencies>
+    <dependency>
+      <groupId>io.quarkiverse.vault</groupId>
+      <artifactId>quarkus-vault-client</artifactId>
+      <version>4.4.0</version>
+    </dependency>
+  </dependencies>
+</project>
