@@ -895,6 +895,15 @@ export namespace coffer {
                 /** ClockOffset confirmedAtMs. */
                 confirmedAtMs: number;
 
+                /** ClockOffset skippedMs. */
+                skippedMs: number;
+
+                /** ClockOffset doubtfulMs. */
+                doubtfulMs: number;
+
+                /** ClockOffset rewoundMs. */
+                rewoundMs: (number|null);
+
                 /**
                  * Creates a new ClockOffset instance using the specified properties.
                  * @param [properties] Properties to set
@@ -938,6 +947,15 @@ export namespace coffer {
 
                     /** ClockOffset confirmedAtMs */
                     confirmedAtMs?: number;
+
+                    /** ClockOffset skippedMs */
+                    skippedMs?: number;
+
+                    /** ClockOffset doubtfulMs */
+                    doubtfulMs?: number;
+
+                    /** ClockOffset rewoundMs */
+                    rewoundMs?: (number|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

@@ -1379,6 +1379,21 @@ export const coffer = $root.coffer = (() => {
 
                 ClockOffset.prototype.confirmedAtMs = 0;
 
+                ClockOffset.prototype.skippedMs = 0;
+
+                ClockOffset.prototype.doubtfulMs = 0;
+
+                ClockOffset.prototype.rewoundMs = null;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                $Object.defineProperty(ClockOffset.prototype, "_rewoundMs", {
+                    get: $util.oneOfGetter($oneOfFields = ["rewoundMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
                 ClockOffset.create = function(properties) {
                     return new ClockOffset(properties);
                 };
@@ -1398,6 +1413,12 @@ export const coffer = $root.coffer = (() => {
                         writer.uint32(/* id 3, wireType 1 =*/25).double(message.undoableUntilMs);
                     if (message.confirmedAtMs != null && $Object.hasOwnProperty.call(message, "confirmedAtMs") && !$Object.is(message.confirmedAtMs, 0))
                         writer.uint32(/* id 4, wireType 1 =*/33).double(message.confirmedAtMs);
+                    if (message.skippedMs != null && $Object.hasOwnProperty.call(message, "skippedMs") && !$Object.is(message.skippedMs, 0))
+                        writer.uint32(/* id 5, wireType 1 =*/41).double(message.skippedMs);
+                    if (message.doubtfulMs != null && $Object.hasOwnProperty.call(message, "doubtfulMs") && !$Object.is(message.doubtfulMs, 0))
+                        writer.uint32(/* id 6, wireType 1 =*/49).double(message.doubtfulMs);
+                    if (message.rewoundMs != null && $Object.hasOwnProperty.call(message, "rewoundMs"))
+                        writer.uint32(/* id 7, wireType 1 =*/57).double(message.rewoundMs);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -1465,6 +1486,31 @@ export const coffer = $root.coffer = (() => {
                                     message.confirmedAtMs = value;
                                 else
                                     delete message.confirmedAtMs;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.skippedMs = value;
+                                else
+                                    delete message.skippedMs;
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.doubtfulMs = value;
+                                else
+                                    delete message.doubtfulMs;
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 1)
+                                    break;
+                                message.rewoundMs = reader.double();
+                                message._rewoundMs = "rewoundMs";
                                 continue;
                             }
                         }

@@ -11,12 +11,16 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { keptSeal, NO_KEPT_SEAL } from "#core/sealing/kept-seal.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import type { Write } from "#storage/kv-store.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import { hasCorruptTable } from "#storage/level/table-damage.ts";
-import { offsetAhead } from "#storage/shared/log-time.ts";
+import { NO_OFFSET, rewound } from "#storage/replicated/clock-offset.ts";
+import { offsetNow } from "#storage/shared/log-time.ts";
+import { clockOffsetOf } from "#storage/snapshot/archive-format.ts";
 import { isSealOfSums, sealSums } from "#storage/snapshot/archive-sums.ts";
-import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
+import { REPLACED_ID_KEY, REWOUND_TIME_KEY } from "#storage/snapshot/restore-progress.ts";
 import { writeArchive } from "#storage/snapshot/write-archive.ts";
+import { encodeRewind } from "#storage/state/rewind-mark.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
 import { ArchiveSource, DamagedStateError } from "./archive-source.ts";
 import { ArchiveStaging, stage } from "./archive-staging.ts";
@@ -31,7 +35,7 @@ export interface SnapshotServiceOptions {
   readonly thread: CoreResources;
   readonly peers: { readonly state: LevelStore };
   readonly verifier: Pick<MemberVerifier, "forgeries" | "genuine">;
-  readonly membership: Pick<MembershipOperations, "withoutImports" | "withoutHolds">;
+  readonly membership: Pick<MembershipOperations, "withoutImports" | "withoutHolds" | "ofOtherVersions">;
   readonly effectsOwner: () => EffectsOwner;
 }
 
@@ -78,7 +82,7 @@ export class SnapshotService implements SnapshotPort {
         allowsDamage,
         freeze: () => peers.state.freeze(),
       });
-      const clockOffset = offsetAhead(thread.status);
+      const clockOffset = offsetNow(thread.status);
       const archive = writeArchive({ state, createdMs: thread.clock.wallMs(), clockOffset, seal });
       archive.once("close", () => this.#saves--);
       // The response has begun, so the client sees only an aborted download.
@@ -174,7 +178,28 @@ export class SnapshotService implements SnapshotPort {
     if (id === undefined) requireHoldSupport(membership.withoutHolds());
     // The ID is stored with the switch, because another leader may complete the restore.
     const replacedId = id === undefined ? [] : [{ key: REPLACED_ID_KEY, value: utf8(id) }];
-    await staging.putInPlace("replaced", seal.checks, [...replacedId, ...seal.writes]);
+    const rewind = this.#rewind(staged.meta);
+    await staging.putInPlace("replaced", seal.checks, [...replacedId, ...rewind, ...seal.writes]);
+  }
+
+  /** The write that undoes a clock accident since the snapshot, if there was one. */
+  #rewind(meta: string): Write[] {
+    const { thread, membership } = this.#options;
+    const now = { logTimeMs: thread.logTimeMs(), offset: offsetNow(thread.status) };
+    const time = rewound(now, clockOffsetOf(meta) ?? NO_OFFSET);
+    if (time === undefined) return [];
+    const seconds = Math.round((now.logTimeMs - time.logTimeMs) / 1000);
+    // A version before 0.6 would keep its time, and pass it on to the others.
+    const members = membership.ofOtherVersions().join(", ");
+    if (members !== "") {
+      thread.logger.warn(
+        "restored TTLs stay shortened by a clock error: run the same version on all members, and restore again",
+        { seconds, members },
+      );
+      return [];
+    }
+    thread.logger.warn("the restore gives back the time that TTLs lost to a clock error", { seconds });
+    return [{ key: REWOUND_TIME_KEY, value: encodeRewind(time) }];
   }
 }
 

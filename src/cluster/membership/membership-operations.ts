@@ -6,6 +6,7 @@ import { KNOWS_IMPORTS, KNOWS_LEASES, KNOWS_NAMESPACES, KNOWS_V0_2 } from "#lib/
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { COFFER_BUILD } from "#lib/base/version.ts";
 import { applyChange } from "#raft/core/confchange/changer.ts";
 import {
   type AutopilotChanges,
@@ -70,6 +71,13 @@ export class MembershipOperations {
   /** Names of the members whose version ignores the hold on a restored copy. */
   withoutHolds(): string[] {
     return this.below(KNOWS_V0_2);
+  }
+
+  /** Names of the members that have reported another version than this node's. */
+  ofOtherVersions(): string[] {
+    return this.#options.cluster.members.members
+      .filter(({ version }) => version !== "" && version !== COFFER_BUILD)
+      .map(({ nodeId }) => nodeId);
   }
 
   get nodes(): ReadonlyMap<string, { readonly isSealed: boolean }> {

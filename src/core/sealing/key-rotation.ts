@@ -82,7 +82,8 @@ export class KeyRotation {
   #isQuiet({ term, operations, atMs }: Checked): boolean {
     const checked = this.#checked;
     if (checked === undefined || term === undefined || term !== checked.term) return false;
-    return operations === checked.operations && atMs < checked.atMs + MAX_QUIET_MS;
+    // A restore can set log time back.
+    return operations === checked.operations && Math.abs(atMs - checked.atMs) < MAX_QUIET_MS;
   }
 
   /** Rotates the key if it is due. */

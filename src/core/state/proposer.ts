@@ -55,7 +55,9 @@ export class Proposer {
       let outcome: Outcome;
       this.#pending++;
       try {
-        outcome = await this.#options.consensus.propose(attempt.transaction.proposal(id));
+        // A transaction is later than its ID only if a restore has set log time back. The leader rejects it.
+        const sentAtMs = Math.max(id.sentAtMs, attempt.transaction.nowMs);
+        outcome = await this.#options.consensus.propose(attempt.transaction.proposal({ ...id, sentAtMs }));
       } catch (error) {
         throw withAdvice(error, attempt.transaction.sizeAdvice);
       } finally {

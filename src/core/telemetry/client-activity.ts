@@ -43,6 +43,7 @@ export class ClientActivity {
   readonly #options: ClientActivityOptions;
   readonly #ended = new AbortController();
   #month = "";
+  #monthBeganAtMs = 0;
   #monthEndsAtMs = 0;
   /** Clients that this thread has already seen this month. */
   readonly #seen = new Set<string>();
@@ -57,9 +58,11 @@ export class ClientActivity {
   /** Called for each request, and for each new or renewed token. */
   note(entry: ClientToken): void {
     const nowMs = this.#options.logTimeMs();
-    if (nowMs >= this.#monthEndsAtMs) {
+    // A restore can set log time back.
+    if (nowMs >= this.#monthEndsAtMs || nowMs < this.#monthBeganAtMs) {
       // In a new month all clients count again.
       this.#month = monthOf(nowMs);
+      this.#monthBeganAtMs = Date.parse(`${this.#month}-01T00:00:00Z`);
       this.#monthEndsAtMs = Date.parse(`${monthBefore(nowMs, -1)}-01T00:00:00Z`);
       this.#seen.clear();
       // A standby never writes its list, which would otherwise grow without bound.

@@ -27,22 +27,31 @@ const earlierRecord = jsonRecord<TokenEntry>("batch-token", 1);
 /** Shorter entries are padded, so that ids have at least 172 characters after the prefix. */
 const LEAST_BYTES = 96;
 
-export function encodeBatchToken(barrier: Pick<Barrier, "encrypt">, entry: TokenEntry): string {
-  return BATCH_PREFIX + encodeBase64Url(barrier.encrypt(PURPOSE, entryBytes(entry)));
+/** @param rewoundMs the total by which restores have set log time back (docs/decisions/time.md) */
+export function encodeBatchToken(
+  barrier: Pick<Barrier, "encrypt">,
+  entry: TokenEntry,
+  rewoundMs = 0,
+): string {
+  return BATCH_PREFIX + encodeBase64Url(barrier.encrypt(PURPOSE, entryBytes(entry, rewoundMs)));
 }
 
 /** @returns undefined when it is not a batch token of this cluster. @throws VaultError sealed */
-export function decodeBatchToken(barrier: Pick<Barrier, "tryDecrypt">, id: string): TokenEntry | undefined {
+export function decodeBatchToken(
+  barrier: Pick<Barrier, "tryDecrypt">,
+  id: string,
+  rewoundMs = 0,
+): TokenEntry | undefined {
   const bytes = decodeBase64Url(id.slice(BATCH_PREFIX.length));
   if (!bytes) return undefined;
   const content = barrier.tryDecrypt(PURPOSE, bytes);
-  if (content) return entryOf(content);
+  if (content) return entryOf(content, rewoundMs);
   const earlier = barrier.tryDecrypt(EARLIER_PURPOSE, bytes);
   return earlier && earlierRecord.decode(earlier);
 }
 
 /** Omits fields that are the same for all batch tokens, or only needed for renewals. */
-function entryBytes(entry: TokenEntry): Uint8Array {
+function entryBytes(entry: TokenEntry, rewoundMs: number): Uint8Array {
   const out = new ByteWriter();
   writeNumber(out, entry.createdAtMs / 1000);
   writeNumber(out, entry.creationTtlSeconds);
@@ -61,13 +70,15 @@ function entryBytes(entry: TokenEntry): Uint8Array {
   // Version 0.1.0 ignores what follows. In its tokens there is padding here, or nothing.
   writeNumber(out, entry.revocationStamp === undefined ? 0 : entry.revocationStamp + 1);
   writeTexts(out, entry.origin?.flatMap(({ accessor, entityId }) => [accessor, entityId]) ?? []);
+  // Versions before 0.6 ignore this, and have padding here, or nothing.
+  writeNumber(out, Math.ceil(rewoundMs / 1000) + 1);
   if (out.length < LEAST_BYTES) out.raw(new Uint8Array(LEAST_BYTES - out.length));
   return out.finish();
 }
 
-function entryOf(bytes: Uint8Array): TokenEntry {
+function entryOf(bytes: Uint8Array, rewoundMs: number): TokenEntry {
   const content = new ByteReader(bytes);
-  const createdAtMs = readNumber(content) * 1000;
+  const issuedAtMs = readNumber(content) * 1000;
   const creationTtlSeconds = readNumber(content);
   const policies = readTexts(content);
   const path = readText(content);
@@ -80,6 +91,8 @@ function entryOf(bytes: Uint8Array): TokenEntry {
   const hasMetadata = content.u8() === 1;
   const parent = content.raw(content.u8());
   const parentAccessor = readText(content);
+  const lineage = lineageIn(content);
+  const createdAtMs = issuedAtMs - rewoundSince(content, rewoundMs);
   return {
     name: "",
     accessor: "",
@@ -102,8 +115,14 @@ function entryOf(bytes: Uint8Array): TokenEntry {
     namespace,
     type: "batch",
     ...(parent.length > 0 && { parent: encodeBase64Url(parent), parentAccessor }),
-    ...lineageIn(content),
+    ...lineage,
   };
+}
+
+/** A batch token survives a restore. Its times must go back with log time, or it would outlive its TTL. */
+function rewoundSince(content: ByteReader, rewoundMs: number): number {
+  const mark = content.remaining > 0 ? readNumber(content) : 0;
+  return mark === 0 ? 0 : Math.max(0, Math.ceil(rewoundMs / 1000) - (mark - 1)) * 1000;
 }
 
 function lineageIn(content: ByteReader): Pick<TokenEntry, "revocationStamp" | "origin"> {

@@ -77,7 +77,9 @@ export class LastUses {
 
 /** Skips tokens that no longer exist, and those with a later known use. */
 export function writeLastUses(transaction: Transaction, uses: NotedUses): void {
-  for (const [name, atMs] of Object.entries(uses)) {
+  for (const [name, notedMs] of Object.entries(uses)) {
+    // A restore may have set log time back since.
+    const atMs = Math.min(notedMs, transaction.nowMs);
     if (!transaction.has(tokenKey(name))) continue;
     const key = lastUseKey(name);
     const before = transaction.read(lastUseRecord, key)?.atMs ?? 0;

@@ -14,13 +14,14 @@ interface BatchTokenContext {
   readonly barrier: Pick<Barrier, "tryDecrypt">;
   readonly idHasher: Pick<TokenIdHasher, "nameOf">;
   readonly nowMs: number;
+  readonly rewoundMs: number;
   read<T>(kind: RecordKind<T>, key: string): T | undefined;
 }
 
 /** @returns undefined: no batch token of this cluster, or of a deleted namespace. Its parent is not read */
 export function readBatchToken(context: BatchTokenContext, id: string): TokenEntry | undefined {
-  const { barrier, idHasher, nowMs } = context;
-  const own = decodeBatchToken(barrier, id);
+  const { barrier, idHasher, nowMs, rewoundMs } = context;
+  const own = decodeBatchToken(barrier, id, rewoundMs);
   if (own && isBeforeCutoff(context, own)) return undefined;
   const entry =
     own ??

@@ -1,7 +1,8 @@
 // Finds tokens that a request names by id or accessor. A lookup does not count as a use.
-import type { Barrier } from "#core/barrier/barrier.ts";
+
 import { utf8 } from "#lib/base/bytes.ts";
 import type { NamespaceRef } from "../model/services.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { LeaseOwner, TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -13,14 +14,19 @@ import type { TokenLineage } from "./token-lineage.ts";
 import { accessorKey, type TokenRecords, tokenProblem } from "./token-records.ts";
 
 export class TokenFinder {
-  readonly #barrier: Barrier;
+  readonly #thread: Pick<CoreThread, "barrier" | "status">;
   readonly #idHasher: TokenIdHasher;
   readonly #records: TokenRecords;
   readonly #lineage: TokenLineage;
 
-  constructor(barrier: Barrier, idHasher: TokenIdHasher, records: TokenRecords, lineage: TokenLineage) {
+  constructor(
+    thread: Pick<CoreThread, "barrier" | "status">,
+    idHasher: TokenIdHasher,
+    records: TokenRecords,
+    lineage: TokenLineage,
+  ) {
     this.#lineage = lineage;
-    this.#barrier = barrier;
+    this.#thread = thread;
     this.#idHasher = idHasher;
     this.#records = records;
   }
@@ -74,9 +80,10 @@ export class TokenFinder {
     if (id.length > MAX_TOKEN_BYTES) return undefined;
     const entry = readBatchToken(
       {
-        barrier: this.#barrier,
+        barrier: this.#thread.barrier,
         idHasher: this.#idHasher,
         nowMs: transaction.nowMs,
+        rewoundMs: this.#thread.status.get("rewoundMs"),
         read: (kind, key) => transaction.read(kind, key),
       },
       id,

@@ -27,7 +27,7 @@ import { MAX_TOKEN_BYTES } from "./token-ids.ts";
 import type { AncestorEntity, TokenLineage } from "./token-lineage.ts";
 import { tokenProblem, usedUpKey, usedUpRecord } from "./token-records.ts";
 
-export interface TokenIdentifierOptions extends Pick<CoreThread, "cache" | "barrier"> {
+export interface TokenIdentifierOptions extends Pick<CoreThread, "cache" | "barrier" | "status"> {
   idHasher: TokenIdHasher;
   lineage: TokenLineage;
   delegations: Delegations;
@@ -256,9 +256,10 @@ export class TokenIdentifier {
   }
 
   #decoded(id: Uint8Array, nowMs: number): TokenEntry | undefined {
-    const { barrier, idHasher, cache } = this.#options;
+    const { barrier, idHasher, cache, status } = this.#options;
+    const rewoundMs = status.get("rewoundMs");
     return readBatchToken(
-      { barrier, idHasher, nowMs, read: (kind, key) => cache.read(kind, key).value },
+      { barrier, idHasher, nowMs, rewoundMs, read: (kind, key) => cache.read(kind, key).value },
       new TextDecoder().decode(id),
     );
   }

@@ -1,6 +1,6 @@
 // Issues tokens. Service tokens are stored; the id of a batch token is its own entry. The caller has already
 // decided what the token may do, and the type of `policies` allows `root` only where the caller may grant it.
-import type { Barrier } from "#core/barrier/barrier.ts";
+
 import { encodeBase64Url, utf8 } from "#lib/base/bytes.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
@@ -10,6 +10,7 @@ import type { GrantablePolicyNames } from "#sdk/logical/policy-names.ts";
 import { withIdentityPolicies } from "../model/caller-identity.ts";
 import type { MintedToken } from "../model/core-response.ts";
 import { sourceOfToken } from "../model/lease-source.ts";
+import type { CoreThread } from "../state/core-thread.ts";
 import { countLease, hasRoom, quotaExceeded } from "../state/lease-counts.ts";
 import { type TokenEntry, tokenKey } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -153,13 +154,17 @@ function issueServiceToken(
 const MAX_ANCESTORS = 10_000;
 
 export class TokenIssuer {
-  readonly #barrier: Barrier;
+  readonly #thread: Pick<CoreThread, "barrier" | "status">;
   readonly #idHasher: TokenIdHasher;
   readonly #lineage: TokenLineage;
 
-  constructor(barrier: Barrier, idHasher: TokenIdHasher, lineage: TokenLineage) {
+  constructor(
+    thread: Pick<CoreThread, "barrier" | "status">,
+    idHasher: TokenIdHasher,
+    lineage: TokenLineage,
+  ) {
     this.#lineage = lineage;
-    this.#barrier = barrier;
+    this.#thread = thread;
     this.#idHasher = idHasher;
   }
 
@@ -182,7 +187,7 @@ export class TokenIssuer {
     // As in Vault, a full quota rejects batch tokens, although it does not count them.
     const source = sourceOfToken(entry);
     if (source && !hasRoom(transaction, source)) throw quotaExceeded(source);
-    const id = encodeBatchToken(this.#barrier, entry);
+    const id = encodeBatchToken(this.#thread.barrier, entry, this.#thread.status.get("rewoundMs"));
     if (id.length > MAX_TOKEN_BYTES) {
       const reason = `batch token would be longer than ${MAX_TOKEN_BYTES} bytes: use fewer policies or less metadata`;
       throwInvalid(reason);

@@ -53,7 +53,7 @@ import { TokensForWrapping } from "./tokens-for-wrapping.ts";
 import { unknownGroupsCheck } from "./unknown-groups.ts";
 
 export interface TokensOptions
-  extends Pick<CoreThread, "cache" | "store" | "barrier" | "logTimeMs" | "transactor" | "logger"> {
+  extends Pick<CoreThread, "cache" | "store" | "status" | "barrier" | "logTimeMs" | "transactor" | "logger"> {
   idHasher: TokenIdHasher;
   jobs: JobService;
   policies: PolicyService;
@@ -102,8 +102,8 @@ export class Tokens implements TokenService {
     });
     this.#delegations = delegations;
     this.#identifier = new TokenIdentifier({ ...options, lineage, delegations });
-    this.#finder = new TokenFinder(barrier, idHasher, records, lineage);
-    this.#issuer = new TokenIssuer(barrier, idHasher, lineage);
+    this.#finder = new TokenFinder(options, idHasher, records, lineage);
+    this.#issuer = new TokenIssuer(options, idHasher, lineage);
     this.#uses = new TokenUses(records, transactor);
     const removal = new TokenRemoval({ ...options, records });
     const tree = new TokenTree(records, removal);

@@ -153,6 +153,12 @@ export interface ClockOffset {
   readonly undoableUntilMs: number;
   /** The log time at which a leader last compared the clocks. */
   readonly confirmedAtMs: number;
+  /** The total by which wall clocks have advanced log time. Versions before 0.6 omit this and the rest. */
+  readonly skippedMs?: number;
+  /** What `skippedMs` was when the clocks last stepped back. */
+  readonly doubtfulMs?: number;
+  /** The total by which restores have set log time back. Times with different totals are not comparable. */
+  readonly rewoundMs?: number;
 }
 
 // Status that nodes send with every batch of Raft messages; only the newest counts.

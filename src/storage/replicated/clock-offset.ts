@@ -9,7 +9,7 @@ export interface ClusterTime {
 
 export const NO_OFFSET: ClockOffset = { ms: 0, undoableMs: 0, undoableUntilMs: 0, confirmedAtMs: 0 };
 
-/** Log time cannot go back, so following every small error would add them all up. */
+/** Wall clocks never set log time back, so following every small error would add them all up. */
 export const TOLERANCE_MS = 1000;
 /** A smaller difference is drift, which no later step undoes. */
 export const STEP_MS = 5000;
@@ -20,10 +20,17 @@ const UNDO_SHARE = 0.9;
 const CATCH_UP_SHARE = 0.01;
 
 export function isClockOffset(value: unknown): value is ClockOffset {
-  return Object.keys(NO_OFFSET).every((key) => Number.isSafeInteger(Object(value)[key]));
+  const { skippedMs = 0, doubtfulMs = 0, rewoundMs = 0 } = Object(value);
+  const required = Object.keys(NO_OFFSET).map((key) => Object(value)[key]);
+  return [...required, skippedMs, doubtfulMs, rewoundMs].every(Number.isSafeInteger);
 }
 
-/** Log time that is behind must catch up, because a restore or a rollback cannot go back to it. */
+/** Records that log time advances by `ms` that no monotonic clock has counted. */
+export function withSkipped(offset: ClockOffset, ms: number): ClockOffset {
+  return { ...offset, skippedMs: (offset.skippedMs ?? 0) + ms };
+}
+
+/** Log time that is behind must catch up, because a rollback cannot go back to it. */
 export function caughtUp(time: ClusterTime): ClusterTime {
   const { logTimeMs, offset } = time;
   const gainMs = Math.min(-offset.ms, Math.floor((logTimeMs - offset.confirmedAtMs) * CATCH_UP_SHARE));
@@ -38,14 +45,46 @@ export function reconciled(time: ClusterTime, walls: Reading, toleranceMs = TOLE
   const undoableMs = logTimeMs < offset.undoableUntilMs ? offset.undoableMs : 0;
   if (forwardMs > toleranceMs) {
     const undoneMs = forwardMs >= undoableMs * UNDO_SHARE ? Math.min(forwardMs, undoableMs) : 0;
+    // A new cluster only begins its time.
+    const counted = withSkipped(offset, logTimeMs === 0 ? 0 : forwardMs - undoneMs);
     return {
       logTimeMs: logTimeMs + forwardMs - undoneMs,
-      offset: { ...offset, ms: offset.ms - undoneMs, undoableMs: undoableMs - undoneMs },
+      offset: { ...counted, ms: offset.ms - undoneMs, undoableMs: undoableMs - undoneMs },
     };
   }
   if (backMs <= TOLERANCE_MS) return time;
-  const step = backMs > STEP_MS && { undoableMs: undoableMs + backMs, undoableUntilMs: logTimeMs + UNDO_MS };
+  const step = backMs > STEP_MS && {
+    undoableMs: undoableMs + backMs,
+    undoableUntilMs: logTimeMs + UNDO_MS,
+    doubtfulMs: offset.skippedMs ?? 0,
+  };
   return { logTimeMs, offset: { ...offset, ms: offset.ms + backMs, ...step } };
+}
+
+/**
+ * The time with which a cluster continues after it restores a snapshot: without what log time has gained
+ * since then, although no time passed. `undefined`: there is no such gain.
+ */
+export function rewound({ logTimeMs, offset }: ClusterTime, archived: ClockOffset): ClusterTime | undefined {
+  const { skippedMs = 0, doubtfulMs = 0, rewoundMs = 0 } = offset;
+  const gainedMs = offset.ms - archived.ms;
+  const retractedMs = Math.max(0, doubtfulMs - (archived.skippedMs ?? 0));
+  const ms = Math.min(gainedMs, retractedMs + Math.max(0, -archived.ms));
+  // A step back that is larger than the steps forward does not correct them, and they may have been outages.
+  if (ms <= STEP_MS || ms < gainedMs * UNDO_SHARE) return undefined;
+  const undoneMs = Math.min(ms, retractedMs);
+  return {
+    logTimeMs: logTimeMs - ms,
+    offset: {
+      ms: offset.ms - ms,
+      undoableMs: Math.max(0, offset.undoableMs - ms),
+      undoableUntilMs: Math.max(0, offset.undoableUntilMs - ms),
+      confirmedAtMs: logTimeMs - ms,
+      skippedMs: skippedMs - undoneMs,
+      doubtfulMs: doubtfulMs - undoneMs,
+      rewoundMs: rewoundMs + ms,
+    },
+  };
 }
 
 /**

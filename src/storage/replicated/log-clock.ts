@@ -13,8 +13,10 @@ import {
   caughtUp,
   NO_OFFSET,
   reconciled,
+  STEP_MS,
   TOLERANCE_MS,
   withFirstOffset,
+  withSkipped,
 } from "./clock-offset.ts";
 import { bestGuessOf, majorityOf, type Poll, WallClocks } from "./wall-clocks.ts";
 
@@ -57,6 +59,10 @@ export class LogClock {
   /** Unknown in a new cluster, and while a version before 0.5 leads. */
   #offset: ClockOffset | undefined;
   #saved: ClusterTime | undefined;
+  /** Of the state whose deadlines this clock decides. Unknown until it is opened, unless it was saved. */
+  #rewoundMs: number | undefined;
+  /** The latest time from a node that has applied a rewind which this node has not. */
+  #upcoming: ClusterTime | undefined;
   #comparedAtMs = 0;
   #isLeader = false;
   #isWarm = false;
@@ -66,6 +72,7 @@ export class LogClock {
     this.#clock = options.clock;
     this.#walls = new WallClocks(options.clock);
     this.#saved = options.memory?.saved;
+    this.#rewoundMs = this.#saved?.offset.rewoundMs;
     this.#startAt(this.#saved);
   }
 
@@ -88,18 +95,41 @@ export class LogClock {
     return { logTimeMs, isLogTimeWarm: this.#isWarm, wallMs: this.#clock.wallMs(), offset: this.#offset };
   }
 
+  /**
+   * Call before `applied` whenever a state is opened. Log time goes back only here, together with the data.
+   * @param rewind the time that the last restore which set log time back has left in the state
+   */
+  opened(rewind: ClusterTime | undefined): void {
+    const rewoundMs = rewind?.offset.rewoundMs ?? 0;
+    // What version 0.5 has saved belongs to the state that it had.
+    const beforeMs = this.#rewoundMs ?? (this.#offset ? rewoundMs : 0);
+    this.#rewoundMs = rewoundMs;
+    if (beforeMs !== rewoundMs) this.#continueFrom(rewind, rewoundMs - beforeMs);
+    this.#options.status.set("rewoundMs", rewoundMs);
+    this.#offset &&= { ...this.#offset, rewoundMs };
+  }
+
   /** Adopts the time of an applied entry. */
   applied(logTimeMs: number): void {
     this.#heardMs = Math.max(this.#heardMs, logTimeMs);
+    const aheadMs = logTimeMs - this.nowMs();
+    // A snapshot from after a clock accident brings that accident along.
+    if (aheadMs > STEP_MS && this.#isLeader && this.#isWarm)
+      this.#offset &&= withSkipped(this.#offset, aheadMs);
     if (logTimeMs > this.nowMs()) this.#set(logTimeMs);
   }
 
   heard(from: number, note: TimeNote, isFromLeader: boolean): void {
+    if (!this.#isComparable(note)) {
+      const { logTimeMs, offset } = note;
+      if (offset && (offset.rewoundMs ?? 0) > (this.#rewoundMs ?? 0)) this.#upcoming = { logTimeMs, offset };
+      return;
+    }
     // After a pause, the notes that waited in the socket are as old as the pause.
     this.#keepCounted(LEADER_SILENCE_MS);
     const offset = this.#offsetAfter(note, isFromLeader);
     const isChanged = offset?.ms !== this.#offset?.ms || (note.isLogTimeWarm && !this.#isWarm);
-    this.#offset = offset;
+    if (offset !== this.#offset) this.#offset = offset && this.#marked(offset);
     this.#sample(from, note);
     this.#isWarm ||= note.isLogTimeWarm;
     const isNews = note.logTimeMs > this.#leaderMs && note.logTimeMs >= this.#heardMs;
@@ -164,8 +194,30 @@ export class LogClock {
     this.#startAt(undefined);
   }
 
-  #startAt(time: ClusterTime | undefined): void {
-    this.#isWarm = false;
+  /** Earlier versions do not say. They have the cluster's time, because no restore rewinds beside them. */
+  #isComparable({ offset, isLogTimeWarm }: TimeNote): boolean {
+    const own = this.#rewoundMs ?? 0;
+    return offset ? (offset.rewoundMs ?? own) === own : own === 0 || isLogTimeWarm;
+  }
+
+  #marked(offset: ClockOffset): ClockOffset {
+    return { ...offset, rewoundMs: this.#rewoundMs ?? 0 };
+  }
+
+  #continueFrom(rewind: ClusterTime | undefined, backMs: number): void {
+    const time = this.#upcoming?.offset.rewoundMs === this.#rewoundMs ? this.#upcoming : rewind;
+    this.#upcoming = undefined;
+    if (time === undefined) {
+      this.forget();
+      return;
+    }
+    // The time since the leader proposed the restore still counts.
+    this.#startAt({ ...time, logTimeMs: Math.max(time.logTimeMs, this.nowMs() - backMs) }, this.#isWarm);
+    this.save();
+  }
+
+  #startAt(time: ClusterTime | undefined, isWarm = false): void {
+    this.#isWarm = isWarm;
     this.#offset = time?.offset;
     this.#heardMs = time?.logTimeMs ?? 0;
     this.#leaderMs = this.#heardMs;
@@ -214,7 +266,7 @@ export class LogClock {
   }
 
   #adopt({ logTimeMs, offset }: ClusterTime): void {
-    this.#offset = { ...offset, confirmedAtMs: logTimeMs };
+    this.#offset = this.#marked({ ...offset, confirmedAtMs: logTimeMs });
     if (logTimeMs > this.nowMs()) this.#set(logTimeMs);
     else this.#publish();
   }

@@ -32,15 +32,23 @@ export function setLogTime(status: NodeStatus, atMs: number, time: PublishedTime
   status.set("clockOffsetMs", offset?.ms ?? 0);
   status.set("undoableMs", offset?.undoableMs ?? 0);
   status.set("undoableUntilMs", offset?.undoableUntilMs ?? 0);
+  status.set("skippedMs", offset?.skippedMs ?? 0);
+  status.set("doubtfulMs", offset?.doubtfulMs ?? 0);
   status.set("clusterTimeMs", isWarm && offset ? originMs - offset.ms : 0);
   if (isWarm) status.set("logTimeWarm", 1);
 }
 
-/** For a snapshot. `undefined`: log time is not ahead of the wall clock. */
-export function offsetAhead(status: NodeStatus): ClockOffset | undefined {
-  const ms = status.get("clockOffsetMs");
-  const undoable = { undoableMs: status.get("undoableMs"), undoableUntilMs: status.get("undoableUntilMs") };
-  return ms > 0 ? { ms, ...undoable, confirmedAtMs: 0 } : undefined;
+/** For snapshots and restores. */
+export function offsetNow(status: NodeStatus): ClockOffset {
+  return {
+    ms: status.get("clockOffsetMs"),
+    undoableMs: status.get("undoableMs"),
+    undoableUntilMs: status.get("undoableUntilMs"),
+    confirmedAtMs: 0,
+    skippedMs: status.get("skippedMs"),
+    doubtfulMs: status.get("doubtfulMs"),
+    rewoundMs: status.get("rewoundMs"),
+  };
 }
 
 /** How far the host's wall clock is ahead of cluster time; 0 while that is unknown. */

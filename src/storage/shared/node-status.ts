@@ -49,6 +49,9 @@ const CELLS = [
   "clockOffsetMs",
   "undoableMs",
   "undoableUntilMs",
+  "skippedMs",
+  "doubtfulMs",
+  "rewoundMs",
   /** Cluster time at monotonic time 0; 0: unknown. */
   "clusterTimeMs",
   /** 1: this node leads, and no majority of the wall clocks shows the same time. */

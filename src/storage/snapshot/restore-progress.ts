@@ -15,6 +15,9 @@ export const CLAIM_KEY = `${STAGING}claim`;
 /** Written with the switch if the archive has this cluster's root key: the ID of the replaced data. */
 export const REPLACED_ID_KEY = `${STAGING}replaced-id`;
 
+/** Written with a switch that sets log time back: the value of the state's new rewind mark. */
+export const REWOUND_TIME_KEY = `${STAGING}rewound-time`;
+
 /** Written by a storage migration, which has no keys to name the source as the owner of external accounts. */
 export const MIGRATED_KEY = `${STAGING}migrated`;
 

@@ -15,18 +15,20 @@ import {
   type StateStore,
   type StateWrite,
 } from "../state/applied-state.ts";
+import { withSlotBefore } from "../state/recent-ids.ts";
 import { RESTORED_KEY, restoredWrite } from "../state/restored-mark.ts";
+import { REWIND_KEY, rewindOf } from "../state/rewind-mark.ts";
 import { SetHash } from "../state/set-hash.ts";
 import { type CommittedEntry, StateMachine } from "../state/state-machine.ts";
 import { decodeStored, elementOf, encodeStored, wholeElement } from "../state/stored-value.ts";
 import { ContentReader, type ContentRecord } from "./content-reader.ts";
-import { isStaging, type OtherData, piecesPrefix, switchOf } from "./restore-progress.ts";
+import { isStaging, type OtherData, piecesPrefix, REWOUND_TIME_KEY, switchOf } from "./restore-progress.ts";
 
 export interface RestoredStateOptions {
   /** The state before the entry. */
   readonly before: Pick<RecordSnapshot, "getRaw" | "pages">;
   /** Must be empty. */
-  readonly target: StateStore;
+  readonly target: Omit<StateStore, "get">;
   readonly entry: CommittedEntry & { readonly data: Uint8Array };
 }
 
@@ -39,27 +41,35 @@ const MAY_REPEAT = "core/" satisfies `${KeyArea}/`;
 export async function buildRestoredState(options: RestoredStateOptions): Promise<void> {
   const { before, target, entry } = options;
   const bytes = await before.getRaw(APPLIED_STATE_KEY);
-  const change = switchOf(decodePayload(entry.data));
+  const payload = decodePayload(entry.data);
+  const change = switchOf(payload);
   assert(bytes !== undefined && change !== undefined, "a restore follows upon a state");
   const applied = decodeAppliedState(bytes);
   assert(applied.index === entry.index - 1, "a restore follows upon the entry before it");
-  const building = new RestoredState(applied, target, change.others);
+  const rewind = payload.writes.find(({ key }) => key === REWOUND_TIME_KEY)?.value;
+  // Proposals can be sent at the rewound time itself, and must be later than everything in the state.
+  const latestMs = (rewindOf(rewind)?.logTimeMs ?? Number.POSITIVE_INFINITY) - 1;
+  const building = new RestoredState(applied, target, change.others, latestMs);
   // The pieces come first, so that their keys are not copied from the old state.
   const pieces = piecesPrefix(change.claim);
   for await (const page of before.pages(PAGES, pieces)) await building.addPieces(page);
   for await (const page of before.pages(PAGES)) await building.keep(page);
   await building.end();
   const machine = await StateMachine.open(target);
-  await machine.apply([entry]);
-  await target.write([restoredWrite(entry.index)]);
+  await machine.apply([
+    { ...entry, payload: { ...payload, logTimeMs: Math.min(payload.logTimeMs, latestMs) } },
+  ]);
+  await target.write([restoredWrite(entry.index), ...(rewind ? [{ key: REWIND_KEY, value: rewind }] : [])]);
   await target.flush();
 }
 
 class RestoredState {
   readonly #applied: AppliedState;
-  readonly #target: StateStore;
+  readonly #target: RestoredStateOptions["target"];
   readonly #others: OtherData;
   readonly #version: number;
+  /** The limit of the log times that are taken over from the old state. */
+  readonly #latestMs: number;
   readonly #content = new ContentReader();
   readonly #hash = new SetHash();
   /** Keys that the pieces delete. */
@@ -68,7 +78,13 @@ class RestoredState {
   readonly #elements = new Map<string, Uint8Array>();
   #expiring = 0;
 
-  constructor(applied: AppliedState, target: StateStore, others: OtherData) {
+  constructor(
+    applied: AppliedState,
+    target: RestoredStateOptions["target"],
+    others: OtherData,
+    latestMs: number,
+  ) {
+    this.#latestMs = latestMs;
     this.#applied = applied;
     this.#target = target;
     this.#others = others;
@@ -90,8 +106,13 @@ class RestoredState {
 
   async end(): Promise<void> {
     this.#content.end();
-    const logTimeMs = Math.max(this.#applied.logTimeMs, this.#content.logTimeMs);
-    const counted = { ...this.#applied, logTimeMs, setHash: this.#hash.encode(), expiring: this.#expiring };
+    const counted = {
+      ...this.#applied,
+      logTimeMs: Math.max(Math.min(this.#applied.logTimeMs, this.#latestMs), this.#content.logTimeMs),
+      idsFloorMs: Math.min(this.#applied.idsFloorMs, this.#latestMs),
+      setHash: this.#hash.encode(),
+      expiring: this.#expiring,
+    };
     await this.#write([{ key: APPLIED_STATE_KEY, value: encodeAppliedState(counted) }]);
   }
 
@@ -101,7 +122,7 @@ class RestoredState {
 
   #kept([key, stored]: RawRecord): StateWrite[] {
     if (key === APPLIED_STATE_KEY || key === RESTORED_KEY || isStaging(key)) return [];
-    if (key.startsWith("!")) return [{ key, value: stored }];
+    if (key.startsWith("!")) return [{ key, value: withSlotBefore(key, stored, this.#latestMs) }];
     if (isArchived(key) && (this.#others === "replaced" || this.#isReplaced(key))) return [];
     this.#count(key, wholeElement(key, stored));
     return [{ key, value: stored }];

@@ -8,7 +8,8 @@ import { CONTENT_HEADER_BYTES, encodeContentHeader } from "./state-content.ts";
 
 /** @returns a function that takes each part of the content, and returns the bytes to stage for it */
 export function withCurrentTime(offset: ClockOffset, wallMs: number): (part: Uint8Array) => Uint8Array {
-  let head: Uint8Array | undefined = EMPTY_BYTES;
+  // Otherwise, the cluster's own time already includes the snapshot's age.
+  let head: Uint8Array | undefined = offset.ms > 0 ? EMPTY_BYTES : undefined;
   return (part) => {
     if (head === undefined) return part;
     const bytes = concatBytes(head, part);

@@ -91,15 +91,23 @@ export class RecentIds {
   /** The record that makes `remember` durable. */
   write(slot: Slot): StateWrite {
     const key = PREFIX + (slot.index % this.#size).toString(16).padStart(4, "0");
-    const value = new ByteWriter(48)
-      .u8(LAYOUT)
-      .u64(slot.index)
-      .u64(slot.logTimeMs)
-      .u64(slot.id.origin)
-      .u64(slot.id.sequence)
-      .u64(slot.id.sentAtMs);
-    return { key, value: value.finish() };
+    return { key, value: encodeSlot(slot) };
   }
+}
+
+/**
+ * Limits the time of a slot to `latestMs`; other records stay as they are. After log time was set back, a
+ * later slot would raise the floor above all new proposals. @throws StateDamageError, UnknownFormatError
+ */
+export function withSlotBefore(key: string, bytes: Uint8Array, latestMs: number): Uint8Array {
+  if (!key.startsWith(PREFIX)) return bytes;
+  const slot = decodeRecord(key, bytes, decodeSlot);
+  return encodeSlot({ ...slot, logTimeMs: Math.min(slot.logTimeMs, latestMs) });
+}
+
+function encodeSlot({ index, logTimeMs, id }: Slot): Uint8Array {
+  const out = new ByteWriter(48).u8(LAYOUT).u64(index).u64(logTimeMs);
+  return out.u64(id.origin).u64(id.sequence).u64(id.sentAtMs).finish();
 }
 
 function decodeSlot(bytes: Uint8Array): Slot {

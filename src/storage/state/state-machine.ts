@@ -6,6 +6,7 @@ import type { ProposalId } from "../consensus.ts";
 import { decodePayload, type EntryPayload } from "../entry-payload.ts";
 import { EXPIRY_PREFIX } from "../key-areas.ts";
 import type { Write } from "../kv-store.ts";
+import type { ClusterTime } from "../replicated/clock-offset.ts";
 import {
   APPLIED_STATE_KEY,
   type CountedState,
@@ -18,6 +19,7 @@ import {
 import { type Recall, RecentIds } from "./recent-ids.ts";
 import { RecordCache } from "./record-cache.ts";
 import { RESTORED_KEY, restoredIndex } from "./restored-mark.ts";
+import { REWIND_KEY, rewindOf } from "./rewind-mark.ts";
 import { SetHash } from "./set-hash.ts";
 import { StateMarks } from "./state-marks.ts";
 import { decodeRecord, elementOf, encodeStored } from "./stored-value.ts";
@@ -48,6 +50,8 @@ export class StateMachine {
   #expiring: number;
   /** The writes of entries up to here no longer exist: an archive replaced the state. */
   readonly restoredAt: number;
+  /** The time to which a restore last set the cluster back. */
+  readonly rewind: ClusterTime | undefined;
   #state: CountedState;
   /** The value of `#state` once the staged batch is written. */
   #staged: CountedState | undefined;
@@ -61,6 +65,7 @@ export class StateMachine {
     this.#hash = SetHash.decode(state.setHash);
     this.#expiring = state.expiring;
     this.restoredAt = restoredIndex(store.getRaw(RESTORED_KEY));
+    this.rewind = rewindOf(store.getRaw(REWIND_KEY));
     this.#state = state;
     this.#position = state.index;
   }

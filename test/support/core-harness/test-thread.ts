@@ -262,6 +262,7 @@ export class TestThread {
     const { cache, mounts, router } = this;
     return new Tokens({
       cache,
+      status: this.#node.status,
       store: disk.store,
       logTimeMs: () => clock.logTimeMs(),
       barrier: this.barrier,

@@ -6,8 +6,9 @@ import { ArchiveSource } from "#backup/archive-source.ts";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { SnapshotService } from "#backup/snapshot-service.ts";
 import { TICKET_KEY, ticketRecord } from "#cluster/membership/restore-ticket.ts";
-import { utf8 } from "#lib/base/bytes.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import type { Write } from "#storage/kv-store.ts";
 import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { fakeFreeBytes } from "#test/fake-free-bytes.ts";
@@ -16,7 +17,8 @@ import { archive as validArchive } from "#test/snapshot-schedules.ts";
 
 const barrier = { isSealed: false, withRootKey: () => false };
 const peers = { state: { directory: tmpdir() } } as never;
-const UPGRADED = { withoutImports: () => [], withoutHolds: () => [] };
+const UPGRADED = { withoutImports: () => [], withoutHolds: () => [], ofOtherVersions: () => [] };
+const TIME = { status: { get: () => 0 }, logTimeMs: () => 0 };
 const FORCED = { isForced: true, authorizeAgain: () => {} };
 
 test("nothing is restored while a member could not apply it: it would end, or keep other data than the others", async () => {
@@ -45,7 +47,7 @@ test("a restore succeeds if the leader changes after the data was replaced", asy
   const run = t.mock.fn(() => Promise.reject(new VaultError("not_executed", "the leader changed")));
   const snapshots = new SnapshotService({
     data: { dataDirectory: tmpdir() } as never,
-    thread: { barrier, transactor: { run }, logger: { warn: () => {} } } as never,
+    thread: { ...TIME, barrier, transactor: { run }, logger: { warn: () => {} } } as never,
     effectsOwner: () => ({ originalDataId: () => undefined }) as never,
     peers,
     verifier: { forgeries: 0, genuine: [] },
@@ -83,7 +85,7 @@ test("a restore discards its data if the caller loses access while it is replica
 function aService(thread: object, noteRestore = (): void => {}): SnapshotService {
   return new SnapshotService({
     data: { dataDirectory: tmpdir(), record: { nodeId: "n1" } } as never,
-    thread: { status: { get: () => 0 }, ...thread } as never,
+    thread: { ...TIME, ...thread } as never,
     effectsOwner: () => ({ originalDataId: () => "data", noteRestore }) as never,
     peers,
     verifier: { forgeries: 0, genuine: [] },
@@ -156,7 +158,7 @@ for (const [snapshot, hasOwnKey, dataId, outcome] of [
     const thread = { barrier: { isSealed: true, withRootKey: () => hasOwnKey }, logger: { warn: () => {} } };
     const restoring = new SnapshotService({
       data: { dataDirectory: tmpdir() } as never,
-      thread: thread as never,
+      thread: { ...TIME, ...thread } as never,
       effectsOwner: () => ({ originalDataId: () => dataId }) as never,
       peers,
       verifier: { forgeries: 0, genuine: [] },
@@ -164,6 +166,39 @@ for (const [snapshot, hasOwnKey, dataId, outcome] of [
     }).restore(inChunks(validArchive), FORCED);
     await (outcome === "restored" ? restoring : assert.rejects(restoring, /upgrade node2 first/));
     assert.deepEqual(steps, [outcome]);
+  });
+
+for (const [others, logTimes] of [
+  [[], [1000]],
+  [["node2"], []],
+] as const)
+  test(`a restore undoes a clock accident unless members run another version: [${others}]`, async (t) => {
+    const putInPlace = t.mock.fn(async (_others: string, _checks: unknown, _writes: readonly Write[]) => {});
+    t.mock.method(ArchiveStaging, "begin", async () => ({
+      add: async () => {},
+      flush: async () => {},
+      putInPlace,
+    }));
+    const cells: Record<string, number> = { clockOffsetMs: 60_000, skippedMs: 60_000, doubtfulMs: 60_000 };
+    const thread = {
+      status: { get: (cell: string) => cells[cell] ?? 0 },
+      logTimeMs: () => 61_000,
+      barrier: { isSealed: true, withRootKey: () => false },
+      logger: { warn: () => {} },
+    };
+    await new SnapshotService({
+      data: { dataDirectory: tmpdir() } as never,
+      thread: thread as never,
+      effectsOwner: () => ({}) as never,
+      peers,
+      verifier: { forgeries: 0, genuine: [] },
+      membership: { ...UPGRADED, ofOtherVersions: () => [...others] },
+    }).restore(inChunks(validArchive), FORCED);
+    const writes = putInPlace.mock.calls[0]?.arguments[2];
+    assert.deepEqual(
+      writes?.map(({ value }) => value && JSON.parse(utf8Text(value)).logTimeMs),
+      logTimes,
+    );
   });
 
 test("downloads that stall give up their slots", async (t) => {

@@ -285,10 +285,11 @@ interface TokenInput
 
 function createTokens({ thread, membership }: AssembleOptions, input: TokenInput): Tokens {
   const { mounts, router, effectServices, ...parts } = input;
-  const { cache, store, barrier, transactor, logger, logTimeMs } = thread;
+  const { cache, store, status, barrier, transactor, logger, logTimeMs } = thread;
   return new Tokens({
     cache,
     store,
+    status,
     logTimeMs,
     barrier,
     transactor,

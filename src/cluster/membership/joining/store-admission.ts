@@ -173,7 +173,9 @@ class StoreAdmission {
   #isGone({ incarnation, isConnected, heardMsAgo }: MemberProgress, status: ClusterStatus): boolean {
     const { cluster, thread, redirectAddr } = this.#options;
     const member = cluster.members.member(incarnation);
-    const ageMs = ({ joinedAtMs }: Pick<Member, "joinedAtMs">): number => thread.logTimeMs() - joinedAtMs;
+    // A restore can set log time back to before a join.
+    const ageMs = ({ joinedAtMs }: Pick<Member, "joinedAtMs">): number =>
+      Math.abs(thread.logTimeMs() - joinedAtMs);
     const unheardMs = heardMsAgo ?? Number.POSITIVE_INFINITY;
     const silentMs = Math.min(unheardMs, status.leadingMs, member ? ageMs(member) : unheardMs);
     if (silentMs > GONE_MS) return true;

@@ -245,6 +245,9 @@ function offsetOf(offset: coffer.cluster.v1.ClockOffset.$Properties): ClockOffse
     undoableMs: time(offset.undoableMs ?? 0),
     undoableUntilMs: time(offset.undoableUntilMs ?? 0),
     confirmedAtMs: time(offset.confirmedAtMs ?? 0),
+    ...(offset.skippedMs && { skippedMs: time(offset.skippedMs) }),
+    ...(offset.doubtfulMs && { doubtfulMs: time(offset.doubtfulMs) }),
+    ...(typeof offset.rewoundMs === "number" && { rewoundMs: time(offset.rewoundMs) }),
   };
 }
 

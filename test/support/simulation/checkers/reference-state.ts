@@ -5,6 +5,8 @@ import { allMembers, EMPTY_MEMBERSHIP, type Membership } from "#raft/core/confch
 import type { Entry } from "#raft/core/entry.ts";
 import { proposalName } from "#storage/consensus.ts";
 import { decodePayload } from "#storage/entry-payload.ts";
+import { isStaging, isSwitchKey, REWOUND_TIME_KEY } from "#storage/snapshot/restore-progress.ts";
+import { rewindOf } from "#storage/state/rewind-mark.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
 import { elementOf } from "#storage/state/stored-value.ts";
 import { Violation } from "../world/violation.ts";
@@ -88,6 +90,9 @@ export class ReferenceState {
 
   #execute(index: number, data: Uint8Array): void {
     const { id, logTimeMs, writes } = decodePayload(data);
+    // Simulated restores keep the other records, and drop only what was staged.
+    const dropped = isSwitchKey(writes[0]?.key) ? [...this.records.keys()].filter(isStaging) : [];
+    const rewind = rewindOf(writes.find(({ key }) => key === REWOUND_TIME_KEY)?.value);
     const name = proposalName(id);
     const before = this.executed.get(name);
     if (before !== undefined) {
@@ -97,8 +102,8 @@ export class ReferenceState {
     if (logTimeMs < this.#logTimeMs) {
       throw new Violation("log time never falls", `${this.#logTimeMs}, then ${logTimeMs} at ${index}`);
     }
-    this.#logTimeMs = logTimeMs;
-    for (const { key, value } of writes) {
+    this.#logTimeMs = rewind?.logTimeMs ?? logTimeMs;
+    for (const { key, value } of [...dropped.map((key) => ({ key, value: undefined })), ...writes]) {
       const old = this.records.get(key);
       if (old !== undefined) this.#hash.remove(old.element);
       this.records.delete(key);

@@ -38,6 +38,12 @@ export class Lifetimes {
     for (const token of this.#tokens) token.expiresAtTrueMs += ms;
   }
 
+  /** @returns a function that puts back the tokens as they are now, and drops those issued since */
+  snapshot(): () => void {
+    const saved = structuredClone(this.#tokens);
+    return () => void this.#tokens.splice(0, this.#tokens.length, ...saved);
+  }
+
   /** @throws Violation */
   check({ voters, trueMs, errorMs }: TimedCluster): void {
     for (const { id, process, clock } of voters) {

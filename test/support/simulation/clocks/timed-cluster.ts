@@ -2,6 +2,7 @@
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { ConfChangeStep } from "#raft/core/confchange/conf-change.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
+import type { Write } from "#storage/kv-store.ts";
 import { CALM_SETTINGS } from "../calm-settings.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import { Sites } from "../sites/sites.ts";
@@ -95,6 +96,17 @@ export class TimedCluster {
     };
     await this.until("a commit", () => written.trueMs > 0, propose);
     return written;
+  }
+
+  /** Commits an entry that must not be repeated. */
+  async writeOnce(writes: readonly Write[]): Promise<void> {
+    const process = this.leader?.process;
+    const id = { origin: 1, sequence: ++this.#sequence, sentAtMs: process?.node?.clock.nowMs() ?? 0 };
+    let isCommitted = false;
+    process?.requestService.propose({ epoch: 0, checks: [], writes, id }, ({ kind }) => {
+      isCommitted = kind === "committed";
+    });
+    await this.until("a commit", () => isCommitted);
   }
 
   async addLearner(skewMs: number): Promise<SimulatedMachine> {

@@ -2,7 +2,8 @@
 
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { StagedState } from "#storage/ordered-log.ts";
-import type { StatePort, StateScan } from "#storage/replicated/state/state-port.ts";
+import type { RestoreEntry, StatePort, StateScan } from "#storage/replicated/state/state-port.ts";
+import { buildRestoredState } from "#storage/snapshot/restored-state.ts";
 import { LAST_OWN_KEY, type StateWrite } from "#storage/state/applied-state.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import { SimulatedStateStore } from "./simulated-state-store.ts";
@@ -75,9 +76,17 @@ export class SimulatedStatePort implements StatePort {
     };
   }
 
-  /** Its content needs a store's pages: test/unit/storage/snapshot/restored-state.test.ts has that. */
-  restore(): never {
-    throw new TypeError("no plan of a simulation restores an archive");
+  restore(entry: RestoreEntry, done: (machine: StateMachine) => void): void {
+    this.#later(1, 500, async () => {
+      const [old, store] = [this.#options.store(), new SimulatedStateStore()];
+      const before = {
+        getRaw: async (key: string) => old.getRaw(key),
+        pages: (_size: unknown, prefix = "") => old.rawPages(prefix),
+      };
+      await buildRestoredState({ before: before as never, target: storeOf(store), entry });
+      this.#options.replace(store);
+      done(await StateMachine.open(storeOf(store), this.#options.recentIds));
+    });
   }
 
   install(staged: StagedState, done: (machine: StateMachine) => void): void {

@@ -79,6 +79,14 @@ test("the token of a pod's login fits the rules of secret scanners", () => {
   assert.match(id, BATCH_RULE);
 });
 
+test("a token keeps its remaining TTL when a restore sets log time back", () => {
+  const id = encodeBatchToken(barrier, ENTRY, 20_000);
+  const lostMs = (rewoundMs: number) =>
+    ENTRY.expiresAtMs - (decodeBatchToken(barrier, id, rewoundMs)?.expiresAtMs ?? 0);
+  // A new cluster that restores the token's keys has never set its time back.
+  assert.deepEqual([20_000, 80_000, 0].map(lostMs), [0, 60_000, 0]);
+});
+
 test("ids of earlier releases stay valid", () => {
   const earlier = { ...ENTRY, login: { mountAccessor: "a", mountUuid: "u", internal: {} } };
   const record = utf8(`token/batch:batch-token/1\n${JSON.stringify(earlier)}`);

@@ -185,3 +185,27 @@ test("a node reports the time of an outage before its role changes", () => {
   time.monotonicMs += 60_000;
   assert.equal(clock.note().logTimeMs, 62_000);
 });
+
+const REWIND = { logTimeMs: HOUR, offset: { ...NO_OFFSET, rewoundMs: HOUR } };
+const BEFORE_REWIND = { ...NO_OFFSET, ms: HOUR, rewoundMs: 0 };
+
+test("a node that saved its time before a restore starts with the time of the restored state", () => {
+  const { clock, status } = aClock({ saved: { logTimeMs: 2 * HOUR + 9, offset: BEFORE_REWIND } });
+  clock.opened(REWIND);
+  assert.deepEqual([clock.nowMs(), status.get("clockOffsetMs")], [HOUR + 9, 0]);
+});
+
+test("a node that has not applied a restore yet does not advance the time of those that have", () => {
+  const { clock } = aClock();
+  clock.opened(REWIND);
+  clock.heard(2, { ...warm(2 * HOUR, HOUR), offset: BEFORE_REWIND }, true);
+  clock.heard(3, { ...cold(HOUR), logTimeMs: 2 * HOUR }, false);
+  assert.equal(clock.nowMs(), HOUR);
+});
+
+test("after a restore that set log time back, a node follows a leader of version 0.5", () => {
+  const { clock } = aClock();
+  clock.opened(REWIND);
+  clock.heard(2, { ...warm(HOUR + 9, HOUR), offset: NO_OFFSET }, true);
+  assert.deepEqual([clock.nowMs(), clock.isWarm], [HOUR + 9, true]);
+});

@@ -5,12 +5,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
-import { encodePayload } from "#storage/entry-payload.ts";
+import { encodePayload, stampLogTime } from "#storage/entry-payload.ts";
 import type { Write } from "#storage/kv-store.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
-import { pieceKey, switchWrite } from "#storage/snapshot/restore-progress.ts";
+import { NO_OFFSET } from "#storage/replicated/clock-offset.ts";
+import { pieceKey, REWOUND_TIME_KEY, switchWrite } from "#storage/snapshot/restore-progress.ts";
 import { buildRestoredState } from "#storage/snapshot/restored-state.ts";
 import { LAST_OWN_KEY } from "#storage/state/applied-state.ts";
+import { encodeRewind } from "#storage/state/rewind-mark.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
 import { type CommittedEntry, StateMachine } from "#storage/state/state-machine.ts";
 import { storedElement } from "#storage/state/stored-value.ts";
@@ -97,6 +99,28 @@ test("the new state is of the entry that restores, is what its hash says, and kn
   for (const sequence of [1, 5, 6]) {
     assert.equal(machine.recall({ origin: 1, sequence, sentAtMs: 5 }).kind, "executed");
   }
+});
+
+test("after a restore that sets log time back, the state has no later time", async (t) => {
+  const at = (logTimeMs: number, entry: ReturnType<typeof entryOf>) => {
+    stampLogTime(entry.data, logTimeMs);
+    return entry;
+  };
+  const { store, machine: old } = await before(t);
+  await old.apply([at(90_000, entryOf(6, []))]);
+  const time = { logTimeMs: 2000, offset: { ...NO_OFFSET, rewoundMs: 88_000 } };
+  const entry = at(
+    90_000,
+    entryOf(7, [switchWrite(CLAIM), { key: REWOUND_TIME_KEY, value: encodeRewind(time) }]),
+  );
+  const target = await opened(t);
+  await using records = store.freeze();
+  await buildRestoredState({ before: records, target, entry });
+  // With two slots, the next entries push the older IDs out.
+  const machine = await StateMachine.open(target, 2);
+  await machine.apply([at(2000, entryOf(8, [])), at(2000, entryOf(9, []))]);
+  const { kind } = machine.recall({ origin: 2, sequence: 1, sentAtMs: 2000 });
+  assert.deepEqual([machine.applied.logTimeMs, machine.rewind, kind], [2000, time, "new"]);
 });
 
 test("an archive with two restore tickets restores to an intact state with the last one", async (t) => {
