@@ -10,6 +10,7 @@ import type { AppendOutcome } from "../ordered-log.ts";
 import { type ReceivedProposal, readProposals } from "../proposal-codec.ts";
 import { isSwitchKey } from "../snapshot/restore-progress.ts";
 import { LeaderChecks, type Woken } from "../state/leader-checks.ts";
+import { STEP_MS } from "./clock-offset.ts";
 import type { MembershipServiceOptions } from "./membership-service.ts";
 import { type OutcomeListener, PendingProposal, UncertainProposals } from "./pending-proposals.ts";
 
@@ -179,13 +180,19 @@ export class ProposalService {
   /** Takes a proposal that has arrived, or one that had to wait for others. */
   #consider(proposal: PendingProposal): void {
     if (!this.#isOpen) proposal.other(NOT_LEADER);
-    else if (this.#isReplacing) proposal.other(REPLACING);
+    else if (this.#isReplacing || this.#predatesRewind(proposal)) proposal.other(REPLACING);
     else if (proposal.epoch !== this.#options.sealEpoch()) proposal.other(SEALED);
     else if (!this.#isKnown(proposal)) {
       const reason = this.#overload();
       if (reason === undefined) this.#evaluate(proposal);
       else proposal.other({ kind: "busy", reason });
     }
+  }
+
+  /** Threads see the restored data before log time goes back, and would delete it as expired. */
+  #predatesRewind({ payload }: PendingProposal): boolean {
+    const isRewound = this.#options.machine().rewind !== undefined;
+    return isRewound && payload.id.sentAtMs > this.#options.logTimeMs() + STEP_MS;
   }
 
   /** Whether the same proposal was executed or is in flight. If so, its caller gets that outcome. */

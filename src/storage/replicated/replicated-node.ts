@@ -102,6 +102,7 @@ export class ReplicatedNode<L extends OrderedLog> {
     this.#publisher = new StatusPublisher(options.id, status);
     this.clock = options.logClock;
     this.clock.follow();
+    this.clock.opened(start.machine.rewind);
     this.clock.applied(start.machine.applied.logTimeMs);
     this.#applier = this.#makeApplier();
     this.proposals = this.#makeProposals();
@@ -329,6 +330,7 @@ export class ReplicatedNode<L extends OrderedLog> {
   }
 
   #replaced(machine: StateMachine): void {
+    this.clock.opened(machine.rewind);
     this.#publisher.replaced();
     this.#publisher.applied(machine);
     this.#options.changes.replaced();

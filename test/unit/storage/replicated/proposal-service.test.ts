@@ -4,8 +4,10 @@ import { EMPTY_BYTES, utf8 } from "#lib/base/bytes.ts";
 import type { Entry } from "#raft/core/entry.ts";
 import type { Outcome, Proposal } from "#storage/consensus.ts";
 import { ProposalBatch } from "#storage/proposal-codec.ts";
+import { NO_OFFSET } from "#storage/replicated/clock-offset.ts";
 import { ProposalService, type ProposalServiceOptions } from "#storage/replicated/proposal-service.ts";
 import { switchWrite } from "#storage/snapshot/restore-progress.ts";
+import { encodeRewind, REWIND_KEY } from "#storage/state/rewind-mark.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import { storeOf } from "#test/simulation/node/simulated-state-port.ts";
 import { SimulatedStateStore } from "#test/simulation/node/simulated-state-store.ts";
@@ -176,4 +178,12 @@ test("a leader is steady, and counts its time in office, only while it is open",
   assert.deepEqual([service.isSteady, service.openForMs], [true, 30]);
   service.close();
   assert.deepEqual([service.isSteady, service.openForMs], [false, 0]);
+});
+
+test("a proposal from before a restore set log time back is rejected", async () => {
+  const store = new SimulatedStateStore();
+  store.write([{ key: REWIND_KEY, value: encodeRewind({ logTimeMs: 5, offset: NO_OFFSET }) }]);
+  const machine = await StateMachine.open(storeOf(store), 64);
+  const { send } = await aLeader({ machine: () => machine });
+  assert.deepEqual([send(1, { id: { origin: 1, sequence: 1, sentAtMs: 60_000 } }), send(2)], [["busy"], []]);
 });
