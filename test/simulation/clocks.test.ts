@@ -12,6 +12,8 @@ const PLANS: Record<string, ClockPlan> = {
   "an outage that one clock hides": { nodes: 3, steps: ["a bare majority returns with a stopped clock"] },
   "a DR failover to a fast clock": { nodes: 3, steps: ["a site with a fast clock fails over"] },
   "a DR failover from five voters": { nodes: 5, steps: ["a site with a fast clock fails over"] },
+  "restores after steps forward": { nodes: 3, steps: Array(4).fill("a restore undoes a step forward") },
+  "a restore after a step back": { nodes: 1, steps: ["a restore follows a step back"] },
   "a year on one node": drawYear(3),
   "a year on three nodes": drawYear(1),
 };

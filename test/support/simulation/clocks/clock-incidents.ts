@@ -2,12 +2,13 @@
 
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { NO_OFFSET } from "#storage/replicated/clock-offset.ts";
-import { offsetAhead } from "#storage/shared/log-time.ts";
+import { offsetNow } from "#storage/shared/log-time.ts";
 import { ContentReader } from "#storage/snapshot/content-reader.ts";
 import { withCurrentTime } from "#storage/snapshot/restored-time.ts";
 import { encodeContentHeader } from "#storage/snapshot/state-content.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import { DAY_MS, HOUR_MS, type Lifetimes, MAX_DRIFT } from "./lifetimes.ts";
+import { saveSnapshot } from "./restores.ts";
 import { TimedCluster } from "./timed-cluster.ts";
 
 export interface Year {
@@ -160,12 +161,42 @@ export const INCIDENTS = {
     await cluster.until("the site to follow", () => cluster.isLed(site));
     await cluster.replace(cluster.voters, site);
   },
-  /** Simulated states cannot hold an archive, so the new nodes get only its header. */
+  async "a restore undoes a step forward"(year: Year) {
+    const { cluster, lifetimes, random } = year;
+    const restore = saveSnapshot(cluster, lifetimes);
+    const ms = random.pick([2 * HOUR_MS, 365 * DAY_MS]);
+    lifetimes.concede(-ms);
+    await stepAll(year, ms);
+    await settle(year);
+    // These nodes keep the time of the accident until they have the restored state.
+    const absent = random.chance(0.5) ? minorityOf(year) : [];
+    const present = cluster.voters.filter((machine) => !absent.includes(machine));
+    for (const machine of absent) machine.kill();
+    await stepAll(year, -ms);
+    await settle(year, present);
+    if (random.chance(0.5)) await stopAll(year, 600_000);
+    await settle(year, present);
+    await restore();
+    if (random.chance(0.5)) await stopAll(year, 600_000);
+  },
+  async "a restore follows a step back"(year: Year) {
+    const restore = saveSnapshot(year.cluster, year.lifetimes);
+    await stopAll(year, 600_000);
+    await settle(year);
+    await stepAll(year, -2 * HOUR_MS);
+    await settle(year);
+    await passDays(year, 2);
+    await settle(year);
+    await stopAll(year, 3 * HOUR_MS);
+    await settle(year);
+    await restore();
+  },
+  /** The new nodes get only the archive's header. */
   async "a snapshot is restored in a new cluster"(year: Year) {
     const { cluster: lost, random } = year;
     const { logTimeMs, trueMs } = await lost.write();
     const status = lost.voters[0]?.process?.status;
-    const offset = (status && offsetAhead(status)) ?? NO_OFFSET;
+    const offset = (status && offsetNow(status)) ?? NO_OFFSET;
     const cluster = new TimedCluster(random, lost.voters.length, trueMs + random.pick(STEPS_MS));
     year.cluster = cluster;
     cluster.errorMs = lost.errorMs;
