@@ -901,6 +901,15 @@ export namespace coffer {
                 /** ClockOffset confirmedAtMs. */
                 confirmedAtMs: number;
 
+                /** ClockOffset skippedMs. */
+                skippedMs: number;
+
+                /** ClockOffset doubtfulMs. */
+                doubtfulMs: number;
+
+                /** ClockOffset rewoundMs. */
+                rewoundMs: (number|null);
+
                 /**
                  * Creates a new ClockOffset instance using the specified properties.
                  * @param [properties] Properties to set
@@ -944,6 +953,15 @@ export namespace coffer {
 
                     /** ClockOffset confirmedAtMs */
                     confirmedAtMs?: number;
+
+                    /** ClockOffset skippedMs */
+                    skippedMs?: number;
+
+                    /** ClockOffset doubtfulMs */
+                    doubtfulMs?: number;
+
+                    /** ClockOffset rewoundMs */
+                    rewoundMs?: (number|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
