@@ -156,6 +156,8 @@ const NODE_GAUGES = {
   "coffer.clock_offset_seconds": "How far log time, which decides TTLs, is ahead of the cluster's time",
   "coffer.clock_undecided": "Whether this node leads, and no majority of the members' clocks agrees",
   "coffer.storage_bytes": "Size of a store's files in bytes",
+  "coffer.storage_durability_risks":
+    "Settings of the external storage backend that can lose acknowledged writes",
   "coffer.storage_free_bytes": "Free disk space of the data directory in bytes",
   "coffer.storage_reads_unverified": "Whether this node lacks the LevelDB binding that verifies each read",
   "coffer.state_damaged": "Whether this node has found damage in its state that is not repaired yet",
