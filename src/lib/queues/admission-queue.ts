@@ -100,24 +100,6 @@ export class AdmissionQueue {
     return await promise;
   }
 
-  /**
-   * Holds a place for work that waits for a slot elsewhere, in a queue whose `maxRunning` is 0.
-   * @returns a function that gives up the place @throws VaultError too_many_requests
-   */
-  holdPlace(
-    { line: name, remainingMs }: Omit<Applicant, "bytes">,
-    onRejected: (error: Error) => void,
-  ): () => void {
-    this.#findRoom(name)?.();
-    const sinceMs = this.#host.monotonicMs();
-    const line = this.#lines.get(name) ?? this.#open(name, sinceMs);
-    const reject = (why: Refusal): void => onRejected(this.#host.refuse(line.queue, why, line));
-    const waiter = { sinceMs, remainingMs, start: () => {}, reject };
-    line.add(waiter);
-    this.#scheduleSweep();
-    return () => line.remove(waiter);
-  }
-
   #open(name: string, nowMs: number): WaitingLine {
     const line = new WaitingLine(this.#rules, nowMs);
     this.#lines.set(name, line);

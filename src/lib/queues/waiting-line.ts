@@ -90,11 +90,6 @@ export class WaitingLine {
     else waiter?.reject(ABANDONED);
   }
 
-  remove(waiter: Waiter): void {
-    const at = this.#waiters.indexOf(waiter);
-    if (at >= 0) this.#waiters.splice(at, 1);
-  }
-
   rejectNewest(refusal: Refusal): void {
     this.#waiters.pop()?.reject(refusal);
   }
