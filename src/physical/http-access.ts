@@ -6,6 +6,7 @@ import { readBody } from "#lib/client/response.ts";
 import { parseServerAddress, type ServerAddress } from "#lib/client/server-address.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
 import { requestLineOf, TransportError, type WireRequest } from "#lib/client/transport.ts";
+import { DEADLINE_MS } from "./deadline.ts";
 
 export interface HttpAccessOptions {
   readonly addresses: readonly string[];
@@ -43,7 +44,6 @@ export interface StoreResponse {
   readonly body: Uint8Array;
 }
 
-const TIMEOUT_MS = 5000;
 /** A transfer of large content may last as long as something moves. */
 const STALL_MS = 60_000;
 const IDLE_MS = 30_000;
@@ -64,12 +64,13 @@ export class HttpAccess {
 
   /** @throws TransportError if there was no response: the request may have been executed */
   async send(request: StoreRequest): Promise<StoreResponse> {
+    const deadline = AbortSignal.timeout(DEADLINE_MS);
     for (let tried = 1; ; tried++) {
       try {
-        return await this.#sendOnce(request);
+        return await this.#sendOnce(request, deadline);
       } catch (error) {
         const isSent = !(error instanceof TransportError) || error.delivery !== "not-sent";
-        if (isSent || tried >= this.#addresses.length) throw error;
+        if (isSent || deadline.aborted || tried >= this.#addresses.length) throw error;
       }
     }
   }
@@ -90,10 +91,13 @@ export class HttpAccess {
     this.#transport.close();
   }
 
-  async #sendOnce({ method, target, headers = [], body }: StoreRequest): Promise<StoreResponse> {
+  async #sendOnce(
+    { method, target, headers = [], body }: StoreRequest,
+    deadline: AbortSignal,
+  ): Promise<StoreResponse> {
     const at = this.#next;
     const address = this.#addresses[at] as ServerAddress;
-    const { stall, ...transfer } = transferOf(headers, body);
+    const { stall, ...transfer } = transferOf(headers, body, deadline);
     const request = { method, address, target: address.basePath + target, ...transfer };
     try {
       const response = await this.#transport.send(request);
@@ -104,6 +108,8 @@ export class HttpAccess {
       return { status: response.status, headers: response.headers, body: content };
     } catch (error) {
       this.#moveOn(at);
+      // After a silent failover, each other connection would cost another deadline.
+      if (request.signal.aborted) this.#transport.dropIdle();
       throw reasonOf(error, request.signal);
     }
   }
@@ -116,9 +122,9 @@ export class HttpAccess {
 function transferOf(
   headers: NonNullable<StoreRequest["headers"]>,
   body: StoreBody | undefined,
+  deadline: AbortSignal,
 ): Pick<WireRequest, "headers" | "body" | "signal"> & { readonly stall?: StallWatch } {
-  if (body === undefined || body instanceof Uint8Array)
-    return { headers, body, signal: AbortSignal.timeout(TIMEOUT_MS) };
+  if (body === undefined || body instanceof Uint8Array) return { headers, body, signal: deadline };
   const stall = new StallWatch();
   return {
     headers: [...headers, ["Content-Length", String(body.length)]],

@@ -108,6 +108,13 @@ export class NodeTransport implements Transport {
     }
   }
 
+  /** Closes the connections that are idle now. */
+  dropIdle(): void {
+    for (const dialer of this.#dialers.values()) {
+      dialer.then(({ agent }) => destroyUnused(agent)).catch(() => undefined);
+    }
+  }
+
   async #proxyFor(request: WireRequest): Promise<string | undefined> {
     const { proxy } = this.#options;
     if (!proxy?.http && !proxy?.https) return undefined;
@@ -200,6 +207,10 @@ function poolOption(limits: ConnectionLimits | undefined): AgentOptions {
 
 function closeUnused(agent: Agent): void {
   agent.maxFreeSockets = 0;
+  destroyUnused(agent);
+}
+
+function destroyUnused(agent: Agent): void {
   for (const sockets of Object.values(agent.freeSockets)) {
     for (const socket of sockets ?? []) socket.destroy();
   }

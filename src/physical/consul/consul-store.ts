@@ -81,6 +81,17 @@ export class ConsulStore implements SharedStore {
     for (const key of keys) await this.#send({ method: "DELETE", target: this.#target(key) });
   }
 
+  /** A token without `agent:read` learns nothing. */
+  async durabilityRisks(): Promise<readonly string[]> {
+    const { body } = await this.#access.send({
+      method: "GET",
+      target: "/v1/agent/self",
+      headers: this.#headers,
+    });
+    const isInMemory = /"DevMode":\s*true/.test(Buffer.from(body).toString());
+    return isInMemory ? ["Consul runs with -dev, which keeps data only in memory: remove that flag"] : [];
+  }
+
   async close(): Promise<void> {
     this.#access.close();
   }

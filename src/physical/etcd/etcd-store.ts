@@ -53,12 +53,16 @@ export class EtcdStore implements SharedStore {
   /** @throws Error if etcd does not respond or rejects the login */
   static async open(options: EtcdStoreOptions): Promise<EtcdStore> {
     const store = new EtcdStore(options);
-    try {
-      await store.get("cluster/lease");
-      return store;
-    } catch (error) {
-      await store.close();
-      throw error;
+    for (let tried = 1; ; tried++) {
+      try {
+        await store.get("cluster/lease");
+        return store;
+      } catch (error) {
+        // A silent member uses up the deadline, and the next request goes to the next member.
+        if (Object(error).code === "TIMEOUT" && tried < options.addresses.length) continue;
+        await store.close();
+        throw error;
+      }
     }
   }
 
@@ -108,6 +112,13 @@ export class EtcdStore implements SharedStore {
 
   async remove({ after, before }: StoreRange): Promise<void> {
     await this.#request("kv/deleterange", { key: this.#keyAfter(after), range_end: this.#key(before) });
+  }
+
+  /** Only the command line of a member shows this setting. */
+  async durabilityRisks(): Promise<readonly string[]> {
+    const { body } = await this.#access.send({ method: "GET", target: "/debug/vars" });
+    const skipsDisk = /"--?unsafe-no-fsync(=true)?"/.test(Buffer.from(body).toString());
+    return skipsDisk ? ["etcd runs with --unsafe-no-fsync: remove that flag"] : [];
   }
 
   async close(): Promise<void> {

@@ -1,23 +1,16 @@
 // The shared log in MySQL or MariaDB, with Vault's layout: `vault_key` is the key, `vault_value` is bytes.
-import { readFileSync } from "node:fs";
-import { connect } from "node:net";
-import type { Pool, PoolOptions, ResultSetHeader, RowDataPacket } from "mysql2/promise";
-import { trustAnchors } from "#lib/base/trust-anchors.ts";
+import type { Connection, ResultSetHeader, RowDataPacket } from "mysql2/promise";
 import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
-import { mysqlAuthPlugins } from "#lib/crypto/mysql-auth-plugins.ts";
-import { MYSQL_OPTIONS, namedForMysql } from "#lib/sql/mysql-driver.ts";
 import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
 import { classifyBy } from "../fault-of.ts";
 import { MissingTableError } from "../missing-table.ts";
+import { SqlConnections } from "../sql-connections.ts";
+import { DUPLICATE, MysqlDriver, type MysqlLogin } from "./mysql-connection.ts";
+import { commitIfOpen, durabilityRisksOf, unlessRejected } from "./mysql-session-state.ts";
 
-export interface MysqlStoreOptions {
-  readonly server: { readonly host: string; readonly port: number };
-  readonly username: string;
-  readonly password: string;
+export interface MysqlStoreOptions extends MysqlLogin {
   readonly database: string;
   readonly table: string;
-  /** PEM file with the CA of the server; `undefined`: no TLS. */
-  readonly tlsCaFile: string | undefined;
   readonly maxConnections: number;
   /** Read-only access: a missing table is not created. */
   readonly isReadOnly?: boolean;
@@ -25,38 +18,43 @@ export interface MysqlStoreOptions {
 
 /** `max_allowed_packet` is at least 16 MiB, and conditional writes contain the value twice. */
 const MAX_VALUE_BYTES = 4 * 1024 * 1024;
-const CONNECT_MS = 3000;
-const STATEMENT_MS = 5000;
 const ROOT = "coffer/";
+/** The casts compare by bytes even if the table has a text column, in which `~` may sort first. */
+const IN_RANGE = "vault_key > CAST(? AS BINARY) AND vault_key < CAST(? AS BINARY)";
 
-const DUPLICATE = 1062;
 const NO_SUCH_TABLE = [1146, 1049];
 const NO_RIGHTS = [1044, 1142];
 
 /** By number in MySQL's error reference: login, permissions, a replica, a missing table. */
-const SIGNS = { full: / (1114|1021) /, rejecting: / (1040|1044|1045|1049|1142|1146|1290|1836) / };
+const SIGNS = { full: / (1114|1021) /, rejecting: / (1040|1044|1045|1049|1142|1146|1290|1792|1836) / };
 
 export class MysqlStore implements SharedStore {
   readonly faultOf = classifyBy(SIGNS);
   readonly maxValueBytes = MAX_VALUE_BYTES;
-  readonly #makePool: () => Pool;
+  readonly #driver: MysqlDriver;
+  readonly #connections: SqlConnections<Connection>;
   readonly #tlsFiles: FileFingerprints;
   readonly #table: string;
-  #pool: Pool;
+  readonly #names: readonly [database: string, table: string];
 
-  private constructor({ database, table, tlsCaFile }: MysqlStoreOptions, makePool: () => Pool) {
-    this.#makePool = makePool;
+  private constructor(options: MysqlStoreOptions, driver: MysqlDriver) {
+    const { database, table, tlsCaFile, maxConnections } = options;
+    this.#driver = driver;
+    this.#connections = new SqlConnections(driver, maxConnections);
     this.#tlsFiles = new FileFingerprints(tlsCaFile === undefined ? [] : [tlsCaFile]);
     this.#table = `${quoted(database)}.${quoted(table)}`;
-    this.#pool = makePool();
+    this.#names = [database, table];
   }
 
   /** @throws Error if the server does not respond or rejects the login, or the table cannot be created */
   static async open(options: MysqlStoreOptions): Promise<MysqlStore> {
-    const { createPool } = await import("mysql2/promise");
-    const store = new MysqlStore(options, () => createPool(poolOptions(options)));
+    const { createConnection } = await import("mysql2/promise");
+    const store = new MysqlStore(options, new MysqlDriver(options, createConnection));
     try {
+      // A slow login gets a deadline of its own.
+      await store.#connections.run(async () => {});
       await store.#makeTable(options);
+      await store.#allowImplicitDefaults();
       return store;
     } catch (error) {
       await store.close();
@@ -64,13 +62,14 @@ export class MysqlStore implements SharedStore {
     }
   }
 
+  /** Without `LIMIT`, the server's `sql_select_limit` could hide the row. */
   async get(key: string): Promise<Uint8Array | undefined> {
-    const text = `SELECT vault_key, vault_value FROM ${this.#table} WHERE vault_key = ?`;
+    const text = `SELECT vault_key, vault_value FROM ${this.#table} WHERE vault_key = ? LIMIT 1`;
     return (await this.#rows(text, [keyOf(key)]))[0]?.value;
   }
 
   list({ after, before }: StoreRange, limit: number): Promise<readonly StoreRecord[]> {
-    const text = `SELECT vault_key, vault_value FROM ${this.#table} WHERE vault_key > ? AND vault_key < ? ORDER BY vault_key LIMIT ${Math.trunc(limit)}`;
+    const text = `SELECT vault_key, vault_value FROM ${this.#table} WHERE ${IN_RANGE} ORDER BY vault_key LIMIT ${Math.trunc(limit)}`;
     return this.#rows(text, [keyOf(after), keyOf(before)]);
   }
 
@@ -104,12 +103,16 @@ export class MysqlStore implements SharedStore {
   }
 
   async remove({ after, before }: StoreRange): Promise<void> {
-    const text = `DELETE FROM ${this.#table} WHERE vault_key > ? AND vault_key < ?`;
+    const text = `DELETE FROM ${this.#table} WHERE ${IN_RANGE}`;
     await this.#run(text, [keyOf(after), keyOf(before)]);
   }
 
-  async close(): Promise<void> {
-    await this.#pool.end();
+  durabilityRisks(): Promise<readonly string[]> {
+    return this.#connections.run((connection) => durabilityRisksOf(connection, this.#names));
+  }
+
+  close(): Promise<void> {
+    return this.#connections.close();
   }
 
   async #rows(text: string, values: readonly Uint8Array[]): Promise<StoreRecord[]> {
@@ -124,26 +127,28 @@ export class MysqlStore implements SharedStore {
     text: string,
     values: readonly Uint8Array[] = [],
   ): Promise<Result> {
-    const statement = { sql: text, timeout: STATEMENT_MS };
     try {
-      const [result] = await this.#pool.execute<Result>(statement, values.map(asBuffer));
-      return result;
+      return await this.#connections.run(async (connection) => {
+        const [result] = await connection.execute<Result>(text, values.map(asBuffer));
+        if (!Array.isArray(result)) await commitIfOpen(connection, result);
+        return result;
+      });
     } catch (error) {
-      if (this.#tlsFiles.haveChanged()) this.#reloadTls();
+      if (this.#tlsFiles.haveChanged() && this.#driver.reloadTls()) this.#connections.renew();
       throw error;
     }
   }
 
-  /** Called when the server's CA file has changed. */
-  #reloadTls(): void {
-    const left = this.#pool;
-    try {
-      this.#pool = this.#makePool();
-    } catch {
-      // The file is missing while it is replaced, so the old CA stays until the next change.
-      return;
-    }
-    left.end().catch(() => {});
+  /** A table with a further column that has no default accepts rows only without strict mode. */
+  async #allowImplicitDefaults(): Promise<void> {
+    const columns = await this.#connections.run((connection) =>
+      unlessRejected(connection.query<RowDataPacket[]>(`SHOW COLUMNS FROM ${this.#table}`)),
+    );
+    const needsValue = ({ Field, Null, Default, Extra }: RowDataPacket): boolean =>
+      !/^vault_(key|value)$/i.test(Field) && Null === "NO" && Default === null && !Extra;
+    if (!columns?.[0].some(needsValue)) return;
+    this.#driver.inherited.add("sql_mode");
+    this.#connections.renew();
   }
 
   async #makeTable({ database, table, isReadOnly }: MysqlStoreOptions): Promise<void> {
@@ -177,25 +182,6 @@ export class MysqlStore implements SharedStore {
       `table ${database}.${table} does not exist or is not accessible, and this account may not create it. Run: ${statements.join("; ")};`,
     );
   }
-}
-
-function poolOptions(options: MysqlStoreOptions): PoolOptions {
-  const { server, username, password, tlsCaFile, maxConnections } = options;
-  return {
-    ...server,
-    ...MYSQL_OPTIONS,
-    stream: () => namedForMysql(connect({ ...server, keepAlive: true, noDelay: true }), server.host),
-    user: username,
-    password,
-    authPlugins: mysqlAuthPlugins(password),
-    ...(tlsCaFile !== undefined && {
-      ssl: { ca: trustAnchors(readFileSync(tlsCaFile)), verifyIdentity: true },
-    }),
-    connectionLimit: maxConnections,
-    // Requests wait for a free connection. If a lease renewal waits too long, the lease expires.
-    waitForConnections: true,
-    connectTimeout: CONNECT_MS,
-  };
 }
 
 function keyOf(key: string): Uint8Array {

@@ -55,7 +55,7 @@ export interface ObjectStoreOptions {
 }
 
 const MAX_VALUE_BYTES = 8 * 1024 * 1024;
-/** Versions are needed only for records of the cluster, the only ones that are replaced. */
+/** Remembering the versions of the cluster's small records saves a read for each lease renewal. */
 const MAX_SEEN_BYTES = 4096;
 const DELETED_AT_ONCE = 256;
 
@@ -95,9 +95,7 @@ export class ObjectStore implements SharedStore {
   }
 
   async get(key: string): Promise<Uint8Array | undefined> {
-    const found = await this.#repeated(() => this.#calls.read(this.#root + key));
-    if (found) this.#remember(key, found);
-    return found?.value;
+    return (await this.#read(key))?.value;
   }
 
   async list(range: StoreRange, limit: number): Promise<readonly StoreRecord[]> {
@@ -115,8 +113,7 @@ export class ObjectStore implements SharedStore {
 
   async replace(key: string, before: Uint8Array, value: Uint8Array): Promise<boolean> {
     const known = this.#seen.get(key);
-    if (known === undefined || !sameBytes(known.value, before)) await this.get(key);
-    const seen = this.#seen.get(key);
+    const seen = known !== undefined && sameBytes(known.value, before) ? known : await this.#read(key);
     if (seen === undefined || !sameBytes(seen.value, before)) return false;
     return this.#write(key, value, seen);
   }
@@ -151,6 +148,12 @@ export class ObjectStore implements SharedStore {
       (await this.#write(key, value, { version: this.#calls.foreignVersion }));
     if (isIgnored)
       throw new Error("this object store does not support conditional writes, so it cannot be used");
+  }
+
+  async #read(key: string): Promise<StoredObject | undefined> {
+    const found = await this.#repeated(() => this.#calls.read(this.#root + key));
+    if (found) this.#remember(key, found);
+    return found;
   }
 
   async #write(

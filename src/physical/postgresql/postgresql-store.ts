@@ -1,125 +1,12 @@
 // The shared log in PostgreSQL, with Vault's layout: `path` and `key` are the key, `value` is bytes.
-import { readFileSync } from "node:fs";
-import type { ConnectionOptions } from "node:tls";
-import type { Pool, PoolConfig } from "pg";
-import { trustOnly } from "#lib/base/trust-anchors.ts";
-import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
+import type { QueryResult } from "pg";
 import { storageAddressWords } from "#lib/sql/postgresql-address.ts";
 import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
 import { classifyBy } from "../fault-of.ts";
 import { MissingTableError } from "../missing-table.ts";
-import { connectionChecks, type Restrictions, restrictedTls, restrictionsOf } from "./restrictions.ts";
-
-interface Place {
-  readonly host: string;
-  readonly port: number;
-}
-
-interface ServerLogin {
-  /** Tried in this order. */
-  readonly places: readonly Place[];
-  readonly user: string | undefined;
-  readonly password: string | undefined;
-  readonly database: string | undefined;
-  readonly searchPath: string | undefined;
-  /** `false`: without TLS. In the order of preference. */
-  readonly tls: readonly (ConnectionOptions | false)[];
-  /** The files that `tls` is read from. */
-  readonly tlsFiles: readonly string[];
-  readonly crlFile: string | undefined;
-}
-
-const DEFAULT_PORT = 5432;
-const MODES = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"];
-
-/**
- * Parses `connection_url` as libpq does (https://www.postgresql.org/docs/current/libpq-connect.html).
- * @throws VaultError, or Error for a file that cannot be read
- */
-function serverLogin(
-  connectionUrl: string,
-  environment: Readonly<Record<string, string | undefined>>,
-  restrictions: Restrictions,
-): ServerLogin {
-  const words = storageAddressWords(connectionUrl);
-  // Compose files and Helm charts pass unset variables as empty ones.
-  const of = (word: string, variable: string): string | undefined =>
-    words.get(word) || environment[variable] || undefined;
-  const files = {
-    ca: of("sslrootcert", "PGSSLROOTCERT"),
-    cert: restrictions.sendsCertificate ? of("sslcert", "PGSSLCERT") : undefined,
-    key: restrictions.sendsCertificate ? of("sslkey", "PGSSLKEY") : undefined,
-    crl: restrictions.crlFile,
-  };
-  const passphrase = of("sslpassword", "PGSSLPASSWORD");
-  const places = placesOf(of("host", "PGHOST") ?? "localhost", of("port", "PGPORT") ?? "");
-  const tls = tlsOf(
-    of("sslmode", "PGSSLMODE") ?? restrictions.defaultMode,
-    { ...files, passphrase },
-    restrictions,
-  );
-  // PostgreSQL offers no TLS on a Unix socket, so libpq ignores sslmode there.
-  const isLocal = places.every(({ host }) => host.startsWith("/"));
-  return {
-    places,
-    user: of("user", "PGUSER"),
-    password: of("password", "PGPASSWORD"),
-    database: of("dbname", "PGDATABASE"),
-    searchPath: words.get("search_path") || searchPathIn(words.get("options") ?? ""),
-    tls: isLocal && !tls.includes(false) ? [...tls, false] : tls,
-    crlFile: files.crl,
-    tlsFiles: Object.values(files).filter((path) => path !== undefined),
-  };
-}
-
-/** @param options such as `-c search_path=app,public`, in which a backslash escapes a space */
-function searchPathIn(options: string): string | undefined {
-  const settings = [...options.matchAll(/(?:^|\s)(?:-c\s*|--)search[_-]path=((?:\\.|[^\s\\])+)/g)];
-  return settings.at(-1)?.[1]?.replace(/\\(.)/g, "$1");
-}
-
-function placesOf(hosts: string, ports: string): Place[] {
-  const list = ports.split(",");
-  return hosts.split(",").map((host, at) => {
-    const port = Number(list[at] || list[0] || DEFAULT_PORT);
-    if (!Number.isInteger(port) || port < 1 || port > 65_535)
-      throw new Error("connection_url: the port must be from 1 to 65535");
-    return { host: host || "localhost", port };
-  });
-}
-
-interface TlsFiles {
-  readonly ca: string | undefined;
-  readonly cert: string | undefined;
-  readonly key: string | undefined;
-  readonly passphrase: string | undefined;
-}
-
-function tlsOf(
-  mode: string,
-  { ca, cert, key, passphrase }: TlsFiles,
-  restrictions: Restrictions,
-): ServerLogin["tls"] {
-  if (!MODES.includes(mode)) throw new Error(`connection_url: sslmode must be one of ${MODES.join(", ")}`);
-  if (mode === "disable") return [false];
-  const anchors = ca === undefined || ca === "system" ? undefined : trustOnly(readFileSync(ca));
-  const files = {
-    ...anchors,
-    ...(cert !== undefined && { cert: readFileSync(cert) }),
-    ...(key !== undefined && { key: readFileSync(key), passphrase }),
-  };
-  // As in libpq, `require` verifies the certificate if a CA is given.
-  const checksChain = mode.startsWith("verify") || (mode === "require" && anchors !== undefined);
-  const secure: ConnectionOptions = {
-    ...files,
-    rejectUnauthorized: checksChain,
-    ...restrictedTls(restrictions),
-    ...(mode !== "verify-full" && { checkServerIdentity: () => undefined }),
-  };
-  if (restrictions.bindsChannel) return [secure];
-  if (mode === "allow") return [false, secure];
-  return mode === "prefer" ? [secure, false] : [secure];
-}
+import { PostgresqlServers } from "./postgresql-servers.ts";
+import { connectionChecks, restrictionsOf } from "./restrictions.ts";
+import { serverLogin } from "./server-login.ts";
 
 export interface PostgresqlStoreOptions {
   readonly connectionUrl: string;
@@ -130,17 +17,17 @@ export interface PostgresqlStoreOptions {
 }
 
 const MAX_VALUE_BYTES = 8 * 1024 * 1024;
-const CONNECT_MS = 3000;
-/** After this time without a response, statement and connection are abandoned. */
-const STATEMENT_MS = 5000;
 const ROOT = "coffer/";
+/** Applies to the statement's own transaction, because a pooler would pass a session's setting to others. */
+const AWAIT_DISK =
+  "CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'local', true) END";
 
 const UNDEFINED_TABLE = "42P01";
 const NO_RIGHTS = "42501";
 /** Another node has created the table at the same time. */
 const MADE_BY_ANOTHER = ["23505", "42P07"];
-/** The server is a standby. */
-const READ_ONLY = "25006";
+/** The SQLSTATE classes of missing features, invalid values, missing rights and internal errors. */
+const UNSUPPORTED = /^(0A|22|42|XX)\w{3}$/;
 const NO_TLS = /does not support SSL/;
 /** About one wrong passphrase in 256 yields valid padding, and then fails as an unsupported format. */
 const UNREADABLE_KEY = ["ERR_OSSL_BAD_DECRYPT", "ERR_OSSL_UNSUPPORTED"];
@@ -151,45 +38,29 @@ const SIGNS = { full: /^53100 /, rejecting: /^(28\w{3}|42501|42P01|3D000|25006|5
 export class PostgresqlStore implements SharedStore {
   readonly faultOf = classifyBy(SIGNS);
   readonly maxValueBytes = MAX_VALUE_BYTES;
-  readonly #makePool: (place: number) => Pool;
-  readonly #places: number;
-  readonly #tlsFiles: FileFingerprints;
-  readonly #crlFile: FileFingerprints;
+  readonly #servers: PostgresqlServers;
   #table: string;
-  #place = 0;
-  #pool: Pool;
+  /** The column `key` in the order of its bytes. */
+  #sortedKey = "key";
+  /** Ends each write. Empty if the server rejects `AWAIT_DISK`. */
+  #durably = "";
 
-  private constructor(table: string, login: ServerLogin, makePool: (place: number) => Pool) {
-    const { places, tlsFiles, crlFile } = login;
+  private constructor(table: string, servers: PostgresqlServers) {
     this.#table = quoted(table);
-    this.#places = places.length;
-    this.#tlsFiles = new FileFingerprints(tlsFiles);
-    this.#crlFile = new FileFingerprints(crlFile === undefined ? [] : [crlFile]);
-    this.#makePool = makePool;
-    this.#pool = makePool(0);
+    this.#servers = servers;
   }
 
   /** @throws Error if no server responds, the login is rejected, or the table cannot be created */
   static async open(options: PostgresqlStoreOptions): Promise<PostgresqlStore> {
     const { connectionUrl, table, maxConnections } = options;
     const restrictions = restrictionsOf(storageAddressWords(connectionUrl), (name) => process.env[name]);
-    const first = serverLogin(connectionUrl, process.env, restrictions);
-    const { Client, Pool } = await import("pg");
-    const checks = connectionChecks(Client, restrictions);
+    const readLogin = () => serverLogin(connectionUrl, process.env, restrictions);
+    const first = readLogin();
+    const checks = connectionChecks((await import("pg")).Client, restrictions);
     let failure: unknown;
-    for (const at of first.tls.keys()) {
-      const pool = (place: number): Pool => {
-        // Read again for each pool, since certificates are renewed.
-        const login = serverLogin(connectionUrl, process.env, restrictions);
-        const made = new Pool({
-          ...poolConfig(login, { place, tls: login.tls[at] ?? false, maxConnections }),
-          ...checks,
-        });
-        // An idle connection was lost. The next request opens a new one.
-        made.on("error", () => {});
-        return made;
-      };
-      const store = new PostgresqlStore(table, first, pool);
+    for (const tlsChoice of first.tls.keys()) {
+      const servers = new PostgresqlServers({ readLogin, checks, tlsChoice, maxConnections });
+      const store = new PostgresqlStore(table, servers);
       try {
         await store.#prepare(options, first.searchPath);
         return store;
@@ -217,7 +88,7 @@ export class PostgresqlStore implements SharedStore {
   async list({ after, before }: StoreRange, limit: number): Promise<readonly StoreRecord[]> {
     const [path, first] = placeOf(after);
     const [, last] = placeOf(before);
-    const text = `SELECT key, value FROM ${this.#table} WHERE path = $1 AND key > $2 AND key < $3 ORDER BY key LIMIT $4`;
+    const text = `SELECT key, value FROM ${this.#table} WHERE ${this.#inRange} ORDER BY ${this.#sortedKey} LIMIT $4`;
     const rows = await this.#rows(text, [path, first, last, limit]);
     const folder = after.slice(0, after.indexOf("/") + 1);
     return rows.map(({ key, value }) => ({ key: folder + key, value }));
@@ -227,12 +98,12 @@ export class PostgresqlStore implements SharedStore {
     if (after === undefined) return this.#insert(key, value, "DO NOTHING");
     const text = `INSERT INTO ${this.#table} (parent_path, path, key, value) SELECT $3::text, $1::text, $2::text, $4::bytea WHERE EXISTS (SELECT 1 FROM ${this.#table} WHERE path = $5 AND key = $6 AND value = $7) ON CONFLICT DO NOTHING`;
     const values = [...placeOf(key), `/${ROOT}`, value, ...placeOf(after.key), after.value];
-    return (await this.#run(text, values)).rowCount === 1;
+    return (await this.#write(text, values)) === 1;
   }
 
   async replace(key: string, before: Uint8Array, value: Uint8Array): Promise<boolean> {
     const text = `UPDATE ${this.#table} SET value = $4 WHERE path = $1 AND key = $2 AND value = $3`;
-    return (await this.#run(text, [...placeOf(key), before, value])).rowCount === 1;
+    return (await this.#write(text, [...placeOf(key), before, value])) === 1;
   }
 
   async put(key: string, value: Uint8Array): Promise<void> {
@@ -242,59 +113,67 @@ export class PostgresqlStore implements SharedStore {
   async remove({ after, before }: StoreRange): Promise<void> {
     const [path, first] = placeOf(after);
     const [, last] = placeOf(before);
-    const text = `DELETE FROM ${this.#table} WHERE path = $1 AND key > $2 AND key < $3`;
-    await this.#run(text, [path, first, last]);
+    const text = `DELETE FROM ${this.#table} WHERE ${this.#inRange}`;
+    await this.#write(text, [path, first, last]);
   }
 
-  async close(): Promise<void> {
-    await this.#pool.end();
+  async durabilityRisks(): Promise<readonly string[]> {
+    const [found] = await this.#probe(
+      `SELECT current_setting('fsync') AS fsync, current_setting('synchronous_commit') AS commits,
+        (SELECT relpersistence FROM pg_class WHERE oid = $1::regclass) AS persistence`,
+      [this.#table],
+    ).then((rows) => rows ?? []);
+    return [
+      found?.fsync === "off" && "fsync is off: set it to on",
+      found?.commits === "off" && this.#durably === "" && "synchronous_commit is off: set it to on",
+      found?.persistence === "u" &&
+        `a crash empties the unlogged table: run ALTER TABLE ${this.#table} SET LOGGED`,
+    ].filter((risk) => risk !== false);
+  }
+
+  close(): Promise<void> {
+    return this.#servers.close();
+  }
+
+  get #inRange(): string {
+    return `path = $1 AND ${this.#sortedKey} > $2 AND ${this.#sortedKey} < $3`;
   }
 
   async #insert(key: string, value: Uint8Array, onConflict: string): Promise<boolean> {
     const text = `INSERT INTO ${this.#table} (parent_path, path, key, value) VALUES ($3, $1, $2, $4) ON CONFLICT ${onConflict}`;
-    return (await this.#run(text, [...placeOf(key), `/${ROOT}`, value])).rowCount === 1;
+    return (await this.#write(text, [...placeOf(key), `/${ROOT}`, value])) === 1;
   }
 
   async #rows(text: string, values: readonly unknown[]): Promise<{ key: string; value: Uint8Array }[]> {
     return (await this.#run(text, values)).rows;
   }
 
-  async #run(text: string, values: readonly unknown[] = []) {
-    this.#followCrl();
-    const pool = this.#pool;
+  /** @returns the number of rows */
+  async #write(text: string, values: readonly unknown[]): Promise<number | null> {
+    return (await this.#run(text + this.#durably, values)).rowCount;
+  }
+
+  #run(text: string, values: readonly unknown[] = []): Promise<QueryResult> {
+    return this.#servers.query(text, values.map(asBuffer));
+  }
+
+  /** For what some accounts or compatible servers cannot run. @returns `undefined` if it is rejected */
+  async #probe(text: string, values: readonly unknown[] = []): Promise<QueryResult["rows"] | undefined> {
     try {
-      return await pool.query(text, values.map(asBuffer));
+      return (await this.#run(text, values)).rows;
     } catch (error) {
-      if (this.#pool === pool) this.#moveOn(error);
+      if (UNSUPPORTED.test(Object(error).code)) return undefined;
       throw error;
     }
   }
 
-  /** Switches to the next server, since only one is the primary. Reads changed certificates again. */
-  #moveOn(error: unknown): void {
-    const code = (error as { readonly code?: string }).code ?? "";
-    const isResponse = /^[0-9A-Z]{5}$/.test(code) && !code.startsWith("57P") && !code.startsWith("08");
-    const isElsewhere = this.#places > 1 && (!isResponse || code === READ_ONLY);
-    if (!this.#tlsFiles.haveChanged() && !isElsewhere) return;
-    this.#replacePool(isElsewhere ? (this.#place + 1) % this.#places : this.#place);
-  }
-
-  /** An outdated CRL causes no error that would prompt a reload. */
-  #followCrl(): void {
-    // An ended pool would abandon its waiting queries.
-    if (this.#pool.waitingCount === 0 && this.#crlFile.haveChanged()) this.#replacePool(this.#place);
-  }
-
-  #replacePool(place: number): void {
-    const left = this.#pool;
-    try {
-      this.#pool = this.#makePool(place);
-    } catch {
-      // A file is missing while it is replaced: the former certificates stay until it has changed once more.
-      return;
-    }
-    this.#place = place;
-    left.end().catch(() => {});
+  async #adaptToServer(): Promise<void> {
+    if (await this.#probe(`SELECT ${AWAIT_DISK}`)) this.#durably = ` RETURNING ${AWAIT_DISK}`;
+    // A table that was created without Vault's collation has the database's, in which `~` may sort first.
+    const misplaced = await this.#probe(
+      `SELECT key FROM (SELECT key FROM ${this.#table} WHERE false UNION ALL SELECT 'a') AS keys WHERE key > '~'`,
+    );
+    if (misplaced?.length) this.#sortedKey = 'key COLLATE "C"';
   }
 
   async #prepare(options: PostgresqlStoreOptions, searchPath: string | undefined): Promise<void> {
@@ -302,9 +181,10 @@ export class PostgresqlStore implements SharedStore {
       try {
         if (searchPath) this.#table = await this.#tableIn(searchPath, quoted(options.table));
         await this.#makeTable(options);
+        await this.#adaptToServer();
         return;
       } catch (error) {
-        if (place >= this.#places - 1) throw error;
+        if (place >= this.#servers.count - 1) throw error;
       }
     }
   }
@@ -358,24 +238,6 @@ export class PostgresqlStore implements SharedStore {
       throw new Error(`table ${name} does not exist, and this account may not create it. Run: ${statement};`);
     });
   }
-}
-
-function poolConfig(
-  { places, user, password, database }: ServerLogin,
-  of: { readonly place: number; readonly tls: ServerLogin["tls"][number]; readonly maxConnections: number },
-): PoolConfig {
-  return {
-    ...places[of.place],
-    user,
-    password,
-    database,
-    ssl: of.tls,
-    max: of.maxConnections,
-    application_name: "coffer",
-    connectionTimeoutMillis: CONNECT_MS,
-    query_timeout: STATEMENT_MS,
-    keepAlive: true,
-  };
 }
 
 /** Splits `folder/name` into path and key, as Vault does. */

@@ -88,7 +88,7 @@ export interface ConnectionChecks {
   onConnect(client: ClientBase): Promise<void>;
 }
 
-/** Pool options that check each new connection. The driver itself accepts any login method and server. */
+/** Checks each new connection. The driver itself accepts any login method and server. */
 export function connectionChecks(base: typeof Client, restrictions: Restrictions): ConnectionChecks {
   class RestrictedClient extends base {
     readonly #login = new WatchedLogin(restrictions, Error);

@@ -2,7 +2,8 @@
 // key-value stores and object stores can implement it (`src/physical/`).
 //
 // Keys have the form `folder/name`, in ASCII, and are compared by their bytes. After an error, the outcome of
-// a write is unknown: callers find it out (`confirmed-writes.ts`).
+// a write is unknown: callers find it out (`confirmed-writes.ts`). A write that succeeds is committed: other
+// connections see it, and it survives a restart of the store. Every call ends, also if the store is silent.
 
 /** `refusing`: the store rejects requests, for example because of missing permissions. */
 export type StoreFault = "unreachable" | "full" | "refusing";
@@ -51,6 +52,9 @@ export interface SharedStore {
   put(key: string, value: Uint8Array): Promise<void>;
 
   remove(range: StoreRange): Promise<void>;
+
+  /** The store's settings that can lose acknowledged writes, as far as this account may read them. */
+  durabilityRisks?(): Promise<readonly string[]>;
 
   close(): Promise<void>;
 }

@@ -214,7 +214,10 @@ async function checkSharedStorage(settings: SharedStoreSettings): Promise<Check>
   try {
     const store = await inspectStore(settings);
     const lease = await store.get(LEASE_KEY);
+    const risks = (await store.durabilityRisks?.().catch(() => undefined)) ?? [];
     await store.close();
+    if (risks.length > 0)
+      return { name, status: "warn", message: `it can lose acknowledged writes: ${risks.join("; ")}` };
     const message = lease
       ? "it responds, and contains a cluster"
       : "it responds, and is empty: a new cluster will start there";

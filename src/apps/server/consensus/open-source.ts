@@ -34,6 +34,7 @@ export async function openSource(options: SourceOptions): Promise<LogSource> {
         logger.warn(`storage ${type} is not responding yet`, { reason }),
       ),
       type,
+      telemetry,
       hasNoClusterPort: !data.addresses.isClustered,
       onCluster,
     });

@@ -3,6 +3,7 @@ import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
 import { fetchState, findState } from "#cluster/state-transfer/stored-state.ts";
+import { gauge } from "#lib/metrics/reading.ts";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";
 import { newStateDirectory } from "#storage/disk/state-directory.ts";
@@ -10,10 +11,12 @@ import { writeSecondState } from "#storage/level/second-state.ts";
 import { BEGINNING } from "#storage/raft/recovery/plan-recovery.ts";
 import { ReplicatedNode } from "#storage/replicated/replicated-node.ts";
 import { DEFAULT_NODE_LIMITS, type NodeStart } from "#storage/replicated/replicated-node-options.ts";
+import { DurabilityWatch } from "#storage/shared-log/durability-watch.ts";
 import { JoinRequests } from "#storage/shared-log/join-requests.ts";
 import { SharedLog } from "#storage/shared-log/shared-log.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
+import type { ConsensusTelemetry } from "../observability/threads/consensus-telemetry.ts";
 import { systemClock } from "../system-clock.ts";
 import type { LogSource, LogStatus, NodeParts, RunningNode, SourceContext } from "./log-source.ts";
 import { whileStarting } from "./open-store.ts";
@@ -25,6 +28,7 @@ export interface SharedSourceOptions extends SourceContext {
   /** As the configuration names it. */
   readonly type: string;
   readonly hasNoClusterPort: boolean;
+  readonly telemetry: Pick<ConsensusTelemetry, "gauges">;
   /** The store contains a cluster, whose name the members need. */
   readonly onCluster: (ids: ClusterIds) => void;
 }
@@ -36,12 +40,15 @@ export class SharedSource implements LogSource {
   readonly #options: SharedSourceOptions;
   readonly electionTimeoutMs = 0;
   readonly applicants: JoinRequests;
+  readonly #durability: DurabilityWatch;
   #log: SharedLog | undefined;
   #states: StoredStates | undefined;
 
   constructor(options: SharedSourceOptions) {
     this.#options = options;
     this.applicants = new JoinRequests(options.store, () => this.#states?.want());
+    this.#durability = new DurabilityWatch(options);
+    options.telemetry.gauges(() => [gauge("coffer.storage_durability_risks", this.#durability.count)]);
   }
 
   recover(): Promise<NodeStart> {
@@ -128,6 +135,7 @@ export class SharedSource implements LogSource {
   }
 
   async close(): Promise<void> {
+    this.#durability.close();
     await this.#states?.close();
     await this.#log?.close();
     await this.#options.store.close();
