@@ -16,7 +16,8 @@ import { UnsealPeer } from "#test/cluster/unseal-peer.ts";
 import { readOptions } from "#test/command/read-options.ts";
 import { runCommand } from "#test/run-command.ts";
 import { chosenStore } from "#test/shared-store/servers/chosen-store.ts";
-import { StoreOnTheWay } from "#test/shared-store/servers/store-on-the-way.ts";
+import { StoreProxy } from "#test/shared-store/servers/store-proxy.ts";
+import { STORES } from "#test/shared-store/servers/store-servers.ts";
 import { checkOut } from "../../bench/beside/commit-tree.ts";
 import { RELEASED } from "../release/previous-release.ts";
 
@@ -63,7 +64,8 @@ async function loadPeer({ node, cluster }: UnsealPeer): Promise<number> {
 
 const folder = mkdtempSync(join(tmpdir(), "coffer-released-"));
 try {
-  await using store = storage && (await StoreOnTheWay.start(storage));
+  await using server = storage && (await STORES[storage].start());
+  using proxy = server && (await StoreProxy.to(server.port));
   await using peer = options.peer ? await UnsealPeer.start() : undefined;
   const words = ["-local", `-duration=${seconds}s`, `-rate=${rate}`, `-seed=${options.seed}`];
   if (options.only) words.push(`-fault=${options.only}`);
@@ -78,8 +80,11 @@ try {
     shared: {},
     args: [],
   });
-  const faults = { ...(peer && peerFaults(peer)), ...(store && storeFaults(store)) };
-  const dependencies = { seal: peer?.seal(), storage: store?.storage, faults };
+  const faults = {
+    ...(peer && peerFaults(peer)),
+    ...(storage && server && proxy && storeFaults(storage, server, proxy)),
+  };
+  const dependencies = { seal: peer?.seal(), storage: proxy && server?.storage(proxy.port), faults };
   const codes = await Promise.all([runChaos(call, dependencies), peer ? loadPeer(peer) : 0]);
   process.exitCode = Math.max(...codes);
 } catch (error) {

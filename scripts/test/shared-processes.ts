@@ -10,6 +10,7 @@ export const BOOKKEEPING = "[runner]";
 const OWN_PROCESS = [
   // Servers take their time: let the runner find the next free core for each such file.
   /#test\/(browser|cluster|server|durability|shared-store\/servers)\/(?!free-port|node-certificate)/,
+  /\brunStoreContract\b/,
   /process\.(memoryUsage|cpuUsage|umask|chdir)\b/,
   /process\.env\.\w+ = /,
   /\blowerPriority\(/,

@@ -4,18 +4,24 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
-import { sameBytes, utf8 } from "#lib/base/bytes.ts";
+import { sameBytes, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { CertificateOptions } from "#lib/crypto/self-signed-certificate.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
 import { until } from "#test/until.ts";
+import { faultContract } from "./shared-store-faults.ts";
 
 export interface StoreSubject<Server extends AsyncDisposable> {
   readonly name: string;
   /** For node:test: false, or why the tests are skipped. */
   readonly skip: string | false;
   start(): Promise<Server>;
-  /** A connection to the store of this name, which is empty at first. */
-  open(server: Server, name: string): Promise<SharedStore>;
+  portOf(server: Server): number;
+  /** A connection to the store of this name, which is empty at first. @param port the server's, or a proxy's */
+  open(server: Server, name: string, port: number): Promise<SharedStore>;
+  /** Kills the server and starts it again. Absent: it is a fake that keeps its data in memory. */
+  restart?(server: Server): Promise<void>;
+  /** Unusual but legal defaults for new sessions, by name. Each function returns one that undoes it. */
+  readonly defaults?: Readonly<Record<string, (server: Server) => Promise<() => Promise<unknown>>>>;
   /** Tests of this store alone. */
   more?(server: () => Server): void;
 }
@@ -24,26 +30,80 @@ export interface StoreSubject<Server extends AsyncDisposable> {
 const BYTES = Uint8Array.from({ length: 512 }, (_, at) => at);
 
 export function runStoreContract<Server extends AsyncDisposable>(subject: StoreSubject<Server>): void {
-  const { name, skip, start, open, more } = subject;
+  const { name, skip, start, portOf, restart, defaults = {}, more } = subject;
   describe(name, { skip }, () => {
     let server: Server;
+    let made = 0;
+    const open = (at: string, port = portOf(server)) => subject.open(server, at, port);
+    const openTwo: OpenTwo = async () => {
+      const at = `contract${++made}`;
+      const stores = [await open(at), await open(at)] as const;
+      return { stores, ended: async () => void (await Promise.all(stores.map((store) => store.close()))) };
+    };
     before(async () => {
       server = await start();
     });
     after(() => server[Symbol.asyncDispose]());
-    contract((at) => open(server, at));
+    contract(openTwo);
+    faultContract({ open, port: () => portOf(server) });
+    if (restart) restartContract(openTwo, () => restart(server));
+    for (const [title, apply] of Object.entries(defaults))
+      describe(`with ${title}`, () => {
+        let undo: () => Promise<unknown>;
+        before(async () => {
+          undo = await apply(server);
+        });
+        after(() => undo());
+        contract(openTwo);
+      });
     more?.(() => server);
   });
 }
 
-function contract(open: (name: string) => Promise<SharedStore>): void {
-  let made = 0;
-  /** Two connections to a new store. */
-  const openTwo = async () => {
-    const at = `contract${++made}`;
-    const stores = [await open(at), await open(at)] as const;
-    return { stores, ended: async () => void (await Promise.all(stores.map((store) => store.close()))) };
-  };
+export async function killAndStart(server: {
+  kill(): Promise<void>;
+  startAgain(): Promise<void>;
+}): Promise<void> {
+  await server.kill();
+  await server.startAgain();
+}
+
+/** Opens two connections to a new store. */
+type OpenTwo = () => Promise<{ stores: readonly [SharedStore, SharedStore]; ended(): Promise<void> }>;
+
+/** One write of each kind, each with what the log contains afterward. */
+const WRITES: readonly (readonly [(store: SharedStore) => Promise<unknown>, string])[] = [
+  [(store) => store.create("log/01", utf8("a")), "a"],
+  [(store) => store.create("log/02", utf8("b"), { key: "log/01", value: utf8("a") }), "a,b"],
+  [(store) => store.put("log/03", utf8("c")), "a,b,c"],
+  [(store) => store.remove({ after: "log/", before: "log/02" }), "b,c"],
+  [(store) => store.replace("log/02", utf8("b"), utf8("d")), "d,c"],
+];
+
+async function logIn(store: SharedStore): Promise<string> {
+  const records = await store.list({ after: "log/", before: "log/~" }, 10);
+  return records.map(({ value }) => utf8Text(value)).join();
+}
+
+function restartContract(openTwo: OpenTwo, restart: () => Promise<void>): void {
+  test("acknowledged writes survive a crash of the server", async (t) => {
+    const { stores, ended } = await openTwo();
+    t.after(ended);
+    for (const [write] of WRITES) await write(stores[0]);
+    await restart();
+    assert.equal(await until("it reads again", () => logIn(stores[0])), WRITES.at(-1)?.[1]);
+  });
+}
+
+function contract(openTwo: OpenTwo): void {
+  test("a second connection sees each acknowledged write at once", async (t) => {
+    const { stores, ended } = await openTwo();
+    t.after(ended);
+    for (const [write, log] of WRITES) {
+      await write(stores[0]);
+      assert.equal(await logIn(stores[1]), log);
+    }
+  });
 
   test("of many writers of one key, one succeeds, and all read what it wrote", async () => {
     const { stores, ended } = await openTwo();

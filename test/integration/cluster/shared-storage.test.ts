@@ -5,6 +5,7 @@ import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { startCluster } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
+import { runCommand } from "#test/run-command.ts";
 import { until } from "#test/until.ts";
 
 const skip = postgresqlMissing();
@@ -35,6 +36,18 @@ async function tests(): Promise<void> {
       "SELECT count(*) AS n FROM vault_kv_store WHERE position('canary-word'::bytea IN value) > 0",
     );
     assert.equal(Number(rows[0]?.n), 0);
+  });
+
+  test("the log, a metric and diagnose report that the database runs without fsync", async () => {
+    const node = cluster.node(0);
+    assert.match(cluster.output, /storage postgresql can lose acknowledged writes.*fsync is off/);
+    const metrics = await cluster.root(node).get("/v1/sys/metrics?format=prometheus");
+    assert.match(metrics.text, /^coffer_storage_durability_risks 1$/m);
+    const { stdout } = await runCommand(`operator diagnose -skip=listener -config=${node.configPath}`);
+    assert.match(
+      stdout,
+      /warning \] Check Storage postgresql: it can lose acknowledged writes: fsync is off/,
+    );
   });
 
   test("a killed leader is followed by another node, and a paused one serves nothing when it wakes", async () => {

@@ -30,5 +30,7 @@ async function forward(target: string, request: IncomingMessage, response: Serve
   const sent = send(target, { method, path, headers, agent: false }).end(body);
   const [received] = (await once(sent, "response")) as [IncomingMessage];
   const content = Buffer.concat(await received.toArray());
-  response.writeHead(received.statusCode ?? 502, received.headers).end(content);
+  // moto closes each connection, whereas DynamoDB keeps them open.
+  const { connection: _, ...passedOn } = received.headers;
+  response.writeHead(received.statusCode ?? 502, passedOn).end(content);
 }

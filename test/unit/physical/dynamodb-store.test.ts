@@ -58,7 +58,8 @@ runStoreContract({
     const moto = stack.use(await Moto.start());
     return Object.assign(stack, { moto, proxy: stack.use(await startSerialProxy(moto.origin)) });
   },
-  open: ({ moto, proxy }, table) => storeIn(moto, { table, address: proxy.origin }),
+  portOf: ({ proxy }) => Number(new URL(proxy.origin).port),
+  open: ({ moto }, table, port) => storeIn(moto, { table, address: `http://127.0.0.1:${port}` }),
   more: (started) => {
     const server = () => started().moto;
     test("a missing table is created, paid per request or with the capacity that is set", async () => {

@@ -12,25 +12,38 @@ import { S3Bucket } from "#physical/objects/s3-bucket.ts";
 import { cloudContext } from "#test/cloud-context.ts";
 import { consulMissing, etcdMissing, KeyValueServer } from "#test/databases/key-value-stores.ts";
 import { askMinio, KEYS, makeBucket, minioMissing, REGION, startMinio } from "#test/object-stores/minio.ts";
-import { runStoreContract } from "../../conformance/shared-store-contract.ts";
+import { StoreProxy } from "#test/shared-store/servers/store-proxy.ts";
+import { killAndStart, runStoreContract } from "../../conformance/shared-store-contract.ts";
 
 const common = { tls: {}, maxConnections: 4 };
+const realServer = { portOf: ({ port }: KeyValueServer) => port, restart: killAndStart };
+const addressOf = (port: number) => `http://127.0.0.1:${port}`;
 
 function etcdStore(path: string, addresses: readonly string[]): Promise<EtcdStore> {
   return EtcdStore.open({ ...common, addresses, path, username: undefined, password: undefined });
 }
 
-runStoreContract({
+runStoreContract<KeyValueServer>({
   name: "etcd",
   skip: etcdMissing(),
   start: () => KeyValueServer.etcd(),
-  open: ({ address }, name) => etcdStore(`/${name}/`, [address]),
+  ...realServer,
+  open: (_, name, port) => etcdStore(`/${name}/`, [addressOf(port)]),
   more: (server) => {
     test("of several servers, one that is gone is passed over", async () => {
       const gone = "http://127.0.0.1:1";
       await assert.rejects(etcdStore("/several/", [gone]), /connection refused/);
       const store = await etcdStore("/several/", [gone, server().address]);
       assert.equal(await store.create("log/01", new Uint8Array([1])), true);
+      await store.close();
+    });
+
+    test("of several servers, one that is silent is passed over at the start", async () => {
+      using silent = await StoreProxy.to(server().port);
+      silent.silence();
+      const store = await etcdStore("/silent/", [addressOf(silent.port), server().address]);
+      assert.equal(await store.create("log/01", new Uint8Array([1])), true);
+      assert.deepEqual(await store.durabilityRisks(), []);
       await store.close();
     });
 
@@ -56,6 +69,13 @@ runStoreContract({
       assert.deepEqual([await listed(64), await listed(7)], [keys, keys.slice(0, 7)]);
     });
   },
+});
+
+test("etcd: running without fsync is a durability risk", { skip: etcdMissing() }, async (t) => {
+  await using server = await KeyValueServer.etcd("--unsafe-no-fsync");
+  const store = await etcdStore("/risks/", [server.address]);
+  t.after(() => store.close());
+  assert.match((await store.durabilityRisks()).join(), /--unsafe-no-fsync/);
 });
 
 /** Asks what the store itself never does. */
@@ -101,17 +121,37 @@ test("etcd: credentials work before and after authentication is enabled", {
   assert.deepEqual(await store.get("log/01"), new Uint8Array([1]));
 });
 
-runStoreContract({
+function consulStore(path: string, address: string): Promise<ConsulStore> {
+  return ConsulStore.open({ ...common, addresses: [address], path, token: undefined });
+}
+
+test("Consul: development mode is a durability risk", { skip: consulMissing() }, async (t) => {
+  await using server = await KeyValueServer.consul("-dev");
+  const store = await consulStore("risks", server.address);
+  t.after(() => store.close());
+  assert.match((await store.durabilityRisks()).join(), /-dev/);
+});
+
+runStoreContract<KeyValueServer>({
   name: "Consul",
   skip: consulMissing(),
   start: () => KeyValueServer.consul(),
-  open: ({ address }, path) => ConsulStore.open({ ...common, addresses: [address], path, token: undefined }),
+  ...realServer,
+  open: (_, path, port) => consulStore(path, addressOf(port)),
+  more: (server) => {
+    test("a server with a data directory has no durability risk", async (t) => {
+      const store = await consulStore("risks", server().address);
+      t.after(() => store.close());
+      assert.deepEqual(await store.durabilityRisks(), []);
+    });
+  },
 });
 
-runStoreContract({
+runStoreContract<KeyValueServer>({
   name: "S3",
   skip: minioMissing(),
   start: startMinio,
+  ...realServer,
   open: storeInBucket,
   more: (server) => {
     test("no write succeeds when the bucket is gone", async () => {
@@ -125,7 +165,11 @@ runStoreContract({
   },
 });
 
-async function storeInBucket(server: KeyValueServer, bucket: string): Promise<ObjectStore> {
+async function storeInBucket(
+  server: KeyValueServer,
+  bucket: string,
+  port = server.port,
+): Promise<ObjectStore> {
   await makeBucket(server, bucket);
   const source = {
     obtain: async () => ({ value: KEYS, endsAtMs: undefined }),
@@ -134,6 +178,6 @@ async function storeInBucket(server: KeyValueServer, bucket: string): Promise<Ob
   };
   const context = cloudContext();
   const settings = { region: REGION, credentials: source, context, kmsKeyId: undefined };
-  const calls = new S3Bucket({ ...common, ...settings, address: `${server.address}/${bucket}` });
+  const calls = new S3Bucket({ ...common, ...settings, address: `${addressOf(port)}/${bucket}` });
   return ObjectStore.open(calls, { path: "a&b'c", pause: context.pause, isReadOnly: false });
 }

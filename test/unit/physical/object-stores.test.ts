@@ -19,13 +19,14 @@ const context = cloudContext();
 const common = { tls: {}, maxConnections: 4, context };
 const opening = { pause: context.pause, isReadOnly: false };
 const LEASE = "cluster/lease";
+const portOf = ({ address }: { readonly address: string }) => Number(new URL(address).port);
 
 function credentials<C>(value: C): CredentialSource<C> {
   return { obtain: async () => ({ value, endsAtMs: undefined }), files: [], isAboutCredentials: () => false };
 }
 
 function gcsStore(
-  { address: endpoint, token }: FakeGcs,
+  { address: endpoint, token }: Pick<FakeGcs, "address" | "token">,
   path: string,
   bucket = BUCKET,
 ): Promise<ObjectStore> {
@@ -33,11 +34,12 @@ function gcsStore(
   return ObjectStore.open(calls, { ...opening, path });
 }
 
-runStoreContract({
+runStoreContract<FakeGcs>({
   name: "Google Cloud Storage",
   skip: false,
   start: () => FakeGcs.start(),
-  open: gcsStore,
+  portOf,
+  open: ({ token }, path, port) => gcsStore({ address: `http://127.0.0.1:${port}`, token }, path),
   more: (server) => {
     test("a missing bucket and wrong credentials are told at the start", async () => {
       await assert.rejects(
@@ -67,7 +69,7 @@ runStoreContract({
 });
 
 function azureStore(
-  { address: endpoint, accountKey }: FakeBlobs,
+  { address: endpoint, accountKey }: Pick<FakeBlobs, "address" | "accountKey">,
   container: string,
   proof: AzureProof = { accountKey },
 ): Promise<ObjectStore> {
@@ -75,11 +77,13 @@ function azureStore(
   return ObjectStore.open(new BlobContainer({ ...common, ...account }), { ...opening, path: "a b/ü" });
 }
 
-runStoreContract({
+runStoreContract<FakeBlobs>({
   name: "Azure Blob Storage",
   skip: false,
   start: () => FakeBlobs.start(),
-  open: azureStore,
+  portOf,
+  open: ({ address, accountKey }, container, port) =>
+    azureStore({ address: address.replace(/:\d+/, `:${port}`), accountKey }, container),
   more: (server) => {
     test("a token does as well as the account's key, and a wrong one is told", async () => {
       const { token } = server();

@@ -6,12 +6,23 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { Client } from "pg";
 import { PostgresqlStore } from "#physical/postgresql/postgresql-store.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
+import { Pgbouncer, pgbouncerMissing } from "#test/databases/pgbouncer.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
-import { requireNewAuthority, runStoreContract } from "../../conformance/shared-store-contract.ts";
+import { until } from "#test/until.ts";
+import {
+  killAndStart,
+  requireNewAuthority,
+  runStoreContract,
+} from "../../conformance/shared-store-contract.ts";
 
-function urlOf({ port }: Postgresql, login = "postgres:root-pw", query = "sslmode=require"): string {
+function urlOf(
+  { port }: Pick<Postgresql, "port">,
+  login = "postgres:root-pw",
+  query = "sslmode=require",
+): string {
   return `postgres://${login}@127.0.0.1:${port}/postgres?${query}`;
 }
 
@@ -23,12 +34,80 @@ function storeIn(
   return PostgresqlStore.open({ connectionUrl: url, table, maxConnections: 4 });
 }
 
+/** Commits return before they are written, and nothing else writes them for ten seconds. */
+const LAZY_COMMITS = { synchronous_commit: "off", wal_writer_delay: "10s" };
+
+function sessionDefaults(...assignments: readonly string[]) {
+  return async (server: Postgresql) => {
+    for (const assignment of assignments) await server.query(`ALTER DATABASE postgres SET ${assignment}`);
+    return () => server.query("SET statement_timeout = 0; ALTER DATABASE postgres RESET ALL");
+  };
+}
+
 runStoreContract({
   name: "PostgreSQL",
   skip: postgresqlMissing(),
-  start: () => Postgresql.start(),
-  open: (server, name) => storeIn(server, undefined, name),
+  start: () => Postgresql.start(LAZY_COMMITS),
+  portOf: ({ port }) => port,
+  open: (server, name, port) => storeIn(server, urlOf({ port }), name),
+  restart: killAndStart,
+  defaults: {
+    "serializable transactions": sessionDefaults("default_transaction_isolation = serializable"),
+    "repeatable reads and short timeouts": sessionDefaults(
+      "default_transaction_isolation = 'repeatable read'",
+      "lock_timeout = 1",
+      "statement_timeout = 200",
+    ),
+    "other encodings": sessionDefaults(
+      "bytea_output = escape",
+      "client_encoding = SJIS",
+      "standard_conforming_strings = off",
+    ),
+  },
   more: (server) => {
+    test("a write waits for a lock although the server's timeouts are shorter", async (t) => {
+      t.after(await sessionDefaults("statement_timeout = 200", "lock_timeout = 1")(server()));
+      const store = await storeIn(server(), undefined, "locked");
+      const holder = new Client(urlOf(server(), undefined, ""));
+      t.after(() => Promise.all([store.close(), holder.end()]));
+      await holder.connect();
+      await holder.query("SET statement_timeout = 0; BEGIN; LOCK TABLE locked");
+      const created = store.create("log/01", new Uint8Array([1]));
+      const waiting = "SELECT 1 FROM pg_locks WHERE NOT granted AND waitstart < now() - interval '300 ms'";
+      await Promise.race([created, until("it waits", async () => (await server().query(waiting))[0])]);
+      await holder.query("COMMIT");
+      assert.equal(await created, true);
+    });
+
+    test("keys are ordered by their bytes in a table with a linguistic collation", async (t) => {
+      await server().query(
+        `CREATE TABLE collated (parent_path TEXT, path TEXT, key TEXT COLLATE "en-x-icu", value BYTEA, PRIMARY KEY (path, key))`,
+      );
+      const store = await storeIn(server(), undefined, "collated");
+      t.after(() => store.close());
+      await store.put("log/0a", new Uint8Array([1]));
+      assert.equal((await store.list({ after: "log/", before: "log/~" }, 9)).length, 1);
+    });
+
+    test("fsync = off and an unlogged table are durability risks", async (t) => {
+      const store = await storeIn(server(), undefined, "Risky");
+      t.after(() => store.close());
+      assert.deepEqual(await store.durabilityRisks(), ["fsync is off: set it to on"]);
+      await server().query('ALTER TABLE "Risky" SET UNLOGGED');
+      assert.match((await store.durabilityRisks()).join(), /ALTER TABLE "Risky" SET LOGGED/);
+    });
+
+    test("an account that may not override synchronous_commit writes, and is warned", async (t) => {
+      const setConfig = "EXECUTE ON FUNCTION set_config";
+      await server().query(`CREATE ROLE plain LOGIN PASSWORD 'pw'; CREATE SCHEMA AUTHORIZATION plain;
+        REVOKE ${setConfig} FROM PUBLIC`);
+      t.after(() => server().query(`GRANT ${setConfig} TO PUBLIC`));
+      const store = await storeIn(server(), urlOf(server(), "plain:pw"), "plain");
+      t.after(() => store.close());
+      assert.equal(await store.create("log/01", new Uint8Array([1])), true);
+      assert.match((await store.durabilityRisks()).join(), /synchronous_commit is off/);
+    });
+
     test("an account that may make no table is told the statement, and uses a table that Vault had", async () => {
       await server().query("CREATE ROLE small LOGIN PASSWORD 'pw'");
       const url = urlOf(server(), "small:pw", "sslmode=disable");
@@ -165,6 +244,19 @@ runStoreContract({
         return storeIn(server(), urlOf(server(), undefined, query), "renewed");
       }));
   },
+});
+
+runStoreContract({
+  name: "PostgreSQL behind PgBouncer",
+  skip: postgresqlMissing() || pgbouncerMissing(),
+  start: async () => {
+    const stack = new AsyncDisposableStack();
+    const server = stack.use(await Postgresql.start(LAZY_COMMITS));
+    return Object.assign(stack, { server, pooler: stack.use(await Pgbouncer.start(server, "transaction")) });
+  },
+  portOf: ({ pooler }) => pooler.port,
+  open: ({ server }, name, port) => storeIn(server, urlOf({ port }, undefined, "sslmode=disable"), name),
+  restart: ({ server }) => killAndStart(server),
 });
 
 test("a server without TLS does not hide why the login failed", async () => {

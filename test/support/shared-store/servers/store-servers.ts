@@ -1,6 +1,7 @@
-// The stores that nodes can share, by the names that the configuration gives them.
+// The stores that nodes can share, by the names that the configuration gives them. `mariadb` is `mysql` on MariaDB.
 import { consulMissing, etcdMissing, KeyValueServer } from "../../databases/key-value-stores.ts";
 import { Mariadb, mariadbMissing } from "../../databases/mariadb.ts";
+import { Mysql, mysqlMissing } from "../../databases/mysql.ts";
 import { Postgresql, postgresqlMissing } from "../../databases/postgresql.ts";
 import { KEYS, makeBucket, minioMissing, REGION, startMinio } from "../../object-stores/minio.ts";
 import { emulatorMissing, startEmulator } from "./cloud-emulators.ts";
@@ -23,21 +24,9 @@ export const STORES = {
           block("postgresql", [`connection_url = "postgres://postgres:root-pw@127.0.0.1:${port}/postgres"`]),
       ),
   },
-  mysql: {
-    missing: mariadbMissing,
-    start: () =>
-      onSmallDisk(
-        // What was committed survives the end of the process.
-        () => Mariadb.start("--innodb-flush-log-at-trx-commit=2"),
-        (port) =>
-          block("mysql", [
-            `address = "127.0.0.1:${port}"`,
-            'username = "admin"',
-            'password = "root-pw"',
-            "plaintext_connection_allowed = true",
-          ]),
-      ),
-  },
+  // With a binary log, MySQL waits for room or exits instead of reporting a full disk.
+  mysql: { missing: mysqlMissing, start: () => onSmallDisk(() => Mysql.start("--skip-log-bin"), mysqlBlock) },
+  mariadb: { missing: mariadbMissing, start: () => onSmallDisk(() => Mariadb.start(), mysqlBlock) },
   etcd: {
     missing: etcdMissing,
     start: () => limitedEtcd((port) => block("etcd", [`address = "http://127.0.0.1:${port}"`])),
@@ -77,6 +66,11 @@ export const STORES = {
 
 export type StoreName = keyof typeof STORES;
 export const STORE_NAMES = Object.keys(STORES) as StoreName[];
+
+function mysqlBlock(port: number): string {
+  const login = ['username = "admin"', 'password = "root-pw"', "plaintext_connection_allowed = true"];
+  return block("mysql", [`address = "127.0.0.1:${port}"`, ...login]);
+}
 
 function block(type: string, lines: readonly string[]): string {
   return `storage "${type}" {\n  ${lines.join("\n  ")}\n}`;
