@@ -36,6 +36,7 @@ export function stagesOf(profile: Profile): Stage[] {
       stage("chaos-released", `npm run chaos -- --minutes ${size(5, 1)} --released`),
       stage("chaos-peer", `npm run chaos -- --minutes ${size(10, 1)} --peer`),
       stage("chaos-postgresql", `npm run chaos -- --minutes ${size(10, 1)} --storage postgresql`),
+      stage("chaos-mysql", `npm run chaos -- --minutes ${size(10, 1)} --storage mysql`),
       stage("chaos-sites", `npm run chaos -- sites --seconds ${size(30, 10)}`),
       stage("kill-loop", `npm run chaos -- kill-loop --rounds ${size(200, 10)}`),
       stage("seal-storm", `npm run chaos -- seal-storm --seals ${size(10_000, 300)}`),
