@@ -175,7 +175,8 @@ runStoreContract<Mariadb>({
   start: async () => withAccount(await Mariadb.start("--log-bin=binary")),
   defaults: defaultsOf({
     isolation: "tx_isolation",
-    timeout: { max_statement_time: 0.02 },
+    // Unlike MySQL's, it also applies to the statements that set up a session.
+    timeout: { max_statement_time: 0.5 },
     mode: "'ORACLE,NO_BACKSLASH_ESCAPES,EMPTY_STRING_IS_NULL'",
   }),
   more: (server) => {
