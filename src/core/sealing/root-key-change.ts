@@ -20,7 +20,7 @@ import type { KvReader, Write } from "#storage/kv-store.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { renewedRecoveryCopy } from "./recovery-copy.ts";
 import { requireNoReplacedKey } from "./replaced-keys.ts";
-import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, type SealConfig, sealConfigRecord } from "./seal-records.ts";
+import { type KeyCounts, ROOT_KEY_KEY, SEAL_CONFIG_KEY, sealConfigWrite } from "./seal-records.ts";
 import type { SealedProposal } from "./seal-watch.ts";
 
 export interface RootKeyDependencies extends Pick<CoreThread, "store" | "barrier" | "pause" | "logTimeMs"> {
@@ -31,7 +31,8 @@ export interface RootKeyDependencies extends Pick<CoreThread, "store" | "barrier
 /** The new seal of the root key. */
 export interface RootKeyProtection {
   seal: Seal;
-  config: SealConfig;
+  /** Absent: the key shares stay. */
+  counts?: KeyCounts | undefined;
   /** Further writes of the same proposal. */
   writes: readonly Write[];
 }
@@ -84,7 +85,7 @@ async function propose(
       { key: KEYRING_KEY, value: sealRecord({ term: 0, key }, KEYRING_KEY, keyring) },
       { key: ROOT_KEY_KEY, value: blob },
       { key: ROOT_KEY_UPGRADE_KEY, value: concatBytes(...upgrades, upgrade) },
-      { key: SEAL_CONFIG_KEY, value: sealConfigRecord.encode(guard.config) },
+      sealConfigWrite(store, guard.counts),
       ...(await renewedRecoveryCopy(dependencies, next)),
       ...guard.writes,
     ];

@@ -1,9 +1,10 @@
 // The seal's stored records. "Plain" ones are not encrypted by the barrier, since sealed nodes read them.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { Secret } from "#lib/base/secret.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { KvReader } from "#storage/kv-store.ts";
+import type { KvReader, Write } from "#storage/kv-store.ts";
 import { CLUSTER_KEY } from "../state/cluster-record.ts";
 import { RECOVERY_KEY_KEY, ROOT_KEY_KEY, SEAL_CONFIG_KEY } from "../state/seal-keys.ts";
 
@@ -17,6 +18,9 @@ export interface SealConfig {
   /** When the shares were last regenerated. Absent: never, or by an earlier release. */
   keysMadeAtMs?: number;
 }
+
+/** What a rekey changes in the configuration. */
+export type KeyCounts = Pick<SealConfig, "shares" | "threshold" | "keysMadeAtMs">;
 
 /** Checks the numbers of shares. @returns Vault's error message */
 export function countProblem(shares: number, threshold: number): string | undefined {
@@ -39,6 +43,14 @@ export { RECOVERY_KEY_KEY, ROOT_KEY_KEY, SEAL_CONFIG_KEY };
  */
 export function oldestVersion(store: Pick<KvReader, "get">): number {
   return store.get(CLUSTER_KEY)?.version ?? 0;
+}
+
+/** The stored configuration with new counts. The proposal must check the version of `SEAL_CONFIG_KEY`. */
+export function sealConfigWrite(store: Pick<KvReader, "get">, counts: KeyCounts | undefined): Write {
+  const stored = store.get(SEAL_CONFIG_KEY);
+  if (!stored) throw new VaultError("internal", "the stored seal configuration is missing");
+  const config = { ...sealConfigRecord.decode(stored.value), ...counts };
+  return { key: SEAL_CONFIG_KEY, value: sealConfigRecord.encode(config) };
 }
 
 /** Only a cluster with auto-unseal can have no key holders. */

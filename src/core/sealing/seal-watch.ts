@@ -20,6 +20,8 @@ export interface SealedProposal {
   epoch: number;
   checks: readonly Check[];
   writes: readonly Write[];
+  /** The only term in which it may be appended. Absent: any. */
+  term?: number;
 }
 
 export interface SealWatchOptions extends Pick<CoreThread, "store" | "status" | "logger" | "pause"> {

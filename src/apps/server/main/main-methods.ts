@@ -85,6 +85,7 @@ export function createQuorum({ memory, store, seal, commit }: QuorumDependencies
   const status = new NodeStatus(memory.status);
   return new QuorumOperations({
     store,
+    status,
     keys,
     barrier: new Barrier({ keys, status, store }),
     seal,

@@ -159,6 +159,7 @@ export class RemoteNode implements NodePort, JoiningPort {
     const { consensus, nextId } = this.#options.thread;
     const outcome = await consensus.propose({
       epoch: proposal.epoch,
+      term: proposal.term,
       checks: [...proposal.checks],
       writes: [...proposal.writes],
       id: nextId(),

@@ -2,19 +2,18 @@
 import { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Seal } from "#seals/seal.ts";
 import { withShamirSeal } from "#seals/shamir-seal.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { Write } from "#storage/kv-store.ts";
 import { renewedRecoveryCopy } from "../recovery-copy.ts";
 import { changeRootKey, type RootKeyDependencies } from "../root-key-change.ts";
-import { RECOVERY_KEY_KEY, SEAL_CONFIG_KEY, type SealConfig, sealConfigRecord } from "../seal-records.ts";
+import { type KeyCounts, RECOVERY_KEY_KEY, SEAL_CONFIG_KEY, sealConfigWrite } from "../seal-records.ts";
 import type { RekeyTarget } from "./rekey-request.ts";
 
-/** The configuration to install, and the records written with it. */
+/** What is stored with a new key. */
 export interface NewKeys {
-  /** With the new counts. */
-  config: SealConfig;
+  /** `undefined`: the key is not split into shares. */
+  counts: KeyCounts | undefined;
   writes: readonly Write[];
 }
 
@@ -25,11 +24,6 @@ export async function installUnsealKey(
   made: NewKeys,
 ): Promise<void> {
   await withShamirSeal(key.reveal(), (seal) => changeRootKey(dependencies, { seal, ...made }));
-}
-
-/** Installs a new root key under the same seal. */
-export function installRootKey(dependencies: RootKeyDependencies, seal: Seal, made: NewKeys): Promise<void> {
-  return changeRootKey(dependencies, { seal, ...made });
 }
 
 export async function installRecoveryKey(
@@ -47,7 +41,7 @@ export async function installRecoveryKey(
   const copies = await renewedRecoveryCopy(dependencies, rootKey, key).finally(() => rootKey.wipe());
   const writes: Write[] = [
     ...copies,
-    { key: SEAL_CONFIG_KEY, value: sealConfigRecord.encode(made.config) },
+    sealConfigWrite(store, made.counts),
     { key: RECOVERY_KEY_KEY, value: barrier.encrypt(RECOVERY_KEY_KEY, key.reveal()) },
     ...made.writes,
   ];

@@ -1,17 +1,18 @@
-// Operations that need a quorum of key holders, in the memory of one thread. Sealing the node cancels them.
+// Operations that need a quorum of key holders, in the memory of one thread. They end when the node is
+// sealed, or when their mandate does (mandate.ts).
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { installRootKey } from "./new-keys.ts";
+import { changeRootKey } from "../root-key-change.ts";
 import { Rekey, type RekeyDependencies } from "./rekey.ts";
 import type { RekeyTarget } from "./rekey-request.ts";
 import { RootAttempts } from "./root-attempts.ts";
-import { readGivenKey, ShareAuthority } from "./share-authority.ts";
+import { readGivenKey, ShareAuthority, type ShareAuthorityDependencies } from "./share-authority.ts";
 
 export class QuorumOperations {
   readonly root: RootAttempts;
   readonly rekeys: Readonly<Record<RekeyTarget, Rekey>>;
   readonly #dependencies: RekeyDependencies;
 
-  constructor(options: Omit<RekeyDependencies, "authority">) {
+  constructor(options: Omit<RekeyDependencies, "authority"> & ShareAuthorityDependencies) {
     const authority = new ShareAuthority(options);
     this.#dependencies = { ...options, authority };
     this.root = new RootAttempts(authority);
@@ -24,8 +25,8 @@ export class QuorumOperations {
   /** Called when the node is sealed. */
   forget(): void {
     this.root.cancel();
-    this.rekeys.barrier.cancel();
-    this.rekeys.recovery.cancel();
+    this.rekeys.barrier.forget();
+    this.rekeys.recovery.forget();
   }
 
   /** For an operation that takes all keys in one request. @throws VaultError invalid_request */
@@ -41,7 +42,7 @@ export class QuorumOperations {
   rotateRootKey(): Promise<void> {
     const { authority, seal } = this.#dependencies;
     if (seal && !authority.isShamir) {
-      return installRootKey(this.#dependencies, seal, { config: authority.config, writes: [] });
+      return changeRootKey(this.#dependencies, { seal, writes: [] });
     }
     throwInvalid(
       "with a shamir seal the root key can only be rotated with its unseal keys: use sys/rotate/root/init",

@@ -8,16 +8,10 @@ import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { Seal } from "#seals/seal.ts";
 import { joinShares, splitKey } from "#seals/shamir-seal.ts";
 import type { ShareTexts } from "#seals/shares.ts";
-import type { RootKeyDependencies } from "../root-key-change.ts";
+import { changeRootKey, type RootKeyDependencies } from "../root-key-change.ts";
 import { deliverShares, readPgpKeys } from "../share-delivery.ts";
-import {
-  backupOf,
-  installRecoveryKey,
-  installRootKey,
-  installUnsealKey,
-  keyBackupKey,
-  keyBackupRecord,
-} from "./new-keys.ts";
+import type { Mandate } from "./mandate.ts";
+import { backupOf, installRecoveryKey, installUnsealKey, keyBackupKey, keyBackupRecord } from "./new-keys.ts";
 import {
   checkRekeyRequest,
   type RekeyRequest,
@@ -37,27 +31,33 @@ export interface RekeyDependencies extends RootKeyDependencies {
 }
 
 interface Operation {
-  /** An administrator can authorize only the first recovery keys. */
-  authorizedBy: "quorum" | "administrator";
-  request: RekeyRequest;
-  pgpKeys: readonly PgpKey[];
-  progress: QuorumProgress;
-  /** New keys that are waiting for verification. */
-  made: NewKey | undefined;
+  readonly mandate: Mandate;
+  readonly request: RekeyRequest;
+  readonly pgpKeys: readonly PgpKey[];
+  /** Of the old keys. */
+  readonly progress: QuorumProgress;
 }
 
 interface NewKey {
-  key: Secret;
-  texts: ShareTexts;
-  verification: QuorumProgress;
+  readonly key: Secret;
+  readonly texts: ShareTexts;
+  readonly verification: QuorumProgress;
 }
+
+/** A rekey passes these in order, and may skip `verifying`. A failed step returns to the entry of keys. */
+type State =
+  | { readonly name: "idle"; readonly operation?: undefined }
+  | { readonly name: "collecting" | "making"; readonly operation: Operation }
+  | { readonly name: "verifying"; readonly operation: Operation; readonly made: NewKey }
+  // `#install` owns the new key: if another call wiped it, zeros would be stored.
+  | { readonly name: "installing"; readonly operation: Operation };
+
+const IDLE: State = { name: "idle" };
 
 export class Rekey {
   readonly #target: RekeyTarget;
   readonly #dependencies: RekeyDependencies;
-  #operation: Operation | undefined;
-  /** If two quorums complete concurrently, only the first gets new keys; the second would invalidate them. */
-  #isMaking = false;
+  #state = IDLE;
 
   constructor(target: RekeyTarget, dependencies: RekeyDependencies) {
     this.#target = target;
@@ -66,7 +66,8 @@ export class Rekey {
 
   status(): RekeyStatus {
     this.#requireTarget();
-    const operation = this.#operation;
+    const state = this.#current();
+    const { operation } = state;
     return {
       started: operation !== undefined,
       nonce: operation?.progress.nonce ?? "",
@@ -77,154 +78,180 @@ export class Rekey {
       pgpFingerprints: fingerprintsOf(operation?.pgpKeys ?? []),
       backup: operation?.request.backup ?? false,
       requiresVerification: operation?.request.requiresVerification ?? false,
-      verificationNonce: operation?.made?.verification.nonce ?? "",
+      verificationNonce: verificationOf(state)?.nonce ?? "",
     };
   }
 
   async start(request: RekeyRequest): Promise<RekeyStatus> {
     this.#requireTarget();
-    this.#requireNone();
+    this.#requireIdle();
+    // Throws if the cluster has no such keys.
     this.#dependencies.authority.required;
-    await this.#begin(request, "quorum");
+    this.#begin(await this.#read(request));
     return this.status();
   }
 
   /** Creates keys where no quorum exists to authorize them. The caller has authorized the request. */
   async createFirst(request: RekeyRequest): Promise<RekeyResult> {
-    this.#requireNoKeys();
-    const operation = await this.#begin(request, "administrator");
-    try {
-      return await this.#make(operation);
-    } catch (error) {
-      if (this.#operation === operation) this.cancel();
-      throw error;
-    }
+    const settings = await this.#read(request);
+    if (this.#dependencies.authority.config.threshold > 0)
+      throwInvalid("this cluster already has recovery keys: only a quorum of them can replace them");
+    return await this.#make(this.#begin(settings), IDLE);
   }
 
-  async #begin(request: RekeyRequest, authorizedBy: Operation["authorizedBy"]): Promise<Operation> {
-    const effective = this.#makesShares
-      ? request
-      : { ...request, shares: 0, threshold: 0, ...WITHOUT_SHARES };
-    if (this.#makesShares) checkRekeyRequest(request);
-    const pgpKeys = await readPgpKeys(effective.pgpKeys);
-    this.#requireNone();
-    const progress = new QuorumProgress("rekey");
-    this.#operation = { authorizedBy, request: effective, pgpKeys, progress, made: undefined };
-    return this.#operation;
+  async #read(request: RekeyRequest): Promise<Pick<Operation, "request" | "pgpKeys">> {
+    if (!this.#makesShares) return { request: WITHOUT_SHARES, pgpKeys: [] };
+    checkRekeyRequest(request);
+    return { request, pgpKeys: await readPgpKeys(request.pgpKeys) };
   }
 
+  #begin(settings: Pick<Operation, "request" | "pgpKeys">): Operation {
+    this.#requireIdle();
+    const mandate = this.#dependencies.authority.mandate();
+    const operation = { ...settings, mandate, progress: new QuorumProgress("rekey") };
+    this.#state = { name: "collecting", operation };
+    return operation;
+  }
+
+  /** @throws VaultError invalid_request if the new keys may already be in the log */
   cancel(): void {
-    this.#operation?.progress.reset();
-    this.#operation?.made?.verification.reset();
-    this.#operation?.made?.key.wipe();
-    this.#operation = undefined;
+    if (this.#current().name === "installing")
+      throwInvalid("too late to cancel the rekey: its new keys are being stored");
+    this.forget();
+  }
+
+  /** Wipes all entered and new keys. */
+  forget(): void {
+    const state = this.#state;
+    this.#state = IDLE;
+    state.operation?.progress.reset();
+    if (state.name !== "verifying") return;
+    state.made.verification.reset();
+    state.made.key.wipe();
   }
 
   /** @throws VaultError invalid_request; after a wrong key, all entered keys are discarded */
   async update({ key, nonce }: GivenKey): Promise<RekeyStep> {
     const share = readGivenKey(key);
-    const operation = this.#operation;
-    if (!operation) throwInvalid(`no ${this.#target} rekey in progress`);
-    if (operation.made) throwInvalid("rekey operation already finished; verification must be performed");
+    const state = this.#current();
+    if (state.name === "idle") throwInvalid(`no ${this.#target} rekey in progress`);
+    if (state.name === "verifying")
+      throwInvalid("rekey operation already finished; verification must be performed");
+    if (state.name !== "collecting") throwInvalid(ENDED);
     const { authority } = this.#dependencies;
-    const shares = operation.progress.enter(share, nonce, authority.required);
+    const shares = state.operation.progress.enter(share, nonce, authority.required);
     if (!shares) return { kind: "progress", status: this.status() };
     const rejection = await authority.rejection(shares);
     if (rejection !== undefined) throwInvalid(`rekey aborted: unable to authenticate: ${rejection}`);
-    this.#requireCurrent(operation);
-    this.#isMaking = true;
-    try {
-      return { kind: "done", result: await this.#make(operation) };
-    } finally {
-      this.#isMaking = false;
-    }
+    // If two quorums complete concurrently, only the first gets new keys; the second would invalidate them.
+    if (this.#current() !== state) throwInvalid(ENDED);
+    return { kind: "done", result: await this.#make(state.operation, state) };
   }
 
-  async #make(operation: Operation): Promise<RekeyResult> {
+  /** @param afterFailure the state if no keys result */
+  async #make(operation: Operation, afterFailure: State): Promise<RekeyResult> {
     const { request, pgpKeys } = operation;
+    const making: State = { name: "making", operation };
+    this.#state = making;
     const key = new Secret(randomBytes(32));
     const shares = this.#makesShares ? splitKey(key.reveal(), request) : [];
-    const texts = await deliverShares(shares, pgpKeys);
-    for (const share of shares) share.wipe();
-    const made = { key, texts, verification: new QuorumProgress("verify") };
-    if (request.requiresVerification && this.#makesShares) {
-      operation.made = made;
-      return resultOf(operation, made);
-    }
     try {
-      return { ...resultOf(operation, made), ...(await this.#install(operation, made)) };
-    } finally {
+      const texts = await deliverShares(shares, pgpKeys);
+      if (this.#current() !== making) throwInvalid(ENDED);
+      const made = { key, texts, verification: new QuorumProgress("verify") };
+      const result = resultOf(operation, made);
+      if (!request.requiresVerification)
+        return { ...result, ...(await this.#install(operation, made, afterFailure)) };
+      this.#state = { name: "verifying", operation, made };
+      return result;
+    } catch (error) {
       key.wipe();
+      if (this.#state === making) this.#state = afterFailure;
+      throw error;
+    } finally {
+      for (const share of shares) share.wipe();
     }
   }
 
   /** @throws VaultError: the old keys are still valid */
-  async #install(operation: Operation, made: NewKey): Promise<{ warning?: string }> {
-    // Another leader may have created keys while these waited for verification.
-    if (operation.authorizedBy === "administrator") this.#requireNoKeys();
+  async #install(operation: Operation, made: NewKey, afterFailure: State): Promise<{ warning?: string }> {
+    const installing: State = { name: "installing", operation };
+    this.#state = installing;
+    let next = IDLE;
     try {
       await this.#write(operation, made);
-      this.cancel();
       return {};
     } catch (error) {
-      if (!(error instanceof VaultError) || error.code !== "outcome_unknown") throw error;
       // The new keys may be valid already: the caller must receive them.
-      this.cancel();
-      return {
-        warning: `${error.message}: keep both the old and the new keys, and check which ones are valid`,
-      };
+      if (error instanceof VaultError && error.code === "outcome_unknown")
+        return {
+          warning: `${error.message}: keep both the old and the new keys, and check which ones are valid`,
+        };
+      next = afterFailure;
+      throw error;
+    } finally {
+      if (this.#state === installing) this.#state = next;
+      if (this.#state !== afterFailure || afterFailure.name !== "verifying") made.key.wipe();
     }
   }
 
-  async #write({ request, pgpKeys, progress }: Operation, { key, texts }: NewKey): Promise<void> {
-    const { authority, barrier, seal } = this.#dependencies;
-    const counts = this.#makesShares
-      ? { shares: request.shares, threshold: request.threshold, keysMadeAtMs: this.#dependencies.logTimeMs() }
-      : {};
-    const config = { ...authority.config, ...counts };
+  async #write({ mandate, request, pgpKeys, progress }: Operation, { key, texts }: NewKey): Promise<void> {
+    const { authority, barrier, seal, commit, logTimeMs } = this.#dependencies;
+    const bound: RootKeyDependencies = {
+      ...this.#dependencies,
+      commit: (proposal) => commit(mandate.bind(proposal)),
+    };
+    const { shares, threshold } = request;
+    const counts = this.#makesShares ? { shares, threshold, keysMadeAtMs: logTimeMs() } : undefined;
     const backupKey = keyBackupKey(this.#target);
     const backup = backupOf(progress.nonce, fingerprintsOf(pgpKeys) ?? [], texts.hex);
     const value = request.backup ? barrier.encrypt(backupKey, keyBackupRecord.encode(backup)) : undefined;
-    const made = { config, writes: value ? [{ key: backupKey, value }] : [] };
-    if (this.#target === "recovery") return installRecoveryKey(this.#dependencies, key, made);
-    if (authority.isShamir) return installUnsealKey(this.#dependencies, key, made);
-    if (!seal) throwInvalid(`the ${config.type} seal is not configured on this node`);
-    return installRootKey(this.#dependencies, seal, made);
+    const made = { counts, writes: value ? [{ key: backupKey, value }] : [] };
+    if (this.#target === "recovery") return installRecoveryKey(bound, key, made);
+    if (authority.isShamir) return installUnsealKey(bound, key, made);
+    if (!seal) throwInvalid(`the ${authority.config.type} seal is not configured on this node`);
+    return changeRootKey(bound, { seal, ...made });
   }
 
   verification(): VerificationStatus {
     this.#requireTarget();
-    const operation = this.#operation;
-    if (!operation) throwInvalid("no rekey configuration found");
-    const verification = operation.made?.verification;
+    const state = this.#current();
+    if (state.name === "idle") throwInvalid("no rekey configuration found");
+    const verification = verificationOf(state);
     return {
       nonce: verification?.nonce ?? "",
       started: verification !== undefined,
-      shares: operation.request.shares,
-      threshold: operation.request.threshold,
+      shares: state.operation.request.shares,
+      threshold: state.operation.request.threshold,
       progress: verification?.entered ?? 0,
     };
   }
 
   /** Discards the keys that were entered for verification. The new keys stay. */
   cancelVerification(): VerificationStatus {
-    this.#operation?.made?.verification.renew();
+    verificationOf(this.#current())?.renew();
     return this.verification();
   }
 
   /** @returns whether the new keys are valid now @throws VaultError; wrong keys are all forgotten */
   async verify({ key, nonce }: GivenKey): Promise<VerifyStep> {
     const share = readGivenKey(key);
-    const operation = this.#operation;
-    const made = operation?.made;
-    if (!operation || !made) throwInvalid("no rekey verification in progress");
+    const state = this.#current();
+    if (state.name !== "verifying") throwInvalid("no rekey verification in progress");
+    const { operation, made } = state;
     const shares = made.verification.enter(share, nonce, operation.request.threshold);
     if (!shares) return { nonce, isComplete: false };
     if (!isKeyOf(shares, made.key)) {
       made.verification.renew();
       throwInvalid("rekey verification failed; incorrect key shares supplied");
     }
-    return { nonce, isComplete: true, ...(await this.#install(operation, made)) };
+    return { nonce, isComplete: true, ...(await this.#install(operation, made, state)) };
+  }
+
+  /** Every step starts here, so that none continues a rekey whose mandate has ended. */
+  #current(): State {
+    if (this.#state.operation?.mandate.holds === false) this.forget();
+    return this.#state;
   }
 
   /** With auto-unseal, the key that protects the root key is not split into shares. */
@@ -237,22 +264,23 @@ export class Rekey {
       throwInvalid("recovery rekeying not supported");
   }
 
-  #requireNoKeys(): void {
-    if (this.#dependencies.authority.config.threshold > 0)
-      throwInvalid("this cluster already has recovery keys: only a quorum of them can replace them");
-  }
-
-  #requireNone(): void {
-    if (this.#operation) throwInvalid("rekey already in progress");
-  }
-
-  #requireCurrent(operation: Operation): void {
-    if (this.#operation !== operation || this.#isMaking)
-      throwInvalid("the rekey was completed or canceled in the meantime");
+  #requireIdle(): void {
+    if (this.#current().name !== "idle") throwInvalid("rekey already in progress");
   }
 }
 
-const WITHOUT_SHARES = { pgpKeys: [], backup: false, requiresVerification: false } as const;
+const ENDED = "the rekey was completed or canceled in the meantime";
+const WITHOUT_SHARES: RekeyRequest = {
+  shares: 0,
+  threshold: 0,
+  pgpKeys: [],
+  backup: false,
+  requiresVerification: false,
+};
+
+function verificationOf(state: State): QuorumProgress | undefined {
+  return state.name === "verifying" ? state.made.verification : undefined;
+}
 
 function isKeyOf(shares: readonly Secret[], key: Secret): boolean {
   const joined = joinShares(shares);
@@ -266,13 +294,13 @@ function fingerprintsOf(keys: readonly PgpKey[]): readonly string[] | undefined 
   return keys.length === 0 ? undefined : keys.map(({ fingerprint }) => fingerprint);
 }
 
-function resultOf({ request, pgpKeys, progress, made: kept }: Operation, made: NewKey): RekeyResult {
+function resultOf({ request, pgpKeys, progress }: Operation, made: NewKey): RekeyResult {
   return {
     nonce: progress.nonce,
     keys: made.texts,
     pgpFingerprints: fingerprintsOf(pgpKeys),
     backup: request.backup,
     requiresVerification: request.requiresVerification,
-    verificationNonce: kept ? made.verification.nonce : "",
+    verificationNonce: request.requiresVerification ? made.verification.nonce : "",
   };
 }

@@ -4,6 +4,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { readPgpKey } from "../share-delivery.ts";
+import type { Mandate } from "./mandate.ts";
 import { type GivenKey, QuorumProgress, readGivenKey, type ShareAuthority } from "./share-authority.ts";
 
 /** `hvs.` and 24 characters. The token is combined with a one-time password of the same length. */
@@ -33,6 +34,7 @@ export interface RootStep {
 }
 
 interface Attempt {
+  mandate: Mandate;
   progress: QuorumProgress;
   envelope: RootEnvelope;
   pgpFingerprint: string;
@@ -47,7 +49,7 @@ export class RootAttempts {
   }
 
   status(): RootStatus {
-    return this.#statusOf(this.#attempt);
+    return this.#statusOf(this.#current());
   }
 
   /** @returns the one-time password, if it was created here: it is shown once @throws VaultError */
@@ -58,7 +60,7 @@ export class RootAttempts {
     const made = request.otp === "" && request.pgpKey === "" ? randomBase62(ROOT_TOKEN_BYTES) : "";
     const attempt = await attemptFor(request, made);
     this.#requireNone();
-    this.#attempt = attempt;
+    this.#attempt = { ...attempt, mandate: this.#authority.mandate() };
     return { status: this.status(), otp: made };
   }
 
@@ -70,7 +72,7 @@ export class RootAttempts {
   /** @throws VaultError invalid_request; after a wrong key, all entered keys are discarded */
   async update({ key, nonce }: GivenKey): Promise<RootStep> {
     const share = readGivenKey(key);
-    const attempt = this.#attempt;
+    const attempt = this.#current();
     if (!attempt) throwInvalid("no root generation in progress");
     const { required } = this.#authority;
     const shares = attempt.progress.enter(share, nonce, required);
@@ -78,13 +80,18 @@ export class RootAttempts {
     const rejection = await this.#authority.rejection(shares);
     if (rejection !== undefined)
       throwInvalid(`root generation aborted: unable to authenticate: ${rejection}`);
-    if (this.#attempt !== attempt) throwInvalid("no root generation in progress");
+    if (this.#current() !== attempt) throwInvalid("no root generation in progress");
     this.#attempt = undefined;
     return { status: { ...this.#statusOf(attempt), progress: required }, envelope: attempt.envelope };
   }
 
+  #current(): Attempt | undefined {
+    if (this.#attempt?.mandate.holds === false) this.cancel();
+    return this.#attempt;
+  }
+
   #requireNone(): void {
-    if (this.#attempt) throwInvalid("root generation already in progress");
+    if (this.#current()) throwInvalid("root generation already in progress");
   }
 
   #statusOf(attempt: Attempt | undefined): RootStatus {
@@ -98,7 +105,10 @@ export class RootAttempts {
   }
 }
 
-async function attemptFor({ otp, pgpKey }: RootTokenRequest, made: string): Promise<Attempt> {
+async function attemptFor(
+  { otp, pgpKey }: RootTokenRequest,
+  made: string,
+): Promise<Omit<Attempt, "mandate">> {
   const progress = new QuorumProgress("root generation");
   const password = otp || made;
   if (password === "") {

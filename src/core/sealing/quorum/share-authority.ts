@@ -10,13 +10,15 @@ import { ShareProgress } from "#seals/shares.ts";
 import type { CoreThread } from "../../state/core-thread.ts";
 import {
   isRecoveryKey,
+  RECOVERY_KEY_KEY,
   ROOT_KEY_KEY,
   SEAL_CONFIG_KEY,
   type SealConfig,
   sealConfigRecord,
 } from "../seal-records.ts";
+import { Mandate } from "./mandate.ts";
 
-export interface ShareAuthorityDependencies extends Pick<CoreThread, "store" | "barrier"> {
+export interface ShareAuthorityDependencies extends Pick<CoreThread, "store" | "status" | "barrier"> {
   keys: KeyMemory;
 }
 
@@ -45,6 +47,11 @@ export class ShareAuthority {
 
   get isShamir(): boolean {
     return this.config.type === SHAMIR.type;
+  }
+
+  /** For an operation that starts now. @throws VaultError if this node does not lead */
+  mandate(): Mandate {
+    return new Mandate(this.#dependencies, this.isShamir ? ROOT_KEY_KEY : RECOVERY_KEY_KEY);
   }
 
   /** Takes ownership of the shares. @returns why they are invalid, or `undefined` */

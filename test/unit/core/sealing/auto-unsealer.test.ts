@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { AutoUnsealer } from "#core/sealing/auto-unsealer.ts";
-import { GuardedNode } from "./guarded-node.ts";
+import { GuardedNode } from "#test/core-harness/guarded-node.ts";
 
 function begin(guarded: GuardedNode) {
   const sealManager = guarded.sealManager();

@@ -18,9 +18,9 @@ import { FakeAliCloud } from "#test/alicloud/fake-alicloud.ts";
 import { FakeAws } from "#test/aws/fake-aws.ts";
 import { CLIENT_SECRET, FakeAzure } from "#test/azure/fake-azure.ts";
 import { cloudContext } from "#test/cloud-context.ts";
+import { GuardedNode } from "#test/core-harness/guarded-node.ts";
 import { FakeTransitPeer } from "#test/fakes/fake-transit-peer.ts";
 import { FakeGcp, KEY_NAME } from "#test/gcp/fake-gcp.ts";
-import { GuardedNode } from "./guarded-node.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "coffer-ring-"));
 const fakes = {

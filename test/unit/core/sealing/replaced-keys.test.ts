@@ -6,8 +6,8 @@ import { changeRootKey } from "#core/sealing/root-key-change.ts";
 import { SealWatch } from "#core/sealing/seal-watch.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { SealSet } from "#seals/seal-set.ts";
+import { GuardedNode } from "#test/core-harness/guarded-node.ts";
 import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
-import { GuardedNode } from "./guarded-node.ts";
 
 async function leader() {
   const guarded = await GuardedNode.initialised();
@@ -44,7 +44,7 @@ async function leader() {
     rotateRootKey: () =>
       changeRootKey(
         { ...dependencies, barrier: new Barrier(dependencies), logTimeMs: () => 0 },
-        { seal: sealOf({ a: peer }), config: guarded.sealManager().config() ?? assert.fail(), writes: [] },
+        { seal: sealOf({ a: peer }), writes: [] },
       ),
     rewraps: () => guarded.said(/seal's latest key/),
     [Symbol.asyncDispose]: async () => watch?.stop(),

@@ -13,8 +13,8 @@ import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { SealMember, SealPurpose, UnwrapOutcome, WrapOutcome } from "#seals/seal.ts";
 import { SealSet } from "#seals/seal-set.ts";
+import { GuardedNode } from "#test/core-harness/guarded-node.ts";
 import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
-import { GuardedNode } from "./guarded-node.ts";
 import { untilAborted, WatchedNode } from "./watched-node.ts";
 
 const SEEDS = Number(process.env.REWRAP_SEEDS ?? 20);

@@ -6,9 +6,9 @@ import { initialize } from "#core/sealing/initialize.ts";
 import { SealManager } from "#core/sealing/seal-manager.ts";
 import { ROOT_KEY_KEY } from "#core/sealing/seal-records.ts";
 import type { SealPurpose, UnwrapOutcome } from "#seals/seal.ts";
+import { GuardedNode } from "#test/core-harness/guarded-node.ts";
 import { FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
 import { until } from "#test/until.ts";
-import { GuardedNode } from "./guarded-node.ts";
 
 test("the last unseal key waits until threads have released the old keys, and then unseals", async () => {
   const guarded = await GuardedNode.initialised();

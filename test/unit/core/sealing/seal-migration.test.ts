@@ -11,8 +11,8 @@ import { decodeKeyText } from "#seals/key-text.ts";
 import { LocalSeal } from "#seals/local-seal.ts";
 import { SealSet } from "#seals/seal-set.ts";
 import { STATIC } from "#seals/static-seal.ts";
+import { GuardedNode } from "#test/core-harness/guarded-node.ts";
 import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
-import { GuardedNode } from "./guarded-node.ts";
 
 const typeOf = ({ node }: GuardedNode) =>
   sealConfigRecord.decode(node.disk.store.get(SEAL_CONFIG_KEY)?.value ?? new Uint8Array(0)).type;

@@ -5,8 +5,8 @@ import { SealWatch } from "#core/sealing/seal-watch.ts";
 import type { SealHealth } from "#seals/seal.ts";
 import { SealSet } from "#seals/seal-set.ts";
 import { copiesIn, encodeCopies } from "#seals/sealed-copies.ts";
+import { GuardedNode } from "#test/core-harness/guarded-node.ts";
 import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
-import { GuardedNode } from "./guarded-node.ts";
 
 /** Notes when it was looked at. */
 class WatchedSeal extends FakeRemoteSeal {

@@ -9,8 +9,8 @@ import { SealWatch } from "#core/sealing/seal-watch.ts";
 import { SITE_ROOT_KEYS, type SiteRootKey } from "#core/sealing/site-root-key.ts";
 import { SiteRootKeyTask } from "#core/sealing/site-root-key-task.ts";
 import { SealSet } from "#seals/seal-set.ts";
+import { GuardedNode } from "#test/core-harness/guarded-node.ts";
 import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
-import { GuardedNode } from "./guarded-node.ts";
 
 /** Zurich, whose nodes share one store here. The cluster's copy belongs to another seal. */
 async function zurich() {
@@ -76,12 +76,10 @@ test("a seal that is down during a root key rotation does not keep the former ke
   const first = new FakePeer();
   await using site = await siteWithOwnSeals(first, new FakePeer());
   const { guarded, options } = site;
-  const config = guarded.sealManager().config();
-  assert.ok(config);
   first.isDown = true;
   await changeRootKey(
     { ...options, barrier: new Barrier(options), logTimeMs: () => 0 },
-    { seal: guarded.seal, config, writes: [] },
+    { seal: guarded.seal, writes: [] },
   );
   await site.stored(2);
   const writes = [{ key: ROOT_KEY_UPGRADE_KEY, value: undefined }];

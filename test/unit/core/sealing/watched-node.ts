@@ -14,7 +14,7 @@ import { SealSet } from "#seals/seal-set.ts";
 import type { Check } from "#storage/consensus.ts";
 import type { Write } from "#storage/kv-store.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
-import type { GuardedNode } from "./guarded-node.ts";
+import type { GuardedNode } from "#test/core-harness/guarded-node.ts";
 
 type Dependencies = GuardedNode["dependencies"];
 
@@ -84,8 +84,7 @@ export class WatchedNode {
   /** @throws VaultError */
   async rotateRootKey(): Promise<void> {
     const parts = { ...this.#parts, barrier: new Barrier(this.#parts), logTimeMs: () => 0 };
-    const config = this.#sealManager.config();
-    if (config) await changeRootKey(parts, { seal: parts.seal, config, writes: [] });
+    await changeRootKey(parts, { seal: parts.seal, writes: [] });
   }
 
   /** @throws VaultError */

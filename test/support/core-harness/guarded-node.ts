@@ -6,8 +6,8 @@ import { SealMigration } from "#core/sealing/seal-migration.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import type { Seal } from "#seals/seal.ts";
 import type { Outcome } from "#storage/consensus.ts";
-import { TestNode } from "#test/core-harness/test-node.ts";
 import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
+import { TestNode } from "./test-node.ts";
 
 /** How many recovery keys there are and are needed. */
 const KEYS = { shares: 2, threshold: 2 };
