@@ -26,7 +26,7 @@ import {
   currentConfig,
   rootCredential,
 } from "./config.ts";
-import { needsMachine, requireIssuedTo, requireMachine } from "./machine.ts";
+import { type MachinePlace, needsMachine, requireIssuedTo, requireMachine, requirePlace } from "./machine.ts";
 import { type Bounds, isForAll, type Role, readRole, rolePaths } from "./role.ts";
 
 const fields = {
@@ -53,6 +53,8 @@ interface Identity {
   readonly objectId: string;
   readonly groups: readonly string[];
   readonly metadata: Readonly<Record<string, string>>;
+  /** Absent if the login checked no machine, in imported tokens, and in those of 0.5 and earlier. */
+  readonly machine?: MachinePlace;
 }
 
 const NO_LEEWAY = { expiration: 0, notBefore: 0, clockSkew: 0 };
@@ -145,7 +147,7 @@ async function login(azure: AzureLogin, call: WriteCall<LoginFields>): Promise<R
   const role = readRole(storage, roleName) ?? throwInvalid(`invalid role name ${JSON.stringify(roleName)}`);
   const config = currentConfig(call);
   const claims = await verifiedClaims(azure, config, jwt);
-  const identity = identityOf(claims, call);
+  let identity = identityOf(claims, call);
   requireBound(role.bounds, identity);
   if (needsMachine(role.bounds)) {
     const named = {
@@ -158,7 +160,7 @@ async function login(azure: AzureLogin, call: WriteCall<LoginFields>): Promise<R
     requireIssuedTo(named, claims);
     const place = { config, bounds: role.bounds };
     const ask = () => requireMachine(azure, place, named, identity.objectId);
-    await azure.asked.run(request, ask, JSON.stringify(place));
+    identity = { ...identity, machine: await azure.asked.run(request, ask, JSON.stringify(place)) };
   }
   return { auth: grantOf({ role, roleName: roleName.toLowerCase(), identity }, call) };
 }
@@ -232,11 +234,15 @@ function grantOf({ role, roleName, identity }: GrantInput, { request }: ReadCall
   };
 }
 
-/** Renews only while the role exists and admits the identity. */
+/**
+ * Renews only while the role exists and admits the identity. The machine is not looked up again, because
+ * Resource Manager throttles reads, and logins need them.
+ */
 function renewLogin(_azure: AzureLogin, internal: JsonObject, call: ReadCall): AuthGrant {
   const { role: roleName, identity } = internal as unknown as { role: string; identity: Identity };
   const role =
     readRole(call.storage, roleName) ?? throwInvalid("the role of the login no longer exists, not renewing");
   requireBound(role.bounds, identity);
+  if (identity.machine) requirePlace(role.bounds, identity.machine);
   return grantOf({ role, roleName, identity }, call);
 }

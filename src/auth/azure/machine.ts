@@ -48,13 +48,18 @@ export function requireIssuedTo(named: NamedMachine, { xms_az_rid, xms_mirid }: 
     throwInvalid("the token's xms_az_rid and xms_mirid claims do not match the machine that the login names");
 }
 
+/** Where a login found its machine. */
+export interface MachinePlace extends Pick<NamedMachine, "subscription" | "group" | "scaleSet"> {
+  readonly location: string;
+}
+
 /** @param objectId of the identity that logs in. @throws VaultError */
 export async function requireMachine(
   azure: AzureLogin,
   { config, bounds }: { readonly config: Config; readonly bounds: Bounds },
   named: NamedMachine,
   objectId: string,
-): Promise<void> {
+): Promise<MachinePlace> {
   const { subscription, group, machine, scaleSet } = named;
   if (subscription === "" || group === "")
     throwInvalid("subscription_id and resource_group_name are required");
@@ -64,9 +69,19 @@ export async function requireMachine(
   const { location, identity } = await ask(`${path}?api-version=${version}`);
   if (!(await principalsOf(ask, identity)).includes(objectId.toLowerCase()))
     throwInvalid("the identity of the token is not assigned to this machine");
+  const place = { subscription, group, scaleSet, location: String(location ?? "") };
+  requirePlace(bounds, place);
+  return place;
+}
+
+/** @throws VaultError invalid_request */
+export function requirePlace(
+  bounds: Bounds,
+  { subscription, group, location, scaleSet }: MachinePlace,
+): void {
   requireOneOf("subscription", bounds.bound_subscription_ids, subscription);
   requireOneOf("resource group", bounds.bound_resource_groups, group);
-  requireOneOf("location", bounds.bound_locations, String(location ?? ""));
+  requireOneOf("location", bounds.bound_locations, location);
   requireOneOf("scale set", bounds.bound_scale_sets, scaleSet);
 }
 

@@ -24,10 +24,14 @@ export function scalarsOf(value: JsonValue | undefined): readonly Scalar[] | und
 }
 
 /** Why the claims do not meet a role's `bound_claims`; `undefined`: they do. */
-export function unmetClaim(claims: JsonObject, bound: JsonObject, isGlob: boolean): string | undefined {
+export function unmetClaim(
+  claimOf: (name: string) => JsonValue | undefined,
+  bound: JsonObject,
+  isGlob: boolean,
+): string | undefined {
   const budget = new MatchBudget("the role's bound_claims");
   for (const [name, wanted] of Object.entries(bound)) {
-    const actual = claimAt(claims, name);
+    const actual = claimOf(name);
     if (actual === undefined || actual === null) return `claim "${name}" is missing`;
     const values = scalarsOf(actual);
     if (!values) return `claim "${name}" is not a string, bool, int or list`;

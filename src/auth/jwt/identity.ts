@@ -1,5 +1,5 @@
 // Extracts the user from the provider's claims, and checks them against the role.
-import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { untimely } from "#sdk/framework/jwt/token-time.ts";
 import { settingsAt } from "#sdk/framework/token-settings.ts";
@@ -14,11 +14,32 @@ export interface Expected {
   readonly nowSeconds: number;
 }
 
+const invalid = (reason: string): string => `error validating token: ${reason}`;
+
 /** Why the claims do not satisfy the role; `undefined`: they do. */
 export function faultOf(claims: JsonObject, { config, role, nowSeconds }: Expected): string | undefined {
-  const invalid = (reason: string) => `error validating token: ${reason}`;
-  if (config.boundIssuer !== "" && claims.iss !== config.boundIssuer)
-    return invalid("invalid issuer (iss) claim");
+  const ofParties = faultOfParties(claims, config.boundIssuer, role);
+  if (ofParties !== undefined) return ofParties;
+  const late = untimely(claims, role.leeways, nowSeconds);
+  if (late !== undefined) return invalid(late);
+  return faultOfBoundClaims((name) => claimAt(claims, name), role);
+}
+
+/** The same for a renewal. A claim that the role began to bind after the login is unknown, and passes. */
+export function faultAtRenewal(
+  { parties, bound }: CheckedClaims,
+  boundIssuer: string,
+  role: Role,
+): string | undefined {
+  const known = Object.entries(role.boundClaims).filter(([name]) => Object.hasOwn(bound, name));
+  return (
+    faultOfParties(parties, boundIssuer, role) ??
+    faultOfBoundClaims((name) => bound[name], { ...role, boundClaims: Object.fromEntries(known) })
+  );
+}
+
+function faultOfParties(claims: JsonObject, boundIssuer: string, role: Role): string | undefined {
+  if (boundIssuer !== "" && claims.iss !== boundIssuer) return invalid("invalid issuer (iss) claim");
   if (role.boundSubject !== "" && claims.sub !== role.boundSubject)
     return invalid("invalid subject (sub) claim");
   const audiences = claims.aud === undefined ? [] : (scalarsOf(claims.aud) ?? []);
@@ -29,10 +50,34 @@ export function faultOf(claims: JsonObject, { config, role, nowSeconds }: Expect
   } else if (new Set(role.boundAudiences).isDisjointFrom(new Set(audiences))) {
     return invalid("invalid audience (aud) claim: audience claim does not match any expected audience");
   }
-  const late = untimely(claims, role.leeways, nowSeconds);
-  if (late !== undefined) return invalid(late);
-  const unmet = unmetClaim(claims, role.boundClaims, role.boundClaimsType === "glob");
+  return undefined;
+}
+
+function faultOfBoundClaims(
+  claimOf: (name: string) => JsonValue | undefined,
+  role: Role,
+): string | undefined {
+  const unmet = unmetClaim(claimOf, role.boundClaims, role.boundClaimsType === "glob");
   return unmet === undefined ? undefined : `error validating claims: ${unmet}`;
+}
+
+/** Other claims are not stored: they can be large, and hold personal data. */
+type CheckedClaims = {
+  /** `iss`, `sub` and `aud`. */
+  readonly parties: JsonObject;
+  /** By their names in the role's `bound_claims`. */
+  readonly bound: JsonObject;
+};
+
+function checkedClaims(claims: JsonObject, role: Role): CheckedClaims {
+  const pick = (names: readonly string[]): JsonObject =>
+    Object.fromEntries(
+      names.flatMap((name) => {
+        const value = claimAt(claims, name);
+        return value === undefined ? [] : [[name, value]];
+      }),
+    );
+  return { parties: pick(["iss", "sub", "aud"]), bound: pick(Object.keys(role.boundClaims)) };
 }
 
 /** Stored with the token for renewals. */
@@ -42,6 +87,8 @@ export interface Identity {
   readonly metadata: Readonly<Record<string, string>>;
   readonly groups: readonly string[];
   readonly lacksGroupsClaim?: true;
+  /** Absent in imported tokens, and in those of 0.5 and earlier. */
+  readonly checked?: CheckedClaims;
 }
 
 /** @throws VaultError invalid_request that names the claim */
@@ -59,7 +106,14 @@ export function identityOf(claims: JsonObject, roleName: string, role: Role): Id
     metadata[name] = value;
   }
   const groups = groupsOf(claims, role);
-  return { role: roleName, user, metadata, groups: groups ?? [], ...(!groups && { lacksGroupsClaim: true }) };
+  return {
+    role: roleName,
+    user,
+    metadata,
+    groups: groups ?? [],
+    checked: checkedClaims(claims, role),
+    ...(!groups && { lacksGroupsClaim: true }),
+  };
 }
 
 function groupsOf(claims: JsonObject, { groupsClaim, requiresGroups }: Role): string[] | undefined {

@@ -8,7 +8,7 @@ import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { isProgramLogin, renewProgramLogin } from "./cel/program-grant.ts";
-import { faultOf, grantOf, type Identity, identityOf } from "./identity.ts";
+import { faultAtRenewal, faultOf, grantOf, type Identity, identityOf } from "./identity.ts";
 import { algorithmsOf, type JwtConfig, readConfig } from "./jwt-config.ts";
 import { type Jwt, readRole } from "./role.ts";
 
@@ -49,13 +49,16 @@ async function login(
   return { auth: grantOf(identityOf(claims, roleName, role), role, request.connection.remoteAddress) };
 }
 
-/** Renews only while the role exists, with its current settings. */
+/** Renews only while the role exists and admits the login's claims, with its current settings. */
 export function renewLogin(_jwt: Jwt, internal: JsonObject, call: ReadCall): AuthGrant {
   const identity = internal as unknown as Identity;
   if (isProgramLogin(internal)) return renewProgramLogin(internal, call);
   const role =
     readRole(call.storage, identity.role) ??
     throwInvalid("the role of the login no longer exists, not renewing");
+  const boundIssuer = readConfig(call.storage)?.boundIssuer ?? "";
+  const fault = identity.checked && faultAtRenewal(identity.checked, boundIssuer, role);
+  if (fault !== undefined) throwInvalid(`the role no longer admits the login, not renewing: ${fault}`);
   return grantOf(identity, role, call.request.connection.remoteAddress);
 }
 

@@ -1,8 +1,9 @@
-// Calls of the cluster's API: TokenReview, labels of a namespace, annotations of a service account.
+// Calls of the cluster's API: TokenReview, and the metadata of namespaces and service accounts.
 
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import { type Egress, EgressError, type EgressRequest, type EgressResponse } from "#sdk/logical/egress.ts";
+import type { Labels } from "./binding.ts";
 import type { ClusterConfig } from "./config.ts";
 import type { Rejection, RejectionLog } from "./rejection-log.ts";
 import { isBoundToPod, localReviewerToken, POD_BOUND_REMEDY } from "./reviewer-token.ts";
@@ -26,6 +27,10 @@ const REMEDY_FOR_403 =
   "needs get on namespaces for a namespace selector, and on serviceaccounts for " +
   "use_annotations_as_alias_metadata); an API server that has just started denies all requests for a " +
   "few seconds";
+const REMEDY_FOR_RENEWALS =
+  "allow the token reviewer to get serviceaccounts, and namespaces for a namespace selector; until then, " +
+  "revoke the tokens of a deleted account or remove the account from the role";
+const REMEDY_FOR_OUTAGE = "check kubernetes_host, and the network between this node and it";
 
 /** Limit of the API's message that the log shows. */
 const SHOWN_CHARACTERS = 200;
@@ -36,8 +41,24 @@ export interface ClusterApiOptions {
   readonly config: ClusterConfig;
   /** For the log. */
   readonly role: string;
-  /** The token that logs in. */
+  /** The token that logs in; "" for a renewal. */
   readonly jwt: string;
+}
+
+export interface ObjectMetadata {
+  readonly uid?: string;
+  readonly labels?: Labels;
+  readonly annotations?: Readonly<Record<string, unknown>>;
+  /** The object was deleted, and waits for its finalizers. */
+  readonly deletionTimestamp?: string;
+}
+
+export function namespacePath({ namespace }: ReviewedAccount): string {
+  return `/api/v1/namespaces/${encodeURIComponent(namespace)}`;
+}
+
+export function accountPath(account: ReviewedAccount): string {
+  return `${namespacePath(account)}/serviceaccounts/${encodeURIComponent(account.name)}`;
 }
 
 export class ClusterApi {
@@ -49,19 +70,9 @@ export class ClusterApi {
 
   /** @returns the parsed response. @throws VaultError permission_denied, upstream_failed (logged) */
   async call(method: EgressRequest["method"], path: string, body?: object): Promise<unknown> {
-    const { egress, rejections, config, role } = this.#options;
+    const { rejections, role } = this.#options;
     const { token, source } = await this.#bearer();
-    const response = await this.#ask({
-      method,
-      url: `${apiAddress(config.host)}${path}`,
-      caPem: config.caCert || (config.disableLocalCaJwt ? undefined : await egress.readPodFile("ca.crt")),
-      headers: {
-        Authorization: `Bearer ${token}`,
-        Accept: "application/json",
-        ...(body && { "Content-Type": "application/json" }),
-      },
-      ...(body && { body: JSON.stringify(body) }),
-    });
+    const response = await this.#ask({ method, ...(await this.#requestTo(path, token, body)) });
     const json = jsonOf(response);
     const rejection = rejectionIn(response.status, json, source);
     if (rejection) {
@@ -74,6 +85,51 @@ export class ClusterApi {
       `the API responded with ${response.status}: ${messageIn(json)}`,
       "see the log of the API server",
     );
+  }
+
+  /** Reads an object for a renewal. "unknown": the cluster gave no definite response, which is logged. */
+  async find(path: string, signal: AbortSignal): Promise<ObjectMetadata | "deleted" | "unknown"> {
+    const { token, source } = await this.#bearer();
+    if (source === "login") return this.#unknown("the mount has no token reviewer", "set token_reviewer_jwt");
+    let response: EgressResponse;
+    try {
+      const request = await this.#requestTo(path, token);
+      response = await this.#options.egress.request({ method: "GET", ...request, signal });
+    } catch (error) {
+      if (!(error instanceof EgressError)) throw error;
+      return this.#unknown(error.message, REMEDY_FOR_OUTAGE);
+    }
+    const { status } = response;
+    const { kind, reason, metadata } = (jsonOf(response) ?? {}) as {
+      kind?: unknown;
+      reason?: unknown;
+      metadata?: ObjectMetadata;
+    };
+    // A proxy in front of the API can also respond with 404, but not with a Status.
+    if (status === 404 && kind === "Status" && reason === "NotFound") return "deleted";
+    if (status === 200 && metadata?.uid) return metadata.deletionTimestamp ? "deleted" : metadata;
+    const remedy = { 401: REMEDIES_FOR_401[source], 403: REMEDY_FOR_RENEWALS }[status];
+    return this.#unknown(`the API responded with ${status}`, remedy ?? REMEDY_FOR_OUTAGE);
+  }
+
+  #unknown(reason: string, remedy: string): "unknown" {
+    const { rejections, role } = this.#options;
+    rejections.sayUnchecked(role, reason, remedy);
+    return "unknown";
+  }
+
+  async #requestTo(path: string, token: string, body?: object): Promise<Omit<EgressRequest, "method">> {
+    const { egress, config } = this.#options;
+    return {
+      url: `${apiAddress(config.host)}${path}`,
+      caPem: config.caCert || (config.disableLocalCaJwt ? undefined : await egress.readPodFile("ca.crt")),
+      headers: {
+        Authorization: `Bearer ${token}`,
+        Accept: "application/json",
+        ...(body && { "Content-Type": "application/json" }),
+      },
+      ...(body && { body: JSON.stringify(body) }),
+    };
   }
 
   async #bearer(): Promise<{ token: string; source: BearerSource }> {
@@ -90,8 +146,7 @@ export class ClusterApi {
       return await egress.request(request);
     } catch (error) {
       if (!(error instanceof EgressError)) throw error;
-      if (error.failure !== "untrusted")
-        throw this.#failed(error.message, "check kubernetes_host, and the network between this node and it");
+      if (error.failure !== "untrusted") throw this.#failed(error.message, REMEDY_FOR_OUTAGE);
       const remedy = "write the config with kubernetes_ca_cert=@ca.crt of this cluster";
       throw rejections.errorFor({ role, reason: error.message, remedy });
     }
@@ -207,13 +262,19 @@ const RESERVED = new Set([
 /** @throws VaultError if the cluster does not return the annotations */
 export async function readAnnotations(
   api: ClusterApi,
-  { namespace, name }: ReviewedAccount,
+  account: ReviewedAccount,
 ): Promise<Readonly<Record<string, unknown>>> {
-  const path = ["namespaces", namespace, "serviceaccounts", name].map(encodeURIComponent).join("/");
-  const found = (await api.call("GET", `/api/v1/${path}`)) as {
-    metadata?: { annotations?: Readonly<Record<string, unknown>> };
-  } | null;
-  return found?.metadata?.annotations ?? {};
+  return (await readMetadata(api, accountPath(account))).annotations ?? {};
+}
+
+/** Of the account's namespace. @throws VaultError if the cluster does not return them */
+export async function readLabels(api: ClusterApi, account: ReviewedAccount): Promise<Labels> {
+  return (await readMetadata(api, namespacePath(account))).labels ?? {};
+}
+
+async function readMetadata(api: ClusterApi, path: string): Promise<ObjectMetadata> {
+  const found = (await api.call("GET", path)) as { metadata?: ObjectMetadata } | null;
+  return found?.metadata ?? {};
 }
 
 /** @throws VaultError invalid_request for names that the login itself writes */

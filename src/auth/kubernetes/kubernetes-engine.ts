@@ -1,11 +1,9 @@
 // kubernetes: pods log in with the tokens of their service accounts.
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { MatchBudget } from "#lib/base/match-budget.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { claimsOf, parsePublicKeys, signedClaims } from "#sdk/framework/jwt/key-set.ts";
-import { parseSelector } from "#sdk/framework/kubernetes/label-selector.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
@@ -16,9 +14,11 @@ import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
-import { aliasMetadataOf, ClusterApi, readAnnotations, reviewToken } from "./cluster-api.ts";
+import { bindingFault } from "./binding.ts";
+import { aliasMetadataOf, ClusterApi, readAnnotations, readLabels, reviewToken } from "./cluster-api.ts";
 import { type ClusterConfig, configPath, type Kubernetes, readConfig } from "./config.ts";
 import { type Rejection, RejectionLog } from "./rejection-log.ts";
+import { requireRenewable } from "./renewal.ts";
 import { type Role, readRole, rolePaths } from "./role.ts";
 import { type ReviewedAccount, type ServiceAccount, serviceAccountOf } from "./service-account.ts";
 
@@ -122,7 +122,8 @@ async function login(kubernetes: Kubernetes, call: WriteCall<typeof loginFields>
     const reason = "the token's claims differ from the cluster's TokenReview response";
     throw rejections.errorFor({ role: roleName, reason, remedy: "log in with a fresh token" });
   }
-  await requireBound(kubernetes, attempt, account);
+  const unbound = await bindingFault(role, account, () => readLabels(api, account));
+  if (unbound) throw rejections.errorFor({ role: roleName, ...unbound });
   const annotations = aliasMetadataOf(review.annotations);
   return { auth: grantOf({ roleName, role, account, annotations }, request.connection.remoteAddress) };
 }
@@ -179,44 +180,6 @@ function isSame(account: ServiceAccount, reviewed: ReviewedAccount): boolean {
   return (["name", "namespace", "uid"] as const).every((member) => account[member] === reviewed[member]);
 }
 
-async function requireBound(
-  { rejections }: Kubernetes,
-  login: Login,
-  account: ServiceAccount,
-): Promise<void> {
-  const { role, roleName } = login;
-  const { name, namespace } = account;
-  const budget = new MatchBudget("the role's bound service accounts");
-  if (!role.accountNames.some((pattern) => budget.matchesGlob(pattern, name))) {
-    throw rejections.errorFor({
-      role: roleName,
-      reason: `the role is not bound to the service account ${name}`,
-      remedy: `add ${name} to the role's bound_service_account_names, or run the pod with another service account`,
-      message: "service account name not authorized",
-    });
-  }
-  if (role.namespaces.some((pattern) => budget.matchesGlob(pattern, namespace))) return;
-  if (await isSelected(login, namespace)) return;
-  throw rejections.errorFor({
-    role: roleName,
-    reason: `the role is not bound to the namespace ${namespace}`,
-    remedy: `add ${namespace} to the role's bound_service_account_namespaces, or a label to the namespace`,
-    message: "namespace not authorized",
-  });
-}
-
-const selectors = new WeakMap<Role, ReturnType<typeof parseSelector>>();
-
-async function isSelected({ role, api }: Login, namespace: string): Promise<boolean> {
-  if (role.namespaceSelector === "") return false;
-  const selects = await selectors.getOrInsertComputed(role, () => parseSelector(role.namespaceSelector));
-  if (!selects) return false;
-  const found = (await api.call("GET", `/api/v1/namespaces/${encodeURIComponent(namespace)}`)) as {
-    metadata?: { labels?: Readonly<Record<string, string>> };
-  } | null;
-  return selects(found?.metadata?.labels ?? {});
-}
-
 interface GrantInput {
   readonly roleName: string;
   readonly role: Role;
@@ -246,8 +209,8 @@ function grantOf({ roleName, role, account, annotations }: GrantInput, address: 
   };
 }
 
-/** Renews only while the role exists, with its current settings. */
-function renewLogin(_kubernetes: Kubernetes, internal: JsonObject, call: ReadCall): AuthGrant {
+/** Renews with the role's current settings. */
+async function renewLogin(kubernetes: Kubernetes, internal: JsonObject, call: ReadCall): Promise<AuthGrant> {
   const {
     role: roleName,
     account,
@@ -255,6 +218,8 @@ function renewLogin(_kubernetes: Kubernetes, internal: JsonObject, call: ReadCal
   } = internal as unknown as Omit<GrantInput, "role" | "roleName"> & { role: string };
   const role =
     readRole(call.storage, roleName) ?? throwInvalid("the role of the login no longer exists, not renewing");
+  const config = readConfig(call.storage);
+  await requireRenewable(kubernetes, { config, role, roleName, account }, call.request);
   return grantOf({ roleName, role, account, annotations }, call.request.connection.remoteAddress);
 }
 

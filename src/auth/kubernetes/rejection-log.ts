@@ -1,10 +1,13 @@
-// Logs which check rejected a login and how to fix it. The client gets only Vault's message.
+// Logs which check rejected a login, or was skipped at a renewal, and how to fix it. The client gets only
+// Vault's message.
 import type { Logger } from "#lib/base/logger.ts";
 import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 
 /** Rejected pods retry indefinitely, so each message is logged once in this time. */
 const QUIET_MS = 10_000;
+/** A reviewer that may not read accounts is a lasting condition, and may be intended. */
+const UNCHECKED_QUIET_MS = 3_600_000;
 const MAX_REMEMBERED = 1000;
 
 export interface Rejection {
@@ -31,11 +34,20 @@ export class RejectionLog {
   }
 
   say(role: string, reason: string, remedy: string): void {
+    this.#warn("a login was denied", { role, reason, remedy }, QUIET_MS);
+  }
+
+  sayUnchecked(role: string, reason: string, remedy: string): void {
+    this.#warn("a renewal could not check its service account", { role, reason, remedy }, UNCHECKED_QUIET_MS);
+  }
+
+  #warn(message: string, { role, reason, remedy }: Rejection, quietMs: number): void {
     const nowMs = performance.now();
-    const saidAtMs = this.#saidAtMs.get(`${role} ${reason}`);
-    if (saidAtMs !== undefined && nowMs - saidAtMs < QUIET_MS) return;
+    const key = `${message} ${role} ${reason}`;
+    const saidAtMs = this.#saidAtMs.get(key);
+    if (saidAtMs !== undefined && nowMs - saidAtMs < quietMs) return;
     if (this.#saidAtMs.size >= MAX_REMEMBERED) this.#saidAtMs.clear();
-    this.#saidAtMs.set(`${role} ${reason}`, nowMs);
-    this.#logger.warn("a login was denied", { role, reason, remedy });
+    this.#saidAtMs.set(key, nowMs);
+    this.#logger.warn(message, { role, reason, remedy });
   }
 }

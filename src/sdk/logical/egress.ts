@@ -26,6 +26,8 @@ export interface EgressRequest {
   readonly certifiedName?: string | undefined;
   /** Skips certificate verification. */
   readonly isUnverified?: boolean | undefined;
+  /** Aborts the request. The server may already have received it. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface ClientIdentity {
@@ -50,8 +52,6 @@ export interface EgressExchangeRequest extends Omit<EgressRequest, "method" | "b
   readonly maxResponseBytes?: number;
   /** Default 10 s. */
   readonly timeoutMs?: number;
-  /** Aborts the request. The server may already have received it. */
-  readonly signal?: AbortSignal | undefined;
 }
 
 export interface EgressExchangeResponse {

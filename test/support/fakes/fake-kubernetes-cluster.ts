@@ -38,8 +38,10 @@ export class FakeKubernetesCluster implements AsyncDisposable {
   readonly annotations = new Map<string, Readonly<Record<string, string>>>();
   /** Accounts with the cluster role system:auth-delegator, as `namespace/name`. */
   readonly delegators = new Set<string>();
+  /** Whether reviewers may get service accounts and namespaces, which system:auth-delegator does not allow. */
+  allowsReads = true;
   /** While set, requests get this text instead of a response; `hang`: nothing at all. */
-  fault: "hang" | { readonly text: string } | undefined;
+  fault: "hang" | { readonly text: string; readonly status?: number } | undefined;
   /** Calls by path. */
   readonly calls: string[] = [];
   readonly #accounts = new Map<string, Account>();
@@ -120,7 +122,7 @@ export class FakeKubernetesCluster implements AsyncDisposable {
     for await (const chunk of incoming) chunks.push(chunk as Buffer);
     this.calls.push(`${incoming.method} ${incoming.url}`);
     if (this.fault === "hang") return;
-    if (this.fault) return void outgoing.writeHead(200).end(this.fault.text);
+    if (this.fault) return void outgoing.writeHead(this.fault.status ?? 200).end(this.fault.text);
     const { status, json } = await this.#respond(incoming, Buffer.concat(chunks).toString());
     outgoing.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(json));
   }
@@ -130,19 +132,21 @@ export class FakeKubernetesCluster implements AsyncDisposable {
     const caller = await this.#accountOf(bearer, [API_AUDIENCE]);
     if (typeof caller === "string") return failure(401, "Unauthorized");
     const { namespace, name } = caller.account;
-    if (!this.delegators.has(`${namespace}/${name}`)) {
+    if (!this.delegators.has(`${namespace}/${name}`) || (method === "GET" && !this.allowsReads)) {
       return failure(
         403,
         `User "system:serviceaccount:${namespace}:${name}" cannot do this at the cluster scope`,
       );
     }
     const labels = this.namespaces.get(url.replace("/api/v1/namespaces/", ""));
-    if (method === "GET" && labels) return { status: 200, json: { kind: "Namespace", metadata: { labels } } };
+    if (method === "GET" && labels)
+      return { status: 200, json: { kind: "Namespace", metadata: { uid: url, labels } } };
     const [, place = "", of = ""] =
       /^\/api\/v1\/namespaces\/([^/]+)\/serviceaccounts\/([^/]+)$/.exec(url) ?? [];
-    if (method === "GET" && this.#accounts.has(`${place}/${of}`)) {
+    const uid = this.#accounts.get(`${place}/${of}`)?.uid;
+    if (method === "GET" && uid) {
       const annotations = this.annotations.get(`${place}/${of}`);
-      return { status: 200, json: { kind: "ServiceAccount", metadata: { annotations } } };
+      return { status: 200, json: { kind: "ServiceAccount", metadata: { uid, annotations } } };
     }
     if (method !== "POST" || url !== "/apis/authentication.k8s.io/v1/tokenreviews") {
       return failure(404, `nothing at ${url}`);
@@ -198,5 +202,6 @@ export class FakeKubernetesCluster implements AsyncDisposable {
 }
 
 function failure(code: number, message: string): FakeResponse {
-  return { status: code, json: { kind: "Status", status: "Failure", code, message } };
+  const reason = { 401: "Unauthorized", 403: "Forbidden", 404: "NotFound" }[code];
+  return { status: code, json: { kind: "Status", status: "Failure", code, reason, message } };
 }

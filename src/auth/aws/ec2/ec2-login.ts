@@ -34,24 +34,14 @@ interface Limits {
 }
 
 export async function logInInstance(aws: AwsLogin, sent: Ec2Login, call: WriteCall): Promise<AuthGrant> {
-  const { storage, nowMs, request } = call;
+  const { storage, nowMs } = call;
   const document = await provenDocument(storage, sent);
   const roleName = (sent.role || document.image).toLowerCase();
   const role =
     readRole(storage, roleName) ?? throwInvalid(`entry for role ${JSON.stringify(roleName)} not found`);
   const { ec2 } = role;
   if (!ec2) throwInvalid(`auth method ec2 not allowed for role ${roleName}`);
-  const { regions } = ec2;
-  if (regions.length > 0 && !regions.includes(document.region)) {
-    throwInvalid(
-      `Region ${JSON.stringify(document.region)} does not satisfy the constraint on role ${JSON.stringify(roleName)}`,
-    );
-  }
-  const instance = await aws.asked.run(
-    request,
-    () => boundInstance(aws, { role, document }, call),
-    JSON.stringify([role, accessOf(call)]),
-  );
+  const instance = await boundInstance(aws, { role, roleName, document }, call);
   const known = findInstance(storage, document.instance);
   const nonce = sent.nonce ?? randomUuid();
   if (known) requireSameClient(known, document, { nonce: sent.nonce ?? "", ...ec2 });
@@ -76,18 +66,26 @@ export async function logInInstance(aws: AwsLogin, sent: Ec2Login, call: WriteCa
 /** @throws VaultError unless the instance runs, and is one that the role names */
 async function boundInstance(
   aws: AwsLogin,
-  { role, document }: { role: Role; document: IdentityDocument },
-  call: WriteCall,
+  { role, roleName, document }: Pick<GrantInput, "role" | "roleName" | "document">,
+  call: RenewalCall,
 ): Promise<Instance> {
-  const access = accessOf(call);
   const { instance: id, region, account } = document;
-  const instance = instanceIn(await describeInstance(aws, access, { id, region, account }), id);
-  if (role.instance) {
-    // The signed document is authoritative for the account.
-    const told = { ...instance, account };
-    await requireBounds(told, role.instance, () => roleOfProfile(aws, access, instance.profile));
+  const regions = role.ec2?.regions ?? [];
+  if (regions.length > 0 && !regions.includes(region)) {
+    throwInvalid(
+      `Region ${JSON.stringify(region)} does not satisfy the constraint on role ${JSON.stringify(roleName)}`,
+    );
   }
-  return instance;
+  const access = accessOf(call);
+  const ask = async (): Promise<Instance> => {
+    const instance = instanceIn(await describeInstance(aws, access, { id, region, account }), id);
+    // The signed document is authoritative for the account, which an imported login may lack.
+    const told = { ...instance, account: account || instance.account };
+    if (role.instance)
+      await requireBounds(told, role.instance, () => roleOfProfile(aws, access, instance.profile));
+    return instance;
+  };
+  return await aws.asked.run(call.request, ask, JSON.stringify([role, access]));
 }
 
 function wholeRole({ settings }: Role): Limits {
@@ -165,7 +163,7 @@ export interface StoredEc2Login extends Omit<GrantInput, "role"> {
   readonly roleId: string;
 }
 
-/** @throws VaultError invalid_request unless the instance runs, is known, and its role is the same */
+/** @throws VaultError invalid_request unless the instance runs, is known, and its role still admits it */
 export async function renewInstance(
   aws: AwsLogin,
   login: StoredEc2Login,
@@ -178,9 +176,9 @@ export async function renewInstance(
     throwInvalid("the role of the login no longer exists, not renewing");
   const known = findInstance(storage, document.instance);
   if (!known) throwInvalid("the instance is no longer in identity-accesslist, so the token is not renewed");
-  const { instance: id, region, account } = document;
-  instanceIn(await describeInstance(aws, accessOf(call), { id, region, account }), id);
+  const instance = await boundInstance(aws, { role, roleName, document }, call);
+  if (role.ec2.roleTag !== "") limitsOfTag(storage, { role, roleName, ec2: role.ec2, instance });
   const expiresAtMs = expiryOf(aws, role, limits, nowMs);
-  writeInstance(storage, id, { ...known, updatedAtMs: nowMs, expiresAtMs });
+  writeInstance(storage, document.instance, { ...known, updatedAtMs: nowMs, expiresAtMs });
   return grantOf({ ...login, role }, call);
 }

@@ -169,6 +169,16 @@ describe("logins of instances", () => {
     assert.equal(await renew(), 400);
   });
 
+  test("a token is not renewed after its role tag is deny listed", async () => {
+    const aws = await core({ role_tag: "VaultRole" });
+    const { data } = await aws.post("auth/aws/role/web/tag", {});
+    ec2.run(ID, { tags: { [data.tag_key]: data.tag_value } });
+    const { client_token: token } = (await logIn(aws)).body.auth;
+    assert.equal((await aws.post("auth/token/renew", { token })).status, 200);
+    await aws.post(`auth/aws/roletag-denylist/${Buffer.from(data.tag_value).toString("base64")}`);
+    await assertRejected(aws.post("auth/token/renew", { token }), /role tag is deny listed/);
+  });
+
   test("a document that AWS has not signed proves nothing", async () => {
     const aws = await core();
     const stranger = await FakeEc2.start();

@@ -70,6 +70,19 @@ const MACHINE = "subscriptions/sub/resourcegroups/web/providers/microsoft.comput
 const ON_MACHINE = { xms_az_rid: `/${MACHINE}` };
 const PLACE = { subscription_id: "sub", resource_group_name: "web", vm_name: "vm1" };
 
+test("a token is renewed while its role admits the place of its machine", async () => {
+  tenant.resources.set(MACHINE, { location: "westeurope", identity: { principalId: "ann" } });
+  for (const bound of ["subscription_ids", "resource_groups", "locations", "scale_sets"]) {
+    const core = await configured();
+    await core.post("auth/azure/role/web", { bound_resource_groups: "web" });
+    const { auth } = await login(core, { jwt: await tenant.tokenOf("ann", ON_MACHINE), ...PLACE });
+    const renew = () => core.post("auth/token/renew-self", {}, auth.client_token);
+    assert.equal((await renew()).status, 200);
+    await core.post("auth/azure/role/web", { [`bound_${bound}`]: "other" });
+    assert.match((await renew()).errors.join(), /not authorized/, bound);
+  }
+});
+
 test("a role that is bound to a place admits the identities of machines there", async () => {
   const core = await configured();
   tenant.resources.set(MACHINE, {

@@ -43,6 +43,47 @@ function login(core: TestCore, jwt: string): Promise<TestResponse> {
   return core.request({ method: "POST", path: `${MOUNT}/login`, body: { role: "ci", jwt }, token: null });
 }
 
+async function renewAfter(core: TestCore, change: () => Promise<TestResponse>): Promise<TestResponse> {
+  const { auth } = await login(core, await tokenOf(core, { project: { path: "shop/web" }, ref: "main" }));
+  demand(await change());
+  return core.post("auth/token/renew", { token: auth.client_token });
+}
+
+const PROJECT = { bound_claims: { "/project/path": "shop/web" } };
+
+for (const [what, change, status] of [
+  ["another subject", { bound_subject: "job-2" }, 400],
+  ["another audience", { bound_audiences: "other" }, 400],
+  ["another value of a claim", { bound_claims: { "/project/path": "shop/api" } }, 400],
+  [
+    "a pattern that still matches",
+    { bound_claims_type: "glob", bound_claims: { "/project/path": "shop/*" } },
+    200,
+  ],
+  ["a claim that the login did not check", { bound_claims: { ref: "main" } }, 200],
+] as const) {
+  test(`a renewal gets ${status} after the role is bound to ${what}`, async () => {
+    const core = await withRole(PROJECT);
+    const renewal = await renewAfter(core, () => core.post(`${MOUNT}/role/ci`, { ...ROLE, ...change }));
+    assert.equal(renewal.status, status, renewal.errors.join());
+  });
+}
+
+test("a token is not renewed after the mount is bound to another issuer", async () => {
+  const core = await withRole();
+  const config = { jwt_validation_pubkeys: publicPem, bound_issuer: "https://other" };
+  const { errors } = await renewAfter(core, () => core.post(`${MOUNT}/config`, config));
+  assert.match(errors.join(), /not renewing: .*invalid issuer/);
+});
+
+test("a token of 0.5, which has no record of its claims, is renewed", async () => {
+  const stored = { role: "ci", user: "job-1", metadata: { role: "ci" }, groups: [] };
+  const renew: typeof jwtEngine.renew = (mount, _internal, call) => jwtEngine.renew?.(mount, stored, call);
+  const core = await withRole(PROJECT, { engines: [{ ...jwtEngine, renew }] });
+  const role = { ...ROLE, ...PROJECT, bound_subject: "job-1" };
+  assert.equal((await renewAfter(core, () => core.post(`${MOUNT}/role/ci`, role))).status, 200);
+});
+
 test("a signed token logs in, and its claims become metadata", async () => {
   const core = await withRole({ claim_mappings: { "/project/path": "project" }, token_ttl: "10m" });
   const { status, auth, errors } = await login(core, await tokenOf(core, { project: { path: "shop/web" } }));

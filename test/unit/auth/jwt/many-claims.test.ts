@@ -7,13 +7,16 @@ const claims = { groups: range((at) => `group-${at}`) };
 
 test("bound claims without a wildcard are looked up, whatever their number", () => {
   const groups = [...range((at) => `other-${at}`), "group-9999"];
-  assert.equal(unmetClaim(claims, { groups }, true), undefined);
+  assert.equal(
+    unmetClaim(() => claims.groups, { groups }, true),
+    undefined,
+  );
 });
 
 test("many globs against many values stop at the step limit", () => {
   const groups = range((at) => `other-${at}*`);
   assert.throws(
-    () => unmetClaim(claims, { groups }, true),
+    () => unmetClaim(() => claims.groups, { groups }, true),
     /bound_claims exceeds the limit of 30000000 steps/,
   );
 });

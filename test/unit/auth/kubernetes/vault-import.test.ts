@@ -35,7 +35,7 @@ test("a token that a Vault has given to a pod is renewed", async () => {
     service_account_name: "web",
     service_account_namespace: "shop",
     service_account_secret_name: "",
-    service_account_uid: "b1c2",
+    service_account_uid: "uid-1",
   };
   const ofVault = renewsImported(kubernetesEngine, { metadata, internal: { role: "web" } });
   const core = await coreFor([cluster], {}, ofVault);
