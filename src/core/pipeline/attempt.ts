@@ -60,6 +60,7 @@ import type {
   LoginOrigin,
   TokenService,
 } from "../model/services.ts";
+import { accessOf } from "../model/tokenless-access.ts";
 import { type ApplyProgress, mayBeInconsistent, runConsistently } from "../state/consistent-reads.ts";
 import { isCoreMount } from "../state/mount-entry.ts";
 import { UNLOCK_PATH } from "../state/namespace-record.ts";
@@ -224,6 +225,13 @@ export class Attempt {
     authorizeAgain(this.#dependencies, this.#routed, this.operation);
   }
 
+  /** For the handler's queued work, which may start a minute later. @throws VaultError */
+  authorizeAfterWait(): void {
+    const { request, route, principal } = this.#routed;
+    this.#requireUnlocked(this.#previous);
+    if (principal && accessOf(route, request) !== "none") this.authorizeAgain();
+  }
+
   get progress(): RequestProgress | undefined {
     return this.#routed.progress;
   }
@@ -353,7 +361,11 @@ export class Attempt {
     if (this.#previous?.commitOutcome) return this.#commitOutcome(call, this.#previous.commitOutcome);
     const isRead = isReadOperation(this.operation) && !declaration.writes;
     if (isRead) requireRoom(this.request);
-    const caller = { mount: route.mount.entry.accessor, remainingMs: this.request.remainingMs };
+    const caller = {
+      mount: route.mount.entry.accessor,
+      remainingMs: this.request.remainingMs,
+      authority: this,
+    };
     const returned = runForCaller(caller, () => declaration.run(route.mount.instance, call));
     if (isRead && returned && !isPromise(returned) && !("intent" in returned))
       requireRoom(this.request, returned);

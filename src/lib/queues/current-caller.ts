@@ -7,6 +7,8 @@ export interface Caller {
   readonly mount: string;
   /** How much longer the client waits; 0 once it has left. Undefined: the work has no client. */
   remainingMs: (() => number) | undefined;
+  /** Throws if the client has lost its permission. Absent: the work has no client. */
+  authority?: { authorizeAfterWait(): void } | undefined;
 }
 
 const NOBODY: Caller = { mount: "", remainingMs: undefined };
@@ -20,6 +22,7 @@ export function currentCaller(): Readonly<Caller> {
 export function runForCaller<T>(caller: Caller, handle: () => MaybePromise<T>): MaybePromise<T> {
   const detach = (): void => {
     caller.remainingMs = undefined;
+    caller.authority = undefined;
   };
   let result: MaybePromise<T> | undefined;
   try {

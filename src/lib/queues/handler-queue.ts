@@ -30,15 +30,19 @@ export class HandlerQueue {
     this.#queue = new AdmissionQueue(host, { name, assuredLength, maxRunning: () => running });
   }
 
-  /** @throws VaultError too_many_requests without calling `work`, and what `work` throws */
+  /** @throws VaultError too_many_requests or a denial without calling `work`, and what `work` throws */
   run<T>(work: () => Promise<T>, options: WaitOptions = {}): Promise<T> {
     const { server = "", maxWaitMs = Number.POSITIVE_INFINITY, signal } = options;
     const caller = currentCaller();
     const endMs = this.#host.monotonicMs() + maxWaitMs;
     const remainingMs = (): number =>
       signal?.aborted ? 0 : (caller.remainingMs?.() ?? endMs - this.#host.monotonicMs());
+    const start = async (): Promise<T> => {
+      caller.authority?.authorizeAfterWait();
+      return await work();
+    };
     // The end of another caller's work starts this one.
-    const own = (): Promise<T> => resumeCaller(caller, () => this.#slots?.run(work) ?? work());
+    const own = (): Promise<T> => resumeCaller(caller, () => this.#slots?.run(start) ?? start());
     return this.#queue.run({ line: `${caller.mount} ${server}`, bytes: HANDLER_BYTES, remainingMs }, own);
   }
 }
