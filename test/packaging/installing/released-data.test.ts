@@ -1,10 +1,11 @@
 // Data that earlier releases stored still opens, and their routes and fields still exist (testdata/README.md).
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { chmodSync, globSync, mkdirSync, mkdtempDisposableSync, readFileSync } from "node:fs";
+import { chmodSync, globSync, mkdirSync, mkdtempDisposableSync, readFileSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
+import { FakedClocks, missingClocks } from "#test/cluster/faked-clocks.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
 import {
   RECORDED_NODE,
@@ -18,6 +19,10 @@ import { type Api, differences, removedFrom } from "#test/installing/release-pro
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf } from "#test/server/unsealed-server.ts";
 
+/** How long after its recording a node starts. */
+const OUTAGE_MS = 3_600_000;
+
+const skip = missingClocks();
 const releases = globSync("*/answers.json", { cwd: RECORDINGS }).map(dirname);
 assert.ok(releases.length > 0, `${RECORDINGS} has no recordings`);
 
@@ -25,13 +30,10 @@ for (const release of releases) {
   const read = (name: string): Buffer => readFileSync(join(RECORDINGS, release, name));
   const { token, answers } = JSON.parse(read("answers.json").toString());
 
-  test(`the data directory and API of release ${release} still work`, async () => {
+  test(`the data directory and API of release ${release} still work`, { skip }, async () => {
     using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-released-"));
-    const data = join(folder.path, "data");
-    mkdirSync(data);
-    execFileSync("tar", ["-xzf", join(RECORDINGS, release, "data.tar.gz"), "-C", data]);
-    chmodSync(data, 0o700);
-    await using server = await ServerProcess.start({ ...RECORDED_NODE, folder: folder.path });
+    const env = clockAt(unpack(release, folder.path) + OUTAGE_MS, folder.path);
+    await using server = await ServerProcess.start({ ...RECORDED_NODE, folder: folder.path, env });
     using root = clientOf(server).with({ token });
 
     assert.deepEqual(await replay(root, answers), []);
@@ -39,8 +41,10 @@ for (const release of releases) {
     assert.deepEqual(removedFrom(JSON.parse(read("api.json").toString()) as Api, document), []);
   });
 
-  test(`a snapshot of release ${release} restores`, async () => {
-    await using server = await ServerProcess.start(RECORDED_NODE);
+  test(`a snapshot of release ${release} restores`, { skip }, async () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-released-"));
+    const env = clockAt(unpack(release, folder.path) + OUTAGE_MS, folder.path);
+    await using server = await ServerProcess.start({ ...RECORDED_NODE, env });
     using anonymous = clientOf(server);
     const keys = await anonymous.put("/v1/sys/init", { recovery_shares: 1, recovery_threshold: 1 });
     using operator = anonymous.with({ token: keys.expect(200).json.root_token });
@@ -67,6 +71,21 @@ test("a removed operation or field is reported", () => {
   ]);
 });
 
+/** Extracts the data directory into `folder`. @returns when it was last written */
+function unpack(release: string, folder: string): number {
+  const data = join(folder, "data");
+  mkdirSync(data);
+  execFileSync("tar", ["-xzf", join(RECORDINGS, release, "data.tar.gz"), "-C", data]);
+  chmodSync(data, 0o700);
+  const files = globSync("**/*", { cwd: data }).map((name) => statSync(join(data, name)));
+  return Math.max(...files.filter((file) => file.isFile()).map(({ mtimeMs }) => mtimeMs));
+}
+
+/** The environment of a node whose clock shows that time, so that recorded tokens never expire. */
+function clockAt(wallMs: number, folder: string): Record<string, string> {
+  return new FakedClocks(folder).environment("one", Math.round((wallMs - Date.now()) / 1000));
+}
+
 /** @returns how today's responses differ */
 async function replay(
   client: HttpClient,
@@ -76,9 +95,6 @@ async function replay(
   const found: string[] = [];
   for (const { status, answer, ...request } of exchanges) {
     const now = await responseTo(client, request);
-    // The tokens of the older recordings live for 32 days.
-    const expiresAt = (answer as { data?: { expire_time?: string } } | undefined)?.data?.expire_time;
-    if (now.status === 403 && expiresAt && Date.parse(expiresAt) <= Date.now()) continue;
     found.push(...differences({ status, answer }, now, `${request.method} ${request.path}`));
   }
   return found;
