@@ -1,12 +1,15 @@
-// `npm test -- --mutants [--seed 1] [--count 300] [--seconds 20] [--workers 2] [filter ...]`: measures how many
-// generated bugs the in-process tests detect, in source files whose path contains a filter. Each mutant gets the
-// test files that it affects, nearest first, for --seconds of CPU time. An interrupted run resumes.
+// `npm test -- --mutants [--seed 1] [--count 300] [--minimum 0] [--seconds 20] [--workers 2] [filter ...]`:
+// measures how many generated bugs the in-process tests detect, in the core's source files whose path contains a
+// filter. Each folder gets at least --minimum mutants. Each mutant gets the test files that it affects, nearest
+// first, for --seconds of CPU time. An interrupted run resumes.
 import { spawnSync } from "node:child_process";
 import { globSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { sha256 } from "#lib/crypto/sha256.ts";
 import { readOptions } from "#test/command/read-options.ts";
+import { CORE_FOLDERS } from "#test/mutants/generated/core-folders.ts";
 import { instrument, type Mutant, mutantsOf } from "#test/mutants/generated/mutant.ts";
+import { sampleOf, scoreTable, type Verdict } from "#test/mutants/generated/score.ts";
+import { REACHED } from "#test/mutants/generated/switch.ts";
 import { inParallel } from "#test/mutants/in-parallel.ts";
 import { KeptResults } from "#test/mutants/kept-results.ts";
 import { runProgram } from "#test/mutants/run-program.ts";
@@ -14,52 +17,26 @@ import { SourceCopy } from "#test/mutants/source-copy.ts";
 import { REPORTER, readResults } from "./results.ts";
 import { shareProcesses } from "./shared-processes.ts";
 
-const SIMULATIONS = ["three-nodes", "lost-appends", "removed-leader", "operator"].map(
-  (name) => `simulation/${name}`,
-);
-const AUTHORIZATION = ["pipeline", "identity", "control-groups"].map((name) => `unit/core/${name}`);
-/** The test files for each mutated folder, as filters of `npm test`. */
-const TESTS: Readonly<Record<string, readonly string[]>> = {
-  "src/raft/core/": ["unit/raft/core", "unit/raft/node", ...SIMULATIONS],
-  "src/storage/": [
-    "unit/storage/",
-    "unit/apps/server/",
-    "unit/cluster/state-transfer",
-    "unit/cluster/membership/lineage",
-    ...SIMULATIONS,
-  ],
-  "src/core/sealing/": ["unit/core/sealing"],
-  "src/seals/": ["unit/seals/", "unit/core/sealing"],
-  "src/core/policies/": ["unit/core/policies", "unit/core/model", "unit/core/events", ...AUTHORIZATION],
-  "src/core/tokens/": ["unit/core/tokens", "unit/core/leases", "unit/core/wrapping", ...AUTHORIZATION],
-};
-
 interface Baseline {
   /** CPU time by test file. */
   readonly seconds: Record<string, number>;
   /** By mutant number: the test files in which it changes a value. */
   readonly affected: string[][];
-}
-
-interface Verdict {
-  readonly id: string;
-  readonly outcome: "killed" | "survived" | "not reached";
-  readonly by?: string;
+  /** The numbers of the mutants whose code runs. */
+  readonly reached: number[];
 }
 
 const filters: string[] = [];
-const options = readOptions({ seed: 1, count: 300, seconds: 20, workers: 2 }, filters);
-const population = globSync(Object.keys(TESTS).map((folder) => `${folder}**/*.ts`))
+const options = readOptions({ seed: 1, count: 300, minimum: 0, seconds: 20, workers: 2 }, filters);
+const population = globSync(Object.keys(CORE_FOLDERS).map((folder) => `${folder}**/*.ts`))
   .filter((file) => filters.length === 0 || filters.some((word) => file.includes(word)))
   .flatMap((file) => mutantsOf(file, readFileSync(file, "utf8")));
-const sample = population
-  .map((mutant) => ({ mutant, rank: sha256(`${options.seed} ${mutant.id}`).toHex() }))
-  .sort((a, b) => (a.rank < b.rank ? -1 : 1))
-  .slice(0, options.count)
-  .map(({ mutant }) => mutant);
+const sample = sampleOf(population, options);
 if (sample.length === 0)
-  throw new Error(`no mutant matches; the folders are ${Object.keys(TESTS).join(" ")}`);
-const folders = Object.keys(TESTS).filter((folder) => sample.some(({ file }) => file.startsWith(folder)));
+  throw new Error(`no mutant matches; the folders are ${Object.keys(CORE_FOLDERS).join(" ")}`);
+const folders = Object.keys(CORE_FOLDERS).filter((folder) =>
+  sample.some(({ file }) => file.startsWith(folder)),
+);
 console.log(`${sample.length} of ${population.length} mutants, seed ${options.seed}`);
 
 const kept = new KeptResults(process.cwd(), ".cache/generated-mutants.jsonl", ["{src,test,scripts}/**/*.ts"]);
@@ -83,17 +60,15 @@ const verdicts = await inParallel({
   }),
   onDone: ({ id, outcome, by }) => console.log(`${outcome}: ${id}${by ? `\n  ${by}` : ""}`),
 });
-for (const folder of [...folders, "src/"]) {
-  const some = verdicts.filter(({ id }) => id.startsWith(folder));
-  const killed = some.filter(({ outcome }) => outcome === "killed").length;
-  console.log(`${folder}: ${killed} of ${some.length} killed (${Math.floor((100 * killed) / some.length)}%)`);
-}
+const evenDraw = new Set(sample.slice(0, options.count).map(({ id }) => id));
+const overall = verdicts.filter(({ id }) => evenDraw.has(id));
+console.log(scoreTable(population, verdicts, overall));
 
 function runBaseline(): Baseline {
   const [hits, results] = [join(copy.root, "hits"), join(copy.root, "results")];
   writeFileSync(hits, "");
   const words = [
-    ...folders.flatMap((folder) => TESTS[folder] ?? []),
+    ...folders.flatMap((folder) => CORE_FOLDERS[folder] ?? []),
     `--test-concurrency=${options.workers}`,
   ];
   spawnSync(process.execPath, ["--no-warnings", "scripts/test/test.ts", ...words], {
@@ -108,13 +83,16 @@ function runBaseline(): Baseline {
   for (const [cpu, , file = ""] of rowsOf(".cache/test-times/filtered.tsv"))
     if (file.startsWith("test/") && !failed.join().includes(file)) seconds[file] = Number(cpu);
   const affected = sample.map(() => new Set<string>());
+  const reached = new Set<number>();
   for (const [number, path = ""] of rowsOf(hits)) {
+    reached.add(Number(number));
+    if (path === REACHED) continue;
     const file = relative(".", path);
     // Code that runs while a shared process loads can affect any file.
     for (const one of file.startsWith("test/") ? [file] : Object.keys(seconds))
       if (one in seconds) affected[Number(number)]?.add(one);
   }
-  return { seconds, affected: affected.map((files) => [...files]) };
+  return { seconds, affected: affected.map((files) => [...files]), reached: [...reached] };
 }
 
 function rowsOf(file: string): string[][] {
@@ -126,8 +104,9 @@ function rowsOf(file: string): string[][] {
 
 async function judge(mutant: Mutant): Promise<Verdict> {
   const { id } = mutant;
+  if (!baseline.reached.includes(sample.indexOf(mutant))) return { id, outcome: "not reached" };
   const files = testsFor(mutant);
-  if (files.length === 0) return { id, outcome: "not reached" };
+  if (files.length === 0) return { id, outcome: "survived" };
   using folder = mkdtempDisposableSync(join(copy.root, "run-"));
   // The first files kill most mutants, so the others are not loaded with them.
   for (const batch of [files.slice(0, 4), files.slice(4)]) {

@@ -1,5 +1,6 @@
 // Called by instrumented code. COFFER_MUTANT enables one mutant. With COFFER_MUTANT_HITS, it instead records
-// the test files in which each mutant would change a value, because no other file can detect it.
+// the test files in which each mutant would change a value, because no other file can detect it, and whether
+// its code runs at all.
 import { appendFileSync } from "node:fs";
 import { getEnvironmentData } from "node:worker_threads";
 
@@ -15,26 +16,34 @@ const APPLY: Readonly<Record<Operator, (left: number, right: number) => unknown>
   "-": (left, right) => left - right,
 };
 
-export function mutantSwitch(enabled: number, onHit: (mutant: number) => void = () => {}): object {
+/** Stands in place of a test file for a mutant whose code has run. */
+export const REACHED = "reached";
+
+/** @param onRun is told whether the mutant would change the value */
+export function mutantSwitch(
+  enabled: number,
+  onRun: (mutant: number, changes: boolean) => void = () => {},
+): object {
   const choose = (mutant: number, original: unknown, mutated: unknown): unknown => {
-    if (original !== mutated) onHit(mutant);
+    onRun(mutant, !Object.is(original, mutated));
     return mutant === enabled ? mutated : original;
   };
   return {
     choose,
     force: (mutant: number, value: unknown, constant: boolean) =>
-      Boolean(value) === constant ? value : choose(mutant, value, constant),
+      choose(mutant, value, Boolean(value) === constant ? value : constant),
     swap: (mutant: number, operator: Operator, left: number, right: number) =>
       choose(mutant, APPLY[operator](left, right), APPLY[SWAPPED[operator]](left, right)),
   };
 }
 
 const hits = process.env.COFFER_MUTANT_HITS;
-const lastFile: unknown[] = [];
+const lastRecorded = new Map<number, unknown>();
 
-export const $mutant = mutantSwitch(Number(process.env.COFFER_MUTANT), (mutant) => {
-  if (hits === undefined) return;
-  const file = getEnvironmentData("test file");
-  if (lastFile[mutant] !== file) appendFileSync(hits, `${mutant}\t${file}\n`);
-  lastFile[mutant] = file;
+export const $mutant = mutantSwitch(Number(process.env.COFFER_MUTANT), (mutant, changes) => {
+  if (hits === undefined || (!changes && lastRecorded.has(mutant))) return;
+  const file = changes ? getEnvironmentData("test file") : REACHED;
+  if (lastRecorded.has(mutant) && lastRecorded.get(mutant) === file) return;
+  appendFileSync(hits, `${mutant}\t${file}\n`);
+  lastRecorded.set(mutant, file);
 });
