@@ -68,7 +68,7 @@ test("test/security/bad-inputs.md lists the tests of bad inputs", () => {
 test("entries listed as untested have no test", () => {
   const tested = new Set([...advisories, ...badInputs].flatMap(({ ids }) => ids));
   const due = [...dueIn(ADVISORIES), ...dueIn("../test/security/bad-inputs.md")];
-  assert.ok(due.includes("CVE-2020-8567"));
+  assert.ok(due.includes("CVE-2023-0620"));
   assert.deepEqual(
     due.filter((id) => tested.has(id)),
     [],

@@ -230,7 +230,7 @@ describe("between namespaces", () => {
     }
   });
 
-  test("GHSA-mjch: the name of a policy cannot lead into another namespace", async () => {
+  test("GHSA-mjch, CVE-2026-105820: the name of a policy cannot lead into another namespace", async () => {
     for (const name of ["../two/all", "two/all", "../../two/acl/all"]) {
       const made = await root.put("/v1/one/auth/token/create", { policies: [name] });
       if (made.status !== 200) continue;

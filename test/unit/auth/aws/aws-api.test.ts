@@ -74,6 +74,16 @@ test("the server's own keys are found once, and a role of another account is ass
   assert.equal(found, 1);
 });
 
+test("roles of the same name in two accounts do not share credentials (CVE-2025-11621, CVE-2025-59048)", async () => {
+  const { core, asked } = await started({});
+  await core.post("auth/aws/config/client", { access_key: "AKID", secret_key: "secret" });
+  for (const account of [ACCOUNT, ELSEWHERE])
+    await core.post(`auth/aws/config/sts/${account.split(":")[4]}`, { sts_role: `${account}:role/asked` });
+  await bind(core, ACCOUNT, "ann");
+  await bind(core, ELSEWHERE, "bob");
+  assert.deepEqual(asked, ["AssumeRole", "GetUser", "AssumeRole", "GetUser"]);
+});
+
 test("each partition is asked for its own users and roles", async () => {
   const { core, hosts } = await started({});
   await core.post("auth/aws/config/client", { access_key: "AKID", secret_key: "secret" });

@@ -38,13 +38,15 @@ test("audit entries name the caller and path, but hold no request or response da
     assert.ok(paths.has(path), path);
 });
 
-test("a field of a wrong type is rejected without its value, and hashed in the log (CVE-2025-4166, CVE-2025-52893)", async () => {
+test("a field of a wrong type is rejected without its value, and hashed in the log (CVE-2025-4166, CVE-2025-52893, GHSA-8xxq)", async () => {
   using scratch = new ScratchDirectory();
   const { core } = await auditedCore({ declared: [declaredFile("a/", scratch.file("a.log"))] });
   const wrong: [path: string, body: Record<string, unknown>][] = [
     ["sys/audit/x", { type: { a: CANARY } }],
     ["sys/audit/x", { type: "file", description: [CANARY] }],
     ["sys/audit/x", { type: "file", options: CANARY }],
+    ["sys/audit/x", { type: "file", options: [CANARY, "not a pair"] }],
+    ["sys/audit/x", { type: "file", options: [{ a: CANARY }] }],
     ["sys/audit/x", { type: "file", options: { path: { a: CANARY } } }],
     ["sys/audit/x", { type: "file", local: CANARY }],
     ["sys/audit-hash/a", { input: { a: CANARY } }],

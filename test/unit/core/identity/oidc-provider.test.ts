@@ -199,6 +199,15 @@ for (const [wrong, error] of [
   });
 }
 
+test("an unregistered redirect_uri is reported before any error that would redirect to it (GHSA-2cjw)", async () => {
+  const { core, ada } = await people();
+  const client = await newClient(core);
+  for (const fault of [{}, { scope: "profile" }, { response_type: "token" }, { max_age: 0 }]) {
+    const wrong = { ...fault, prompt: "none", redirect_uri: "https://other.example/" };
+    assert.equal((await asked(core, client, ada, wrong)).error, "invalid_redirect_uri");
+  }
+});
+
 test("a provider serves the applications that it names, and no others", async () => {
   const { core, ada } = await people();
   const { client_id } = await newClient(core);

@@ -50,6 +50,42 @@ test("secrets end by time, and with the token that asked for them, or its parent
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
+test("a lease ends with its batch token, and cannot be renewed past it (CVE-2020-25816)", async () => {
+  const core = await withLeases();
+  const { auth } = await core.post("auth/token/create", {
+    type: "batch",
+    ttl: "200s",
+    policies: ["default"],
+  });
+  const { lease_id } = (await core.get("app/notes/any", auth.client_token)).body;
+  const renewed = await core.post("sys/leases/renew", { lease_id, increment: "1h" });
+  assert.ok(renewed.body.lease_duration <= 200, JSON.stringify(renewed.body));
+  core.startLeaderTasks();
+  core.clock.advanceSeconds(201);
+  const endedAtMs = core.clock.logTimeMs();
+  await core.until(() => notesOf(core).length === 0, "the secret is revoked");
+  assert.ok(core.clock.logTimeMs() - endedAtMs < 60_000);
+  await core.node.turns.during(core.stopLeaderTasks());
+});
+
+test("leases with dots in their IDs are revoked by ID, by prefix and with their token (CL-0.11.3)", async () => {
+  const core = await withLeases();
+  core.startLeaderTasks();
+  await core.post("sys/mounts/app.v2", { type: "accounts" });
+  const { auth } = await core.post("auth/token/create");
+  const { lease_id } = (await core.get("app.v2/notes/a.b")).body;
+  await core.get("app.v2/notes/c.d");
+  await core.get("app.v2/notes/e.f", auth.client_token);
+  assert.equal(notesOf(core).length, 3);
+  await core.post("sys/leases/revoke", { lease_id });
+  assert.equal(notesOf(core).length, 2);
+  await core.post("sys/leases/revoke-prefix/app.v2/notes/c.d");
+  assert.equal(notesOf(core).length, 1);
+  await core.post("auth/token/revoke", { token: auth.client_token });
+  await core.until(() => notesOf(core).length === 0, "the token's secret is revoked");
+  await core.node.turns.during(core.stopLeaderTasks());
+});
+
 test("a token on its last use gets no lease", async () => {
   const core = await withLeases();
   const { auth } = await core.post("auth/token/create", { num_uses: 1 });

@@ -8,6 +8,9 @@ import { quotaPaths } from "#core/quotas/quota-paths.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
+import { parseBody } from "#http-api/parameters.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { DEFAULT_JSON_LIMITS } from "#lib/base/json/json-limits.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 
@@ -202,6 +205,25 @@ test("a limit on a role counts the logins with it, before all other limits", asy
   await core.post("auth/approle/role/app/role-id", { role_id: "12345" });
   await core.post(`${LIMITS}/app`, { rate: 3, interval: 60, path, role: "app" });
   assert.equal(await rejectedAfter(12345), 3);
+});
+
+test("a login that is sent as a form counts toward its role's limit (GHSA-5v22)", async () => {
+  const core = await withQuotas();
+  await core.post("auth/approle/role/web", { role_id: "id-of-web" });
+  await core.post(`${LIMITS}/web`, { rate: 2, interval: 60, path: "auth/approle", role: "web" });
+  const form = parseBody(
+    utf8("role_id=id%2Dof-web"),
+    "application/x-www-form-urlencoded",
+    DEFAULT_JSON_LIMITS,
+  );
+  // The harness passes these on as they are, like the fields of a form.
+  const query = Object.fromEntries(form) as Record<string, string>;
+  const statuses = [];
+  for (const sent of [{ body: { role_id: "id-of-web" } }, { query }, { query }])
+    statuses.push(
+      (await core.request({ method: "POST", path: "auth/approle/login", token: null, ...sent })).status,
+    );
+  assert.deepEqual(statuses, [400, 400, 429]);
 });
 
 test("a login that does not name its role does not avoid the role's limit", async () => {

@@ -108,6 +108,18 @@ test("a key of an account that exists lives as long as its lease", async () => {
   await stopped(core);
 });
 
+test("the lease of a key has the TTL of the engine's configuration (CVE-2020-12757)", async () => {
+  const core = await configured();
+  await core.post("gcp/config", { ttl: "7m" });
+  await core.post("gcp/static-account/robot", {
+    service_account_email: ROBOT,
+    secret_type: "service_account_key",
+  });
+  const { body } = await core.get("gcp/static-account/robot/key");
+  assert.equal(body.lease_duration, 420);
+  await core.post("sys/leases/revoke", { lease_id: body.lease_id, sync: true });
+});
+
 test("a key revoked before Google Cloud has propagated it is deleted afterward", async () => {
   const core = await configured();
   core.startLeaderTasks();
@@ -168,7 +180,7 @@ test("a scope that there is none of is rejected at once", async () => {
   await core.delete("gcp/static-account/robot");
 });
 
-test("policies of others stay as they are", async () => {
+test("policies of others stay as they are, with their conditions (CVE-2023-5077)", async () => {
   const core = await configured();
   const others = { role: "roles/pubsub.publisher", members: ["user:ann"] };
   const limited = {

@@ -121,7 +121,7 @@ test("clients get certificates of the allowed issuers alone, and for servers alo
   assert.deepEqual(await usages(true), ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"]);
 });
 
-test("GHSA-x8fg-h69x-p28f: a certificate has the names of its order and no others", async () => {
+test("GHSA-x8fg-h69x-p28f, CVE-2026-105818: a certificate has the names of its order and no others", async () => {
   const core = await withAcme(hosts);
   const client = await registered(core);
   const order = await ready(client, "www.example.org");

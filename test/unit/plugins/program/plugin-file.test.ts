@@ -47,6 +47,13 @@ for (const [command, reason] of [
   });
 }
 
+test("a stored command is checked again before it runs, since a snapshot can hold any (CVE-2026-105816)", async () => {
+  for (const command of ["../outside", "folder/../../outside", join(root, "outside")]) {
+    const opening = openPluginFile({ directory }, { command, sha256 });
+    await assert.rejects(opening, /outside the plugin directory|not found in/, command);
+  }
+});
+
 test("rejected: another program under the registered name, with both hashes", async () => {
   const wrong = "00".repeat(32);
   const reason = new RegExp(`checksums did not match: its SHA-256 is ${sha256}, but ${wrong} is registered`);

@@ -67,7 +67,7 @@ test("internal policies are not assigned either", () => {
   assert.deepEqual(rejectRoot(normalizePolicyNames(["a", "default"])), ["a", "default"]);
 });
 
-test("GHSA-mjch: a name cannot lead out of its namespace or hide an escape", () => {
+test("GHSA-mjch, CVE-2026-105820: a name cannot lead out of its namespace or hide an escape", () => {
   for (const name of [
     "../ns2/p",
     "a/../b",
