@@ -22,6 +22,8 @@ export interface TlsSettings {
   readonly caBytes?: Uint8Array | undefined;
   /** A directory tree that holds only PEM files. As in Vault, it can be one file instead. */
   readonly caDirectory?: string | undefined;
+  /** The system's roots stay trusted beside the configured CAs. */
+  readonly alsoTrustsSystem?: boolean | undefined;
   readonly certificateFile?: string | undefined;
   readonly keyFile?: string | undefined;
   /** PEM. Both together replace the files. */
@@ -128,10 +130,17 @@ async function loadConnectionOptions(settings: TlsSettings): Promise<ConnectionO
 }
 
 async function trustedRoots(settings: TlsSettings): Promise<string[]> {
+  const configured = await configuredRoots(settings);
+  return configured && !settings.alsoTrustsSystem
+    ? configured
+    : [...(configured ?? []), ...systemAuthorities()];
+}
+
+async function configuredRoots(settings: TlsSettings): Promise<string[] | undefined> {
   if (settings.caFile !== undefined) return trustAnchors(await readPem("CA certificate", settings.caFile));
   if (settings.caBytes !== undefined) return trustAnchors(settings.caBytes);
   if (settings.caDirectory !== undefined) return await readDirectory(settings.caDirectory);
-  return systemAuthorities();
+  return undefined;
 }
 
 /** PEM: the roots of the system and of Node. */

@@ -6,6 +6,7 @@ import { authMountOf } from "#lib/base/slashes.ts";
 import type { Json, JsonObject } from "#lib/client/json-text.ts";
 import type { SecretQuestion } from "#lib/client/secret-cache.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
+import { withSharedRequests } from "./shared-requests.ts";
 
 interface PodFacts {
   readonly name: string;
@@ -145,7 +146,7 @@ function filesIn(objects: string, standardMode: number): WantedFile[] {
   const doubled = new Set(paths.filter((path, at) => paths.indexOf(path) !== at));
   if (doubled.size > 0)
     throw new UnfitRequest(`each objectName must be unique; these occur twice: ${[...doubled].join(", ")}`);
-  return files;
+  return withSharedRequests(files);
 }
 
 function fileOf(value: unknown, place: string, standardMode: number): WantedFile {

@@ -105,7 +105,7 @@ export class PodLogins implements Disposable {
     const client = new VaultClient({
       address: first.address ?? server.address,
       namespace: first.namespace ?? server.namespace,
-      tls: first.tls ?? server.tls,
+      tls: tlsOf(first, server),
       timeoutMs: TIMEOUT_MS,
     });
     const path = `auth/${first.authMount ?? server.authMount}/login`;
@@ -148,6 +148,24 @@ export class PodLogins implements Disposable {
     });
     return (JSON.parse(text) as { status: { token: string } }).status.token;
   }
+}
+
+/** A class's settings replace the provider's one by one, as in Vault's provider. */
+export function tlsOf({ tls: own, address }: MountRequest, server: ServerDefaults): TlsSettings {
+  if (own === undefined) return server.tls;
+  const hasCa = own.caFile !== undefined || own.caDirectory !== undefined;
+  const hasIdentity = own.certificateFile !== undefined || own.keyFile !== undefined;
+  const { caFile, caBytes, caDirectory } = hasCa ? own : server.tls;
+  const { certificateFile, keyFile } = hasIdentity ? own : server.tls;
+  // Another address may be another server, with its own name and a public CA.
+  const isElsewhere = address !== undefined && address !== server.address;
+  return {
+    ...{ caFile, caBytes, caDirectory, certificateFile, keyFile },
+    alsoTrustsSystem: isElsewhere && !hasCa,
+    serverName: own.serverName ?? (isElsewhere ? undefined : server.tls.serverName),
+    // A class that says how to verify the server expects it to be verified.
+    skipVerify: own.skipVerify ?? (hasCa || own.serverName !== undefined ? false : server.tls.skipVerify),
+  };
 }
 
 function keyOf({ pod, role, address, namespace, authMount, tls, audience }: MountRequest): string {
