@@ -5,6 +5,7 @@ import { open, seal } from "#lib/crypto/aes-gcm.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
+import { cloudTime } from "#test/clouds/api-limits.ts";
 import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export type AliCloudFault = "hang up" | "throttled" | "internal" | "denied";
@@ -141,7 +142,7 @@ export class FakeAliCloud implements AsyncDisposable {
       AccessKeyId: id,
       AccessKeySecret: `temporary-${this.grants}`,
       SecurityToken: `session/${this.grants}+=`,
-      Expiration: new Date(this.#nowMs + 3600_000).toISOString(),
+      Expiration: cloudTime(this.#nowMs + 3600_000),
     };
   }
 

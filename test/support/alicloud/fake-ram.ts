@@ -1,5 +1,6 @@
 // RAM and STS of Alibaba Cloud on one port of this machine, as far as keys and users go. It verifies every signature, lets a user have two
 // keys, and deletes nothing that is still in use.
+import { cloudTime, invalidParameter } from "#test/clouds/api-limits.ts";
 import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 import { type AliCloudAccount, aliCloudSignatureFault } from "./fake-alicloud.ts";
 
@@ -50,6 +51,8 @@ export class FakeRam implements AsyncDisposable {
     const wrong = aliCloudSignatureFault({ method, parameters }, accounts, Date.now());
     if (wrong) return { status: 400, json: { Code: wrong, Message: "The request is not accepted" } };
     const action = parameters.get("Action") ?? "";
+    const invalid = invalidParameter(action === "AssumeRole" ? "alicloud-sts" : "ram", action, parameters);
+    if (invalid) return { status: 400, json: { Code: `InvalidParameter.${invalid}`, Message: action } };
     try {
       const caller = this.keys.get(parameters.get("AccessKeyId") ?? "")?.user ?? "";
       return { json: this.#perform(action, (name) => parameters.get(name) ?? "", caller) };
@@ -65,7 +68,7 @@ export class FakeRam implements AsyncDisposable {
   #perform(action: string, given: (name: string) => string, caller: string): unknown {
     const name = given("UserName");
     const policy = `${given("PolicyType") || "Custom"}/${given("PolicyName")}`;
-    const date = new Date().toISOString();
+    const date = cloudTime(Date.now());
     switch (action) {
       case "GetCallerIdentity":
         if (caller.includes("/")) {
@@ -81,8 +84,7 @@ export class FakeRam implements AsyncDisposable {
         return { Arn: `acs:ram::${ACCOUNT}:user/${caller}`, IdentityType: "RAMUser" };
       case "AssumeRole": {
         const seconds = Number(given("DurationSeconds") || 3600);
-        if (seconds < 900) throw new Rejection("InvalidParameter.DurationSeconds");
-        const Expiration = new Date(Date.now() + seconds * 1000).toISOString();
+        const Expiration = cloudTime(Date.now() + seconds * 1000);
         return {
           Credentials: {
             AccessKeyId: "STS.1",
@@ -139,7 +141,7 @@ export class FakeRam implements AsyncDisposable {
         const AccessKey = keys.map(([AccessKeyId, isActive]) => ({
           AccessKeyId,
           Status: isActive ? "Active" : "Inactive",
-          CreateDate: new Date(this.keys.get(AccessKeyId)?.madeAtMs ?? 0).toISOString(),
+          CreateDate: cloudTime(this.keys.get(AccessKeyId)?.madeAtMs ?? 0),
         }));
         return { AccessKeys: { AccessKey } };
       }

@@ -2,6 +2,7 @@
 // test's clock says.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { type Egress, EgressError, type EgressExchangeResponse } from "#sdk/logical/egress.ts";
+import { invalidParameter } from "../clouds/api-limits.ts";
 import { connectOnlyTo } from "../core-harness/connect-only-to.ts";
 
 export class FailingAws {
@@ -33,6 +34,8 @@ export class FailingAws {
     const sent = new URLSearchParams(form);
     const [user, id] = [sent.get("UserName") ?? "", sent.get("AccessKeyId") ?? ""];
     const action = sent.get("Action") ?? "";
+    const invalid = invalidParameter(action === "GetCallerIdentity" ? "sts" : "iam", action, sent);
+    if (invalid) return rejection(400, "ValidationError", invalid);
     const keys = this.users.get(user);
     if (action === this.lastCall) this.state = "unreachable";
     if (this.isLate && user !== "" && !action.startsWith("Create")) return unknownUser(user);
@@ -45,7 +48,7 @@ export class FailingAws {
         this.users.set(user, new Set());
         return respond("");
       case "CreateAccessKey": {
-        const made = `AKID${++this.#made}`;
+        const made = `AKID${String(++this.#made).padStart(16, "0")}`;
         keys?.add(made);
         return respond(`<AccessKeyId>${made}</AccessKeyId><SecretAccessKey>of ${made}</SecretAccessKey>`);
       }

@@ -3,6 +3,7 @@
 import { open, seal } from "#lib/crypto/aes-gcm.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
+import { cloudTime, invalidParameter } from "#test/clouds/api-limits.ts";
 import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 import type { Keys } from "./moto.ts";
 import { type AwsAccount, signatureFault } from "./verify-signature.ts";
@@ -172,6 +173,12 @@ export class FakeAws implements AsyncDisposable {
         "<Error><Code>InvalidIdentityToken</Code><Message>The token is not valid</Message></Error>";
       return { status: 400, text: `<ErrorResponse>${error}</ErrorResponse>` };
     }
+    const invalid = invalidParameter("sts", action ?? "", form);
+    if (invalid)
+      return {
+        status: 400,
+        text: `<Error><Code>ValidationError</Code><Message>${invalid}</Message></Error>`,
+      };
     const { AccessKeyId, SecretAccessKey, Token, Expiration } = this.#grant();
     const text = `<${action}Response><${action}Result><Credentials>
       <AccessKeyId>${AccessKeyId}</AccessKeyId><SecretAccessKey>${SecretAccessKey}</SecretAccessKey>
@@ -182,7 +189,7 @@ export class FakeAws implements AsyncDisposable {
 
   #grant() {
     this.grants++;
-    const Expiration = new Date(this.#nowMs + this.grantSeconds * 1000).toISOString();
+    const Expiration = cloudTime(this.#nowMs + this.grantSeconds * 1000);
     const foreign = this.foreignKeys.shift();
     if (foreign) {
       const { id: AccessKeyId, secret: SecretAccessKey, token: Token } = foreign;

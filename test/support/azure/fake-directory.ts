@@ -2,6 +2,7 @@
 // them (https://learn.microsoft.com/graph/api/resources/application). Its parts hear of new things one call late, and the first page of a
 // list is always empty.
 import { randomUUID } from "node:crypto";
+import { invalidParameter } from "#test/clouds/api-limits.ts";
 import type { FakeResponse } from "#test/fakes/fake-vault.ts";
 import { APPLICATION, type AzureRequest, type FakeTenant } from "./fake-tenant.ts";
 
@@ -130,6 +131,8 @@ export class FakeDirectory {
   }
 
   #make(displayName: string): FakeResponse {
+    if (invalidParameter("graph", "Application", [["displayName", displayName]]))
+      return rejection(400, "Request_BadRequest");
     const made = { id: randomUUID(), appId: randomUUID(), displayName, passwordCredentials: [] };
     this.applications.set(made.id, made);
     return { status: 201, json: made };

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { generateKeyPairSync, type KeyObject, randomUUID } from "node:crypto";
 import { decodeJwt, decodeProtectedHeader, jwtVerify } from "jose";
+import { invalidParameter } from "#test/clouds/api-limits.ts";
 import { type FakeRequest, type FakeResponse, FakeVault } from "#test/fakes/fake-vault.ts";
 
 export const ORIGINS = ["iam", "iamcredentials", "pubsub", "storage", "cloudresourcemanager"].map(
@@ -100,7 +101,7 @@ export class FakeIam implements AsyncDisposable {
         ? { json: { accessToken: `token of ${account}`, expireTime } }
         : rejection(404, "NOT_FOUND");
     }
-    if (account === "") return this.#create(sent.accountId);
+    if (account === "") return this.#create(sent.accountId, sent.serviceAccount?.displayName);
     // Whether something exists in any project is nobody's business (https://cloud.google.com/iam/docs/reference/rest/v1/projects.serviceAccounts/get).
     if (!this.accounts.has(account))
       return place.includes("/projects/-/")
@@ -134,9 +135,12 @@ export class FakeIam implements AsyncDisposable {
       : { status: 400, json: { error: "invalid_grant" } };
   }
 
-  #create(id: string): FakeResponse {
+  #create(id: string, displayName = ""): FakeResponse {
     const email = `${id}@web.iam.gserviceaccount.com`;
-    if (!/^[a-z][a-z0-9-]{4,28}[a-z0-9]$/.test(id)) return rejection(400, "INVALID_ARGUMENT");
+    const invalid =
+      invalidParameter("google-iam", "CreateServiceAccountRequest", [["accountId", id]]) ??
+      invalidParameter("google-iam", "ServiceAccount", [["displayName", displayName]]);
+    if (invalid) return rejection(400, "INVALID_ARGUMENT", invalid);
     if (this.accounts.has(email)) return rejection(409, "ALREADY_EXISTS");
     this.accounts.add(email);
     return { json: { email, projectId: "web" } };

@@ -134,7 +134,7 @@ test("a key that IAM lists although it is gone saves no user", async () => {
   const cloud = new FailingAws();
   const core = await started(cloud);
   assert.equal((await core.get("aws/creds/web")).status, 200);
-  cloud.staleKeys.add("AKIDGONE");
+  cloud.staleKeys.add("AKIDTHATWASDELETED");
   core.clock.advanceSeconds(10 * MINUTE);
   await asTimePasses(core, 1, () => cloud.users.size === 0);
   await stopped(core);
