@@ -1,7 +1,9 @@
 // Opens a shared store at AWS, with the same credentials that AWS tools would use.
 import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
+import { trustedBy } from "#integrations/clouds/aws/aws-network.ts";
 import { endpointOf } from "#integrations/clouds/aws/aws-request.ts";
 import type { AwsCredentialSettings } from "#integrations/clouds/aws/aws-settings.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
 import type { AwsAccount } from "./aws-access.ts";
 import type { DynamodbStoreOptions } from "./dynamodb/dynamodb-settings.ts";
@@ -25,7 +27,8 @@ export async function openDynamodb(
   { isReadOnly, context }: StoreAccess,
 ): Promise<SharedStore> {
   const { DynamodbStore } = await import("./dynamodb/dynamodb-store.ts");
-  const address = settings.endpoint ?? endpointOf({ service: "dynamodb", region: settings.region });
+  const address =
+    settings.endpoint ?? endpointOf({ service: "dynamodb", region: settings.region }, settings.credentials);
   return DynamodbStore.open({ ...settings, ...accountOf(settings, context), address, isReadOnly });
 }
 
@@ -34,7 +37,9 @@ type AwsSettings = Revealed<Pick<S3StoreOptions, "region" | "maxConnections" | "
 function accountOf(settings: AwsSettings, context: StoreAccess["context"]): AwsAccount {
   const { region, maxConnections } = settings;
   const credentials = awsCredentialSource(credentialsIn(settings), () => region, context);
-  return { region, maxConnections, tls: {}, credentials, context };
+  const caPem = trustedBy(settings.credentials);
+  const tls = caPem === undefined ? {} : { caBytes: utf8(caPem) };
+  return { region, maxConnections, tls, credentials, context };
 }
 
 function credentialsIn({ credentials }: AwsSettings): AwsCredentialSettings {

@@ -69,9 +69,11 @@ function clientsOf(context: AwsLogin["context"], externalCall: ExternalCall): Ke
   if (!key) throwInvalid("config/client has no access_key");
   const { signal } = externalCall;
   const account = staticAwsAccount(key, context);
-  const sts = stsApi(config.stsRegion, config.stsEndpoint);
+  const network = context.ownIdentity.awsEnvironment?.();
+  const sts = stsApi(config.stsRegion, config.stsEndpoint, network);
   return {
-    iam: (query) => queryAws(account, iamApi(config.stsRegion, config.iamEndpoint), { ...query, signal }),
+    iam: (query) =>
+      queryAws(account, iamApi(config.stsRegion, config.iamEndpoint, network), { ...query, signal }),
     stsWith: (other) => (query) => queryAws(staticAwsAccount(other, context), sts, { ...query, signal }),
   };
 }

@@ -43,7 +43,8 @@ export class Accounts {
   find({ config, key, roleIn }: Settings, id: string): Account {
     const context = this.#context;
     const { identity, stsRegion, stsEndpoint } = config;
-    const stsFor = (arn = "") => stsApi(stsRegion || homeOf(arn), stsEndpoint);
+    const network = context.ownIdentity.awsEnvironment?.();
+    const stsFor = (arn = "") => stsApi(stsRegion || homeOf(arn), stsEndpoint, network);
     const stsApis = [stsFor(identity?.roleArn)];
     const { own, roles } = this.#kept.get(JSON.stringify([key, identity, stsApis]), () => ({
       own: awsMountAccount({ key, identity, stsApis }, "config/client has no access_key", context),

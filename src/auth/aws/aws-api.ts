@@ -1,4 +1,5 @@
 // AWS lookups: the signer of a request, and the IDs and paths of users and roles.
+import { trustedBy } from "#integrations/clouds/aws/aws-network.ts";
 import { type AwsApi, iamApi, queryAws } from "#integrations/clouds/aws/aws-query.ts";
 import { awsRejection, endpointOf } from "#integrations/clouds/aws/aws-request.ts";
 import { isCloudFailure } from "#integrations/clouds/rejected-call.ts";
@@ -16,11 +17,12 @@ import type { AwsLogin } from "./role.ts";
 import { bodyOf, identityIn, type SignedRequest } from "./signed-request.ts";
 
 export async function callerOf(context: MountContext, request: SignedRequest): Promise<Caller> {
-  const { url, headers } = request;
+  const { method, url, headers } = request;
+  const caPem = trustedBy(networkOf({ context }));
   const place = `STS at ${new URL(url).host}`;
   const { bytes } = await callService(
     {
-      request: async () => ({ method: "POST", url, headers, body: bodyOf(request) }),
+      request: async () => ({ method, url, headers, body: bodyOf(request), caPem }),
       rejectionOf: (response) => awsRejection(place, response),
       isRepeatable: true,
     },
@@ -52,7 +54,7 @@ export async function lookUp(
     kind === "user"
       ? (["GetUser", "UserName", "UserId"] as const)
       : (["GetRole", "RoleName", "RoleId"] as const);
-  const api = iamApi(homeOf(canonicalArn(principal)), access.config.iamEndpoint);
+  const api = iamApi(homeOf(canonicalArn(principal)), access.config.iamEndpoint, networkOf(aws));
   const xml = await ask(aws, access, { account, api, action, parameters: { [parameter]: name } });
   const [arn, uniqueId] = [xmlText(xml, "Arn"), xmlText(xml, id)];
   if (arn && uniqueId) return { arn, uniqueId };
@@ -66,8 +68,9 @@ export function describeInstance(
   { id, region, account }: { id: string; region: string; account: string },
 ): Promise<Xml> {
   const { ec2Endpoint } = access.config;
-  const url = ec2Endpoint ? addressOf(ec2Endpoint) : endpointOf({ service: "ec2", region });
-  const api = { service: "ec2", region, url } as const;
+  const network = networkOf(aws);
+  const url = ec2Endpoint ? addressOf(ec2Endpoint) : endpointOf({ service: "ec2", region }, network);
+  const api = { service: "ec2", region, url, network } as const;
   return ask(aws, access, {
     account,
     api,
@@ -81,7 +84,7 @@ export async function roleOfProfile(aws: AwsLogin, access: Access, profile: stri
   const [, account = "", name = ""] =
     /^arn:[\w-]+:iam::(\d{12}):instance-profile\/(?:.*\/)?([^/]+)$/.exec(profile) ?? [];
   const parameters = { InstanceProfileName: name };
-  const api = iamApi(homeOf(profile), access.config.iamEndpoint);
+  const api = iamApi(homeOf(profile), access.config.iamEndpoint, networkOf(aws));
   const xml = await ask(aws, access, { account, api, action: "GetInstanceProfile", parameters });
   const [role] = xmlElements(xml, "Roles").map((roles) => xmlText(roles, "Arn"));
   return role ?? throwInvalid("the instance profile has no role");
@@ -107,6 +110,10 @@ async function ask(
     if (!isWrong) throw asUpstream(error);
     throw new VaultError("invalid_request", error.message, { cause: error });
   }
+}
+
+function networkOf({ context }: Pick<AwsLogin, "context">) {
+  return context.ownIdentity.awsEnvironment?.();
 }
 
 function asUpstream(error: unknown): unknown {

@@ -31,7 +31,7 @@ import { vaultImport } from "./vault-import.ts";
 
 const fields = {
   role: text("Name of the role. Default: the name of the AWS user or role, or the image ID of the instance."),
-  iam_http_request_method: text("POST."),
+  iam_http_request_method: text("POST, or GET for a presigned URL."),
   iam_request_url: text("URL of the signed request to STS, in base64."),
   iam_request_body: text(
     "Body of the signed request, in base64: Action=GetCallerIdentity&Version=2011-06-15.",

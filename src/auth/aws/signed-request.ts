@@ -13,6 +13,7 @@ export interface SentProof {
 }
 
 export interface SignedRequest {
+  readonly method: "GET" | "POST";
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
@@ -31,21 +32,34 @@ const KNOWN_HEADERS = [
   "x-amz-user-agent",
   SERVER_ID,
 ];
+/** The query parameters that presigners add to the action, in lower case. */
+const SIGNATURE_PARAMETERS = [
+  "x-amz-algorithm",
+  "x-amz-content-sha256",
+  "x-amz-credential",
+  "x-amz-date",
+  "x-amz-expires",
+  "x-amz-security-token",
+  "x-amz-signature",
+  "x-amz-signedheaders",
+  "x-amz-user-agent",
+];
 /** STS in all regions, also with IPv6 and FIPS. */
 const STS_HOST =
   /^sts(-fips)?(\.[a-z]{2,4}(-[a-z]+){1,3}-\d{1,2})?\.(amazonaws\.com|amazonaws\.com\.cn|amazonaws\.eu|api\.aws)$/;
 
+const ONLY_ENDPOINT = "iam_request_url: expected only the STS endpoint";
+
 export function signedRequestOf(sent: SentProof, config: ClientConfig): SignedRequest {
-  if (sent.method.toUpperCase() !== "POST")
-    throwInvalid("invalid iam_http_request_method; currently only 'POST' is supported");
+  const method = sent.method.toUpperCase();
+  if (method !== "POST" && method !== "GET")
+    throwInvalid("invalid iam_http_request_method; currently only 'GET' and 'POST' are supported");
   const url = decoded("iam_request_url", sent.url);
   const address = URL.canParse(url) ? new URL(url) : throwInvalid("iam_request_url: not a URL");
-  if (address.pathname !== "/" || address.search !== "")
-    throwInvalid("iam_request_url: expected only the STS endpoint");
-  const body = decoded("iam_request_body", sent.body);
-  requireAction(body);
-  const headers = headersOf(sent.headers, config.allowedHeaders ?? []);
-  const signed = signedNames(headers.authorization);
+  if (address.pathname !== "/") throwInvalid(ONLY_ENDPOINT);
+  const { query, body } = method === "GET" ? getContent(address, sent) : postContent(address, sent);
+  const headers = headersOf(sent.headers ?? (method === "GET" ? {} : undefined), config.allowedHeaders ?? []);
+  const signed = signedNames(headers.authorization, address.searchParams);
   if (config.serverId !== "") requireServerId(headers[SERVER_ID], signed, config.serverId);
   const missing = signed.find((name) => !(name in headers) && name !== "content-length" && name !== "host");
   if (missing !== undefined)
@@ -56,7 +70,28 @@ export function signedRequestOf(sent: SentProof, config: ClientConfig): SignedRe
   const endpoint = config.usesClientRegion ? "" : config.stsEndpoint && addressOf(config.stsEndpoint);
   const isOwn = endpoint !== "" && host === new URL(endpoint).host;
   if (!isOwn && !STS_HOST.test(host)) throwInvalid("iam_request_headers: the request is not signed for STS");
-  return { url: endpoint || `https://${host}/`, headers: { ...headers, host }, body };
+  return { method, url: (endpoint || `https://${host}/`) + query, headers: { ...headers, host }, body };
+}
+
+function postContent({ search }: URL, sent: SentProof): { query: string; body: string } {
+  if (search !== "") throwInvalid(ONLY_ENDPOINT);
+  const body = decoded("iam_request_body", sent.body);
+  requireAction("iam_request_body", [...new URLSearchParams(body)]);
+  return { query: "", body };
+}
+
+function getContent({ searchParams }: URL, sent: SentProof): { query: string; body: string } {
+  if (sent.body !== "") throwInvalid("iam_request_body: must be empty for a GET request");
+  const parameters = [...searchParams];
+  if (new Set(parameters.map(([name]) => name.toLowerCase())).size < parameters.length)
+    throwInvalid("iam_request_url: a query parameter occurs twice");
+  requireAction(
+    "iam_request_url",
+    parameters.filter(([name]) => !SIGNATURE_PARAMETERS.includes(name.toLowerCase())),
+  );
+  // Encoded again, so that STS reads exactly the parameters that were checked.
+  const pairs = parameters.map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
+  return { query: `?${pairs.join("&")}`, body: "" };
 }
 
 function decoded(name: string, base64: string): string {
@@ -70,10 +105,13 @@ function decoded(name: string, base64: string): string {
   }
 }
 
-function requireAction(body: string): void {
-  const parameters = [...new URLSearchParams(body)].sort().map((pair) => pair.join("="));
-  if (parameters.join("&") === "Action=GetCallerIdentity&Version=2011-06-15") return;
-  throwInvalid("iam_request_body: expected Action=GetCallerIdentity&Version=2011-06-15");
+function requireAction(field: string, parameters: [string, string][]): void {
+  const expected = [
+    ["Action", "GetCallerIdentity"],
+    ["Version", "2011-06-15"],
+  ];
+  if (JSON.stringify(parameters.sort()) === JSON.stringify(expected)) return;
+  throwInvalid(`${field}: expected Action=GetCallerIdentity&Version=2011-06-15`);
 }
 
 /** By lowercase name. Unknown headers are dropped, since some of them change the STS response. */
@@ -104,8 +142,14 @@ function headersOf(sent: unknown, allowed: readonly string[]): Record<string, st
 }
 
 /** @returns the names in lower case */
-function signedNames(authorization = ""): string[] {
-  const names = /^AWS4-HMAC-SHA256 .*SignedHeaders=([\w;-]+)/.exec(authorization)?.[1];
+function signedNames(authorization: string | undefined, query: URLSearchParams): string[] {
+  // STS might verify another signature than the one whose headers are checked here.
+  if (authorization !== undefined && query.size > 2)
+    throwInvalid("iam_request_headers: a presigned URL cannot be combined with an Authorization header");
+  const names =
+    query.get("X-Amz-Algorithm") === "AWS4-HMAC-SHA256"
+      ? query.get("X-Amz-SignedHeaders")
+      : /^AWS4-HMAC-SHA256 .*SignedHeaders=([\w;-]+)/.exec(authorization ?? "")?.[1];
   return (
     names?.toLowerCase().split(";") ?? throwInvalid("iam_request_headers: there is no version 4 signature")
   );
@@ -134,4 +178,5 @@ export function identityIn(response: string): { arn: string; userId: string; acc
   return { arn: arns[0]?.[1] ?? "", userId: ids[0]?.[1] ?? "", account: accounts[0]?.[1] ?? "" };
 }
 
-export const bodyOf = ({ body }: SignedRequest): Uint8Array => utf8(body);
+export const bodyOf = ({ method, body }: SignedRequest): Uint8Array | undefined =>
+  method === "GET" ? undefined : utf8(body);

@@ -13,7 +13,7 @@ import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { ALICLOUD, AliCloudMount, configPath, part } from "./alicloud-mount.ts";
 import { rootCredential, staticCredential } from "./credentials.ts";
-import { ramUser } from "./ram-user.ts";
+import { asPolicyName, ramUser } from "./ram-user.ts";
 import { type RoleRecord, rolePaths, storedRoles } from "./role-paths.ts";
 
 const fields = { name: text("Name of the role.") };
@@ -24,7 +24,9 @@ const session = defineStoredSecret<AliCloudMount>({ name: "session", revoke: () 
 const makeUser = makesSecret(ramUser, {
   prepare(_mount: AliCloudMount, call: ReadCall<CredsFields>) {
     const role = requireRole(call);
-    const username = nameOf(call, 64);
+    const name = nameOf(call, 64);
+    // Nodes of 0.5.0 derive the policies' names from the user's without replacing any character.
+    const username = role.inlinePolicies.length > 0 ? asPolicyName(name) : name;
     const { name: roleName = "" } = call.fields;
     return {
       connection: ALICLOUD,

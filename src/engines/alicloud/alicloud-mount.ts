@@ -9,7 +9,7 @@ import {
 } from "#integrations/clouds/alicloud/alicloud-request.ts";
 import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
 import { responseObject } from "#integrations/clouds/metadata-service.ts";
-import { ServiceRejection } from "#integrations/clouds/service-call.ts";
+import { type ServiceCall, ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
@@ -35,7 +35,7 @@ interface Views {
   readonly signal: AbortSignal;
 }
 
-interface AliCloudQuery {
+interface AliCloudQuery extends Pick<ServiceCall, "onDate"> {
   readonly action: string;
   readonly parameters?: Readonly<Record<string, string>>;
   /** Whether the call is idempotent. */
@@ -100,7 +100,7 @@ interface Call {
 }
 
 async function callApi(account: Account, { api, query, signal }: Call): Promise<Record<string, unknown>> {
-  const { action, parameters = {}, isRepeatable } = query;
+  const { action, parameters = {}, isRepeatable, onDate } = query;
   const place = `${api.version === RAM.version ? "RAM" : "STS"} at ${new URL(api.url).host}`;
   const { bytes } = await account.call((credentials) => ({
     request: async (nowMs) => ({
@@ -109,6 +109,7 @@ async function callApi(account: Account, { api, query, signal }: Call): Promise<
     }),
     rejectionOf: (result) => aliCloudRejection(place, result),
     isRepeatable,
+    onDate,
   }));
   return responseObject(place, bytes);
 }

@@ -40,8 +40,13 @@ function userKeys({ ram, stsWith }: AliCloudClients, UserName: string): UserKeys
     idName: "UserAccessKeyId",
     change: (action, parameters) =>
       ram({ action, parameters: { UserName, ...parameters }, isRepeatable: true }),
-    async list() {
-      const response = await ram({ action: "ListAccessKeys", parameters: { UserName }, isRepeatable: true });
+    async list(onDate) {
+      const response = await ram({
+        action: "ListAccessKeys",
+        parameters: { UserName },
+        isRepeatable: true,
+        onDate,
+      });
       return itemsOf(response, "AccessKeys", "AccessKey").map(({ AccessKeyId, Status, CreateDate }) => ({
         id: String(AccessKeyId),
         isActive: Status === "Active",

@@ -61,8 +61,11 @@ async function createUser(ram: AliCloudClient, UserName: string): Promise<void> 
   }
 }
 
+/** Unlike user names, policy names allow no period or underscore. */
+export const asPolicyName = (name: string): string => name.replace(/[^A-Za-z0-9-]/g, "-");
+
 /** RAM has no inline policies, so each user gets dedicated ones. */
-const ownPolicy = (username: string, at: number): string => `${username}-${at + 1}`;
+const ownPolicy = (username: string, at: number): string => `${asPolicyName(username)}-${at + 1}`;
 
 async function grant(
   ram: AliCloudClient,

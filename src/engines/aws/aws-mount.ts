@@ -7,12 +7,12 @@ import { awsMountAccount, firstReached } from "#integrations/clouds/aws/mount-ac
 import { staticAwsAccount } from "#integrations/clouds/aws/static-account.ts";
 import type { AwsClient, KeyClients } from "#integrations/clouds/aws-user-keys.ts";
 import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
 import { CachedByKey } from "#sdk/framework/once-per-request.ts";
 import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
+import type { AwsNetwork } from "#sdk/logical/own-cloud-identity.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import { type RootRecord, readRoot } from "./config/root-record.ts";
+import { NEW_ROOT, type RootRecord, readRoot } from "./config/root-record.ts";
 
 interface Views {
   readonly cachedStorage: ReadStorageView;
@@ -37,12 +37,14 @@ export class AwsMount {
     this.context = context;
   }
 
-  /** @throws VaultError invalid_request when config/root has no keys */
+  /** @throws VaultError invalid_request when neither config/root nor the server has keys */
   clients({ cachedStorage, credentials, signal }: Views): AwsClients {
-    const root = readRoot(cachedStorage);
+    const root = readRoot(cachedStorage) ?? NEW_ROOT;
     const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
-    if (!root) throwInvalid(`${NO_KEYS} yet`);
-    const stsApis = stsApisOf(root);
+    const environment = this.context.ownIdentity.awsEnvironment?.() ?? {};
+    // The mount's own key or role may belong to another partition than the server.
+    const defaultRegion = (!current && !root.identity && environment.region) || "";
+    const stsApis = stsApisOf(root, defaultRegion, environment);
     const account = this.#account.get(JSON.stringify(current ?? [root.identity, stsApis]), () =>
       awsMountAccount({ key: current, identity: root.identity, stsApis }, NO_KEYS, this.context),
     );
@@ -50,7 +52,7 @@ export class AwsMount {
       (one: Account): AwsClient =>
       (query) =>
         firstReached(stsApis, (api) => queryAws(one, api, { ...query, signal }));
-    const iam = iamApi(root.region, root.iamEndpoint);
+    const iam = iamApi(root.region || defaultRegion, root.iamEndpoint, environment);
     return {
       iam: (query) => queryAws(account, iam, { ...query, signal }),
       sts: stsBy(account),
@@ -59,7 +61,9 @@ export class AwsMount {
   }
 }
 
-function stsApisOf(root: RootRecord): AwsApi[] {
-  const first = stsApi(root.stsRegion || root.region, root.stsEndpoint);
-  return [first, ...root.stsFallbacks.map(({ region, endpoint }) => stsApi(region, endpoint))];
+function stsApisOf(root: RootRecord, defaultRegion: string, network: AwsNetwork): AwsApi[] {
+  // A configured endpoint, such as the global one, need not accept signatures for the server's region.
+  const firstRegion = root.stsRegion || root.region || (root.stsEndpoint ? "" : defaultRegion);
+  const first = stsApi(firstRegion, root.stsEndpoint, network);
+  return [first, ...root.stsFallbacks.map(({ region, endpoint }) => stsApi(region, endpoint, network))];
 }

@@ -1,5 +1,6 @@
 // Alibaba Cloud credential sources: a configuration block, or those that its CLI and SDKs use.
 import type { AliCloudCredentialSettings } from "#integrations/clouds/alicloud/alicloud-settings.ts";
+import { Secret } from "#lib/base/secret.ts";
 import { filledByForeign, type KeyTable, overriddenByForeign, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 import type { SecretLocation } from "#sdk/framework/secret-location.ts";
@@ -37,7 +38,10 @@ export const ALICLOUD_CREDENTIAL_KEYS = {
   metadata_endpoint: used("Instance metadata URL, the fallback for credentials; `off` disables it.", {
     defaultValue: `"${INSTANCE}"`,
   }),
-  sts_endpoint: used("STS endpoint.", { defaultValue: "`https://sts.<region>.aliyuncs.com`" }),
+  sts_endpoint: used("STS endpoint.", {
+    defaultValue: "`https://sts.<region>.aliyuncs.com`",
+    ...filledByForeign("ALIBABA_CLOUD_STS_ENDPOINT"),
+  }),
 } satisfies KeyTable;
 
 type Key = keyof typeof ALICLOUD_CREDENTIAL_KEYS;
@@ -55,21 +59,55 @@ export function readAliCloudCredentials(
   sessionName: string,
   aliases: Aliases = {},
 ): AliCloudCredentialSettings {
-  const stsEndpoint = readServiceUrl(stanza, "sts_endpoint") ?? sts;
+  const stsEndpoint = readServiceUrl(stanza, "sts_endpoint") ?? vpcEndpoint(stanza) ?? sts;
   const isOff = stanza.word("metadata_endpoint")?.toLowerCase() === "off";
+  const keys = readKeys(stanza, aliases);
+  const role = readVaultRole(stanza);
   return {
-    keys: readKeys(stanza, aliases),
-    oidc: readOidcRole(stanza, sessionName),
+    keys,
+    ...(role && { role }),
+    oidc: readOidcRole(stanza, sessionName, keys !== undefined),
     metadataAddress: isOff ? undefined : (readServiceUrl(stanza, "metadata_endpoint") ?? INSTANCE),
     stsEndpoint,
   };
 }
 
+function variableOf({ context }: Stanza<Key>, name: string): string | undefined {
+  return context.environment.exactly(name)?.value;
+}
+
+/** ACK's webhook sets these variables in clusters that may have no internet access. */
+function vpcEndpoint(stanza: Stanza<Key>): string | undefined {
+  const region = variableOf(stanza, "ALIBABA_CLOUD_STS_REGION");
+  const isEnabled = variableOf(stanza, "ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED")?.toLowerCase() === "true";
+  return isEnabled && region !== undefined ? `https://sts-vpc.${region}.aliyuncs.com` : undefined;
+}
+
+/** Vault assumes this role only with a key from the environment, and only if all three variables are set. */
+function readVaultRole(stanza: Stanza<Key>): AliCloudCredentialSettings["role"] {
+  const roleArn = variableOf(stanza, "ALICLOUD_ROLE_ARN");
+  if (roleArn === undefined) return undefined;
+  const sessionName = variableOf(stanza, "ALICLOUD_ROLE_SESSION_NAME");
+  const hasExpiration = variableOf(stanza, "ALICLOUD_ROLE_SESSION_EXPIRATION") !== undefined;
+  if (sessionName !== undefined && hasExpiration && stanza.isFromOutside("access_key"))
+    return { roleArn, sessionName };
+  stanza.warn(
+    "role_arn",
+    "ALICLOUD_ROLE_ARN is ignored unless ALICLOUD_ACCESS_KEY, ALICLOUD_ROLE_SESSION_NAME and ALICLOUD_ROLE_SESSION_EXPIRATION are set too",
+  );
+  return undefined;
+}
+
+function vaultToken(stanza: Stanza<Key>): SecretLocation | undefined {
+  const token = variableOf(stanza, "ALICLOUD_ACCESS_KEY_STS_TOKEN");
+  return token === undefined ? undefined : { kind: "value", secret: Secret.ofText(token) };
+}
+
 function readKeys(stanza: Stanza<Key>, aliases: Aliases): AliCloudCredentialSettings["keys"] {
   const id = readSecretSource(stanza, "access_key", undefined);
   const secret = readSecretSource(stanza, "secret_key", undefined) ?? aliases.secret;
-  // The token of a key in the file does not belong to a key from the environment.
-  const otherToken = stanza.isFromOutside("access_key") ? undefined : aliases.securityToken;
+  // The token of a key in the file does not belong to a key from the environment, or the reverse.
+  const otherToken = stanza.isFromOutside("access_key") ? vaultToken(stanza) : aliases.securityToken;
   const securityToken = readSecretSource(stanza, "security_token", undefined) ?? otherToken;
   if (id !== undefined && secret !== undefined) return { id, secret, securityToken };
   if (id !== undefined) stanza.error("secret_key", "is required together with access_key");
@@ -77,7 +115,11 @@ function readKeys(stanza: Stanza<Key>, aliases: Aliases): AliCloudCredentialSett
   return undefined;
 }
 
-function readOidcRole(stanza: Stanza<Key>, defaultName: string): AliCloudCredentialSettings["oidc"] {
+function readOidcRole(
+  stanza: Stanza<Key>,
+  defaultName: string,
+  hasKeys: boolean,
+): AliCloudCredentialSettings["oidc"] {
   const roleArn = stanza.word("role_arn");
   const providerArn = stanza.word("oidc_provider_arn");
   const tokenFile = stanza.word("oidc_token_file");
@@ -89,7 +131,9 @@ function readOidcRole(stanza: Stanza<Key>, defaultName: string): AliCloudCredent
     (key) => !stanza.has(key),
   );
   const [first] = missing;
-  if (first !== undefined && missing.length < 3)
+  // The vendor's tools also use ALIBABA_CLOUD_ROLE_ARN without the other two variables.
+  const isForOtherTools = hasKeys && missing.length === 2 && stanza.isFromOutside("role_arn");
+  if (first !== undefined && missing.length < 3 && !isForOtherTools)
     stanza.error(first, "is required: role_arn, oidc_provider_arn and oidc_token_file must be set together");
   return undefined;
 }

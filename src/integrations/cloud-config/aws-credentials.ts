@@ -1,4 +1,5 @@
 // AWS credential sources: a configuration block, or those that the AWS CLI and SDKs use.
+import { awsNetworkOf, readBundle } from "#integrations/clouds/aws/aws-network.ts";
 import type { AwsCredentialSettings } from "#integrations/clouds/aws/aws-settings.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { filledByForeign, type KeyTable, used } from "#lib/config-reader/key-table.ts";
@@ -78,7 +79,11 @@ export function readAwsCredentials(stanza: Stanza<Key>, sessionName: string): Aw
   const metadata = stanza.word("metadata_endpoint");
   const isOff =
     metadata?.toLowerCase() === "off" || environment.exactly("AWS_EC2_METADATA_DISABLED")?.value === "true";
+  const network = awsNetworkOf((name) => environment.exactly(name)?.value);
+  if (network.caFile !== undefined && readBundle(network.caFile) === undefined)
+    stanza.warn("sts_endpoint", `AWS_CA_BUNDLE is ignored while ${network.caFile} cannot be read`);
   return {
+    ...network,
     keys,
     ...roles,
     sharedFile: {

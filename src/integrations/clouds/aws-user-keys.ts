@@ -1,6 +1,7 @@
 // The access keys of one IAM user, for the rotation that all clouds share.
-import type { AccessKey, ListedKey } from "./access-keys/key-ring.ts";
+import type { AccessKey } from "./access-keys/key-ring.ts";
 import type { UserKeys } from "./access-keys/key-rotation.ts";
+import type { ListedKey } from "./access-keys/lost-keys.ts";
 import { userKeysBy } from "./access-keys/user-keys.ts";
 import { type AwsQuery, listAws } from "./aws/aws-query.ts";
 import { explained } from "./rejected-call.ts";
@@ -24,9 +25,9 @@ export function userKeys({ iam, stsWith }: KeyClients, UserName: string): UserKe
     idName: "AccessKeyId",
     change: (action, parameters) =>
       iam({ action, parameters: { UserName, ...parameters }, isRepeatable: true }),
-    async list() {
+    async list(onDate) {
       const members = await listAws((Marker) =>
-        iam({ action: "ListAccessKeys", parameters: { UserName, Marker }, isRepeatable: true }),
+        iam({ action: "ListAccessKeys", parameters: { UserName, Marker }, isRepeatable: true, onDate }),
       );
       return members.map(listedKey);
     },

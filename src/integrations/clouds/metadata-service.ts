@@ -1,7 +1,12 @@
 // Reads a cloud's instance metadata service, in a session if the cloud supports them.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { isJsonObject, parseJson } from "#lib/client/json-text.ts";
-import { EgressError, type EgressExchange, type EgressExchangeRequest } from "#sdk/logical/egress.ts";
+import {
+  EgressError,
+  type EgressExchange,
+  type EgressExchangeRequest,
+  type EgressExchangeResponse,
+} from "#sdk/logical/egress.ts";
 import { ServiceRejection } from "./service-call.ts";
 
 export interface MetadataSession {
@@ -39,10 +44,17 @@ export async function fetchLocal(
   egress: EgressExchange,
   request: EgressExchangeRequest,
 ): Promise<string | undefined> {
-  const { status, bytes } = await egress.exchange({ ...request, isNearby: true });
-  if (status === 404) return undefined;
-  if (status === 200) return utf8Text(bytes);
-  throw new ServiceRejection(`the service at ${new URL(request.url).host}`, { status, code: "", said: "" });
+  const response = await egress.exchange({ ...request, isNearby: true });
+  if (response.status === 404) return undefined;
+  if (response.status === 200) return utf8Text(response.bytes);
+  throw localRejection(request.url, response);
+}
+
+/** These services explain an error in plain text or JSON. An HTML page only repeats the status. */
+export function localRejection(url: string, { status, bytes }: EgressExchangeResponse): ServiceRejection {
+  const text = new TextDecoder().decode(bytes).trim();
+  const said = text.startsWith("<") ? "" : text;
+  return new ServiceRejection(`the service at ${new URL(url).host}`, { status, code: "", said });
 }
 
 /** Returns an empty object for anything but a JSON object. */

@@ -66,6 +66,8 @@ export interface ServiceCall {
   readonly isRepeatable: boolean;
   /** Whether an error is transient although its status does not say so. */
   readonly mayPass?: (rejection: ServiceRejection) => boolean;
+  /** Receives the time of the successful response, by the service's clock. */
+  readonly onDate?: ((serviceMs: number) => void) | undefined;
 }
 
 /** How far the cloud's clock is ahead of this machine's, as learned from error responses. */
@@ -85,7 +87,7 @@ const NOTABLE_SKEW_MS = 4 * 60_000;
 
 /** @returns the response; the caller wipes secrets. @throws ServiceRejection, EgressError, as `request` */
 export async function callService(
-  { request, rejectionOf, isRepeatable, mayPass = () => false }: ServiceCall,
+  { request, rejectionOf, isRepeatable, mayPass = () => false, onDate }: ServiceCall,
   { egress, pause, wallMs }: CloudContext,
   clock: ServiceClock = { skewMs: 0 },
 ): Promise<EgressExchangeResponse> {
@@ -96,7 +98,10 @@ export async function callService(
     try {
       const response = await egress.exchange(made).finally(() => made.body?.fill(0));
       const rejection = rejectionOf(response);
-      if (!rejection) return response;
+      if (!rejection) {
+        onDate?.(dateOf(response) || wallMs() + clock.skewMs);
+        return response;
+      }
       failure = rejection;
       askedMs = wantedWaitMs(response, wallMs());
       // After a server error, it is unknown whether the call was executed.
@@ -120,9 +125,14 @@ function wantedWaitMs({ headers }: EgressExchangeResponse, nowMs: number): numbe
   return Math.max(0, waitMs || 0);
 }
 
+/** NaN if the response has none. */
+function dateOf({ headers }: EgressExchangeResponse): number {
+  return Date.parse(String(headers.date ?? ""));
+}
+
 /** Clock skew can cause a rejection. @returns whether the offset was adjusted */
-function adoptClock(clock: ServiceClock, { headers }: EgressExchangeResponse, nowMs: number): boolean {
-  const serviceMs = Date.parse(String(headers.date ?? ""));
+function adoptClock(clock: ServiceClock, response: EgressExchangeResponse, nowMs: number): boolean {
+  const serviceMs = dateOf(response);
   if (Number.isNaN(serviceMs) || Math.abs(serviceMs - nowMs - clock.skewMs) < NOTABLE_SKEW_MS) return false;
   clock.skewMs = serviceMs - nowMs;
   return true;

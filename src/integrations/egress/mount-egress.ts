@@ -130,8 +130,8 @@ export class MountEgress implements Egress {
   }
 
   exchange(request: EgressExchangeRequest): Promise<EgressExchangeResponse> {
-    const usualMs = request.timeoutMs ?? this.#options.timeoutMs ?? TIMEOUT_MS;
-    const timeoutMs = request.isNearby ? NEARBY_TIMEOUT_MS : usualMs;
+    const usualMs = request.isNearby ? NEARBY_TIMEOUT_MS : (this.#options.timeoutMs ?? TIMEOUT_MS);
+    const { timeoutMs = usualMs } = request;
     const place = URL.parse(request.url)?.origin ?? "the address";
     return this.#inTurn({ server: place, maxWaitMs: timeoutMs, signal: request.signal }, async () => {
       const timeout = AbortSignal.timeout(timeoutMs);

@@ -47,11 +47,13 @@ function readBucket(stanza: Stanza<S3Key>, endpoint: string) {
   const bucket = stanza.word("bucket");
   if (bucket === undefined) stanza.error("bucket", "is required, here or as AWS_S3_BUCKET");
   const region = stanza.word("region") ?? DEFAULT_REGION;
+  const credentials = readAwsCredentials(stanza, SESSION_NAME);
+  const fipsHost = credentials.usesFips ? `s3-fips.${region}.${partitionOf(region).domain}` : "";
   const options = {
-    address: addressOf(stanza, { bucket: bucket ?? "", region, endpoint }),
+    address: addressOf(stanza, { bucket: bucket ?? "", region, endpoint: endpoint || fipsHost }),
     path: stanza.word("path") ?? "",
     region,
-    credentials: readAwsCredentials(stanza, SESSION_NAME),
+    credentials,
     kmsKeyId: stanza.word("kms_key_id"),
     maxConnections: readMaxConnections(stanza),
   };

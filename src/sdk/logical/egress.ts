@@ -44,11 +44,11 @@ export interface EgressResponse {
 export interface EgressExchangeRequest extends Omit<EgressRequest, "method" | "body"> {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly body?: Uint8Array | undefined;
-  /** A machine-local server, such as a cloud metadata service: never proxied, with a one-second timeout. */
+  /** A machine-local server, such as a cloud metadata service: never proxied. */
   readonly isNearby?: boolean;
   /** Default 4 MiB. */
   readonly maxResponseBytes?: number;
-  /** Default 10 s. */
+  /** Default 10 s, or 1 s with `isNearby`. */
   readonly timeoutMs?: number;
   /** Aborts the request. The server may already have received it. */
   readonly signal?: AbortSignal | undefined;

@@ -4,9 +4,22 @@
 /** An absent member: mounts may not use that identity. Each throws if the server has none. */
 export interface OwnCloudIdentity {
   readonly awsKeys?: () => Promise<OwnAwsKeys>;
+  readonly awsEnvironment?: () => AwsEnvironment;
   readonly azureToken?: (wanted: WantedAzureToken) => Promise<OwnToken>;
   /** @param scope default: all services of Google Cloud */
   readonly googleToken?: (scope?: string) => Promise<OwnToken>;
+}
+
+export interface AwsNetwork {
+  /** Default endpoints are the FIPS ones. */
+  readonly usesFips?: boolean;
+  /** A PEM file with additional CAs. */
+  readonly caFile?: string;
+}
+
+export interface AwsEnvironment extends AwsNetwork {
+  /** The region of the server's own identity. */
+  readonly region?: string;
 }
 
 export interface OwnAwsKeys {

@@ -1,6 +1,7 @@
 // The AWS KMS seal. A ciphertext names its symmetric key, and KMS hides the versions of a rotated key. An
 // alias that points to another key looks like a new key here.
 import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
+import { trustedBy } from "#integrations/clouds/aws/aws-network.ts";
 import {
   type AwsCredentials,
   awsRejection,
@@ -109,9 +110,8 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
   }
 
   #regionFor(credentials: AwsCredentials | undefined): string {
-    const { region, keyId, credentials: sources } = this.#settings;
-    const ofKey = /^arn:[\w-]+:kms:([\w-]+):/.exec(keyId)?.[1];
-    return region ?? ofKey ?? readRegion(sources.sharedFile) ?? credentials?.region ?? STANDARD_REGION;
+    const { region, keyRegion, credentials: sources } = this.#settings;
+    return region ?? keyRegion ?? readRegion(sources.sharedFile) ?? credentials?.region ?? STANDARD_REGION;
   }
 
   async #call(operation: "Encrypt" | "Decrypt", open: () => JsonBytes): Promise<Uint8Array> {
@@ -119,8 +119,10 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
   }
 
   #callFor(operation: string, open: () => JsonBytes, credentials: AwsCredentials): ServiceCall {
-    const scope = { service: "kms", region: this.#regionFor(credentials) };
-    const url = this.#settings.endpoint ?? endpointOf(scope);
+    const { keyRegion, endpoint, credentials: network } = this.#settings;
+    const scope = { service: "kms", region: keyRegion ?? this.#regionFor(credentials) };
+    const url = endpoint ?? endpointOf(scope, network);
+    const caPem = trustedBy(network);
     const headers = {
       "Content-Type": "application/x-amz-json-1.1",
       "X-Amz-Target": `TrentService.${operation}`,
@@ -128,7 +130,7 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
     return {
       request: (nowMs) => {
         const { bytes: body } = open().literal("}").finish();
-        return signedRequest({ method: "POST", url, headers, body }, scope, credentials, nowMs);
+        return signedRequest({ method: "POST", url, headers, body, caPem }, scope, credentials, nowMs);
       },
       rejectionOf: (response) => awsRejection(`AWS KMS at ${new URL(url).host}`, response),
       isRepeatable: true,

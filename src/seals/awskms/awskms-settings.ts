@@ -21,7 +21,7 @@ export const AWSKMS_SEAL = {
   keys: {
     ...reloading({
       kms_key_id: used("Key ID, ARN or alias.", overriddenBy("AWSKMS_SEAL_KEY_ID")),
-      region: used("Region of the key.", {
+      region: used("Region of the key. A key ARN takes precedence over the variables.", {
         defaultValue: "from the key ARN, `~/.aws/config` or the instance, else `us-east-1`",
         ...filledByForeign("AWS_REGION", "AWS_DEFAULT_REGION"),
       }),
@@ -46,5 +46,9 @@ export function readAwsKmsSeal(stanza: Stanza<Key>) {
     stanza.error("region", "must be a region name");
   const endpoint = readServiceUrl(stanza, "endpoint");
   const credentials = readAwsCredentials(stanza, "coffer-seal");
-  return keyId === undefined ? undefined : { keyId, region, endpoint, credentials };
+  if (keyId === undefined) return undefined;
+  // EKS sets AWS_REGION to the pod's region, which need not be the key's.
+  const isWritten = region !== undefined && !stanza.isFromOutside("region");
+  const keyRegion = isWritten ? undefined : /^arn:[\w-]+:kms:([\w-]+):/.exec(keyId)?.[1];
+  return { keyId, region, ...(keyRegion && { keyRegion }), endpoint, credentials };
 }

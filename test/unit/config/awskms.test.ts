@@ -69,3 +69,17 @@ test("metadata services: at their default address, at another, and disabled", ()
   const disabled = { AWS_EC2_METADATA_DISABLED: "true" };
   assert.equal(read('kms_key_id = "k"', disabled).credentials.metadataAddress, undefined);
 });
+
+test("a key ARN's region comes before AWS_REGION, but not before the block's", () => {
+  const key = 'kms_key_id = "arn:aws:kms:eu-west-1:1:key/k"';
+  const pod = read(key, { AWS_REGION: "us-east-2" });
+  assert.deepEqual([pod.keyRegion, pod.region], ["eu-west-1", "us-east-2"]);
+  assert.equal(read(`${key} region = "us-east-2"`).keyRegion, undefined);
+});
+
+test("AWS_USE_FIPS_ENDPOINT selects the FIPS endpoint of S3 storage", () => {
+  const text = 'storage "s3" { bucket = "b" region = "us-east-2" }\nlistener "tcp" { tls_disable = true }';
+  const addresses = 'api_addr = "http://a:8200"\ncluster_addr = "https://a:8201"';
+  const { storage } = accept(`${text}\n${addresses}`, { environment: { AWS_USE_FIPS_ENDPOINT: "true" } });
+  assert.match(JSON.stringify(storage), /"https:\/\/b\.s3-fips\.us-east-2\.amazonaws\.com"/);
+});

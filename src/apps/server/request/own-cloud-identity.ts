@@ -1,5 +1,6 @@
 // The server's own identity at each cloud, found where the cloud's tools look. Its code is loaded on demand.
 import type { ServerCloudAccess } from "#backup/schedule/open-storage.ts";
+import { awsNetworkOf } from "#integrations/clouds/aws/aws-network.ts";
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
 import type {
@@ -20,6 +21,10 @@ export function ownCloudIdentity(
 ): OwnCloudIdentity {
   return {
     awsKeys: () => awsKeys(environment, context),
+    awsEnvironment: () => ({
+      ...awsNetworkOf((name) => environment[name]),
+      ...(environment.AWS_REGION && { region: environment.AWS_REGION }),
+    }),
     azureToken: (wanted) => azureToken(wanted, environment, context),
     googleToken: (scope = WHOLE_GOOGLE_CLOUD) => googleToken(scope, environment, context),
   };
@@ -33,7 +38,7 @@ async function awsKeys(environment: EnvironmentVariables, context: CloudContext)
   const { awsCredentialsOf } = await import("#config/cloud-credentials.ts");
   const { awsCredentialSource } = await import("#integrations/clouds/aws/aws-credentials.ts");
   const settings = awsCredentialsOf({ values: {}, environment, sessionName: "coffer" });
-  return await awsCredentialSource(settings, () => environment.AWS_REGION ?? AWS_REGION, context).obtain();
+  return await awsCredentialSource(settings, () => environment.AWS_REGION || AWS_REGION, context).obtain();
 }
 
 async function azureToken(

@@ -17,7 +17,10 @@ export const fields = {
     "ID of the access key that the engine uses. It needs permissions for IAM and STS. If empty: the server's own credentials.",
   ),
   secret_key: secretText("Secret of the access key. Never returned."),
-  region: setting("region", text('Region for API calls. Default: "us-east-1".')),
+  region: setting(
+    "region",
+    text('Region for API calls. Default: AWS_REGION with the server\'s own credentials, else "us-east-1".'),
+  ),
   iam_endpoint: setting("iamEndpoint", text("IAM endpoint URL. Default: the regional endpoint.")),
   sts_endpoint: setting("stsEndpoint", text("STS endpoint URL. Default: the regional endpoint.")),
   sts_region: setting("stsRegion", text("Region of STS, if it is not `region`.")),

@@ -116,13 +116,15 @@ async function createUser(
   }
 }
 
+const MAX_POLICY_NAME = 128;
+
 async function grant(iam: AwsClient, UserName: string, { role, roleName }: UserPlan): Promise<void> {
   const give = (what: string, action: string, parameters: Record<string, string>) =>
     explained(what, iam({ action, parameters: { UserName, ...parameters }, isRepeatable: true }));
   for (const PolicyArn of role.policyArns)
     await give("Error attaching user policy", "AttachUserPolicy", { PolicyArn });
   if (role.policyDocument) {
-    const policy = { PolicyName: roleName, PolicyDocument: role.policyDocument };
+    const policy = { PolicyName: roleName.slice(0, MAX_POLICY_NAME), PolicyDocument: role.policyDocument };
     await give("Error putting user policy", "PutUserPolicy", policy);
   }
   for (const GroupName of role.groups)

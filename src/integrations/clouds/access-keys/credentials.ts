@@ -1,4 +1,5 @@
 // Access keys as rotatable credentials: those of existing users, and the engine's root key.
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { type CredentialKind, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
@@ -8,12 +9,36 @@ import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type AnyPath, definePath, type WriteCall } from "#sdk/logical/path.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { dueIntent, newIntent, nextChangeMs, overlapOf, requireIdle, rotationTime } from "./key-changes.ts";
-import { ringOf, secretOf, wishOf } from "./key-ring.ts";
+import { type KeySurvey, ringOf, secretOf, wishOf } from "./key-ring.ts";
 import { changeKeys, type UserKeys } from "./key-rotation.ts";
+import { surveyOf } from "./lost-keys.ts";
 import { STATIC, staticRoles } from "./static-user-record.ts";
 
 export interface KeyedMount {
   readonly context: MountContext;
+}
+
+type Views = Pick<WriteCall, "storage" | "cachedStorage" | "credentials">;
+
+export interface KeyCredential<M> extends CredentialKind<M> {
+  /** For the intent of a request. `undefined`: the keys cannot be listed. */
+  survey(mount: M, name: string, views: Views): Promise<KeySurvey | undefined>;
+}
+
+const SURVEY_MS = 10_000;
+
+/** Listing changes nothing, so a handler may do it. The rotation lists again, and reports any error. */
+async function surveyBy(
+  { storage, cachedStorage, credentials }: Views,
+  keysOf: (externalCall: ExternalCall) => MaybePromise<UserKeys>,
+): Promise<KeySurvey | undefined> {
+  const limits = { signal: AbortSignal.timeout(SURVEY_MS), remainingMs: () => SURVEY_MS };
+  try {
+    const listing = await (await keysOf({ ...limits, storage, cachedStorage, credentials })).list();
+    return listing && surveyOf(listing);
+  } catch {
+    return undefined;
+  }
 }
 
 interface Change {
@@ -29,21 +54,29 @@ async function apply(
   { credential, rotation, overlapMs, sparesOthers = false }: Change,
   externalCall: ExternalCall,
 ) {
-  const { next, current } = credential;
+  const { next, current, isRejected = false } = credential;
   if (!next) return undefined;
   const ring = ringOf(current);
   const wish = dueIntent(wishOf(next), ring, { rotation, nowMs: context.wallMs() });
   return secretOf(
-    await changeKeys(keys, { ring, wish, sparesOthers }, rotationTime(context, externalCall, overlapMs)),
+    await changeKeys(
+      keys,
+      { ring, wish, sparesOthers, isRejected },
+      rotationTime(context, externalCall, overlapMs),
+    ),
   );
 }
 
 /** The access keys of static roles, by role name. */
 export function staticUserCredential<M extends KeyedMount>(
   keysOf: (mount: M, username: string, externalCall: ExternalCall) => UserKeys,
-): CredentialKind<M> {
+): KeyCredential<M> {
   return {
     name: STATIC,
+    survey(mount, name, views) {
+      const { username = "" } = staticRoles.find(views.cachedStorage, name) ?? {};
+      return surveyBy(views, (externalCall) => keysOf(mount, username, externalCall));
+    },
     describedAt: (name) => [`static-roles/${name}`, `static-creds/${name}`],
     async apply(mount, name, credential, externalCall) {
       const role = staticRoles.find(externalCall.cachedStorage, name);
@@ -86,9 +119,10 @@ const ROOT_OVERLAP_MS = 60_000;
 export function rootKeyCredential<M extends KeyedMount>(
   keysOf: (mount: M, externalCall: ExternalCall) => Promise<UserKeys>,
   rotationOf: (cachedStorage: ReadStorageView) => RotationSchedule | undefined,
-): CredentialKind<M> {
+): KeyCredential<M> {
   return {
     name: ROOT,
+    survey: (mount, _name, views) => surveyBy(views, (externalCall) => keysOf(mount, externalCall)),
     isOwnLogin: true,
     // The configuration path differs by engine.
     describedAt: () => ["config", "config/root", "config/client"],
@@ -121,11 +155,11 @@ interface RootRotation<M> {
   /** The response field for the new key's ID; "": it is not returned. */
   readonly idMember?: string;
   /** Turns a key that is stored elsewhere into a credential. */
-  readonly adopt?: (mount: M, call: Pick<WriteCall, "storage" | "cachedStorage" | "credentials">) => void;
+  readonly adopt?: (mount: M, call: Views) => void;
 }
 
 export function rotateRootPath<M extends KeyedMount>(
-  credential: CredentialKind<M>,
+  credential: KeyCredential<M>,
   { connection, pattern = "config/rotate-root", idMember = "access_key", adopt }: RootRotation<M>,
 ): AnyPath<M> {
   type None = Record<never, never>;
@@ -137,7 +171,7 @@ export function rotateRootPath<M extends KeyedMount>(
       update: changesCredential<M, None>(
         credential,
         {
-          prepare(mount, call: WriteCall<None>) {
+          async prepare(mount, call: WriteCall<None>) {
             adopt?.(mount, call);
             const { credentials } = call;
             const root = credentials.find(ROOT, ROOT);
@@ -145,10 +179,12 @@ export function rotateRootPath<M extends KeyedMount>(
               throwInvalid(idMember === "access_key" ? NO_KEY : "config has no credentials yet");
             }
             requireIdle(root);
-            return { name: ROOT, connection, next: newIntent(mount.context, "rotate") };
+            const survey = await credential.survey(mount, ROOT, call);
+            return { name: ROOT, connection, next: newIntent(mount.context, "rotate", survey) };
           },
           commitOutcome(_mount, { credentials, warn }) {
-            const { current, candidate } = ringOf(credentials.find(ROOT, ROOT)?.current);
+            const { current, candidate, survey } = ringOf(credentials.find(ROOT, ROOT)?.current);
+            if (survey) warn("the rotation continues in the background");
             if (candidate) warn(`the new key ${candidate.id} is used as soon as the cloud accepts it`);
             return idMember === "" ? undefined : { data: { [idMember]: current?.id ?? "" } };
           },

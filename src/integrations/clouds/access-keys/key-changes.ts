@@ -6,13 +6,17 @@ import { nextRotationMs, type RotationSchedule } from "#sdk/framework/rotation-s
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
-import { type KeyIntent, type KeyRing, nextStep, secretOf } from "./key-ring.ts";
+import { type KeyIntent, type KeyRing, type KeySurvey, nextStep, secretOf } from "./key-ring.ts";
 import { EARLY_MS, type RotationTime } from "./key-rotation.ts";
 
 const MAX_OVERLAP_MS = 24 * 3_600_000;
 
-export function newIntent({ wallMs }: Pick<MountContext, "wallMs">, wish: KeyIntent["wish"]): Secret {
-  return secretOf({ wish, sinceMs: wallMs(), id: randomUuid() });
+export function newIntent(
+  { wallMs }: Pick<MountContext, "wallMs">,
+  wish: KeyIntent["wish"],
+  survey?: KeySurvey,
+): Secret {
+  return secretOf({ wish, sinceMs: wallMs(), id: randomUuid(), ...(survey && { survey }) });
 }
 
 /** Concurrent changes would delete each other's keys. @throws VaultError not_executed */
@@ -63,6 +67,7 @@ export function nextChangeMs(
     nowMs,
   }: { rotation: RotationSchedule | undefined; overlapMs: number; nowMs: number },
 ): number | undefined {
+  if (ring.survey) return nowMs;
   const times = [nextStep(ring, overlapMs)?.atMs, nextReplacementMs(ring, rotation, nowMs)];
   const known = times.filter((time) => time !== undefined);
   return known.length > 0 ? Math.min(...known) : undefined;

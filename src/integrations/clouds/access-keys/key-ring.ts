@@ -9,6 +9,13 @@ export interface AccessKey {
   readonly madeAtMs: number;
 }
 
+/** The keys that a user had. Stored before a key is created, to identify that key if the response is lost. */
+export interface KeySurvey {
+  readonly keyIds: readonly string[];
+  /** By the cloud's clock. */
+  readonly atMs: number;
+}
+
 /** The stored form. */
 export interface KeyRing {
   /** The key that clients get. */
@@ -17,6 +24,8 @@ export interface KeyRing {
   readonly candidate?: AccessKey;
   /** The one before `current`. */
   readonly former?: { readonly id: string; readonly replacedAtMs: number; readonly disabledAtMs?: number };
+  /** Set while a rotation is about to create its key. */
+  readonly survey?: KeySurvey;
 }
 
 /** The goal of a change. Stored before any call, so that it can be completed after a crash. */
@@ -26,6 +35,8 @@ export interface KeyIntent {
   readonly sinceMs: number;
   /** Distinguishes this intent from earlier ones. */
   readonly id: string;
+  /** Requests store it here, so that they can create the key before they respond. */
+  readonly survey?: KeySurvey;
 }
 
 export function secretOf(value: KeyRing | KeyIntent): Secret {
@@ -67,45 +78,4 @@ export function afterStep(ring: KeyRing, { kind }: KeyStep, nowMs: number): KeyR
   if (kind === "disable" && former) return { ...ring, former: { ...former, disabledAtMs: nowMs } };
   const { former: _, ...rest } = ring;
   return rest;
-}
-
-/** A key as the cloud lists it. */
-export interface ListedKey {
-  readonly id: string;
-  readonly isActive: boolean;
-  readonly madeAtMs: number;
-}
-
-const MAX_KEYS = 2;
-
-export interface KeyInTheWay {
-  readonly id: string;
-  /** Created outside Coffer, and possibly in use. */
-  readonly isOthers: boolean;
-}
-
-/**
- * The keys to delete before creating one: those whose secrets were lost with a response and, if the cloud
- * allows no third key, the least needed. Never the current one.
- */
-export function keysInTheWay(
-  { current, former }: KeyRing,
-  listed: readonly ListedKey[],
-  sinceMs: number,
-): KeyInTheWay[] {
-  const others = listed.filter(({ id }) => id !== current?.id);
-  const lost = others.filter(({ id, madeAtMs }) => id !== former?.id && madeAtMs >= sinceMs);
-  const left = others.filter((key) => !lost.includes(key));
-  const rank = ({ id, isActive, madeAtMs }: ListedKey) => [id !== former?.id, isActive, madeAtMs].map(Number);
-  left.sort((a, b) => compared(rank(a), rank(b)));
-  const tooMany = listed.length - lost.length - (MAX_KEYS - 1);
-  return [
-    ...lost.map(({ id }) => ({ id, isOthers: false })),
-    ...left.slice(0, Math.max(0, tooMany)).map(({ id }) => ({ id, isOthers: id !== former?.id })),
-  ];
-}
-
-function compared(a: readonly number[], b: readonly number[]): number {
-  const at = a.findIndex((value, index) => value !== b[index]);
-  return at < 0 ? 0 : (a[at] ?? 0) - (b[at] ?? 0);
 }

@@ -1,20 +1,13 @@
 // Carries out what key-ring.ts decides, with the calls of one cloud.
 import type { Pause } from "#lib/base/clock.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
-import {
-  type AccessKey,
-  afterStep,
-  type KeyIntent,
-  type KeyRing,
-  keysInTheWay,
-  type ListedKey,
-  nextStep,
-} from "./key-ring.ts";
+import { type AccessKey, afterStep, type KeyIntent, type KeyRing, nextStep } from "./key-ring.ts";
+import { type Evidence, isFresh, type KeyListing, type SortedKeys, sortKeys, surveyOf } from "./lost-keys.ts";
 
 /** The API calls for one user's keys. Disabling or deleting a missing key succeeds. */
 export interface UserKeys {
   /** `undefined`: the caller may not list them. */
-  list(): Promise<readonly ListedKey[] | undefined>;
+  list(): Promise<KeyListing | undefined>;
   create(): Promise<Omit<AccessKey, "madeAtMs">>;
   /** Does nothing where only deleting is allowed. */
   disable(id: string): Promise<void>;
@@ -37,6 +30,8 @@ export interface KeyChange {
   readonly wish: KeyIntent | undefined;
   /** Keys created outside Coffer are in use, and never deleted to make room. */
   readonly sparesOthers?: boolean;
+  /** The cloud has rejected an earlier attempt. */
+  readonly isRejected?: boolean;
 }
 
 /** Log time and wall-clock time differ a little. */
@@ -46,21 +41,16 @@ const ASK_AGAIN_MS = 1000;
 const SPARE_MS = 8000;
 
 /** Advances the keys toward the intent. @throws RejectedCallError for a new key, and as the calls do */
-export async function changeKeys(
-  keys: UserKeys,
-  { ring, wish, sparesOthers = false }: KeyChange,
-  time: RotationTime,
-): Promise<KeyRing> {
-  if (wish?.wish === "end") return await endKeys(keys, ring);
+export async function changeKeys(keys: UserKeys, change: KeyChange, time: RotationTime): Promise<KeyRing> {
+  const { ring, wish } = change;
+  const evidence = { survey: wish?.survey ?? ring.survey, sinceMs: wish?.sinceMs ?? time.wallMs() };
+  if (wish?.wish === "end") return await endKeys(keys, ring, evidence);
   const isLost = wish === undefined && !(ring.current && (await keys.works(ring.current)));
-  const makes = (wish?.wish === "rotate" || isLost) && !ring.candidate;
+  const makes = (wish?.wish === "rotate" || isLost || ring.survey !== undefined) && !ring.candidate;
   const begun = makes
-    ? await makeKey(keys, isLost ? {} : ring, {
-        sinceMs: wish?.sinceMs ?? time.wallMs(),
-        madeAtMs: time.wallMs(),
-        sparesOthers,
-      })
+    ? await makeKey(keys, { ...change, ring: isLost ? {} : ring }, evidence, time.wallMs())
     : ring;
+  if (begun.survey) return begun;
   // The new key must be stored, whatever happens next.
   return await takeSteps(keys, begun, time).catch((error: unknown) => {
     if (begun === ring) throw error;
@@ -68,31 +58,56 @@ export async function changeKeys(
   });
 }
 
-async function endKeys(keys: UserKeys, { current, candidate, former }: KeyRing): Promise<KeyRing> {
-  for (const key of [former, candidate, current]) if (key) await keys.delete(key.id);
+async function endKeys(keys: UserKeys, ring: KeyRing, evidence: Evidence): Promise<KeyRing> {
+  // A deleted user cannot be listed, and has no keys.
+  const listing =
+    evidence.survey &&
+    (await keys.list().catch((error: unknown) => {
+      if (!(error instanceof RejectedCallError)) throw error;
+    }));
+  const lost = listing ? sortKeys(ring, listing, evidence).lost : undefined;
+  for (const key of [lost, ring.former, ring.candidate, ring.current]) if (key) await keys.delete(key.id);
   return {};
 }
 
+/** @returns the ring with a candidate, or with the survey that must be stored first */
 async function makeKey(
   keys: UserKeys,
-  ring: KeyRing,
-  { sinceMs, madeAtMs, sparesOthers }: { sinceMs: number; madeAtMs: number; sparesOthers: boolean },
+  change: KeyChange,
+  evidence: Evidence,
+  madeAtMs: number,
 ): Promise<KeyRing> {
+  const { survey: _, ...ring } = change.ring;
   const { current, former } = ring;
-  const listed = await keys.list();
-  const known = former ? [{ id: former.id, isOthers: false }] : [];
-  const inTheWay = listed ? keysInTheWay(ring, listed, sinceMs) : known;
-  const spared = sparesOthers && inTheWay.find(({ isOthers }) => isOthers);
-  if (spared) {
-    throw new RejectedCallError(
-      "refused",
-      `the user has another access key, ${spared.id}, and cannot have a third one: delete that one first`,
-    );
+  const listing = await keys.list();
+  let surplus: { readonly id: string } | undefined = former;
+  if (listing) {
+    const sorted = sortKeys(ring, listing, evidence);
+    requireRoom(sorted, change);
+    if (sorted.lost) await keys.delete(sorted.lost.id);
+    const { survey } = evidence;
+    // Storing a survey counts as a success, which would reset the backoff of a rejected change.
+    if (!survey || !(isFresh(survey, listing) || change.isRejected)) {
+      const left = listing.keys.filter((key) => key !== sorted.lost);
+      return { ...ring, survey: surveyOf({ ...listing, keys: left }) };
+    }
+    surplus = sorted.surplus;
   }
-  for (const { id } of inTheWay) await keys.delete(id);
-  const isKept = former && !inTheWay.some(({ id }) => id === former.id);
+  if (surplus) await keys.delete(surplus.id);
+  const isKept = former && former.id !== surplus?.id;
   const candidate = { ...(await keys.create()), madeAtMs };
   return { ...(current && { current }), ...(isKept && { former }), candidate };
+}
+
+/** @throws RejectedCallError if a key that may be in use would have to be deleted */
+function requireRoom({ surplus, unexplained: [unexplained] }: SortedKeys, change: KeyChange): void {
+  if (!surplus || surplus.id === change.ring.former?.id) return;
+  const spared = unexplained ?? (change.sparesOthers ? surplus : undefined);
+  if (!spared) return;
+  throw new RejectedCallError(
+    "refused",
+    `the user has another access key, ${spared.id}, and cannot have a third one: delete that one first`,
+  );
 }
 
 async function takeSteps(keys: UserKeys, begun: KeyRing, time: RotationTime): Promise<KeyRing> {

@@ -7,14 +7,14 @@ import {
   ROTATION_FIELDS,
   withRotationFields,
 } from "#sdk/framework/rotation-schedule.ts";
-import { type CredentialKind, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
+import { changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import type { KeyedMount } from "./credentials.ts";
+import type { KeyCredential, KeyedMount } from "./credentials.ts";
 import { newIntent, nextReplacementMs, requireIdle } from "./key-changes.ts";
-import { ringOf } from "./key-ring.ts";
+import { ringOf, wishOf } from "./key-ring.ts";
 import { owners, STATIC, staticRoles } from "./static-user-record.ts";
 
 const nameFields = { name: text("Name of the role.") };
@@ -29,7 +29,7 @@ const MIN_PERIOD_SECONDS = 60;
 
 /** @param credential from `staticUserCredential`. @param connection the name of the cloud's queue */
 export function staticUserPaths<M extends KeyedMount>(
-  credential: CredentialKind<M>,
+  credential: KeyCredential<M>,
   connection: string,
 ): AnyPath<M>[] {
   return [
@@ -51,8 +51,17 @@ export function staticUserPaths<M extends KeyedMount>(
         update: changesCredential<M, RoleFields>(
           credential,
           {
-            prepare: (mount, call) => saveRole(mount, call, connection),
-            commitOutcome: (_mount, call) => describeRole(call),
+            async prepare(mount, call) {
+              if (saveRole(call) === "changed") return undefined;
+              const { name = "" } = call.fields;
+              const survey = await credential.survey(mount, name, call);
+              return { name, connection, next: newIntent(mount.context, "rotate", survey) };
+            },
+            commitOutcome(_mount, call) {
+              if (ringOf(call.credentials.find(STATIC, call.fields.name ?? "")?.current).survey)
+                call.warn("the access key is being created in the background");
+              return describeRole(call);
+            },
             undo: forgetRole,
           },
           { summary: "Create or change a static role. A new role creates an access key for the user." },
@@ -93,11 +102,7 @@ function describeRole({
   };
 }
 
-function saveRole(
-  { context }: KeyedMount,
-  call: WriteCall<RoleFields>,
-  connection: string,
-): CredentialChange | undefined {
+function saveRole(call: WriteCall<RoleFields>): "created" | "changed" {
   const { cachedStorage, credentials, fields: sent } = call;
   const { name = "" } = sent;
   const before = staticRoles.find(cachedStorage, name);
@@ -115,9 +120,9 @@ function saveRole(
   requireOnlyRole(call, username);
   owners.write(cachedStorage, username, { role: name });
   staticRoles.write(cachedStorage, name, { username, rotation });
-  if (!before) return { name, connection, next: newIntent(context, "rotate") };
+  if (!before) return "created";
   credentials.reschedule(STATIC, name);
-  return undefined;
+  return "changed";
 }
 
 /** Two roles would delete each other's keys. */
@@ -136,7 +141,9 @@ function endKeys(
   const credential = call.credentials.find(STATIC, name);
   if (!staticRoles.find(call.cachedStorage, name)) return undefined;
   if (!credential?.isRejected) requireIdle(credential);
-  return { name, connection, next: newIntent(context, "end"), isDeletion: true };
+  // The change that this replaces may have created a key.
+  const survey = credential?.next && wishOf(credential.next)?.survey;
+  return { name, connection, next: newIntent(context, "end", survey), isDeletion: true };
 }
 
 function forgetRole(
@@ -157,7 +164,7 @@ function showCredential(
   if (!role) return undefined;
   const stored = credentials.find(STATIC, name)?.current;
   const ring = ringOf(stored);
-  if (stored && !ring.current && !ring.candidate)
+  if (stored && !ring.current && !ring.candidate && !ring.survey)
     throw new VaultError(
       "not_found",
       "an interrupted deletion removed the access keys of this role: delete the role again",

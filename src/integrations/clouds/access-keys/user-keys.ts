@@ -1,14 +1,14 @@
 // One user's access keys, in a cloud whose API matches AWS IAM's, such as Alibaba Cloud.
 import { explained } from "../rejected-call.ts";
 import { ServiceRejection } from "../service-call.ts";
-import type { ListedKey } from "./key-ring.ts";
 import type { UserKeys } from "./key-rotation.ts";
+import { type ListedKey, wholeSecondsMs } from "./lost-keys.ts";
 
 export interface KeyCalls extends Pick<UserKeys, "create" | "works"> {
   /** Repeatable. @throws ServiceRejection, EgressError */
   readonly change: (action: string, parameters: Readonly<Record<string, string>>) => Promise<unknown>;
   /** @throws as `change` */
-  readonly list: () => Promise<readonly ListedKey[]>;
+  readonly list: (onDate: (cloudMs: number) => void) => Promise<readonly ListedKey[]>;
   /** The parameter that names a key. */
   readonly idName: string;
   readonly isAbsent: (error: unknown) => boolean;
@@ -30,7 +30,11 @@ export function userKeysBy(calls: KeyCalls): UserKeys {
   return {
     async list() {
       try {
-        return await calls.list();
+        let atMs = 0;
+        const keys = await calls.list((cloudMs) => {
+          atMs = wholeSecondsMs(cloudMs);
+        });
+        return { keys, atMs };
       } catch (error) {
         if (isDenied(error)) return undefined;
         return await explained("listing access keys", Promise.reject(error));

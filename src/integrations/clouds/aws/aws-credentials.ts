@@ -9,10 +9,11 @@ import {
 } from "#sdk/framework/secret-location.ts";
 import type { EgressExchange } from "#sdk/logical/egress.ts";
 import { CloudAccount, type CredentialSource, type Granted } from "../cloud-account.ts";
-import { fetchLocal, jsonObjectOf, openMetadata } from "../metadata-service.ts";
+import { jsonObjectOf, localRejection, openMetadata } from "../metadata-service.ts";
 import { type CloudContext, callService, type ServiceCall, type ServiceRejection } from "../service-call.ts";
-import { queryAws, stsApi } from "./aws-query.ts";
-import { type AwsCredentials, awsRejection, endpointOf } from "./aws-request.ts";
+import { trustedBy } from "./aws-network.ts";
+import { type AwsApi, queryAws, stsApi } from "./aws-query.ts";
+import { type AwsCredentials, awsRejection } from "./aws-request.ts";
 import type {
   AwsCredentialSettings,
   AwsKeyLocations,
@@ -58,7 +59,7 @@ export function awsCredentialSource(
   const assume = async (own: AwsCredentials): Promise<Granted<AwsCredentials>> => {
     const query = { action: "AssumeRole", parameters, isRepeatable: true };
     const { value, endsAtMs } = stsCredentials(
-      await queryAws(account, stsApi(region(own), stsEndpoint), query),
+      await queryAws(account, stsApi(region(own), stsEndpoint, settings), query),
     );
     // The instance's region stays the default.
     return { value: { ...value, ...(own.region && { region: own.region }) }, endsAtMs };
@@ -74,14 +75,14 @@ async function findCredentials(
   const { keys, webIdentity, container, metadataAddress } = settings;
   if (keys) return lasting(readKeys(keys));
   if (webIdentity) {
-    const url = settings.stsEndpoint ?? endpointOf({ service: "sts", region: region() });
+    const sts = stsApi(region(), settings.stsEndpoint ?? "", settings);
     const { tokenFile, ...role } = webIdentity;
-    return await assumeByToken({ ...role, token: { kind: "file", path: tokenFile } }, url, context);
+    return await assumeByToken({ ...role, token: { kind: "file", path: tokenFile } }, sts, context);
   }
   const shared = readSharedCredentials(settings.sharedFile);
   if (shared) return lasting(shared);
   let found: Found;
-  if (container) found = await fromContainer(container, context.egress);
+  if (container) found = await fromContainer(container, context);
   else if (metadataAddress !== undefined) found = await fromInstance(metadataAddress, context.egress);
   if (found) return found;
   throw new CredentialError(
@@ -111,16 +112,17 @@ export interface TokenRole extends Omit<WebIdentity, "tokenFile"> {
   readonly token: SecretLocation;
 }
 
-/** @param url of the token service. @throws CredentialError, ServiceRejection, EgressError */
+/** @throws CredentialError, ServiceRejection, EgressError */
 export async function assumeByToken(
   { roleArn, token, sessionName }: TokenRole,
-  url: string,
+  { url, network }: AwsApi,
   context: CloudContext,
 ): Promise<Granted<AwsCredentials>> {
   const call: ServiceCall = {
     request: async () => ({
       method: "POST",
       url,
+      caPem: trustedBy(network),
       headers: { "Content-Type": "application/x-www-form-urlencoded", Accept: "text/xml" },
       body: utf8(
         new URLSearchParams({
@@ -144,10 +146,25 @@ export async function assumeByToken(
   return stsCredentials(xml);
 }
 
-async function fromContainer({ url, token }: ContainerCredentials, egress: EgressExchange): Promise<Found> {
-  const headers = token && { Authorization: readCredentialText(token, "container authorization token") };
-  const response = await fetchLocal(egress, { method: "GET", url, ...(headers && { headers }) });
-  return granted("the container's credential service", jsonObjectOf(response));
+/** The EKS Pod Identity agent first calls AWS itself, for up to a second per attempt. */
+const CONTAINER_TIMEOUT_MS = 6000;
+
+async function fromContainer({ url, token }: ContainerCredentials, context: CloudContext): Promise<Found> {
+  const call: ServiceCall = {
+    request: async () => ({
+      method: "GET",
+      url,
+      ...(token && {
+        headers: { Authorization: readCredentialText(token, "container authorization token") },
+      }),
+      isNearby: true,
+      timeoutMs: CONTAINER_TIMEOUT_MS,
+    }),
+    rejectionOf: (response) => (response.status === 200 ? undefined : localRejection(url, response)),
+    isRepeatable: true,
+  };
+  const { bytes } = await callService(call, context);
+  return granted("the container's credential service", jsonObjectOf(utf8Text(bytes)));
 }
 
 /** `undefined`: the instance has no role. */

@@ -4,9 +4,11 @@ import { partitionOf } from "#lib/base/aws-partitions.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { addressOf } from "#sdk/framework/web-address.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
+import type { AwsNetwork } from "#sdk/logical/own-cloud-identity.ts";
 import type { CloudAccount } from "../cloud-account.ts";
 import type { ServiceCall } from "../service-call.ts";
 import { type Xml, xmlElements, xmlOf, xmlText } from "../xml-text.ts";
+import { trustedBy } from "./aws-network.ts";
 import { type AwsCredentials, awsRejection, endpointOf, signedRequest } from "./aws-request.ts";
 
 export interface AwsApi {
@@ -14,6 +16,7 @@ export interface AwsApi {
   /** For signatures. */
   readonly region: string;
   readonly url: string;
+  readonly network?: AwsNetwork | undefined;
 }
 
 const VERSIONS = { iam: "2010-05-08", sts: "2011-06-15", ec2: "2016-11-15", elasticache: "2015-02-02" };
@@ -22,29 +25,34 @@ const PAGE = /^\s*<(?:!doctype )?html/i;
 const DEFAULT_REGION = "us-east-1";
 
 /** @param region any one of the partition. @param endpoint "": the partition's own */
-export function iamApi(region: string, endpoint: string): AwsApi {
+export function iamApi(region: string, endpoint: string, network?: AwsNetwork): AwsApi {
   const { home } = partitionOf(region);
-  return { service: "iam", region: home, url: endpoint ? addressOf(endpoint) : iamAddress(home) };
+  return {
+    service: "iam",
+    region: home,
+    url: endpoint ? addressOf(endpoint) : iamAddress(home, network),
+    network,
+  };
 }
 
-function iamAddress(home: string): string {
-  if (home === DEFAULT_REGION) return "https://iam.amazonaws.com/";
+function iamAddress(home: string, network?: AwsNetwork): string {
+  if (home === DEFAULT_REGION) return `https://${network?.usesFips ? "iam-fips" : "iam"}.amazonaws.com/`;
   if (home === "us-gov-west-1") return "https://iam.us-gov.amazonaws.com/";
-  return endpointOf({ service: "iam", region: home });
+  return endpointOf({ service: "iam", region: home }, network);
 }
 
 /** @param endpoint "": that of the region */
-export function stsApi(region: string, endpoint: string): AwsApi {
+export function stsApi(region: string, endpoint: string, network?: AwsNetwork): AwsApi {
   const used = region || DEFAULT_REGION;
-  const url = endpoint ? addressOf(endpoint) : endpointOf({ service: "sts", region: used });
-  return { service: "sts", region: used, url };
+  const url = endpoint ? addressOf(endpoint) : endpointOf({ service: "sts", region: used }, network);
+  return { service: "sts", region: used, url, network };
 }
 
 export function elasticacheApi(region: string): AwsApi {
   return { service: "elasticache", region, url: endpointOf({ service: "elasticache", region }) };
 }
 
-export interface AwsQuery {
+export interface AwsQuery extends Pick<ServiceCall, "onDate"> {
   readonly action: string;
   /** Absent and empty ones are not sent, except for the values of tags. */
   readonly parameters?: Readonly<Record<string, string | undefined>>;
@@ -56,8 +64,8 @@ export interface AwsQuery {
 /** @returns the response's XML. @throws ServiceRejection, EgressError, CredentialError */
 export async function queryAws(
   account: CloudAccount<AwsCredentials>,
-  { service, region, url }: AwsApi,
-  { action, parameters = {}, isRepeatable, signal }: AwsQuery,
+  { service, region, url, network }: AwsApi,
+  { action, parameters = {}, isRepeatable, signal, onDate }: AwsQuery,
 ): Promise<string> {
   const sent = Object.entries(parameters).filter(
     (entry): entry is [string, string] =>
@@ -69,11 +77,19 @@ export async function queryAws(
     (credentials): ServiceCall => ({
       request(nowMs) {
         const headers = { "Content-Type": "application/x-www-form-urlencoded; charset=utf-8" };
-        const request = { method: "POST", url, headers, body: utf8(form), signal } as const;
+        const request = {
+          method: "POST",
+          url,
+          headers,
+          body: utf8(form),
+          signal,
+          caPem: trustedBy(network),
+        } as const;
         return signedRequest(request, { service, region }, credentials, nowMs);
       },
       rejectionOf: (response) => awsRejection(place, response),
       isRepeatable,
+      onDate,
     }),
   );
   const xml = utf8Text(bytes);

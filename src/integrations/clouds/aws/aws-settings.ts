@@ -1,7 +1,8 @@
 import type { SecretLocation } from "#sdk/framework/secret-location.ts";
+import type { AwsNetwork } from "#sdk/logical/own-cloud-identity.ts";
 
 /** The sources of credentials. The first that has any is used, in the order of these members. */
-export interface AwsCredentialSettings {
+export interface AwsCredentialSettings extends AwsNetwork {
   readonly keys: AwsKeyLocations | undefined;
   readonly webIdentity: WebIdentity | undefined;
   readonly sharedFile: SharedFile;

@@ -43,7 +43,7 @@ async function credentialsOf(login: AwsLogin, context: CloudContext): Promise<Aw
       .value;
   const token = { kind: "value", secret: Secret.ofText(identity.token) } as const;
   const role = { roleArn: identity.roleArn, sessionName, token };
-  return (await assumeByToken(role, stsApi(region, stsEndpoint).url, context)).value;
+  return (await assumeByToken(role, stsApi(region, stsEndpoint), context)).value;
 }
 
 async function assumeRole(

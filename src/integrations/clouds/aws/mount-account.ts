@@ -28,7 +28,7 @@ export function awsMountAccount(
   if (key) return staticAwsAccount(key, context);
   const isAboutCredentials = isAboutAwsCredentials;
   if (identity) {
-    const obtain = () => firstReached(stsApis, ({ url }) => assumeByIdentity(identity, url, context));
+    const obtain = () => firstReached(stsApis, (sts) => assumeByIdentity(identity, sts, context));
     return new CloudAccount({ files: [], isAboutCredentials, obtain }, context);
   }
   const obtain = context.ownIdentity.awsKeys ?? throwInvalid(missing);

@@ -11,6 +11,7 @@ import { text } from "#sdk/logical/fields/scalars.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import type { Granted } from "../cloud-account.ts";
 import { assumeByToken } from "./aws-credentials.ts";
+import type { AwsApi } from "./aws-query.ts";
 import type { AwsCredentials } from "./aws-request.ts";
 
 export interface RoleIdentity extends IdentityTokenRequest {
@@ -41,13 +42,13 @@ export function describeRole(identity: RoleIdentity | undefined) {
   return { role_arn: identity?.roleArn ?? "", ...describeIdentity(identity) };
 }
 
-/** @param url of the token service. @throws VaultError invalid_request, and as `assumeByToken` */
+/** @throws VaultError invalid_request, and as `assumeByToken` */
 export async function assumeByIdentity(
   { roleArn, ...wanted }: RoleIdentity,
-  url: string,
+  sts: AwsApi,
   context: MountContext,
 ): Promise<Granted<AwsCredentials>> {
   const secret = Secret.ofText(await identityTokens(context, wanted)());
   const token = { kind: "value", secret } as const;
-  return await assumeByToken({ roleArn, sessionName: `coffer-${context.accessor}`, token }, url, context);
+  return await assumeByToken({ roleArn, sessionName: `coffer-${context.accessor}`, token }, sts, context);
 }

@@ -1,13 +1,9 @@
 // Access keys are replaced without an outage: whatever calls fail, and wherever the program is lost.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import {
-  type KeyIntent,
-  type KeyRing,
-  type ListedKey,
-  nextStep,
-} from "#integrations/clouds/access-keys/key-ring.ts";
+import { type KeyIntent, type KeyRing, nextStep } from "#integrations/clouds/access-keys/key-ring.ts";
 import { changeKeys, type UserKeys } from "#integrations/clouds/access-keys/key-rotation.ts";
+import { type KeyListing, surveyOf, wholeSecondsMs } from "#integrations/clouds/access-keys/lost-keys.ts";
 import { seededRandom } from "#test/seeded-random.ts";
 
 const OVERLAP_MS = 60_000;
@@ -21,8 +17,13 @@ class Cloud implements UserKeys {
   acceptanceMs = 5000;
   #made = 0;
 
-  async list(): Promise<ListedKey[]> {
-    return this.#call(() => [...this.keys].map(([id, key]) => ({ id, ...key })));
+  get listing(): KeyListing {
+    const keys = [...this.keys].map(([id, key]) => ({ id, ...key, madeAtMs: wholeSecondsMs(key.madeAtMs) }));
+    return { keys, atMs: wholeSecondsMs(this.nowMs) };
+  }
+
+  async list(): Promise<KeyListing | undefined> {
+    return this.#call(() => this.listing);
   }
 
   async create(): Promise<{ id: string; secret: string }> {
@@ -78,8 +79,9 @@ function timeOf(cloud: Cloud) {
   };
 }
 
-const wishFor = (wish: KeyIntent["wish"], { nowMs }: Cloud): KeyIntent => ({
+const wishFor = (wish: KeyIntent["wish"], { nowMs, listing }: Cloud): KeyIntent => ({
   wish,
+  ...(wish === "rotate" && { survey: surveyOf(listing) }),
   sinceMs: nowMs,
   id: String(nowMs),
 });
@@ -131,8 +133,38 @@ test("a restored snapshot keeps its key if that still works, and gets another on
   const ring = await changeKeys(cloud, { ring: {}, wish: wishFor("rotate", cloud) }, timeOf(cloud));
   assert.deepEqual(await changeKeys(cloud, { ring, wish: undefined }, timeOf(cloud)), ring);
   cloud.keys.delete("K1");
-  const after = await changeKeys(cloud, { ring, wish: undefined }, timeOf(cloud));
+  const surveyed = await changeKeys(cloud, { ring, wish: undefined }, timeOf(cloud));
+  const after = await changeKeys(cloud, { ring: surveyed, wish: undefined }, timeOf(cloud));
   assert.equal(after.current?.id, "K2");
+});
+
+test("a change that 0.5.0 began deletes no key to make room for one that it may have lost", async () => {
+  const cloud = new Cloud();
+  await cloud.create();
+  cloud.nowMs += 60_000;
+  const { survey: _, ...wish } = wishFor("rotate", cloud);
+  await cloud.create();
+  await assert.rejects(changeKeys(cloud, { ring: {}, wish }, timeOf(cloud)), /another access key, K2,/);
+  assert.deepEqual([...cloud.keys.keys()], ["K1", "K2"]);
+});
+
+test("deleting a role also deletes the key that its last rotation lost", async () => {
+  const cloud = new Cloud();
+  await cloud.create();
+  const wish = { ...wishFor("rotate", cloud), wish: "end" } as const;
+  await cloud.create();
+  await changeKeys(cloud, { ring: {}, wish }, timeOf(cloud));
+  assert.deepEqual([...cloud.keys.keys()], ["K1"]);
+});
+
+test("without a listing, as on Azure and Google Cloud, only keys that Coffer has stored are deleted", async () => {
+  const cloud = new Cloud();
+  cloud.list = async () => undefined;
+  const wish = wishFor("rotate", cloud);
+  await cloud.create();
+  const ring = await changeKeys(cloud, { ring: {}, wish }, timeOf(cloud));
+  await changeKeys(cloud, { ring, wish: { ...wish, wish: "end" } }, timeOf(cloud));
+  assert.deepEqual([...cloud.keys.keys()], ["K1"]);
 });
 
 test("no call that fails and no crash leaves a client without a key, or a key without an owner", async () => {
@@ -166,8 +198,8 @@ async function live(seed: number): Promise<void> {
         if (random.below(8) === 0) continue;
         stored = changed;
         const step = nextStep(stored, OVERLAP_MS);
-        if (!step) break;
-        cloud.nowMs = Math.max(cloud.nowMs, step.atMs);
+        if (!step && !stored.survey) break;
+        cloud.nowMs = Math.max(cloud.nowMs, step?.atMs ?? 0);
         wish = wishFor("tend", cloud);
       } catch (error) {
         if ((error as Error).message !== "cut off") throw error;
