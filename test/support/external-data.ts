@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 
 const DATA_SETS = [
+  "api-models",
   "raft-traces",
   "vectors/charts",
   "vectors/injector",
