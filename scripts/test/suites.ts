@@ -30,6 +30,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     // Slow tests of peripheral features, which do not fit into CI's time.
     "compatibility/**/*",
     "conformance/{fuzz/*,accounts-contract}",
+    "conformance/{cloud-api-models,credential-chain,strict-clouds}",
     "docs/{commands/pages,commands/certificates-page,writing-an-engine}",
     "docs/{jwt,keys-in-hardware,kubernetes-login,oidc}",
     "integration/apps/cli/{browser-login,completion,debug,file-import,generate-config,kubernetes-status}",
@@ -80,6 +81,8 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
   [
     "features",
     "{integration,packaging,security,docs/commands}/**/*",
+    "docs/cloud-permissions",
+    "unit/integrations/clouds/access-keys/lost-keys",
     "unit/{auth,engines}/*/*contract",
     "unit/apps/agent/{certificate,held-leases,init-container,resumption,vault-responses}",
     "unit/apps/{agent/secrets/live-template,policy-test/replay}",
