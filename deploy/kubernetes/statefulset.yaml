@@ -82,15 +82,11 @@ spec:
               value: https://$(VAULT_K8S_POD_NAME).vault-internal:8200
             - name: VAULT_CLUSTER_ADDR
               value: https://$(VAULT_K8S_POD_NAME).vault-internal:8201
-            # If a changed configuration fails, each pod but the rollout's canary starts from its saved one.
+            # A pod that cannot start with a changed configuration uses its saved one, and stays unready.
             - name: COFFER_SAVED_CONFIG
               value: /vault/data/saved-config
             - name: COFFER_SAVED_CONFIG_KEY_FILE
               value: /vault/tls/tls.key
-            - name: COFFER_POD_REVISION
-              valueFrom: { fieldRef: { fieldPath: "metadata.labels['controller-revision-hash']" } }
-            - name: COFFER_CANARY_POD
-              value: vault-2 # the last pod, which a rollout replaces first
             # For running the CLI inside the pod.
             - name: VAULT_ADDR
               value: https://127.0.0.1:8200

@@ -2,6 +2,7 @@
 // operates the release and upgrades one of the previous version, while clients write. Requires root.
 //
 //   --stages=a,b    runs only these stages of test/support/kubernetes/node/chart-operations.ts
+//   --released=REV  the commit of the previous version, for the stages upgrade and earlier-rollback
 //   --overview      runs docs/kubernetes/overview.md instead: a secret changes, and logins break
 //   --pods=200      like --overview, and then starts so many pods concurrently
 //   --starts=50     instead self-initializes a cluster so many times, with random kills
@@ -26,6 +27,7 @@ import { missingForCluster, WholeCluster } from "#test/kubernetes/node/whole-clu
 import { RELEASED } from "../release/previous-release.ts";
 
 const IMAGE = `coffer:${COFFER_VERSION}`;
+const LIBRARY = "docker.io/library";
 const startedMs = performance.now();
 
 function say(line: string): void {
@@ -35,19 +37,23 @@ function say(line: string): void {
 function extractReleased(folder: string): void {
   mkdirSync(join(folder, "released"));
   const archive = join(folder, "released.tar");
-  execFileSync("git", ["archive", "--output", archive, RELEASED]);
+  execFileSync("git", ["archive", "--output", archive, values.released]);
   execFileSync("tar", ["-xf", archive, "-C", join(folder, "released")]);
 }
 
 async function importImages(shell: ClusterShell, folder: string): Promise<void> {
   const { IMAGE: current, RELEASED_IMAGE: released } = process.env;
-  for (const archive of [current, released]) if (archive !== undefined) await shell.importImage(archive);
   const sources = new Map<string, string>(current === undefined ? [[IMAGE, "."]] : []);
   if (needsReleased && released === undefined) {
     execFileSync("npm", ["ci"], { cwd: join(folder, "released") });
+    sources.set("coffer:released", join(folder, "released"));
+  } else if (needsReleased && released !== undefined) {
+    // Until the version is raised, both archives have the same tag.
     const { version } = JSON.parse(readFileSync(join(folder, "released/package.json"), "utf8"));
-    sources.set(`coffer:${version}`, join(folder, "released"));
+    await shell.importImage(released);
+    await shell.run(`ctr images tag --force ${LIBRARY}/coffer:${version} ${LIBRARY}/coffer:released`);
   }
+  if (current !== undefined) await shell.importImage(current);
   if (sources.size === 0) return;
   await using engine = await ContainerEngine.find();
   if (!engine) throw new Error("there is no container engine to build the image: apt-get install docker.io");
@@ -101,13 +107,14 @@ const { values } = parseArgs({
     stages: { type: "string" },
     overview: { type: "boolean" },
     starts: { type: "string" },
+    released: { type: "string", default: RELEASED },
     stay: { type: "boolean" },
     pods: { type: "string" },
   },
 });
 const stages = values.stages?.split(",") ?? [];
 const isChart = !values.overview && values.pods === undefined && values.starts === undefined;
-const needsReleased = isChart && (stages.length === 0 || stages.includes("upgrade"));
+const needsReleased = isChart && (stages.length === 0 || stages.some((stage) => ["upgrade", "earlier-rollback"].includes(stage)));
 const folder = mkdtempSync(join(tmpdir(), "coffer-pasted-"));
 let isInterrupted = false;
 const interrupted = new Promise<void>((resolve) => {

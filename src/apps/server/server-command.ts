@@ -11,9 +11,10 @@ import type { Logger } from "#lib/base/logger.ts";
 import { VAULT_VERSION } from "#lib/base/version.ts";
 import { formatProblem } from "#lib/config-reader/config-problem.ts";
 import { thisMachine } from "#lib/process/machine.ts";
+import { NodeStatus } from "#storage/shared/node-status.ts";
 import { type DataDirectory, prepareDataDirectory, startFailure } from "./disk/data-directory.ts";
 import { ConfigFallback } from "./fallback/config-fallback.ts";
-import { watchStart } from "./fallback/watch-start.ts";
+import { watchFiles } from "./fallback/watch-files.ts";
 import { type RunningLog, startLogging } from "./logging/start-logging.ts";
 import { DevMode } from "./main/dev-mode.ts";
 import { nodeSettings } from "./main/node-settings.ts";
@@ -88,6 +89,7 @@ async function serve({ flags, dev, loaded, config, fallback }: Started): Promise
   const settings = nodeSettings(config, await thisMachine(), directory.path);
   const ended = Promise.withResolvers<number>();
   const memory = createSharedMemory(settings.plan);
+  withholdReadiness(new NodeStatus(memory.status), fallback);
   const failure = failedStart(directory, fallback);
   let log: RunningLog;
   let server: RunningServer;
@@ -98,7 +100,7 @@ async function serve({ flags, dev, loaded, config, fallback }: Started): Promise
     server = await startServer({
       settings,
       memory,
-      ...configuredParts({ config, loaded, fallback }),
+      ...configuredParts({ config, loaded }),
       fail: (reason, abandon) => endFailed(directory, reason, abandon),
       logger: log.logger,
       reportFailure: failure.report,
@@ -123,7 +125,7 @@ async function serve({ flags, dev, loaded, config, fallback }: Started): Promise
   watchSignals({ logger, stop, abandon, ended: ended.resolve });
   startReloading(reloadOf({ flags, dev, loaded, config, fallback, server, log, systemd }));
   process.stdout.write(banner(config, settings));
-  void watchStart(server, fallback, logger, stopping.signal);
+  void watchFiles(server, fallback, logger, stopping.signal);
   if (server.cluster.membership.isRemoved) logger.error(REMOVED);
   else void reportStart(startReport(server, { config, dev, logger }), stopping.signal);
   void systemd.ready();
@@ -137,19 +139,23 @@ async function serve({ flags, dev, loaded, config, fallback }: Started): Promise
   return code;
 }
 
+/** Before the listeners open, so that no probe sees a pod ready that should stop its rollout. */
+function withholdReadiness(status: NodeStatus, fallback: ConfigFallback): void {
+  status.set("awaitsFirstAudit", Number(fallback.isEnabled));
+  status.set("usesSavedConfig", Number(fallback.reason !== undefined));
+}
+
 function configuredParts({
   config,
   loaded,
-  fallback,
-}: Pick<Started, "config" | "loaded" | "fallback">): Pick<
+}: Pick<Started, "config" | "loaded">): Pick<
   Parameters<typeof startServer>[0],
-  "config" | "configuration" | "openSeals" | "usesSavedConfig"
+  "config" | "configuration" | "openSeals"
 > {
   return {
     config,
     configuration: sanitizedConfig(config, loaded),
     openSeals: (logger) => openSeals(config, logger),
-    usesSavedConfig: () => fallback.isActive,
   };
 }
 
@@ -296,7 +302,10 @@ function reloadOf({ systemd, flags, dev, fallback, ...running }: ReloadInput): (
   const reloader = new Reloader({
     ...running,
     load: () => load(flags, dev, true),
-    onApplied: (loaded) => fallback.noteReload(loaded),
+    onApplied: (loaded) => {
+      fallback.noteReload(loaded);
+      running.server.status.set("usesSavedConfig", 0);
+    },
     onPartlyApplied: () => fallback.notePartialReload(),
   });
   const reload = async (): Promise<void> => {

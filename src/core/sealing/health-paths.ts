@@ -79,9 +79,9 @@ async function health(node: NodePort, call: HealthCall): Promise<Response> {
 }
 
 /**
- * The first that applies: not initialized, removed, sealed, replaced, standby. Removed nodes are always
- * sealed, so removal is checked first. A standby that cannot reach the active node serves nothing, regardless
- * of `standbyok`.
+ * The first that applies: not initialized, removed, sealed, replaced, not ready, standby. Removed nodes are
+ * always sealed, so removal is checked first. A standby that cannot reach the active node serves nothing,
+ * regardless of `standbyok`. A pod that is not ready shares its code, which liveness probes already override.
  */
 function healthStatus(node: NodePort, fields: HealthCall["fields"], known: Known): number {
   const active = fields.activecode ?? 200;
@@ -89,6 +89,7 @@ function healthStatus(node: NodePort, fields: HealthCall["fields"], known: Known
   if (known.isRemoved) return fields.removedcode ?? 530;
   if (node.isSealed()) return fields.sealedcode ?? 503;
   if (node.isReplaced()) return fields.drsecondarycode ?? 472;
+  if (node.whyNotReady() !== undefined) return fields.haunhealthycode ?? 474;
   const view = node.leader();
   if (view.isSelf) return active;
   if (!isReachable(view) && !node.respondsWithoutLeader()) return fields.haunhealthycode ?? 474;
@@ -114,6 +115,7 @@ function healthBody(node: NodePort, { isInitialized, isRemoved }: Known): JsonOb
   const cluster = node.cluster();
   const view = node.leader();
   const role = node.isReplaced() ? "following" : node.siteRole();
+  const notReady = node.whyNotReady();
   return {
     initialized: isInitialized,
     sealed: isSealed,
@@ -129,6 +131,7 @@ function healthBody(node: NodePort, { isInitialized, isRemoved }: Known): JsonOb
     clock_skew_ms: 0,
     replication_primary_canary_age_ms: role === "following" ? (view.heardMsAgo ?? 0) : 0,
     ...(!isSealed && role !== "alone" && { last_wal: view.appliedIndex }),
+    ...(notReady !== undefined && { not_ready: notReady }),
     ...(isRemoved && { removed_from_cluster: true }),
     ...(!isSealed && !view.isSelf && leaderContact(view)),
   };

@@ -65,6 +65,8 @@ export interface NodePort {
   respondsWithoutLeader(): boolean;
   /** Another site was promoted, and this node does not follow it yet. */
   isReplaced(): boolean;
+  /** Why this pod's configuration is not known to work, which must stop its rollout. */
+  whyNotReady(): string | undefined;
 }
 
 /** The condition of the configured seals, as of their last use and the last health check. */

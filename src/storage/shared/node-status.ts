@@ -85,6 +85,10 @@ const CELLS = [
   "repairsState",
   /** Number of request threads on which no audit device accepts entries: they serve no requests. */
   "auditBlocked",
+  /** 1: this pod has not been unsealed and able to audit since it started, so it is not ready. */
+  "awaitsFirstAudit",
+  /** 1: this pod runs on its saved configuration, so it is not ready. */
+  "usesSavedConfig",
   /** Number of tokens and leases with an expiry time. */
   "expiring",
   /** Number of leases that could not be revoked, as of the last count. */

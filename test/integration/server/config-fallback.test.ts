@@ -1,6 +1,8 @@
 // A server that saves its configuration, as the chart's pods do, and then gets a bad one.
 import assert from "node:assert/strict";
-import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -29,63 +31,68 @@ after(async () => {
   directory.remove();
 });
 
-async function untilGauge(value: number): Promise<void> {
-  await until(`coffer_config_fallback to be ${value}`, async () => {
-    const { text } = await cluster.root(node).get("/v1/sys/metrics?format=prometheus");
-    return new RegExp(`^coffer_config_fallback\\S* ${value}$`, "m").test(text);
+const READINESS = "/v1/sys/health?standbyok=true&perfstandbyok=true";
+
+async function untilReadiness(status: number, reason = /^$/): Promise<void> {
+  await until(`the readiness probe to get ${status}`, async () => {
+    const response = await cluster.root(node).get(READINESS);
+    return response.status === status && reason.test(response.json.not_ready ?? "");
   });
 }
 
-async function expectStopThenFallback(message: RegExp): Promise<void> {
-  await node.restart();
-  await until("the server to stop", async () => !node.isRunning, 120_000);
-  await node.start();
-  await node.printed(message);
-  await untilGauge(1);
+async function gauge(): Promise<string | undefined> {
+  const { text } = await cluster.root(node).get("/v1/sys/metrics?format=prometheus");
+  return /^coffer_config_fallback\S* (\d)$/m.exec(text)?.[1];
 }
 
-test("serves despite an invalid setting, and reports it until a reload corrects it", async () => {
+async function untilItStopsAndStartAgain(): Promise<void> {
+  await until("the server to stop", async () => !node.isRunning);
+  await node.start();
+}
+
+test("serves despite an invalid setting, but is not ready until a reload corrects it", async () => {
   node.configure(`${SEAL}default_lease_ttl = "1 day"`);
   await node.restart();
   await node.printed(/uses its saved configuration.*default_lease_ttl/);
-  await untilGauge(1);
+  await untilReadiness(474, /saved configuration/);
+  (await cluster.root(node).get(`${READINESS}&haunhealthycode=204`)).expect(204);
+  await until("the gauge", async () => (await gauge()) === "1");
   node.configure(`${SEAL}log_level = "debug"`);
   node.signal("SIGHUP");
-  await untilGauge(0);
+  await untilReadiness(200);
+  assert.equal(await gauge(), "0");
   assert.match(readFileSync(saved, "utf8"), /debug/);
 });
 
-test("serves at the second start if a valid setting fails the first", async () => {
-  node.configure(`${SEAL}pid_file = "${directory.path}/missing/pid"`);
+test("serves at the second start if a valid setting fails the first, and then retries its files", async () => {
+  node.configure(`${SEAL}pid_file = "${directory.path}/late/pid"`);
   await assert.rejects(node.restart(), /Error starting the server/);
+  mkdirSync(join(directory.path, "late"));
   await node.start();
-  await untilGauge(1);
+  await node.printed(/uses its saved configuration.*late/);
+  await untilItStopsAndStartAgain();
+  await untilReadiness(200);
 });
 
-test("stops if only the saved seal can unseal it, and then starts with that seal", async () => {
-  node.configure(sealWith("2"));
-  await expectStopThenFallback(/uses its saved configuration.*changed seal/);
-});
-
-test("stops if a new audit socket is unreachable, and then starts without it", async () => {
-  const options = `socket_type = "unix"\naddress = "${directory.path}/missing"`;
-  node.configure(`${SEAL}audit "socket" "a" {\noptions {\n${options}\n}\n}`);
-  await expectStopThenFallback(/uses its saved configuration.*no audit device works/);
-});
-
-// A regular file is in the place of the log's directory.
-const BROKEN_AUDIT_FILE = `audit "file" "b" {\noptions {\nfile_path = "${directory.path}/1/audit.log"\n}\n}`;
-
-test("stops if a new audit file cannot be written, and then starts without it", async () => {
-  node.configure(SEAL + BROKEN_AUDIT_FILE);
-  await expectStopThenFallback(/uses its saved configuration.*no audit device works/);
-});
-
-test("accepts a broken audit file beside a working device that the API enabled", async () => {
-  const device = { type: "file", options: { file_path: "stdout" } };
-  (await cluster.root(node).put("/v1/sys/audit/api", device)).expect(204);
-  node.configure(`${SEAL}log_level = "info"\n${BROKEN_AUDIT_FILE}`);
+test("waits unready for an audit collector, also if a reload has saved that device", async (t) => {
+  const address = join(directory.path, "collector");
+  node.configure(`${SEAL}pid_file = "${directory.path}/late/pid"
+audit "socket" "a" {\noptions {\nsocket_type = "unix"\naddress = "${address}"\n}\n}`);
+  node.signal("SIGHUP");
+  await until("the configuration to be saved", async () => readFileSync(saved, "utf8").includes("collector"));
   await node.restart();
-  await until("the configuration to be saved", async () => readFileSync(saved, "utf8").includes("audit.log"));
-  await untilGauge(0);
+  await untilReadiness(474, /no audit device/);
+  const collector = createServer((socket) => socket.on("error", () => {}).resume().unref()).listen(address);
+  t.after(() => collector.close());
+  await once(collector, "listening");
+  await untilReadiness(200);
+});
+
+test("stays sealed with a wrong seal, and restarts when its files are corrected", async () => {
+  node.configure(sealWith("2"));
+  await node.restart();
+  await untilReadiness(503);
+  node.configure(SEAL);
+  await untilItStopsAndStartAgain();
+  await untilReadiness(200);
 });

@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { parseAllDocuments } from "yaml";
 import { checkRelease } from "#apps/maintenance/diagnose/check-release.ts";
 import { type Manifest, manifestsWith, run, skip } from "./rendered-chart.ts";
 
@@ -38,14 +37,50 @@ describe("a change to a Helm release", { skip }, () => {
     assert.deepEqual(podIn(five, "StatefulSet"), pod);
   });
 
-  test("changes no rendered Job that keeps its name", () => {
-    const [old = [], next = []] = [{}, TYPO].map((server) =>
-      parseAllDocuments(run(["template", "vault"], { server }))
-        .map((one) => one.toJS())
-        .filter((one) => one?.kind === "Job"),
+  test("renames every rendered Job that it changes", () => {
+    const jobsWith = (server: object) => manifestsWith({ server }, []).filter(({ kind }) => kind === "Job");
+    const names = jobsWith({}).map(({ metadata }) => metadata.name);
+    const keptBy = (server: object) => jobsWith(server).filter(({ metadata }) => names.includes(metadata.name));
+    assert.deepEqual(keptBy(TYPO), jobsWith({}).slice(1));
+    assert.deepEqual([keptBy({ image: { tag: "other" } }), keptBy({ nodeSelector: { a: "b" } })], [[], []]);
+  });
+
+  test("is checked again before a rollback applies it", () => {
+    const hooks = manifestsWith({}).flatMap(({ metadata }) => metadata.annotations?.["helm.sh/hook"] ?? []);
+    assert.deepEqual(hooks, Array(4).fill("pre-install,pre-upgrade,pre-rollback"));
+  });
+
+  test("of the certificate's names shows outside the hook, but restarts no pod", () => {
+    const [old = [], next = []] = [[], ["vault.test"]].map((extraNames) =>
+      manifestsWith({ server: { tls: { extraNames } } }).filter(({ kind }) => kind !== "Job"),
     );
-    const kept = next.filter((job) => old.some(({ metadata }) => metadata.name === job.metadata.name));
-    assert.deepEqual(kept, old.slice(0, 1));
+    assert.match(JSON.stringify(next), /vault\.test/);
+    assert.deepEqual(podIn(next, "StatefulSet"), podIn(old, "StatefulSet"));
+  });
+
+  test("can give each hook container a CPU limit", () => {
+    const resources = { limits: { cpu: "1" } };
+    const server = { generateSecrets: { resources }, test: { tokenSecret: "a", resources } };
+    const manifests = manifestsWith({ server });
+    const { containers } = manifests.find(({ kind }) => kind === "Pod").spec;
+    const all: Manifest[] = [...podIn(manifests, "Job").containers, ...containers];
+    assert.deepEqual(all.map((one) => one.resources.limits.cpu), ["1", "1", "1"]);
+  });
+
+  test("passes the hook at each step of a seal migration", () => {
+    const transit = { address: "https://peer", secretName: "peer" };
+    const config = 'seal "awskms" {\npriority = 1\nkms_key_id = "a"\n}';
+    for (const seal of [{ static: true, transit }, { static: true, config }, { transit, config }, { transit, disabled: "transit" }])
+      assert.doesNotMatch(JSON.stringify(checked({ seal })), /"fail"|is required/);
+  });
+
+  test("fails the hook if the server would reject a seal or an audit device", () => {
+    for (const [server, reason] of [
+      [{ seal: { static: true, config: 'seal "awskms" { kms_key_id = "a" }' } }, /"fail".*priority: is required/],
+      [{ seal: { config: 'seal "awskms" {}' } }, /"fail".*kms_key_id: is required/],
+      [{ extraConfig: 'audit "socket" "a" { options { address = "no-port" } }' }, /"fail".*must be host:port/],
+    ] as const)
+      assert.match(JSON.stringify(checked(server)), reason);
   });
 
   test("puts credentials in no pod's spec", () => {
@@ -81,7 +116,7 @@ describe("a change to a Helm release", { skip }, () => {
   test("passes the hook without the servers' files, Secrets and injected variables", () => {
     for (const server of [
       INITIALIZED,
-      { initialize: { enabled: true }, seal: { config: 'seal "awskms" {}' } },
+      { initialize: { enabled: true }, seal: { config: 'seal "alicloudkms" { kms_key_id = "a" }' } },
       { seal: { config: 'seal "azurekeyvault" {\nvault_name = "coffer"\nkey_name = "seal"\n}' } },
       { extraSecretEnvironmentVars: [{ envName: "VAULT_API_ADDR", secretName: "a", secretKey: "a" }] },
     ])

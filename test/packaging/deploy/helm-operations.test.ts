@@ -174,9 +174,22 @@ describe("the Helm chart in operation", { skip }, () => {
     };
     const manifests = manifestsWith({ server: { gateway: { tlsRoute } } });
     assert.deepEqual(find(manifests, "TLSRoute").spec.rules, [
-      { backendRefs: [{ name: "vault", port: 8200 }] },
+      { backendRefs: [{ group: "", kind: "Service", name: "vault", port: 8200, weight: 1 }] },
+    ]);
+    assert.deepEqual(find(manifests, "TLSRoute").spec.parentRefs, [
+      { group: "gateway.networking.k8s.io", kind: "Gateway", name: "public" },
     ]);
     assert.match(JSON.stringify(manifests), /-dns-name=vault\.test/);
+  });
+
+  test("uses and authorizes an existing service account", () => {
+    const server = { serviceAccount: { create: false, name: "own" }, authDelegator: { readNamespaces: true } };
+    const manifests = manifestsWith({ server, injector: { enabled: false } }).filter(
+      ({ metadata }) => metadata.labels?.component === "server",
+    );
+    assert.equal(find(manifests, "StatefulSet").spec.template.spec.serviceAccountName, "own");
+    assert.deepEqual(manifests.filter(({ kind }) => kind === "ServiceAccount"), []);
+    assert.deepEqual(manifests.flatMap(({ subjects = [] }) => subjects).map(({ name }) => name), ["own", "own", "own"]);
   });
 
   test("grants optional permissions only on request", () => {

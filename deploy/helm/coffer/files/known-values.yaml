@@ -58,7 +58,10 @@ server:
       # If empty, the chart creates a CA for this release.
       issuerRef: {}
   # Auto-unseal. By default, operators unseal the pods with the keys from `operator init`.
+  # Seals can be combined. The transit seal then has priority 10, the static seal 20, and one in `config` must set its own.
   seal:
+    # static or transit: the seal that a migration to Shamir replaces.
+    disabled: ""
     # A seal stanza in HCL, such as `seal "awskms" { ... }`.
     config: ""
     # Generate a static seal key in a Secret. Anyone who can read that Secret and the volumes can read all data.
@@ -137,7 +140,11 @@ server:
     tls: []
     # Route only to the active node. Otherwise standbys serve or forward requests.
     activeService: true
-  serviceAccount: { annotations: {} }
+  serviceAccount:
+    # With false, the servers use the existing account that `name` names. The chart still grants its permissions.
+    create: true
+    name: "" # the release's name
+    annotations: {}
   # Allow the server to use the TokenReview API, for the Kubernetes auth method.
   authDelegator:
     enabled: true
@@ -178,8 +185,16 @@ server:
     # Such as [-fault=step-down, -max-outage=2s]
     extraArgs: []
     annotations: {}
-  # The pod of the hook Job that generates Secrets. It opts out of Istio's and Linkerd's sidecars.
-  generateSecrets: { annotations: {} }
+    resources:
+      requests: { cpu: 100m, memory: 128Mi }
+      limits: { memory: 512Mi }
+  # The pod of the hook Job that generates Secrets and checks the configuration. It opts out of Istio's and Linkerd's sidecars.
+  generateSecrets:
+    annotations: {}
+    # For each of its containers.
+    resources:
+      requests: { cpu: 100m, memory: 64Mi }
+      limits: { memory: 192Mi }
 
 # A dedicated Service for the web UI.
 ui:

@@ -42,8 +42,6 @@ Job has none, because its user may lack the permission.
     - { name: COFFER_CONFIG_CHECK, value: {{ $check | replace "$" "$$" | toJson }} }
   terminationMessagePolicy: FallbackToLogsOnError
   securityContext: {{- include "coffer.containerSecurity" . | nindent 4 }}
-  resources:
-    requests: { cpu: 100m, memory: 64Mi }
-    limits: { memory: 192Mi }
+  resources: {{- toYaml .Values.server.generateSecrets.resources | nindent 4 }}
 {{- end }}
 {{- end }}

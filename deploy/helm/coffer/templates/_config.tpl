@@ -16,6 +16,32 @@ storage "raft" {
 }
 {{- end }}
 
+{{/* The chart's own seals that are not disabled, as JSON. */}}
+{{- define "coffer.enabledSeals" -}}
+{{- $seal := .Values.server.seal }}
+{{- $types := list }}
+{{- if dig "transit" "address" "" $seal }}{{ $types = append $types "transit" }}{{ end }}
+{{- if $seal.static }}{{ $types = append $types "static" }}{{ end }}
+{{- if and $seal.disabled (not (has $seal.disabled $types)) }}
+{{- fail "server.seal.disabled must be static or transit, and that seal must stay configured until the migration is complete" }}
+{{- end }}
+{{- without $types $seal.disabled | toJson }}
+{{- end }}
+
+{{/*
+Takes a list of the context, the type of one of the chart's seals, and its priority. The server requires a priority only
+beside another seal. The chart's numbers are high, so that a seal of the values can come first.
+*/}}
+{{- define "coffer.sealRole" -}}
+{{- $server := (first .).Values.server }}
+{{- $hasOther := or (gt (len (include "coffer.enabledSeals" (first .) | fromJsonArray)) 1) (regexMatch `\bseal\s+["\w]` (print $server.seal.config " " $server.extraConfig)) }}
+{{- if eq (toString $server.seal.disabled) (index . 1) }}
+      disabled = true
+{{- else if $hasOther }}
+      priority = {{ last . }}
+{{- end }}
+{{- end }}
+
 {{/* The configuration files other than initialize.hcl, as YAML. */}}
 {{- define "coffer.configFiles" -}}
 {{- $name := include "coffer.name" . }}
@@ -67,6 +93,7 @@ storage "raft" {
 {{- if .Values.server.seal.static }}
 
     seal "static" {
+      {{- include "coffer.sealRole" (list . "static" 20) }}
       current_key_id = "chart"
       current_key    = "file:///vault/seal/key"
     }
@@ -74,6 +101,7 @@ storage "raft" {
 {{- if $transit.address }}
 
     seal "transit" {
+      {{- include "coffer.sealRole" (list . "transit" 10) }}
       address    = {{ $transit.address | quote }}
       key_name   = {{ $transit.keyName | quote }}
       mount_path = {{ $transit.mountPath | quote }}

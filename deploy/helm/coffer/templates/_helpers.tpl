@@ -11,6 +11,8 @@
 {{- .Values.global.externalVaultAddr | default (printf "%s://%s.%s.svc:8200" (include "coffer.scheme" .) (include "coffer.name" .) .Release.Namespace) -}}
 {{- end }}
 
+{{- define "coffer.serviceAccount" -}}{{ .Values.server.serviceAccount.name | default (include "coffer.name" .) }}{{- end }}
+
 {{- define "coffer.tlsSecret" -}}{{ .Values.server.tls.secretName | default (printf "%s-tls" (include "coffer.name" .)) }}{{- end }}
 
 {{/* Takes a list of the context and the image of one part. */}}
@@ -133,8 +135,7 @@ job=~"coffer|{{ include "coffer.name" . }}-internal"
 {{- end }}
 
 {{- define "coffer.autoUnseals" -}}
-{{- $seal := .Values.server.seal -}}
-{{- if or $seal.static $seal.config $seal.transit.address }}true{{ end -}}
+{{- if or .Values.server.seal.config (include "coffer.enabledSeals" . | fromJsonArray) }}true{{ end -}}
 {{- end }}
 
 {{- define "coffer.dnsNames" -}}
@@ -215,7 +216,7 @@ password: {{ include "coffer.name" . }}-unseal
 {{- define "coffer.addDefaults" -}}
 {{- $defaults := (.Files.Get "files/known-values.yaml" | fromYaml).server }}
 {{- $server := .Values.server }}
-{{- range list (list $server $defaults "initialize") (list $server $defaults "snapshotStorage") (list $server $defaults "quorumGuard") (list $server $defaults "auditRotation") (list $server $defaults "gateway") (list $server.seal $defaults.seal "transit") }}
+{{- range list (list $server $defaults "initialize") (list $server $defaults "snapshotStorage") (list $server $defaults "quorumGuard") (list $server $defaults "auditRotation") (list $server $defaults "gateway") (list $server $defaults "generateSecrets") (list $server $defaults "test") (list $server.seal $defaults.seal "transit") }}
 {{- $key := last . }}
 {{- $_ := set (first .) $key (mergeOverwrite (get (index . 1) $key) (get (first .) $key | default dict)) }}
 {{- end }}
@@ -226,13 +227,16 @@ password: {{ include "coffer.name" . }}-unseal
 {{- if not (.Capabilities.APIVersions.Has "v1/Pod") }}true{{ end -}}
 {{- end }}
 
-{{/* Takes a list of the context and the weight of the hook. */}}
+{{/*
+Takes a list of the context and the weight of the hook. Helm stores a revision whose hook has failed, and a rollback
+would apply it.
+*/}}
 {{- define "coffer.hookMetadata" -}}
 name: {{ include "coffer.name" (first .) }}-generate-secrets
 namespace: {{ (first .).Release.Namespace | quote }}
 labels: {{- include "coffer.labels" (list (first .) "generate-secrets") | nindent 2 }}
 annotations:
-  helm.sh/hook: pre-install,pre-upgrade
+  helm.sh/hook: pre-install,pre-upgrade,pre-rollback
   helm.sh/hook-weight: {{ last . | quote }}
   helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}

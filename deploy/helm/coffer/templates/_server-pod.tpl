@@ -18,13 +18,14 @@
 - { name: VAULT_CLUSTER_ADDR, value: "https://$(VAULT_K8S_POD_NAME).{{ $name }}-internal:8201" }
 - { name: VAULT_LOG_LEVEL, value: {{ $server.logLevel | quote }} }
 - { name: VAULT_LOG_FORMAT, value: {{ $server.logFormat | quote }} }
-# If a changed configuration fails, each pod but the rollout's canary starts from its saved one.
+# A pod that cannot start with a changed configuration uses its saved one, and stays unready.
 - { name: COFFER_SAVED_CONFIG, value: /vault/data/saved-config }
 {{- if $server.seal.static }}
 - { name: COFFER_SAVED_CONFIG_KEY_FILE, value: /vault/seal/key }
 {{- else if $tls }}
 - { name: COFFER_SAVED_CONFIG_KEY_FILE, value: /vault/tls/tls.key }
 {{- end }}
+# Only the image of 0.5.0 reads these two. Without them, it would not stop a bad rollout.
 - name: COFFER_POD_REVISION
   valueFrom: { fieldRef: { fieldPath: "metadata.labels['controller-revision-hash']" } }
 - name: COFFER_CANARY_POD
@@ -50,7 +51,7 @@ metadata:
     coffer/config: {{ include "coffer.revisionConfig" . | sha256sum }}
     {{- with $server.annotations }}{{ include "coffer.texts" (list $ .) | nindent 4 }}{{ end }}
 spec:
-  serviceAccountName: {{ $name }}
+  serviceAccountName: {{ include "coffer.serviceAccount" . }}
   terminationGracePeriodSeconds: 60
   {{- with .Values.global.imagePullSecrets }}
   imagePullSecrets: {{- toYaml . | nindent 4 }}

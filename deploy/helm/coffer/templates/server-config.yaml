@@ -4,7 +4,9 @@
 {{- $transit := .Values.server.seal.transit }}
 {{- $initialize := .Values.server.initialize }}
 {{- if and $transit.secretName (not $transit.address) }}{{ fail "server.seal.transit.address is required with secretName" }}{{ end }}
-{{- if and $transit.address .Values.server.seal.static }}{{ fail "server.seal.transit and server.seal.static cannot be combined" }}{{ end }}
+{{- if and .Values.server.ha.raft.config .Values.server.seal.disabled }}
+{{- fail "server.ha.raft.config replaces the configuration that server.seal.disabled changes: set disabled = true in its seal stanza" }}
+{{- end }}
 {{- if and .Values.server.ha.raft.config (or $transit.address .Values.server.snapshotStorage.enabled) }}
 {{- fail "server.ha.raft.config replaces the configuration that server.seal.transit and server.snapshotStorage need" }}
 {{- end }}
@@ -39,7 +41,7 @@ data:
 {{- end }}
 {{- end }}
 ---
-# The canary's name is not in the pod template, so that scaling restarts no pod.
+# Settings that must restart no pod.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -50,4 +52,8 @@ metadata:
     coffer/admission-policy: {{ include "coffer.hasAdmissionPolicy" . | default "false" | quote }}
 data:
   canary: {{ $name }}-{{ sub (max 1 (int .Values.server.ha.replicas)) 1 }}
+  {{- if (include "coffer.generatedSecrets" . | fromYaml).tls }}
+  # Argo CD does not compare hooks, so a new name must also change another object.
+  certificateNames: {{ include "coffer.dnsNames" . | fromYamlArray | join "," | quote }}
+  {{- end }}
 {{- end }}

@@ -14,7 +14,13 @@ metadata:
   annotations: {{- include "coffer.texts" (list $ .) | nindent 4 }}
   {{- end }}
 spec:
-  parentRefs: {{ toJson $route.parentRefs }}
+  # With the API server's defaults, without which Argo CD reports a difference.
+  parentRefs:
+    {{- range $route.parentRefs }}
+    {{- $parent := dict "group" "gateway.networking.k8s.io" "kind" "Gateway" }}
+    {{- range $key, $value := . }}{{ $_ := set $parent $key $value }}{{ end }}
+    - {{ toJson $parent }}
+    {{- end }}
   hostnames: {{ toJson $route.hosts }}
-  rules: [{ backendRefs: [{ name: {{ $name }}{{ if $route.activeService }}-active{{ end }}, port: 8200 }] }]
+  rules: [{ backendRefs: [{ group: "", kind: Service, name: {{ $name }}{{ if $route.activeService }}-active{{ end }}, port: 8200, weight: 1 }] }]
 {{- end }}

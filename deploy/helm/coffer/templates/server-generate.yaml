@@ -31,30 +31,45 @@ metadata: {{- include "coffer.hookMetadata" (list . -1) | nindent 2 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $job }} }
 subjects: [{ kind: ServiceAccount, name: {{ $job }}, namespace: {{ .Release.Namespace }} }]
 {{- end }}
-{{- $jobs := list (dict "name" $job "generates" $generates "check" $check) }}
-{{- /* `kubectl apply` cannot change a Job, so each rendered check has its own name. */}}
-{{- if and $check (include "coffer.isRendered" .) }}
-{{- $digest := include "coffer.configCheckContainer" (list . $check) | sha256sum | trunc 8 }}
-{{- $jobs = list (dict "name" (printf "%s-check-%s" $name $digest) "check" $check) }}
-{{- if $generates }}{{ $jobs = prepend $jobs (dict "name" $job "generates" true "check" "") }}{{ end }}
+{{- $specs := dict $job (include "coffer.hookJob" (list . $generates $check)) }}
+{{- /* `kubectl apply` cannot change a Job, so each rendered specification has its own name. */}}
+{{- if include "coffer.isRendered" . }}
+{{- $specs = dict }}
+{{- range $purpose, $work := dict "generate" (list $generates "") "check" (list "" $check) }}
+{{- if compact $work }}
+{{- $spec := include "coffer.hookJob" (prepend $work $) }}
+{{- $_ := set $specs (printf "%s-%s-%s" $name $purpose (sha256sum $spec | trunc 8)) $spec }}
 {{- end }}
-{{- range $one := $jobs }}
-{{- $generates := $one.generates }}
-{{- $check := $one.check }}
-{{- with $ }}
+{{- end }}
+{{- end }}
+{{- range $jobName, $spec := $specs }}
 ---
 apiVersion: batch/v1
 kind: Job
-metadata: {{- include "coffer.hookMetadata" (list . 0) | replace $job $one.name | nindent 2 }}
+metadata: {{- include "coffer.hookMetadata" (list $ 0) | replace $job $jobName | nindent 2 }}
     helm.sh/hook-output-log-policy: hook-failed
-spec:
+spec: {{- $spec }}
+{{- end }}
+{{- end }}
+
+{{- /* Takes a list of the context, whether the Job generates Secrets, and the result of coffer.configCheck. */}}
+{{- define "coffer.hookJob" }}
+{{- $generates := index . 1 }}
+{{- $check := last . }}
+{{- with first . }}
+{{- $name := include "coffer.name" . }}
+{{- $wanted := include "coffer.generatedSecrets" . | fromYaml }}
   backoffLimit: 3
   {{- if $check }}
   podFailurePolicy:
     rules: [{ action: FailJob, onExitCodes: { containerName: check-config, operator: In, values: [2] } }]
   {{- end }}
-  # `kubectl apply` does not delete hooks, and cannot change a Job's image.
-  ttlSecondsAfterFinished: {{ if include "coffer.isRendered" . }}15{{ else }}600{{ end }}
+  {{- if include "coffer.isRendered" . }}
+  # Nothing else deletes a Job whose image is missing.
+  activeDeadlineSeconds: 1800
+  {{- end }}
+  # A failed check keeps its log. `kubectl apply` repeats a Job only after it is gone, as a certificate's renewal requires.
+  ttlSecondsAfterFinished: {{ if and $generates (include "coffer.isRendered" .) }}15{{ else }}86400{{ end }}
   template:
     metadata:
       # A mesh's sidecar would keep the Job from completing.
@@ -63,7 +78,7 @@ spec:
       annotations: {{- include "coffer.texts" (list . (merge $given (dict "linkerd.io/inject" "disabled"))) | nindent 8 }}
     spec:
       restartPolicy: Never
-      serviceAccountName: {{ $job }}
+      serviceAccountName: {{ $name }}-generate-secrets
       {{- with .Values.global.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -89,14 +104,11 @@ spec:
             - {{ .Release.Namespace | quote }}
           {{- if $wanted.tls }}
           # Not a flag, which the image of 0.2.0 would reject.
-          env: [{ name: COFFER_CA_SECRET, value: {{ $ca }} }]
+          env: [{ name: COFFER_CA_SECRET, value: {{ $name }}-tls-ca }]
           {{- end }}
           securityContext: {{- include "coffer.containerSecurity" . | nindent 12 }}
-          resources:
-            requests: { cpu: 100m, memory: 64Mi }
-            limits: { memory: 192Mi }
+          resources: {{- toYaml .Values.server.generateSecrets.resources | nindent 12 }}
         {{- end }}
-        {{- with $check }}{{ include "coffer.configCheckContainer" (list $ .) | nindent 8 }}{{ end }}
-{{- end }}
+        {{- if $check }}{{ include "coffer.configCheckContainer" (list . $check) | nindent 8 }}{{ end }}
 {{- end }}
 {{- end }}

@@ -1,15 +1,18 @@
 {{- include "coffer.addDefaults" . }}
 {{- if include "coffer.hasServer" . }}
 {{- $name := include "coffer.name" . }}
+{{- $account := include "coffer.serviceAccount" . }}
+{{- if or (ne (toString .Values.server.serviceAccount.create) "false") (not .Values.server.serviceAccount.name) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ $name }}
+  name: {{ $account }}
   namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
   {{- with .Values.server.serviceAccount.annotations }}
   annotations: {{- include "coffer.texts" (list $ .) | nindent 4 }}
   {{- end }}
+{{- end }}
 ---
 # Pods label themselves so that Services can select the active node.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -39,7 +42,7 @@ metadata:
   namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-labels }
-subjects: [{ kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: {{ $account }}, namespace: {{ .Release.Namespace }} }]
 {{- if and .Values.server.initialize.enabled (not .Values.server.initialize.admin.serviceAccount) }}
 ---
 # Anyone who can create a token or a pod for this account can administer the cluster.
@@ -67,7 +70,7 @@ metadata:
   name: {{ $role }}
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role }} }
-subjects: [{ kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: {{ $account }}, namespace: {{ .Release.Namespace }} }]
 {{- end }}
 {{- if .Values.server.authDelegator.enabled }}
 ---
@@ -77,6 +80,6 @@ metadata:
   name: {{ .Release.Namespace }}-{{ $name }}-token-review
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:auth-delegator" }
-subjects: [{ kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: {{ $account }}, namespace: {{ .Release.Namespace }} }]
 {{- end }}
 {{- end }}

@@ -1,4 +1,5 @@
-{{- $test := .Values.server.test | default dict }}
+{{- include "coffer.addDefaults" . }}
+{{- $test := .Values.server.test }}
 {{- if and $test.deleteLeader (not $test.tokenSecret) }}{{ fail "server.test.deleteLeader requires server.test.tokenSecret" }}{{ end }}
 {{- /* `kubectl apply` ignores hook annotations, and would run a rendered test immediately. */}}
 {{- if and (include "coffer.hasServer" .) $test.tokenSecret (not (include "coffer.isRendered" .)) }}
@@ -78,9 +79,7 @@ spec:
       args: {{- toYaml . | nindent 8 }}
       {{- end }}
       securityContext: {{- include "coffer.containerSecurity" . | nindent 8 }}
-      resources:
-        requests: { cpu: 100m, memory: 128Mi }
-        limits: { memory: 512Mi }
+      resources: {{- toYaml $test.resources | nindent 8 }}
       env:
         - name: VAULT_TOKEN
           valueFrom: { secretKeyRef: { name: {{ $test.tokenSecret | quote }}, key: token } }

@@ -1,11 +1,15 @@
 // Checks a Helm release's configuration in a pod that lacks the servers' volumes, labels and cloud identity.
 // It must not fail for what only this pod lacks or the release has yet to create, so it opens no seal.
+import { auditSettings } from "#apps/server/main/node-settings.ts";
 import { nodeNetworkAddresses } from "#config/files/node-network.ts";
-import { decideConfig } from "#config/server-config.ts";
+import { decideConfig, type ServerConfig } from "#config/server-config.ts";
 import { type Check, groupOf } from "#lib/base/check.ts";
 import type { ConfigProblem } from "#lib/config-reader/config-problem.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
 import { configurationOf } from "./diagnose.ts";
+
+/** Settings that the identity webhook of AWS, Azure or Alibaba Cloud adds to the servers' pods as variables. */
+const INJECTED = /^(seal|storage)\.\w+\.(region|role_arn|oidc_provider_arn|oidc_token_file|client_id|tenant_id)$/;
 
 interface ReleaseConfig {
   readonly files: Readonly<Record<string, string>>;
@@ -18,7 +22,7 @@ export function checkRelease({ files, variables }: ReleaseConfig, environment: E
   const unset = variables.find((variable) => environment[variable] === undefined);
   if (unset) return { name, status: "skipped", message: `no Secret provides ${unset} yet` };
   const sources = Object.entries(files).map(([file, text]) => ({ name: file, text }));
-  const { errors, warnings } = decideConfig({
+  const { config, errors, warnings } = decideConfig({
     sources,
     environment,
     networkAddresses: nodeNetworkAddresses(),
@@ -27,10 +31,20 @@ export function checkRelease({ files, variables }: ReleaseConfig, environment: E
     errors: errors.filter((error) => !mayBeInjected(error)),
     warnings: [...warnings, ...errors.filter(mayBeInjected)],
   });
-  return groupOf(name, [parsed]);
+  return groupOf(name, config ? [parsed, auditBlocksOf(config)] : [parsed]);
 }
 
-/** A cloud's webhook can add variables, such as the region, to the servers' pods. */
+/** The server reads the options of audit devices only after it has parsed the configuration. */
+function auditBlocksOf(config: ServerConfig): Check {
+  const name = "Check Audit Blocks";
+  try {
+    auditSettings(config);
+    return { name, status: "ok" };
+  } catch (error) {
+    return { name, status: "fail", message: (error as Error).message };
+  }
+}
+
 function mayBeInjected({ field, reason }: ConfigProblem): boolean {
-  return /^(seal|storage)\./.test(field) && reason.includes("require");
+  return INJECTED.test(field) && reason.startsWith("is required");
 }

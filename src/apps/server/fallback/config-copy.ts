@@ -51,14 +51,6 @@ export function credentialsIn(tree: HclObject): string {
   return JSON.stringify(found);
 }
 
-export function hasSameStanzas(name: string, a: HclObject, b: HclObject): boolean {
-  return isSame(stanzasIn(a, name), stanzasIn(b, name));
-}
-
-function stanzasIn(tree: HclObject, name: string): HclObject {
-  return { ...tree, items: tree.items.filter((item) => nameOf(item) === name) };
-}
-
 function nameOf({ keys }: HclItem): string {
   return keys[0].name.toLowerCase();
 }

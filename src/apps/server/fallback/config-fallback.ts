@@ -1,26 +1,27 @@
-// A pod saves the configuration with which it serves, and starts from that copy if a changed one fails. The
-// canary of a rollout does not, so that the rollout stops there (docs/decisions/rollouts.md).
+// A pod saves the configuration with which it serves, and starts from that copy if it cannot start with its
+// files (docs/decisions/rollouts.md).
 
 import { existsSync } from "node:fs";
 import type { LoadedConfig } from "#config/load-config.ts";
-import type { ServerConfig } from "#config/server-config.ts";
 import type { HclObject } from "#lib/base/hcl/ast.ts";
 import { formatProblem } from "#lib/config-reader/config-problem.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
-import { copyOf, credentialsIn, hasSameStanzas, isSame, withCredentials } from "./config-copy.ts";
+import { copyOf, credentialsIn, isSame, withCredentials } from "./config-copy.ts";
 import { SignedFile } from "./signed-file.ts";
 
 /** The transit seal sends these to its address. */
 const SEAL_TOKEN = /^(VAULT|BAO)_(TRANSIT_SEAL_)?TOKEN$/;
+/** External storage may only be absent, and the copy may name other storage. */
+const STORAGE_FAILURE = /^storage \w+: /;
 
 interface Saved {
-  /** Of the StatefulSet. */
-  readonly revision: string;
   readonly copy: HclObject;
   /** A MAC of the omitted credentials. New ones must not go to the addresses of the copy. */
   readonly credentials: string;
   /** A valid configuration with which the previous start failed. */
   readonly failed?: { readonly copy: HclObject; readonly reason: string } | undefined;
+  /** Failed starts since the node last served with its files. */
+  readonly failures?: number | undefined;
 }
 
 interface FallbackOptions {
@@ -30,18 +31,19 @@ interface FallbackOptions {
   readonly warn: (message: string) => void;
 }
 
+/** `failed`: they are valid, but this node's last start with them failed. */
+export type FilesState = "in-effect" | "invalid" | "failed" | "changed";
+
 export class ConfigFallback {
+  readonly isEnabled: boolean;
   /** The configuration to start with. */
   readonly loaded: LoadedConfig;
   /** Why the configuration files are not used, if they are not. */
   reason: string | undefined;
-  /** Whether this start has `audit` stanzas that must prove to work. */
-  readonly triesAudit: boolean;
   readonly #options: FallbackOptions;
-  readonly #revision: string;
-  /** `undefined`: this start cannot fall back. */
-  readonly #saved: Saved | undefined;
   readonly #file: SignedFile | undefined;
+  /** What the file held at the start. */
+  readonly #saved: Saved | undefined;
   /** `undefined`: a reload has applied only a part of the files. */
   #inEffect: HclObject | undefined;
   /** What the file holds since the node serves. */
@@ -50,60 +52,52 @@ export class ConfigFallback {
 
   constructor(options: FallbackOptions) {
     this.#options = options;
-    this.#revision = options.environment.COFFER_POD_REVISION ?? "";
     const { COFFER_SAVED_CONFIG: path, COFFER_SAVED_CONFIG_KEY_FILE: keyPath } = options.environment;
+    this.isEnabled = Boolean(path);
     this.#file = path && keyPath ? new SignedFile(path, keyPath) : undefined;
-    const stored = this.#read();
-    const saved =
-      stored?.revision === this.#revision || !mayBeCanary(options.environment) ? stored : undefined;
+    const saved = this.#read();
     this.#saved = saved;
     const present = options.load();
-    const failure = saved && failureOf(present, saved);
-    const restored = failure === undefined ? undefined : this.#restore(present);
+    const failure = saved && whyNotStart(present, saved);
+    const restored = saved && failure !== undefined ? this.#restore(saved, present) : undefined;
     // The cause may be temporary, so each failure counts for one start.
     if (saved?.failed) this.#write(() => ({ ...saved, failed: undefined }));
     this.reason = restored && failure;
     this.loaded = restored ?? present;
     this.#inEffect = this.loaded.tree;
-    // Without a copy, only the canary gains from stopping.
-    const isUntried = stored
-      ? !hasSameStanzas("audit", this.loaded.tree, stored.copy)
-      : this.#file !== undefined && mayBeCanary(options.environment);
-    this.triesAudit = isUntried && Boolean(this.loaded.config?.auditDevices.length);
   }
 
-  /** Whether the node runs with its copy, and the files still differ from it. */
-  get isActive(): boolean {
-    if (this.reason === undefined || !this.#saved) return false;
-    const { config, tree } = this.#options.load();
-    return !config || !isSame(tree, this.#saved.copy);
+  get failures(): number {
+    return this.#saved?.failures ?? 0;
   }
 
-  /** The saved configuration, if this start tries other seals without a seal migration. */
-  withOtherSeals(): ServerConfig | undefined {
-    const { config, tree } = this.loaded;
-    if (!this.#saved || config?.formerSeals.length !== 0) return undefined;
-    if (hasSameStanzas("seal", tree, this.#saved.copy)) return undefined;
-    return this.#restore(this.loaded)?.config;
+  /** Reads the files again. If they match what is in effect, as after a rollback, the fallback ends. */
+  compareFiles(): FilesState {
+    const files = this.#options.load();
+    const [tree, inEffect] = [files.tree, this.#inEffect];
+    if (!files.config) return "invalid";
+    if (inEffect && isSame(tree, inEffect) && credentialsIn(tree) === credentialsIn(inEffect)) {
+      if (this.reason !== undefined) this.noteReload(files);
+      return "in-effect";
+    }
+    return this.#saved && whyNotStart(files, this.#saved) !== undefined ? "failed" : "changed";
   }
 
-  /** @returns whether the next start will use the copy */
-  noteFailure(reason: string): boolean {
+  noteFailure(reason: string): void {
     const copy = copyOf(this.loaded.tree);
     const saved = this.#saved;
-    if (!saved || isSame(copy, saved.copy)) return false;
-    return this.#write(() => ({ ...saved, failed: { copy, reason } })) !== undefined;
+    if (!saved || isSame(copy, saved.copy) || STORAGE_FAILURE.test(reason)) return;
+    this.#write(() => ({ ...saved, failed: { copy, reason }, failures: this.failures + 1 }));
   }
 
   noteServing(): void {
     this.#hasServed = true;
     const tree = this.#inEffect;
     if (!tree) return;
-    const revision = (this.reason !== undefined && this.#saved?.revision) || this.#revision;
     this.#written = this.#write((file) => ({
-      revision,
       copy: copyOf(tree),
       credentials: file.mac(this.#credentialsOf(tree)),
+      failures: this.reason === undefined ? 0 : this.failures,
     }));
     // An older copy could undo restrictions that are now in force.
     if (!this.#written && !(this.#saved && isSame(tree, this.#saved.copy))) this.#remove();
@@ -133,11 +127,10 @@ export class ConfigFallback {
     if (this.#hasServed) this.noteServing();
   }
 
-  #restore(present: LoadedConfig): LoadedConfig | undefined {
-    if (!this.#saved) return undefined;
+  #restore(saved: Saved, present: LoadedConfig): LoadedConfig | undefined {
     try {
-      const tree = withCredentials(this.#saved.copy, present.tree);
-      if (this.#file?.mac(this.#credentialsOf(tree)) !== this.#saved.credentials)
+      const tree = withCredentials(saved.copy, present.tree);
+      if (this.#file?.mac(this.#credentialsOf(tree)) !== saved.credentials)
         throw new Error("its credentials have changed");
       const restored = this.#options.load(tree);
       if (restored.errors[0]) throw new Error(formatProblem(restored.errors[0]));
@@ -181,11 +174,8 @@ export class ConfigFallback {
   }
 }
 
-function mayBeCanary({ COFFER_CANARY_POD, VAULT_K8S_POD_NAME }: EnvironmentVariables): boolean {
-  return !COFFER_CANARY_POD || COFFER_CANARY_POD === VAULT_K8S_POD_NAME;
-}
-
-function failureOf({ errors: [error], tree }: LoadedConfig, { failed }: Saved): string | undefined {
+/** Why a start with these files should use the copy instead, if it should. */
+function whyNotStart({ errors: [error], tree }: LoadedConfig, { failed }: Saved): string | undefined {
   if (error) return formatProblem(error);
   return failed && isSame(failed.copy, tree) ? failed.reason : undefined;
 }

@@ -52,7 +52,6 @@ const CLEANUP_MS = 5000;
 export interface StartOptions extends Omit<RequestThreadInput, "identity" | "startTls"> {
   /** Opens the configured seals that unseal automatically. @throws when one cannot be opened */
   readonly openSeals: (logger: Logger) => Promise<OpenedSeals>;
-  readonly usesSavedConfig: () => boolean;
   /** A thread failed: reports the reason, stops the others with `abandon`, and exits the process. */
   readonly fail: (reason: string, abandon: () => Promise<void>) => void;
   readonly logger: Logger;
@@ -84,7 +83,7 @@ export async function startServer(
     lockedUsers: () => loginFailures.locked().reduce((sum, { names }) => sum + names.length, 0),
     isSelfInitPending: () => store !== undefined && isSelfInitPending(store),
   });
-  observability.meter.gauges(() => [gauge("coffer.config_fallback", Number(options.usesSavedConfig()))]);
+  observability.meter.gauges(() => [gauge("coffer.config_fallback", status.get("usesSavedConfig"))]);
   const fail = (reason: string): void => options.fail(reason, () => threads.abandon());
   const threads = new NodeThreads({ ...options, identity, startTls, observability, fail });
   try {

@@ -117,7 +117,9 @@ export class AuditWatch {
     try {
       thread.cache.refresh();
       this.#reportMismatch();
-      return await audit.isBlocked();
+      const isBlocked = await audit.isBlocked();
+      if (!isBlocked) thread.status.set("awaitsFirstAudit", 0);
+      return isBlocked;
     } catch {
       // The node was sealed in the meantime, or requests report the same error.
       return false;

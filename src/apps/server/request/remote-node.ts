@@ -178,6 +178,13 @@ export class RemoteNode implements NodePort, JoiningPort {
     return this.#options.thread.status.isReplaced;
   }
 
+  whyNotReady(): string | undefined {
+    const { status } = this.#options.thread;
+    if (status.get("usesSavedConfig") === 1) return "this node runs on its saved configuration";
+    if (this.isSealed() || status.get("awaitsFirstAudit") === 0) return undefined;
+    return "no audit device has worked since this node started";
+  }
+
   removedFromCluster(): boolean {
     return this.#options.thread.status.get("removed") === 1;
   }

@@ -52,6 +52,7 @@ export class LivenessWatch {
 /** Why this node should leave the leadership to a healthier one. @param quietMs from `LivenessWatch` */
 export function requestFault(status: Pick<NodeStatus, "get">, quietMs: number): string | undefined {
   if (status.get("auditBlocked") > 0) return "the leader cannot write to any audit device";
+  if (status.get("usesSavedConfig") === 1) return "the leader runs on its saved configuration";
   if (status.get("diskRoom") > 0) return "the leader's disk is nearly full";
   if (status.get("restoreWaits") > 0) return "the leader's disk has no room for a restore";
   return quietMs >= HANG_MS + status.get("slackMs") ? "a request thread of the leader hangs" : undefined;

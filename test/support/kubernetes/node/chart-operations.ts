@@ -4,7 +4,11 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { breakApplicationLogins, reissueCertificate } from "./chart-access.ts";
-import { applyBadChanges, rejectBadChanges, reloadEditedConfig } from "./chart-bad-changes.ts";
+import { rejectBadChanges, reloadEditedConfig } from "./chart-bad-changes.ts";
+import { installWithoutEgress } from "./chart-egress.ts";
+import { correctRenderedImage, rollBackRejected, rollBackToReleased } from "./chart-hooks.ts";
+import { migrateAutoSeal, migrateShamirSeal } from "./chart-seals.ts";
+import { awaitLateCollector, stallOnAudit, stallOnImage, stallOnSeal, stallOnTypo, surviveFailedUpgrade } from "./chart-stalled-rollouts.ts";
 import { replaceInjector } from "./chart-injector.ts";
 import { checkMonitoring } from "./chart-monitoring.ts";
 import { loseAndRestorePeer } from "./chart-peer.ts";
@@ -19,11 +23,10 @@ import { checkQuorumPolicy } from "./quorum-policy.ts";
 
 const [directory = "", ...selected] = process.argv.slice(2);
 const release = new ChartRelease("vault");
-/** Those before `policy` use the tutorial's release, which `alerts` stops. */
+/** Those before `policy` use the tutorial's release, which `alerts` stops. The others install their own. */
 const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   tutorial: () => runTutorial(directory),
   rejected: () => rejectBadChanges(release),
-  applied: () => applyBadChanges(release),
   injector: () => replaceInjector(release),
   rehearsal: () => runSections("storage.md", directory, "Rehearse a restore"),
   quorum: () => rollOutWithPodDown(release),
@@ -39,6 +42,18 @@ const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   policy: checkQuorumPolicy,
   outage: readWithoutQuorum,
   zones: spreadOverZones,
+  typo: stallOnTypo,
+  "wrong-seal": stallOnSeal,
+  "broken-audit": stallOnAudit,
+  "missing-image": stallOnImage,
+  "failed-upgrade": surviveFailedUpgrade,
+  "late-collector": awaitLateCollector,
+  rollback: rollBackRejected,
+  "earlier-rollback": () => rollBackToReleased(join(directory, "released")),
+  rendered: correctRenderedImage,
+  "auto-seal": migrateAutoSeal,
+  "shamir-seal": migrateShamirSeal,
+  egress: installWithoutEgress,
   upgrade: () => upgradeReleased(join(directory, "released")),
 };
 

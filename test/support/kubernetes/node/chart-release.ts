@@ -22,6 +22,14 @@ export function eventually<T>(what: string, look: () => Promise<T | undefined>):
   return until(what, look, PATIENCE_MS, 3000);
 }
 
+/** Several such releases fit on a small node. */
+export const SMALL = "injector.enabled=false,server.resources.requests.cpu=10m,server.resources.requests.memory=64Mi";
+
+interface ServerPod {
+  readonly metadata: { readonly name: string };
+  readonly status: { readonly containerStatuses?: readonly { readonly ready: boolean }[] };
+}
+
 interface OperationOptions {
   readonly replicas?: number;
   /** The Service that the clients use. */
@@ -34,6 +42,56 @@ export class ChartRelease {
 
   constructor(namespace: string) {
     this.#namespace = namespace;
+  }
+
+  /** Installs a release that initializes itself, without the injector. @param source of the chart */
+  static async install(namespace: string, flags: string, source = ROOT): Promise<ChartRelease> {
+    const helm = `helm install vault deploy/helm/coffer -n ${namespace} --create-namespace --wait --timeout=10m`;
+    await run(`${helm} --set ${SMALL} --set server.initialize.enabled=true ${flags}`, source);
+    return new ChartRelease(namespace);
+  }
+
+  async remove(): Promise<void> {
+    await this.helm("uninstall vault --wait");
+    await run(`kubectl delete namespace ${this.#namespace}`);
+  }
+
+  helm(words: string): Promise<string> {
+    return run(`helm -n ${this.#namespace} ${words}`);
+  }
+
+  async revision(): Promise<number> {
+    return JSON.parse(await this.helm("status vault -o json")).version;
+  }
+
+  /** The names of the servers that are ready. */
+  async readyPods(): Promise<string[]> {
+    const { items } = JSON.parse(
+      await this.kubectl("get pods -l component=server,app.kubernetes.io/instance=vault -o json"),
+    );
+    return (items as ServerPod[])
+      .filter(({ status }) => status.containerStatuses?.every(({ ready }) => ready))
+      .map(({ metadata }) => metadata.name);
+  }
+
+  /** Deletes a pod, and waits until the server of its replacement listens. */
+  async restart(pod: string): Promise<void> {
+    await this.kubectl(`delete pod ${pod}`);
+    await this.started(pod);
+  }
+
+  async started(pod: string): Promise<void> {
+    const path = '{.status.containerStatuses[?(@.name=="vault")].started}';
+    await eventually(`${pod} to start`, async () => {
+      return (await this.kubectl(`get pod ${pod} -o jsonpath='${path}'`)) === "true";
+    });
+  }
+
+  /** After a rollback, `rollout status` succeeds as soon as all pods are ready, whatever their revision. */
+  async restored(): Promise<void> {
+    await this.rolledOut();
+    await this.kubectl("wait --for=jsonpath={.status.updatedReplicas}=3 statefulset/vault --timeout=300s");
+    await this.rolledOut();
   }
 
   kubectl(words: string): Promise<string> {

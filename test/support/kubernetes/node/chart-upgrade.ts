@@ -7,7 +7,7 @@ import { ChartRelease, run } from "./chart-release.ts";
 /** The injector's Deployment is upgraded too, but must not handle the pods of other stages. */
 const VALUES = [
   "server.seal.static=true,server.initialize.enabled=true,server.auditStorage.enabled=true",
-  "server.resources.requests.cpu=100m,injector.replicas=0",
+  "server.resources.requests.cpu=100m,injector.replicas=0,image.tag=released",
 ].join();
 
 /** @param source of the previous version */
@@ -21,7 +21,7 @@ export async function upgradeReleased(source: string): Promise<void> {
     release.kubectl("get pods -l component=server -o jsonpath='{.items[*].spec.containers[0].image}'");
   const [formerCa, formerImages] = [await release.tlsFile("ca"), await images()];
   await release.operate("the upgrade from the previous version", async () => {
-    await release.upgrade();
+    await release.upgrade("--set image.tag=");
     await release.rolledOut();
   });
   assert.deepEqual((await images()).split(" "), Array(3).fill(`coffer:${COFFER_VERSION}`));

@@ -34,6 +34,7 @@ function aNode(state: Partial<NodePort>): NodePort {
     removedFromCluster: () => false,
     isSelfInitPending: () => false,
     isReplaced: () => false,
+    whyNotReady: () => undefined,
     siteRole: () => "alone",
     respondsWithoutLeader: () => false,
     ...state,

@@ -10,6 +10,7 @@ import { LevelStore, type StoreMemory } from "#storage/level/level-store.ts";
 import { ReplaceableStore } from "#storage/replaceable-store.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { scrubTables } from "../../disk/table-scrub.ts";
+import type { Voter } from "../../fallback/restart-turn.ts";
 import type { NodeMethods } from "../../links/cluster-messages.ts";
 import { Rpc } from "../../links/rpc.ts";
 import { systemClock } from "../../system-clock.ts";
@@ -81,6 +82,20 @@ export class NodeCluster {
 
   get store(): ReplaceableStore<LevelStore> {
     return this.#options.store;
+  }
+
+  /** In the same order on all nodes. */
+  async voters(): Promise<Voter[]> {
+    const { members } = await this.#consensus.call("clusterView");
+    const { leader, progress } = await this.#consensus.call("clusterStatus");
+    return members
+      .filter(({ isVoter }) => isVoter)
+      .map(({ incarnation, isSealed }) => {
+        const link = progress.find((one) => one.incarnation === incarnation);
+        const isSelf = incarnation === this.#options.identity.record.incarnation;
+        const connectedMs = link?.isConnected ? link.connectedMs : 0;
+        return { isSelf, isLeader: incarnation === leader, isSealed, connectedMs };
+      });
   }
 
   /** The root key has changed, and this node cannot get the new one with its old one. */

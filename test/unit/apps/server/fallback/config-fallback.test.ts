@@ -13,8 +13,8 @@ const TYPO = 'default_lease_ttl = "1 day"\n';
 const transit = (more = "", host = "peer") =>
   `seal "transit" {\naddress = "https://${host}"\nkey_name = "a"\ntoken = "hidden"\n${more}\n}\n`;
 
-/** A pod that has served with `first` in revision 1. */
-function podWith(t: TestContext, first: string, name = "vault-1") {
+/** A pod that has served with `first`. */
+function podWith(t: TestContext, first: string) {
   const directory = mkdtempDisposableSync(join(tmpdir(), "coffer-fallback-"));
   t.after(() => directory.remove());
   const path = join(directory.path, "saved-config");
@@ -23,20 +23,18 @@ function podWith(t: TestContext, first: string, name = "vault-1") {
   const environment = {
     COFFER_SAVED_CONFIG: path,
     COFFER_SAVED_CONFIG_KEY_FILE: key,
-    COFFER_CANARY_POD: "vault-2",
-    VAULT_K8S_POD_NAME: name,
   };
   const file = { text: first };
   const warnings: string[] = [];
-  const start = (text: string, revision = "2"): ConfigFallback => {
+  const start = (text: string): ConfigFallback => {
     file.text = text;
     return new ConfigFallback({
-      environment: { ...environment, COFFER_POD_REVISION: revision },
+      environment,
       load: (tree) => ({ ...decide(MINIMAL + file.text, { tree }), tighten: undefined }),
       warn: (message) => warnings.push(message),
     });
   };
-  start(first, "1").noteServing();
+  start(first).noteServing();
   return { path, key, environment, file, warnings, start };
 }
 
@@ -57,20 +55,6 @@ test("a copy has the meaning of its files, also beside variables and overriding 
   assert.ok(config);
   const restored = withCredentials(JSON.parse(JSON.stringify(copyOf(tree))), tree);
   assert.deepEqual(decide("", { tree: restored, environment }).config, config);
-});
-
-test("the canary falls back only within its revision", (t) => {
-  const { start } = podWith(t, GOOD, "vault-2");
-  assert.equal(start(TYPO, "2").loaded.config, undefined);
-  assert.equal(start(TYPO, "1").loaded.config?.log.level, "debug");
-});
-
-test("a rollback ends the report without a restart", (t) => {
-  const { start, file } = podWith(t, GOOD);
-  const fallback = start(TYPO);
-  assert.equal(fallback.isActive, true);
-  file.text = GOOD;
-  assert.equal(fallback.isActive, false);
 });
 
 test("a failed start counts once, and only against the configuration that failed", (t) => {
@@ -105,13 +89,6 @@ test("credentials come from the present files", (t) => {
   assert.match(warnings.join(), /provide no seal.transit.token/);
 });
 
-test("the saved seal is tried after a change of the seal, but not during a migration", (t) => {
-  const { start } = podWith(t, transit());
-  assert.ok(start(transit("", "pear")).withOtherSeals());
-  assert.equal(start(transit() + GOOD).withOtherSeals(), undefined);
-  assert.equal(start(transit("disabled = true")).withOtherSeals(), undefined);
-});
-
 test("a damaged copy does not prevent a start", (t) => {
   const { start, path, warnings } = podWith(t, GOOD);
   for (const damage of ["", "null", '{"copy":{}}']) {
@@ -137,25 +114,56 @@ test("the copy survives a key that is renewed while the node serves", (t) => {
   assert.equal(start(TYPO).loaded.config?.log.level, "debug");
 });
 
-test("a new credential is not combined with the saved address", (t) => {
-  const { start } = podWith(t, transit());
-  assert.equal(start(transit("", "other").replace("hidden", "new")).withOtherSeals(), undefined);
-});
-
-test("a new VAULT_TOKEN is not combined with the saved address", (t) => {
-  const { start, environment } = podWith(t, transit());
-  Object.assign(environment, { VAULT_TOKEN: "new" });
-  assert.equal(start(transit("", "other")).withOtherSeals(), undefined);
-});
-
 test("no fallback undoes a reload that applied only some changes", (t) => {
   const { start } = podWith(t, GOOD);
   start(GOOD).notePartialReload();
   assert.equal(start(TYPO).loaded.config, undefined);
 });
 
-test("changed audit stanzas start on trial, because a device enabled through the API may work", (t) => {
-  const audit = `audit "file" "a" { options { file_path = "${import.meta.filename}/audit.log" } }`;
-  assert.equal(podWith(t, GOOD, "vault-2").start(audit).triesAudit, true);
-  assert.equal(podWith(t, audit, "vault-2").start(audit).triesAudit, false);
+test("a rollback ends the fallback without a restart, and a correction asks for one", (t) => {
+  const { start, file } = podWith(t, GOOD);
+  const fallback = start(TYPO);
+  const states = [TYPO, "ui = true", GOOD].map((text) => {
+    file.text = text;
+    return [fallback.compareFiles(), fallback.reason !== undefined];
+  });
+  assert.deepEqual(states, [["invalid", true], ["changed", true], ["in-effect", false]]);
+});
+
+test("a corrected credential is a change", (t) => {
+  const { start, file } = podWith(t, transit());
+  const running = start(transit());
+  file.text = transit().replace("hidden", "new");
+  assert.equal(running.compareFiles(), "changed");
+});
+
+test("failed starts are counted until the node serves with its files", (t) => {
+  const { start } = podWith(t, GOOD);
+  for (const failures of [1, 2]) {
+    start("ui = true").noteFailure("a port");
+    const fallback = start("ui = true");
+    fallback.noteServing();
+    assert.deepEqual([fallback.compareFiles(), fallback.failures], ["failed", failures]);
+  }
+  start("ui = true").noteServing();
+  assert.equal(start("ui = true").failures, 0);
+});
+
+test("absent external storage is no reason to fall back", (t) => {
+  const { start } = podWith(t, GOOD);
+  start("ui = true").noteFailure("storage postgresql: connect ECONNREFUSED");
+  assert.equal(start("ui = true").reason, undefined);
+});
+
+test("a new credential is not combined with the saved address", (t) => {
+  const { start, warnings } = podWith(t, transit());
+  assert.equal(start(transit("", "other").replace("hidden", "new") + TYPO).loaded.config, undefined);
+  assert.match(warnings.join(), /credentials have changed/);
+});
+
+test("a new VAULT_TOKEN is not combined with the saved address", (t) => {
+  const { start, environment, warnings } = podWith(t, transit());
+  Object.assign(environment, { VAULT_TOKEN: "new" });
+  assert.equal(start(transit("", "other") + TYPO).loaded.config, undefined);
+  assert.match(warnings.join(), /credentials have changed/);
 });
