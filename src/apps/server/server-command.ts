@@ -30,7 +30,7 @@ import { beginRegistration } from "./registration/kubernetes-registration.ts";
 import { podDeparture } from "./registration/pod-departure.ts";
 import type { PodState } from "./registration/pod-labels.ts";
 import { parseServerFlags, type ServerFlags, serverHelp } from "./server-flags.ts";
-import { createSharedMemory } from "./threads/shared-memory.ts";
+import { createSharedMemory, type SharedMemory } from "./threads/shared-memory.ts";
 
 const REMOVED = "this node was removed from its cluster: to rejoin, restart it with an empty data directory";
 
@@ -88,8 +88,7 @@ async function serve({ flags, dev, loaded, config, fallback }: Started): Promise
   }
   const settings = nodeSettings(config, await thisMachine(), directory.path);
   const ended = Promise.withResolvers<number>();
-  const memory = createSharedMemory(settings.plan);
-  withholdReadiness(new NodeStatus(memory.status), fallback);
+  const memory = withReadinessWithheld(createSharedMemory(settings.plan), fallback);
   const failure = failedStart(directory, fallback);
   let log: RunningLog;
   let server: RunningServer;
@@ -140,9 +139,11 @@ async function serve({ flags, dev, loaded, config, fallback }: Started): Promise
 }
 
 /** Before the listeners open, so that no probe sees a pod ready that should stop its rollout. */
-function withholdReadiness(status: NodeStatus, fallback: ConfigFallback): void {
+function withReadinessWithheld(memory: SharedMemory, fallback: ConfigFallback): SharedMemory {
+  const status = new NodeStatus(memory.status);
   status.set("awaitsFirstAudit", Number(fallback.isEnabled));
   status.set("usesSavedConfig", Number(fallback.reason !== undefined));
+  return memory;
 }
 
 function configuredParts({

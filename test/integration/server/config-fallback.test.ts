@@ -82,7 +82,12 @@ audit "socket" "a" {\noptions {\nsocket_type = "unix"\naddress = "${address}"\n}
   await until("the configuration to be saved", async () => readFileSync(saved, "utf8").includes("collector"));
   await node.restart();
   await untilReadiness(474, /no audit device/);
-  const collector = createServer((socket) => socket.on("error", () => {}).resume().unref()).listen(address);
+  const collector = createServer((socket) =>
+    socket
+      .on("error", () => {})
+      .resume()
+      .unref(),
+  ).listen(address);
   t.after(() => collector.close());
   await once(collector, "listening");
   await untilReadiness(200);

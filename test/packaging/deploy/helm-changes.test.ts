@@ -40,7 +40,8 @@ describe("a change to a Helm release", { skip }, () => {
   test("renames every rendered Job that it changes", () => {
     const jobsWith = (server: object) => manifestsWith({ server }, []).filter(({ kind }) => kind === "Job");
     const names = jobsWith({}).map(({ metadata }) => metadata.name);
-    const keptBy = (server: object) => jobsWith(server).filter(({ metadata }) => names.includes(metadata.name));
+    const keptBy = (server: object) =>
+      jobsWith(server).filter(({ metadata }) => names.includes(metadata.name));
     assert.deepEqual(keptBy(TYPO), jobsWith({}).slice(1));
     assert.deepEqual([keptBy({ image: { tag: "other" } }), keptBy({ nodeSelector: { a: "b" } })], [[], []]);
   });
@@ -64,21 +65,35 @@ describe("a change to a Helm release", { skip }, () => {
     const manifests = manifestsWith({ server });
     const { containers } = manifests.find(({ kind }) => kind === "Pod").spec;
     const all: Manifest[] = [...podIn(manifests, "Job").containers, ...containers];
-    assert.deepEqual(all.map((one) => one.resources.limits.cpu), ["1", "1", "1"]);
+    assert.deepEqual(
+      all.map((one) => one.resources.limits.cpu),
+      ["1", "1", "1"],
+    );
   });
 
   test("passes the hook at each step of a seal migration", () => {
     const transit = { address: "https://peer", secretName: "peer" };
     const config = 'seal "awskms" {\npriority = 1\nkms_key_id = "a"\n}';
-    for (const seal of [{ static: true, transit }, { static: true, config }, { transit, config }, { transit, disabled: "transit" }])
+    for (const seal of [
+      { static: true, transit },
+      { static: true, config },
+      { transit, config },
+      { transit, disabled: "transit" },
+    ])
       assert.doesNotMatch(JSON.stringify(checked({ seal })), /"fail"|is required/);
   });
 
   test("fails the hook if the server would reject a seal or an audit device", () => {
     for (const [server, reason] of [
-      [{ seal: { static: true, config: 'seal "awskms" { kms_key_id = "a" }' } }, /"fail".*priority: is required/],
+      [
+        { seal: { static: true, config: 'seal "awskms" { kms_key_id = "a" }' } },
+        /"fail".*priority: is required/,
+      ],
       [{ seal: { config: 'seal "awskms" {}' } }, /"fail".*kms_key_id: is required/],
-      [{ extraConfig: 'audit "socket" "a" { options { address = "no-port" } }' }, /"fail".*must be host:port/],
+      [
+        { extraConfig: 'audit "socket" "a" { options { address = "no-port" } }' },
+        /"fail".*must be host:port/,
+      ],
     ] as const)
       assert.match(JSON.stringify(checked(server)), reason);
   });

@@ -183,13 +183,22 @@ describe("the Helm chart in operation", { skip }, () => {
   });
 
   test("uses and authorizes an existing service account", () => {
-    const server = { serviceAccount: { create: false, name: "own" }, authDelegator: { readNamespaces: true } };
+    const server = {
+      serviceAccount: { create: false, name: "own" },
+      authDelegator: { readNamespaces: true },
+    };
     const manifests = manifestsWith({ server, injector: { enabled: false } }).filter(
       ({ metadata }) => metadata.labels?.component === "server",
     );
     assert.equal(find(manifests, "StatefulSet").spec.template.spec.serviceAccountName, "own");
-    assert.deepEqual(manifests.filter(({ kind }) => kind === "ServiceAccount"), []);
-    assert.deepEqual(manifests.flatMap(({ subjects = [] }) => subjects).map(({ name }) => name), ["own", "own", "own"]);
+    assert.deepEqual(
+      manifests.filter(({ kind }) => kind === "ServiceAccount"),
+      [],
+    );
+    assert.deepEqual(
+      manifests.flatMap(({ subjects = [] }) => subjects).map(({ name }) => name),
+      ["own", "own", "own"],
+    );
   });
 
   test("grants optional permissions only on request", () => {

@@ -8,8 +8,9 @@ import type { ConfigProblem } from "#lib/config-reader/config-problem.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
 import { configurationOf } from "./diagnose.ts";
 
-/** Settings that the identity webhook of AWS, Azure or Alibaba Cloud adds to the servers' pods as variables. */
-const INJECTED = /^(seal|storage)\.\w+\.(region|role_arn|oidc_provider_arn|oidc_token_file|client_id|tenant_id)$/;
+/** Settings that the identity webhooks of AWS, Azure and Alibaba Cloud add to the servers' pods. */
+const INJECTED =
+  /^(seal|storage)\.\w+\.(region|role_arn|oidc_provider_arn|oidc_token_file|client_id|tenant_id)$/;
 
 interface ReleaseConfig {
   readonly files: Readonly<Record<string, string>>;

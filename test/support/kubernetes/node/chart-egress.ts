@@ -8,7 +8,9 @@ export async function installWithoutEgress(): Promise<void> {
   await run("kubectl create namespace egress");
   const apiPort = await run("kubectl get endpointslice kubernetes -n default -o jsonpath={.ports[0].port}");
   const allow = (name: string) =>
-    run(`sed -e s/6443/${apiPort}/ -e s/vault/${name}/ deploy/helm/egress-policy.yaml | kubectl apply -n egress -f -`);
+    run(
+      `sed -e s/6443/${apiPort}/ -e s/vault/${name}/ deploy/helm/egress-policy.yaml | kubectl apply -n egress -f -`,
+    );
   await withEgressRules("egress", async () => {
     const denied = run("helm install denied deploy/helm/coffer -n egress --timeout=30s");
     await assert.rejects(denied, /pre-install/);

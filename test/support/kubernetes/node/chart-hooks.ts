@@ -7,13 +7,17 @@ const STATIC = "--set server.seal.static=true";
 
 export async function rollBackRejected(): Promise<void> {
   const release = await ChartRelease.install("rollback", STATIC);
-  const applied = () => release.kubectl("get statefulset/vault configmap/vault-config -o jsonpath={..spec}{..data}");
+  const applied = () =>
+    release.kubectl("get statefulset/vault configmap/vault-config -o jsonpath={..spec}{..data}");
   const before = await applied();
   await release.operate("rollbacks to rejected revisions", async () => {
     await assert.rejects(release.upgrade(TYPO), /default_lease_ttl/);
     await assert.rejects(release.upgrade(TYPO), /default_lease_ttl/);
     await assert.rejects(release.helm("rollback vault"), /default_lease_ttl/);
-    assert.match(await release.kubectl("logs job/vault-generate-secrets -c check-config"), /default_lease_ttl/);
+    assert.match(
+      await release.kubectl("logs job/vault-generate-secrets -c check-config"),
+      /default_lease_ttl/,
+    );
     await release.helm("rollback vault 1");
     await assert.rejects(release.upgrade(`${MISSING_IMAGE} --timeout=15s`), /pre-upgrade hooks failed/);
     const rejected = await release.revision();
@@ -41,7 +45,9 @@ export async function rollBackToReleased(source: string): Promise<void> {
     await release.helm("rollback vault 1");
     await release.restored();
   });
-  const images = await release.kubectl("get pods -l component=server -o jsonpath={..spec.containers[0].image}");
+  const images = await release.kubectl(
+    "get pods -l component=server -o jsonpath={..spec.containers[0].image}",
+  );
   assert.deepEqual(images.split(" "), Array(3).fill("coffer:released"));
   await release.upgrade(`--no-hooks ${MISSING_IMAGE}`);
   await loseQuorumAndRollBack(release);
@@ -63,7 +69,8 @@ export async function correctRenderedImage(): Promise<void> {
   const release = new ChartRelease("rendered");
   const values = `${STATIC},${SMALL},server.initialize.enabled=true,server.serviceAccount.create=false,server.serviceAccount.name=own`;
   const limits = "--set server.generateSecrets.resources.limits.cpu=1,server.resources.limits.cpu=1";
-  const render = (flags: string) => `helm template vault deploy/helm/coffer -n rendered ${values} ${limits} ${flags}`;
+  const render = (flags: string) =>
+    `helm template vault deploy/helm/coffer -n rendered ${values} ${limits} ${flags}`;
   await run("kubectl create namespace rendered");
   await release.kubectl("create serviceaccount own");
   await release.kubectl("create quota cpu --hard=limits.cpu=100");
@@ -78,10 +85,15 @@ export async function correctRenderedImage(): Promise<void> {
   });
   await run(`${render(TYPO)} | kubectl apply -f -`);
   const failed = await eventually("the check to fail", async () => {
-    return (await release.kubectl("get jobs -o jsonpath='{.items[?(@.status.failed)].metadata.name}'")) || undefined;
+    return (
+      (await release.kubectl("get jobs -o jsonpath='{.items[?(@.status.failed)].metadata.name}'")) ||
+      undefined
+    );
   });
   await eventually("the Job that generates Secrets to expire", async () => {
-    const names = await release.kubectl("get jobs -o jsonpath='{.items[?(@.status.succeeded)].metadata.name}'");
+    const names = await release.kubectl(
+      "get jobs -o jsonpath='{.items[?(@.status.succeeded)].metadata.name}'",
+    );
     return !names.includes("generate");
   });
   await assert.rejects(release.kubectl(`wait --for=delete job/${failed} --timeout=20s`));

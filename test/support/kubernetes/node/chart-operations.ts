@@ -7,14 +7,21 @@ import { breakApplicationLogins, reissueCertificate } from "./chart-access.ts";
 import { rejectBadChanges, reloadEditedConfig } from "./chart-bad-changes.ts";
 import { installWithoutEgress } from "./chart-egress.ts";
 import { correctRenderedImage, rollBackRejected, rollBackToReleased } from "./chart-hooks.ts";
-import { migrateAutoSeal, migrateShamirSeal } from "./chart-seals.ts";
-import { awaitLateCollector, stallOnAudit, stallOnImage, stallOnSeal, stallOnTypo, surviveFailedUpgrade } from "./chart-stalled-rollouts.ts";
 import { replaceInjector } from "./chart-injector.ts";
 import { checkMonitoring } from "./chart-monitoring.ts";
 import { loseAndRestorePeer } from "./chart-peer.ts";
 import { ChartRelease, run } from "./chart-release.ts";
 import { replaceLeader, rollOutWithPodDown, scale } from "./chart-rollouts.ts";
+import { migrateAutoSeal, migrateShamirSeal } from "./chart-seals.ts";
 import { readWithoutQuorum } from "./chart-stale-reads.ts";
+import {
+  awaitLateCollector,
+  stallOnAudit,
+  stallOnImage,
+  stallOnSeal,
+  stallOnTypo,
+  surviveFailedUpgrade,
+} from "./chart-stalled-rollouts.ts";
 import { changeVolumes } from "./chart-storage.ts";
 import { runSections, runTutorial } from "./chart-tutorial.ts";
 import { upgradeReleased } from "./chart-upgrade.ts";

@@ -9,6 +9,8 @@ import { CheckedWriter, type WriteReport } from "./checked-writer.ts";
 
 export const ROOT = join(import.meta.dirname, "../../../..");
 const PATIENCE_MS = 300_000;
+/** For operations that take minutes, so that several can run side by side. */
+const SLOW_WRITES_MS = 1000;
 const SCRIPT_MS = 900_000;
 /** Allows for an election on a busy machine, but not for a pod's restart. */
 const MAX_GAP_MS = 5000;
@@ -23,7 +25,8 @@ export function eventually<T>(what: string, look: () => Promise<T | undefined>):
 }
 
 /** Several such releases fit on a small node. */
-export const SMALL = "injector.enabled=false,server.resources.requests.cpu=10m,server.resources.requests.memory=64Mi";
+export const SMALL =
+  "injector.enabled=false,server.resources.requests.cpu=10m,server.resources.requests.memory=64Mi";
 
 interface ServerPod {
   readonly metadata: { readonly name: string };
@@ -39,16 +42,18 @@ interface OperationOptions {
 
 export class ChartRelease {
   readonly #namespace: string;
+  readonly #writePauseMs: number | undefined;
 
-  constructor(namespace: string) {
+  constructor(namespace: string, writePauseMs?: number) {
     this.#namespace = namespace;
+    this.#writePauseMs = writePauseMs;
   }
 
   /** Installs a release that initializes itself, without the injector. @param source of the chart */
   static async install(namespace: string, flags: string, source = ROOT): Promise<ChartRelease> {
     const helm = `helm install vault deploy/helm/coffer -n ${namespace} --create-namespace --wait --timeout=10m`;
     await run(`${helm} --set ${SMALL} --set server.initialize.enabled=true ${flags}`, source);
-    return new ChartRelease(namespace);
+    return new ChartRelease(namespace, SLOW_WRITES_MS);
   }
 
   async remove(): Promise<void> {
@@ -139,7 +144,7 @@ export class ChartRelease {
     { replicas = 3, service, maxGapMs = MAX_GAP_MS }: OperationOptions = {},
   ): Promise<WriteReport> {
     using admin = await this.logIn("kubernetes", service);
-    const writer = new CheckedWriter(admin);
+    const writer = new CheckedWriter(admin, this.#writePauseMs);
     const report = await writer.during(async () => {
       await operation();
       await eventually(`${replicas} healthy voters`, async () => {

@@ -30,7 +30,10 @@ export async function migrateAutoSeal(): Promise<void> {
   });
   for (const pod of PODS) {
     const { backends } = await sealsOf(pod);
-    assert.deepEqual(backends.map(({ name }: { name: string }) => name), ["transit"]);
+    assert.deepEqual(
+      backends.map(({ name }: { name: string }) => name),
+      ["transit"],
+    );
   }
   await release.remove();
 }
@@ -41,12 +44,14 @@ export async function migrateShamirSeal(): Promise<void> {
   for (const pod of PODS) await release.started(pod);
   const init = "exec vault-0 -- vault operator init -key-shares=1 -key-threshold=1 -format=json";
   const { unseal_keys_b64: keys, root_token: token } = JSON.parse(await release.kubectl(init));
-  const vault = (pod: string, words: string) => release.kubectl(`exec ${pod} -- env VAULT_TOKEN=${token} vault ${words}`);
+  const vault = (pod: string, words: string) =>
+    release.kubectl(`exec ${pod} -- env VAULT_TOKEN=${token} vault ${words}`);
   const isReady = async (pod: string) => (await release.readyPods()).includes(pod);
   /** @param flags of `operator unseal`; `undefined` if the pod unseals itself */
   const unseal = (pod: string, flags: string | undefined) =>
     eventually(`${pod} to be ready`, async () => {
-      if (flags !== undefined && !(await isReady(pod))) await vault(pod, `operator unseal ${flags} ${keys[0]}`);
+      if (flags !== undefined && !(await isReady(pod)))
+        await vault(pod, `operator unseal ${flags} ${keys[0]}`);
       return isReady(pod);
     });
   const replacePods = async (standbyFlags: string, leaderFlags: string | undefined): Promise<void> => {
@@ -59,7 +64,11 @@ export async function migrateShamirSeal(): Promise<void> {
   const expectSeal = (type: string) =>
     eventually(`the ${type} seal`, async () => {
       const status = JSON.parse(await vault("vault-0", "status -format=json"));
-      return status.type === type && !status.migration && (await vault("vault-0", "read -field=a cubbyhole/a")) === "b";
+      return (
+        status.type === type &&
+        !status.migration &&
+        (await vault("vault-0", "read -field=a cubbyhole/a")) === "b"
+      );
     });
   for (const pod of PODS) await unseal(pod, "");
   await eventually("a write", () => vault("vault-0", "write cubbyhole/a a=b"));

@@ -21,17 +21,23 @@ interface Stall {
 
 async function stallAndRepair(release: ChartRelease, { change, restarts, correction }: Stall): Promise<void> {
   const good = await release.revision();
-  await release.operate(`${change}, a restart of ${restarts}, and ${correction ?? "a rollback"}`, async () => {
-    const untouched = await release.containers("vault-0 vault-1");
-    await assert.rejects(release.upgrade(`--no-hooks --wait --timeout=50s ${change}`), /not ready|deadline/);
-    await release.started("vault-2");
-    assert.equal(await release.containers("vault-0 vault-1"), untouched, "the rollout did not stop");
-    await release.restart(restarts);
-    await assert.rejects(release.kubectl(`wait --for=condition=Ready pod/${restarts} --timeout=15s`));
-    assert.deepEqual(await release.readyPods(), [restarts === "vault-0" ? "vault-1" : "vault-0"]);
-    await (correction ? release.upgrade(correction) : release.helm(`rollback vault ${good}`));
-    await release.restored();
-  });
+  await release.operate(
+    `${change}, a restart of ${restarts}, and ${correction ?? "a rollback"}`,
+    async () => {
+      const untouched = await release.containers("vault-0 vault-1");
+      await assert.rejects(
+        release.upgrade(`--no-hooks --wait --timeout=50s ${change}`),
+        /not ready|deadline/,
+      );
+      await release.started("vault-2");
+      assert.equal(await release.containers("vault-0 vault-1"), untouched, "the rollout did not stop");
+      await release.restart(restarts);
+      await assert.rejects(release.kubectl(`wait --for=condition=Ready pod/${restarts} --timeout=15s`));
+      assert.deepEqual(await release.readyPods(), [restarts === "vault-0" ? "vault-1" : "vault-0"]);
+      await (correction ? release.upgrade(correction) : release.helm(`rollback vault ${good}`));
+      await release.restored();
+    },
+  );
 }
 
 export async function stallOnTypo(): Promise<void> {
@@ -86,7 +92,9 @@ export async function surviveFailedUpgrade(): Promise<void> {
     await release.restored();
     assert.equal(await release.containers(PODS.join(" ")), before, "the rollback restarted a pod");
   };
-  await release.operate("a failed upgrade, three restarts and a rollback", operation, { service: "vault-active" });
+  await release.operate("a failed upgrade, three restarts and a rollback", operation, {
+    service: "vault-active",
+  });
   await release.remove();
 }
 
@@ -107,7 +115,8 @@ export async function awaitLateCollector(): Promise<void> {
   assert.equal(restarts, "0 0 0 0 0 0");
   using admin = await release.logIn();
   for (const pod of PODS) {
-    if ((await release.leader()) !== pod) (await admin.put("/v1/sys/step-down", { server_id: pod })).expect(204);
+    if ((await release.leader()) !== pod)
+      (await admin.put("/v1/sys/step-down", { server_id: pod })).expect(204);
     await eventually(`${pod} to lead`, async () => (await release.leader()) === pod);
     const { auth } = (await admin.put("/v1/auth/token/create", { ttl: "100h" })).expect(200).json;
     assert.ok(auth.lease_duration <= 3600);

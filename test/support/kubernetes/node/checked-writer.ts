@@ -20,12 +20,14 @@ const NOT_EXECUTED = "503";
 
 export class CheckedWriter {
   readonly #client: HttpClient;
+  readonly #pauseMs: number;
   readonly #acknowledged: string[] = [];
   readonly #notExecuted: string[] = [];
 
   /** @param client with a token for the KV v2 mount `secret` */
-  constructor(client: HttpClient) {
+  constructor(client: HttpClient, pauseMs = PAUSE_MS) {
     this.#client = client;
+    this.#pauseMs = pauseMs;
   }
 
   async during(event: () => Promise<unknown>): Promise<WriteReport> {
@@ -40,7 +42,7 @@ export class CheckedWriter {
         const failure = await this.#write(fresh ?? kept);
         if (failure === undefined) times.push(performance.now());
         else failed[failure] = (failed[failure] ?? 0) + 1;
-        await delay(PAUSE_MS);
+        await delay(this.#pauseMs);
       }
     };
     const writers = Array.from({ length: CLIENTS }, (_, index) => write(index));

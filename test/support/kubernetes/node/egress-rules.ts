@@ -42,7 +42,9 @@ export async function withEgressRules(namespace: string, work: () => Promise<voi
 
 async function applyRules(namespace: string): Promise<void> {
   const list = async (words: string) => JSON.parse(await run(`kubectl get ${words} -o json`)).items;
-  const pods: Pod[] = await list("pods --all-namespaces --field-selector=status.phase!=Succeeded,status.phase!=Failed");
+  const pods: Pod[] = await list(
+    "pods --all-namespaces --field-selector=status.phase!=Succeeded,status.phase!=Failed",
+  );
   const policies: Policy[] = await list(`networkpolicies -n ${namespace}`);
   const addresses = (some: readonly Pod[]) => some.flatMap(({ status }) => status.podIP ?? []);
   const selected = ({ matchLabels = {}, ...rest }: Selector): string[] => {
@@ -60,7 +62,11 @@ async function applyRules(namespace: string): Promise<void> {
     for (const { to, ports } of spec.egress ?? [])
       for (const from of selected(spec.podSelector))
         for (const target of to?.flatMap(({ podSelector }) => selected(podSelector)) ?? ["0.0.0.0/0"])
-          allowed.push(...ports.map(({ protocol, port }) => `-s ${from} -d ${target} -p ${protocol} --dport ${port}`));
+          allowed.push(
+            ...ports.map(({ protocol, port }) => `-s ${from} -d ${target} -p ${protocol} --dport ${port}`),
+          );
   const rules = allowed.map((match) => `-A EGRESS ${match} -j RETURN\n`).join("");
-  await run(`iptables-restore -w --noflush <<RULES\n*filter\n:EGRESS - [0:0]\n${rules}-A EGRESS -j DROP\nCOMMIT\nRULES`);
+  await run(
+    `iptables-restore -w --noflush <<RULES\n*filter\n:EGRESS - [0:0]\n${rules}-A EGRESS -j DROP\nCOMMIT\nRULES`,
+  );
 }

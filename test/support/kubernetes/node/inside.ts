@@ -13,7 +13,8 @@ const ADDRESS = "10.86.0.1";
 const DNS_ADDRESS = "10.96.0.10";
 const POD_ADDRESSES = "10.244.0.0/16";
 const MAX_PODS = 250;
-const VOLUMES = 50;
+/** A volume is not reused, and each stage claims its own. */
+const VOLUMES = 120;
 const READY = "the node is ready";
 
 const [folder = ""] = process.argv.slice(2);

@@ -127,7 +127,11 @@ test("a rollback ends the fallback without a restart, and a correction asks for 
     file.text = text;
     return [fallback.compareFiles(), fallback.reason !== undefined];
   });
-  assert.deepEqual(states, [["invalid", true], ["changed", true], ["in-effect", false]]);
+  assert.deepEqual(states, [
+    ["invalid", true],
+    ["changed", true],
+    ["in-effect", false],
+  ]);
 });
 
 test("a corrected credential is a change", (t) => {

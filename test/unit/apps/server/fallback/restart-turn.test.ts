@@ -8,7 +8,11 @@ const DOWN = { connectedMs: 0 };
 const SEALED = { isSealed: true };
 
 /** In the turn of the first voter. */
-const may = (...voters: Partial<Voter>[]): boolean => mayRestart(voters.map((one) => ({ ...HEALTHY, ...one })), 0);
+const may = (...voters: Partial<Voter>[]): boolean =>
+  mayRestart(
+    voters.map((one) => ({ ...HEALTHY, ...one })),
+    0,
+  );
 
 test("each turn belongs to one voter, even if a timer fires early", () => {
   const allowed = [0, 1, 2, 3].map((turn) =>
