@@ -8,7 +8,7 @@ const STATIC = "--set server.seal.static=true";
 export async function rollBackRejected(): Promise<void> {
   const release = await ChartRelease.install("rollback", STATIC);
   const applied = () =>
-    release.kubectl("get statefulset/vault configmap/vault-config -o jsonpath={..spec}{..data}");
+    release.kubectl("get statefulset/vault configmap/vault-config -o jsonpath={..generation}{..data}");
   const before = await applied();
   await release.operate("rollbacks to rejected revisions", async () => {
     await assert.rejects(release.upgrade(TYPO), /default_lease_ttl/);
