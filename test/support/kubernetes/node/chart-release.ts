@@ -154,7 +154,8 @@ export class ChartRelease {
     });
     await writer.check();
     console.log(`${name}: ${JSON.stringify(report)}`);
-    assert.ok(report.longestGapMs < maxGapMs, `${name} caused an outage`);
+    // A gap includes the writers' own pause.
+    assert.ok(report.longestGapMs < maxGapMs + (this.#writePauseMs ?? 0), `${name} caused an outage`);
     return report;
   }
 }
