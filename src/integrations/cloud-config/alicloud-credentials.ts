@@ -62,10 +62,11 @@ export function readAliCloudCredentials(
   const stsEndpoint = readServiceUrl(stanza, "sts_endpoint") ?? vpcEndpoint(stanza) ?? sts;
   const isOff = stanza.word("metadata_endpoint")?.toLowerCase() === "off";
   const keys = readKeys(stanza, aliases);
-  const role = readVaultRole(stanza);
+  // Assuming that role, as Vault does, would change the identity of a setup that works.
+  if (variableOf(stanza, "ALICLOUD_ROLE_ARN") !== undefined)
+    stanza.warn("role_arn", "ALICLOUD_ROLE_ARN is ignored: give the permissions to the configured identity");
   return {
     keys,
-    ...(role && { role }),
     oidc: readOidcRole(stanza, sessionName, keys !== undefined),
     metadataAddress: isOff ? undefined : (readServiceUrl(stanza, "metadata_endpoint") ?? INSTANCE),
     stsEndpoint,
@@ -81,21 +82,6 @@ function vpcEndpoint(stanza: Stanza<Key>): string | undefined {
   const region = variableOf(stanza, "ALIBABA_CLOUD_STS_REGION");
   const isEnabled = variableOf(stanza, "ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED")?.toLowerCase() === "true";
   return isEnabled && region !== undefined ? `https://sts-vpc.${region}.aliyuncs.com` : undefined;
-}
-
-/** Vault assumes this role only with a key from the environment, and only if all three variables are set. */
-function readVaultRole(stanza: Stanza<Key>): AliCloudCredentialSettings["role"] {
-  const roleArn = variableOf(stanza, "ALICLOUD_ROLE_ARN");
-  if (roleArn === undefined) return undefined;
-  const sessionName = variableOf(stanza, "ALICLOUD_ROLE_SESSION_NAME");
-  const hasExpiration = variableOf(stanza, "ALICLOUD_ROLE_SESSION_EXPIRATION") !== undefined;
-  if (sessionName !== undefined && hasExpiration && stanza.isFromOutside("access_key"))
-    return { roleArn, sessionName };
-  stanza.warn(
-    "role_arn",
-    "ALICLOUD_ROLE_ARN is ignored unless ALICLOUD_ACCESS_KEY, ALICLOUD_ROLE_SESSION_NAME and ALICLOUD_ROLE_SESSION_EXPIRATION are set too",
-  );
-  return undefined;
 }
 
 function vaultToken(stanza: Stanza<Key>): SecretLocation | undefined {

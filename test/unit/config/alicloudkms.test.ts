@@ -1,9 +1,6 @@
 // The settings that result from a `seal "alicloudkms"` block and the variables of ACK and Vault.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { aliCloudCredentialSource } from "#integrations/clouds/alicloud/alicloud-credentials.ts";
-import { FakeRam } from "#test/alicloud/fake-ram.ts";
-import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import { accept, decide, lines, MINIMAL } from "./decide.ts";
 
 const KEY = { ALICLOUD_ACCESS_KEY: "LTAIFIRST", ALICLOUD_SECRET_KEY: "first-secret" };
@@ -37,17 +34,9 @@ test("ALICLOUD_ACCESS_KEY_STS_TOKEN belongs only to a key from the environment",
   assert.equal(read(token, 'access_key = "a" secret_key = "s"').keys?.securityToken, undefined);
 });
 
-test("ALICLOUD_ROLE_ARN is assumed with a session name and expiration, as in Vault", async () => {
-  await using ram = await FakeRam.start();
+test("ALICLOUD_ROLE_ARN keeps the key's identity, with a warning", () => {
   const session = { ALICLOUD_ROLE_SESSION_NAME: "vault", ALICLOUD_ROLE_SESSION_EXPIRATION: "3600" };
-  const settings = read({ ...KEY, ...ROLE, ...session }, `sts_endpoint = "${ram.origin}"`);
-  const context = { egress: connectOnlyTo([ram.origin]), pause: async () => {}, wallMs: Date.now };
-  const { value } = await aliCloudCredentialSource(settings, context).obtain();
-  assert.equal(value.securityToken, ROLE.ALICLOUD_ROLE_ARN);
-});
-
-test("ALICLOUD_ROLE_ARN alone keeps the key's identity, with a warning", () => {
-  const environment = { ...KEY, ...ROLE };
-  assert.equal(read(environment).role, undefined);
+  const environment = { ...KEY, ...ROLE, ...session };
+  assert.deepEqual(read(environment), read(KEY));
   assert.match(lines(decide(textOf(""), { environment }).warnings).join(), /ALICLOUD_ROLE_ARN is ignored/);
 });

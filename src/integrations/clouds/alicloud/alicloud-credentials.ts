@@ -6,12 +6,7 @@ import type { EgressExchange } from "#sdk/logical/egress.ts";
 import type { CredentialSource, Granted } from "../cloud-account.ts";
 import { jsonObjectOf, openMetadata } from "../metadata-service.ts";
 import { type CloudContext, callService, type ServiceCall } from "../service-call.ts";
-import {
-  type AliCloudCall,
-  type AliCloudCredentials,
-  aliCloudRejection,
-  aliCloudRequest,
-} from "./alicloud-request.ts";
+import { type AliCloudCredentials, aliCloudRejection, aliCloudRequest } from "./alicloud-request.ts";
 import type { AliCloudCredentialSettings, AliCloudKeyLocations, OidcRole } from "./alicloud-settings.ts";
 
 const ABOUT_CREDENTIALS =
@@ -30,18 +25,11 @@ export function aliCloudCredentialSource(
 }
 
 async function findCredentials(
-  { keys, role, oidc, metadataAddress, stsEndpoint }: AliCloudCredentialSettings,
+  { keys, oidc, metadataAddress, stsEndpoint }: AliCloudCredentialSettings,
   context: CloudContext,
 ): Promise<Granted<AliCloudCredentials>> {
-  if (keys && role) {
-    const parameters = { RoleArn: role.roleArn, RoleSessionName: role.sessionName };
-    return await assumeRole({ url: stsEndpoint, action: "AssumeRole", parameters }, readKeys(keys), context);
-  }
   if (keys) return { value: readKeys(keys), endsAtMs: undefined };
-  if (oidc) {
-    const call = { url: stsEndpoint, action: "AssumeRoleWithOIDC", parameters: oidcParameters(oidc) };
-    return await assumeRole(call, undefined, context);
-  }
+  if (oidc) return await assumeRole(oidc, stsEndpoint, context);
   if (metadataAddress !== undefined) return await fromInstance(metadataAddress, context.egress);
   throw new CredentialError(
     "there are no credentials for Alibaba Cloud: no access key and no role is configured",
@@ -61,23 +49,22 @@ function readKeys({ id, secret, securityToken }: AliCloudKeyLocations): AliCloud
   };
 }
 
-function oidcParameters({ roleArn, providerArn, tokenFile, sessionName }: OidcRole): Record<string, string> {
-  return {
-    RoleArn: roleArn,
-    OIDCProviderArn: providerArn,
-    OIDCToken: readCredentialText({ kind: "file", path: tokenFile }, "OIDC token"),
-    RoleSessionName: sessionName,
-  };
-}
-
 async function assumeRole(
-  sts: Omit<AliCloudCall, "version">,
-  credentials: AliCloudCredentials | undefined,
+  { roleArn, providerArn, tokenFile, sessionName }: OidcRole,
+  url: string,
   context: CloudContext,
 ): Promise<Granted<AliCloudCredentials>> {
   const call: ServiceCall = {
-    request: async (nowMs) => aliCloudRequest({ ...sts, version: "2015-04-01" }, nowMs, credentials),
-    rejectionOf: (response) => aliCloudRejection(`STS at ${new URL(sts.url).host}`, response),
+    request: async (nowMs) => {
+      const parameters = {
+        RoleArn: roleArn,
+        OIDCProviderArn: providerArn,
+        OIDCToken: readCredentialText({ kind: "file", path: tokenFile }, "OIDC token"),
+        RoleSessionName: sessionName,
+      };
+      return aliCloudRequest({ url, action: "AssumeRoleWithOIDC", version: "2015-04-01", parameters }, nowMs);
+    },
+    rejectionOf: (response) => aliCloudRejection(`STS at ${new URL(url).host}`, response),
     isRepeatable: true,
   };
   const { bytes } = await callService(call, context);

@@ -8,8 +8,6 @@ export interface AliCloudCredentialSettings {
   readonly metadataAddress: string | undefined;
   /** URL of the token service. */
   readonly stsEndpoint: string;
-  /** A role to assume with `keys`. */
-  readonly role?: Pick<OidcRole, "roleArn" | "sessionName">;
 }
 
 export interface AliCloudKeyLocations {
