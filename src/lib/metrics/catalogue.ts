@@ -140,6 +140,7 @@ const NODE_GAUGES = {
   "coffer.memory_budget_used_bytes": "Memory that clients occupy, by budget",
   "coffer.memory_budget_limit_bytes": "Size of each memory budget",
   "coffer.lease_overdue_seconds": "Age of the oldest token or lease revocation that is due, on the leader",
+  "coffer.previous_passwords_in_use": "Accounts that work only with their previous password, on the leader",
   "coffer.password_hash_queue": "Password hashes waiting or in progress",
   "coffer.proposals_under_way": "Writes waiting for their outcome, as counted by the request threads",
   "coffer.raft_pending_proposals": "Accepted writes not applied yet",
