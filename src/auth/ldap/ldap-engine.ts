@@ -3,7 +3,7 @@ import { withoutAccents } from "#lib/base/accents.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
-import { bindCredential, bindPasswords, rotateBindPath } from "#sdk/framework/directory/bind-password.ts";
+import { bindCredential, rotateBindPath, withBindPasswords } from "#sdk/framework/directory/bind-password.ts";
 import { type SearchedDirectory, withSomeServer } from "#sdk/framework/directory/server.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { requireSamePolicies, settingsAt } from "#sdk/framework/token-settings.ts";
@@ -69,8 +69,7 @@ async function grantFor(ldap: Ldap, call: ReadCall, credentials: Credentials): P
   if (password.includes("\0") || Math.max(username.length, password.length) > MAX_BYTES) throw wrong();
   const { token } = config;
   const directory = {
-    ...config.directory,
-    bindPasswords: bindPasswords(call.credentials, config.directory),
+    ...withBindPasswords(call.credentials, config.directory),
     loginCompatibility: config.loginCompatibility,
   };
   const ask = () => findUser(ldap.egress, directory, credentials);

@@ -9,7 +9,7 @@ import { storageKey } from "#storage/key-areas.ts";
 import { ABANDONED_AFTER_MS, LATE_MS, markRecord, workKey } from "../model/external-work.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { lateAfterRestoreMs } from "./effects-owner.ts";
-import { attemptOf, type CredentialEntry, phaseOf } from "./rotation.ts";
+import { attemptOf, type CredentialEntry, isFallback, phaseOf } from "./rotation.ts";
 
 export const credentialRecord = jsonRecord<CredentialEntry>("outside-credential", 1);
 
@@ -52,7 +52,12 @@ export function credentialKey({ namespace, accessor, kind, name }: CredentialPla
   return `${credentialPrefix(namespace)}${accessor}/${kind}/${name}`;
 }
 
-/** Writes the record and its entry in the queue of its server. @param after `undefined`: deletes both */
+/** Indexes the credentials for which `isFallback` holds, so that finding them reads no others. */
+export function fallbackPrefix(namespace: string): string {
+  return storageKey("outside", namespace, "fallback/");
+}
+
+/** Writes the record, its task and its index entry. @param after `undefined`: deletes all */
 export function writeCredential(
   transaction: Transaction,
   place: CredentialPlace,
@@ -63,6 +68,9 @@ export function writeCredential(
   const [workBefore, workAfter] = [workOf(place, before), workOf(place, after)];
   if (workBefore !== undefined && workBefore !== workAfter) transaction.delete(workBefore);
   if (workAfter !== undefined && workBefore !== workAfter) transaction.write(markRecord, workAfter, {});
+  const indexKey = `${fallbackPrefix(place.namespace)}${place.accessor}/${place.kind}/${place.name}`;
+  if (after && isFallback(after)) transaction.write(markRecord, indexKey, {});
+  else if (before?.fallbackSinceWallMs !== undefined) transaction.delete(indexKey);
   if (after) transaction.write(credentialRecord, key, after);
   else transaction.delete(key);
 }

@@ -1,8 +1,6 @@
 // Rotates passwords that are due, and completes changes that a request or a former leader left unfinished. An
 // unfinished change keeps its new value, since that may already be active, unless the value is stuck.
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import type { Secret } from "#lib/base/secret.ts";
-import type { Credential } from "#sdk/logical/effects/credentials.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
@@ -20,6 +18,7 @@ import type { CoreThread } from "../state/core-thread.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
+import { type CompletedChange, IneffectiveChange, sendAndConfirm } from "./confirmed-change.ts";
 import {
   credentialKey,
   credentialPrefix,
@@ -36,21 +35,23 @@ import {
   attempted,
   attemptOf,
   type CredentialEntry,
+  FIRST_RETRY_MS,
+  fellBack,
+  isFallback,
   mayArriveLate,
   phaseOf,
   rejected,
+  resent,
   responded,
   superseded,
   UNCERTAIN_MS,
-  uncertain,
 } from "./rotation.ts";
 
-const FIRST_RETRY_MS = 10_000;
 const MAX_RETRY_MS = 3_600_000;
 /** Tolerates a wall clock that was set back a little. */
 const EARLY_MS = 1000;
 
-export interface CredentialWorkOptions extends Pick<CoreThread, "transactor" | "logger"> {
+export interface CredentialWorkOptions extends Pick<CoreThread, "transactor" | "logger" | "pause"> {
   findMount: FindMountOf;
   externalCalls: ExternalCallRunner;
   wallMs(): number;
@@ -58,7 +59,7 @@ export interface CredentialWorkOptions extends Pick<CoreThread, "transactor" | "
 
 interface Change {
   mount: OpenMount;
-  credential: Credential;
+  entry: CredentialEntry;
   next: string;
   /** An earlier statement for this account may still reach the server. */
   mayBeLate: boolean;
@@ -75,27 +76,26 @@ export class CredentialWork implements ExternalWorker {
   async perform(work: ExternalWork): Promise<void> {
     const change = await this.#begin(work);
     if (!change) return;
-    const { mount, credential, next, mayBeLate } = change;
+    const { mount, entry, next, mayBeLate } = change;
     const [kind, name] = placeOf(work);
-    let generated: Secret | undefined;
+    let completed: CompletedChange | undefined;
     try {
       const declared = mount.engine.credentials?.find((one) => one.name === kind);
-      const apply = async (externalCall: ExternalCall) =>
-        isStillPending(externalCall, kind, name, next)
-          ? declared?.apply(mount.instance, name, credential, externalCall)
-          : undefined;
-      generated =
-        (await this.#options.externalCalls.run(mount, credential, apply, { purpose: "change" })) || undefined;
+      const apply = async (call: ExternalCall) => {
+        if (!isStillPending(call, kind, name, next)) return undefined;
+        const send = () => declared?.apply(mount.instance, name, shownCredential(entry), call);
+        const waits = !isFallback(entry);
+        return sendAndConfirm(this.#options, { mount, kind, name, entry, waits, send }, call);
+      };
+      completed = await this.#options.externalCalls.run(mount, entry, apply, { purpose: "change" });
     } catch (error) {
       // A lost response locks clients out, as a lost leader does.
       if (error instanceof EgressError && (wasSent(error) || mayBeLate))
         await this.#with(work, (credentials) => credentials.hurry(kind, name, mayBeLate ? UNCERTAIN_MS : 0));
-      await this.#rejected(work, rejectionIn(error), mayBeLate);
+      await this.#rejected(work, error, mayBeLate);
       return;
     }
-    await this.#with(work, (credentials) =>
-      credentials.settle(kind, name, next, generated && textOf(generated)),
-    );
+    await this.#with(work, (credentials) => credentials.settle(kind, name, next, completed));
   }
 
   async takeOver(work: ExternalWork): Promise<void> {
@@ -135,7 +135,7 @@ export class CredentialWork implements ExternalWorker {
       const running = attempted(started, transaction.nowMs);
       credentials.write(kind, name, running);
       const mayBeLate = mayArriveLate(entry);
-      return { mount, credential: shownCredential(running), next: started.next, mayBeLate };
+      return { mount, entry: running, next: started.next, mayBeLate };
     });
   }
 
@@ -173,7 +173,7 @@ export class CredentialWork implements ExternalWorker {
   ): Promise<CredentialEntry | undefined> {
     const [kind, name] = placeOf(work);
     const { makeNext } = credentials.kindOf(kind) ?? {};
-    const again = uncertain(entry);
+    const again = resent(entry, credentials.nowMs);
     // Clients use the value of a repetition, so only a rotation that is due replaces it.
     if (!makeNext || entry.next === entry.current || !credentials.isStuck(kind, name, entry)) return again;
     try {
@@ -186,12 +186,16 @@ export class CredentialWork implements ExternalWorker {
     }
   }
 
-  async #rejected(work: ExternalWork, reason: string, mayBeLate: boolean): Promise<void> {
+  async #rejected(work: ExternalWork, error: unknown, mayBeLate: boolean): Promise<void> {
+    const reason = rejectionIn(error);
     const [kind, name] = placeOf(work);
     await this.#with(work, (credentials) => {
       const entry = credentials.entry(kind, name);
       if (entry?.next === undefined) return;
-      this.#postpone(credentials, work, responded(entry, mayBeLate, credentials.nowMs), reason);
+      const { nowMs } = credentials;
+      const marked =
+        error instanceof IneffectiveChange ? fellBack(entry, nowMs, this.#options.wallMs()) : entry;
+      this.#postpone(credentials, work, responded(marked, mayBeLate, nowMs), reason);
     });
   }
 

@@ -20,7 +20,8 @@
 //   LATE_MS apart, before it deletes the lease.
 //
 // Password changes take the same steps (new-password.ts), but the leader completes an abandoned one instead
-// of undoing it. Queries (which may repeat), renewals and plugin requests record no intent.
+// of undoing it, and a login confirms each (confirmed-change.ts). Queries (which may repeat), renewals and
+// plugin requests record no intent.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { Effect } from "#sdk/logical/path.ts";
@@ -36,6 +37,7 @@ import type { EffectsOwner } from "./effects-owner.ts";
 import { MountCredentials } from "./mount-credentials.ts";
 import { NewPassword } from "./new-password.ts";
 import { NewSecret, type NewSecretOptions } from "./new-secret.ts";
+import type { PasswordFallbacks } from "./password-fallbacks.ts";
 import { Query } from "./query.ts";
 
 /** How long a handler waits for a rotation before the client gets 503. */
@@ -45,6 +47,7 @@ export interface EffectsOptions
   extends NewSecretOptions,
     Pick<CoreThread, "transactor" | "store" | "barrier" | "pause" | "logTimeMs"> {
   effectsOwner: EffectsOwner;
+  fallbacks: Pick<PasswordFallbacks, "report">;
 }
 
 export class Effects implements EffectService {
@@ -55,13 +58,14 @@ export class Effects implements EffectService {
   }
 
   credentials(transaction: Transaction, namespace: string, mount: OpenMount): Credentials {
-    const { wallMs, logTimeMs, effectsOwner } = this.#options;
+    const { wallMs, logTimeMs, effectsOwner, fallbacks } = this.#options;
     return new MountCredentials({
       transaction,
       namespace,
       mount,
       wallMs: wallMs(),
       isJustRestored: () => effectsOwner.hasStalePasswords && effectsOwner.holdReason() === undefined,
+      onFallback: (...login) => void fallbacks.report(mount, ...login),
       waitWhile: (name, isBusy) =>
         this.#waitWhile({ namespace, mount, name }, isBusy, () => transaction.nowMs + WAIT_MS - logTimeMs()),
     });

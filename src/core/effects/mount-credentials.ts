@@ -10,6 +10,7 @@ import type { OpenMount } from "../model/route.ts";
 import { eventOfRequest } from "../state/event-record.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
+import type { CompletedChange } from "./confirmed-change.ts";
 import {
   type CredentialPlace,
   credentialKey,
@@ -25,7 +26,13 @@ import {
   accepted,
   attemptOf,
   type CredentialEntry,
+  FIRST_RETRY_MS,
+  fellBack,
+  isBeingResent,
+  isFallback,
   phaseOf,
+  rejected,
+  resent,
   superseded,
   takenOver,
   UNCERTAIN_MS,
@@ -42,6 +49,8 @@ export interface MountCredentialsOptions {
   waitWhile?(name: string, isBusy: (latest: MountCredentials) => boolean): VaultError;
   /** Whether the leader is about to queue the passwords of a restored snapshot. Absent: no. */
   isJustRestored?(): boolean;
+  /** Records a login with the previous password, in a transaction of its own. Absent: it is not recorded. */
+  onFallback?(kind: string, name: string, accepted: string): void;
 }
 
 export class MountCredentials implements Credentials {
@@ -59,6 +68,11 @@ export class MountCredentials implements Credentials {
     );
   }
 
+  reportLogin(kind: string, name: string, accepted: string): void {
+    const entry = this.#options.transaction.peek(credentialRecord, credentialKey(this.#place(kind, name)));
+    if (entry?.previous === accepted && !isFallback(entry)) this.#options.onFallback?.(kind, name, accepted);
+  }
+
   /** Clients keep a password until its next change, which may come before the scheduled time. */
   #withEarliestChange(entry: CredentialEntry): CredentialEntry {
     const { changedAtWallMs, nextChangeWallMs, dueAtMs } = entry;
@@ -74,7 +88,10 @@ export class MountCredentials implements Credentials {
   put(kind: string, name: string, { value, connection, width, ...given }: CredentialInForce): void {
     const { changedAtWallMs = this.#options.wallMs } = given;
     const entry = { connection, ...(width !== undefined && { width }), current: textOf(value) };
-    this.write(kind, name, this.#scheduled(kind, name, { ...entry, changedAtWallMs }));
+    const { login, isOwnLogin } = this.kindOf(kind) ?? {};
+    const knownAt = isOwnLogin ? undefined : login?.serversOf(name, this.views.cachedStorage);
+    const known = { ...entry, ...(knownAt !== undefined && { knownAt }), changedAtWallMs };
+    this.write(kind, name, this.#scheduled(kind, name, known));
   }
 
   reschedule(kind: string, name: string, place?: Connection): void {
@@ -156,6 +173,14 @@ export class MountCredentials implements Credentials {
     if (!isRejected) this.hurry(kind, name, UNCERTAIN_MS);
   }
 
+  /** Records that the server has accepted the change to `value`, but only an older password logs in. */
+  keepOlder(kind: string, name: string, value: string): void {
+    const entry = this.entry(kind, name);
+    if (entry?.next !== value) return;
+    const marked = fellBack(entry, this.nowMs, this.#options.wallMs);
+    this.write(kind, name, rejected(marked, this.nowMs + FIRST_RETRY_MS));
+  }
+
   /**
    * Repeats an interrupted rotation early. Only for static accounts: a connection tries both of its
    * passwords, and a leased one has no user.
@@ -168,6 +193,8 @@ export class MountCredentials implements Credentials {
 
   /** Whether to replace the pending value. A password history that has accepted it rejects it forever. */
   isStuck(kind: string, name: string, entry: CredentialEntry): boolean {
+    // A value that has not taken effect yet may still be replicating.
+    if (isFallback(entry)) return false;
     return phaseOf(entry) !== "idle" && attemptOf(entry) === "rejected" && this.isResettable(kind, name);
   }
 
@@ -191,7 +218,7 @@ export class MountCredentials implements Credentials {
     const before = stored && (isReplaced || phase === "reapplying") ? superseded(stored, this) : stored;
     const dueAtMs = nowMs + ABANDONED_AFTER_MS;
     if (before?.next !== undefined) {
-      const joined = { ...uncertain(before), dueAtMs };
+      const joined = { ...resent(before, nowMs), dueAtMs };
       this.write(kind, name, joined);
       return joined;
     }
@@ -211,14 +238,16 @@ export class MountCredentials implements Credentials {
   }
 
   /**
-   * Called when the change to `wanted` is complete and `value` is active. @returns false when the credential
-   * was deleted or set again in the meantime
+   * Called when the change to `wanted` is complete. @returns false when the credential was deleted or set
+   * again in the meantime
    */
-  settle(kind: string, name: string, wanted: string, value: string = wanted): boolean {
+  settle(kind: string, name: string, wanted: string, completed: CompletedChange = {}): boolean {
+    const { generated: value = wanted, knownAt } = completed;
     const before = this.entry(kind, name);
     // Another request or the leader may have completed the same change.
     if (before?.next !== wanted) return before?.current === value;
-    const after = accepted(before, value, this, this.#options.wallMs);
+    const { knownAt: _, ...active } = accepted(before, value, this, this.#options.wallMs);
+    const after = { ...active, ...(knownAt !== undefined && { knownAt }) };
     const isChanged = before.current !== value;
     // Clients see the time of the next rotation, although the repetition is due first.
     if (isChanged && after.repeatAtMs !== undefined)
@@ -234,7 +263,7 @@ export class MountCredentials implements Credentials {
   /** Discards `value`, which was never active. @returns false: another request has joined the change */
   withdraw(kind: string, name: string, value: string): boolean {
     const entry = this.entry(kind, name);
-    if (entry?.next !== value || entry.isDoubtful) return false;
+    if (entry?.next !== value || entry.isDoubtful || isBeingResent(entry)) return false;
     this.#writeScheduled(kind, name, withdrawn(entry, this.nowMs));
     return true;
   }

@@ -1,15 +1,16 @@
 // Changes a password in an external system, once its next value is recorded. If the outcome is unknown, the
 // leader completes the change.
-import { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { CommitOutcome, CoreResponse, StartedEffect } from "../model/core-response.ts";
 import type { EffectOrigin } from "../model/services.ts";
+import type { CoreThread } from "../state/core-thread.ts";
+import { pathFromRoot } from "../state/mount-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
-import type { Transactor } from "../state/transactor.ts";
-import { isStillPending, textOf } from "./credential-entry.ts";
+import { type CompletedChange, IneffectiveChange, sendAndConfirm } from "./confirmed-change.ts";
+import { isStillPending } from "./credential-entry.ts";
 import { failureOf, wasSent } from "./external-call-failure.ts";
 import { MountCredentials } from "./mount-credentials.ts";
 import type { NewSecretOptions } from "./new-secret.ts";
@@ -23,9 +24,8 @@ export interface PasswordEffect {
   entry: CredentialEntry;
 }
 
-type NewPasswordOptions = Pick<NewSecretOptions, "externalCalls" | "wallMs" | "logger"> & {
-  transactor: Transactor;
-};
+type NewPasswordOptions = Pick<NewSecretOptions, "externalCalls" | "wallMs" | "logger"> &
+  Pick<CoreThread, "transactor" | "pause">;
 type Commit = (commitOutcome: CommitOutcome) => Promise<CoreResponse>;
 
 export class NewPassword implements StartedEffect {
@@ -40,27 +40,22 @@ export class NewPassword implements StartedEffect {
   async perform(commit: Commit): Promise<CoreResponse> {
     const { effect, origin, kind, change, entry } = this.#started;
     const { openMount: mount, clientWaitsMs } = origin;
-    const never = { untilWallMs: Number.POSITIVE_INFINITY };
-    let received: unknown;
+    let completed: CompletedChange;
     try {
-      received = await this.#options.externalCalls.run(
+      const conditions = { clientWaitsMs, purpose: "change" } as const;
+      completed = await this.#options.externalCalls.run(
         mount,
         change,
-        async (externalCall) =>
-          isStillPending(externalCall, kind, change.name, entry.next) &&
-          effect.execute(mount.instance, externalCall, never),
-        {
-          clientWaitsMs,
-          purpose: "change",
-        },
+        (call) => this.#send(call),
+        conditions,
       );
     } catch (error) {
+      if (error instanceof IneffectiveChange) throw await this.#keepOlder(error);
       throw failureOf(error, await this.#isUndone(error, commit));
     }
     try {
       return await commit(async (call, transaction) => {
-        const value = received instanceof Secret ? textOf(received) : entry.next;
-        if (!this.#credentials(transaction).settle(kind, change.name, entry.next ?? "", value)) {
+        if (!this.#credentials(transaction).settle(kind, change.name, entry.next ?? "", completed)) {
           throw new VaultError(
             "outcome_unknown",
             "write outcome unknown: the password was set again in the meantime",
@@ -72,6 +67,27 @@ export class NewPassword implements StartedEffect {
       await this.#doubt();
       throw failureOf(error, false);
     }
+  }
+
+  async #send(call: ExternalCall): Promise<CompletedChange> {
+    const { effect, origin, kind, change, entry } = this.#started;
+    const { openMount: mount } = origin;
+    const { name } = change;
+    if (!isStillPending(call, kind, name, entry.next)) return {};
+    const send = async () => effect.execute(mount.instance, call, { untilWallMs: Number.POSITIVE_INFINITY });
+    return sendAndConfirm(this.#options, { mount, kind, name, entry, waits: true, send }, call);
+  }
+
+  /** @returns the error for the client. Without this commit, the leader's retry finds the same. */
+  async #keepOlder(error: IneffectiveChange): Promise<VaultError> {
+    const { transactor, logger } = this.#options;
+    const { origin, kind, change, entry } = this.#started;
+    const fields = { mount: pathFromRoot(origin.openMount.entry), kind, name: change.name };
+    logger.warn("a rotation has had no effect yet, so the previous password stays in use", fields);
+    await transactor
+      .run((now) => this.#credentials(now).keepOlder(kind, change.name, entry.next ?? ""))
+      .catch(() => this.#doubt());
+    return failureOf(error, false);
   }
 
   /** Discards the new value, if it is certainly not active. */

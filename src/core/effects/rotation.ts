@@ -25,8 +25,14 @@ export interface CredentialEntry extends Connection {
   repeatAtMs?: number;
   /** The server has accepted the value that is about to be repeated. */
   isAccepted?: boolean;
+  /** Since this wall time, logins have failed with `next` and succeeded with an older password. */
+  fallbackSinceWallMs?: number;
+  /** The servers that were given `current`. A login check sends it to no others. */
+  knownAt?: string;
 }
 
+/** The pause after a change has failed once. It doubles with each further failure. */
+export const FIRST_RETRY_MS = 10_000;
 /** While the server may have either password, the leader retries and clients read again after this time. */
 export const UNCERTAIN_MS = 5000;
 
@@ -66,7 +72,32 @@ export function attemptOf(entry: CredentialEntry): "rejected" | "restored" | "un
 
 /** Whether an earlier statement for this account may still reach the server. */
 export function mayArriveLate(entry: CredentialEntry): boolean {
-  return entry.isDoubtful === true || attemptOf(entry) === "restored";
+  return entry.isDoubtful === true || attemptOf(entry) === "restored" || isBeingResent(entry);
+}
+
+/** Whether the account works only with an older password. Earlier releases keep the time after a change. */
+export function isFallback(entry: CredentialEntry): boolean {
+  return entry.fallbackSinceWallMs !== undefined && entry.next !== undefined;
+}
+
+/** Whether an attempt to end a fallback has begun, and has had no response. */
+export function isBeingResent(entry: CredentialEntry): boolean {
+  return isFallback(entry) && entry.retryingUntilMs !== undefined;
+}
+
+/** The pending value is sent again. A fallback begins with a response, so no statement is late then. */
+export function resent(entry: CredentialEntry, nowMs: number): CredentialEntry {
+  if (!isFallback(entry) || isBeingResent(entry)) return uncertain(entry);
+  return { ...entry, retryingUntilMs: nowMs + ABANDONED_AFTER_MS };
+}
+
+/** A login has needed an older password. From "idle" to "reapplying"; a pending change continues. */
+export function fellBack(entry: CredentialEntry, nowMs: number, wallMs: number): CredentialEntry {
+  if (isFallback(entry) || entry.current === undefined) return entry;
+  const marked = { ...entry, fallbackSinceWallMs: wallMs };
+  if (entry.next !== undefined) return marked;
+  // The pause limits the writes while only some of a system's servers have the current password.
+  return { ...marked, next: entry.current, repeatAtMs: nowMs, dueAtMs: nowMs + UNCERTAIN_MS };
 }
 
 /** The value is sent again, or got no response. It can no longer be withdrawn. */
@@ -121,7 +152,8 @@ export function accepted(
     ...(current !== undefined && { previous: current }),
     changedAtWallMs: wallMs,
   };
-  const active = { ...without(entry, "repeatAtMs", ...UNTIL_ACCEPTED), ...change, current: value };
+  const cleared = without(entry, "repeatAtMs", "fallbackSinceWallMs", ...UNTIL_ACCEPTED);
+  const active = { ...cleared, ...change, current: value };
   const repeatAtMs = entry.isRestored ? nowMs + LATE_MS : (entry.repeatAtMs ?? time.lateAfterRestoreMs);
   if (repeatAtMs > nowMs)
     return { ...active, next: value, isAccepted: true, repeatAtMs, dueAtMs: repeatAtMs };
@@ -134,9 +166,10 @@ export function accepted(
 
 /** The value was never active. Back to the phase before the rotation; undefined if it created the record. */
 export function withdrawn(entry: CredentialEntry, nowMs: number): CredentialEntry | undefined {
-  const { current, repeatAtMs } = entry;
+  const { current, repeatAtMs = isFallback(entry) ? nowMs : undefined } = entry;
   if (current === undefined) return undefined;
-  return repeatAtMs === undefined ? without(entry, "next") : { ...entry, next: current, dueAtMs: nowMs };
+  if (repeatAtMs === undefined) return without(entry, "next");
+  return { ...entry, next: current, repeatAtMs, dueAtMs: nowMs };
 }
 
 /** The record is from a snapshot. @returns undefined if it has no password to apply */

@@ -187,7 +187,9 @@ export class MountRemoval implements JobKind<Removal> {
       storageKey("settings", namespace, `${uuid}/`),
       ...(accessor === undefined
         ? []
-        : ["credential", "work"].map((part) => storageKey("outside", namespace, `${part}/${accessor}/`))),
+        : ["credential", "fallback", "work"].map((part) =>
+            storageKey("outside", namespace, `${part}/${accessor}/`),
+          )),
     ];
     for (const prefix of prefixes) {
       const keys = await transaction.keys(prefix, left);

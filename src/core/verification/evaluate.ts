@@ -23,6 +23,15 @@ export interface ClusterFacts {
   readonly nowMs: number;
   /** Absent if the schedules are unavailable. */
   readonly snapshots?: readonly ScheduledSnapshots[];
+  /** Absent for the count of findings: they have a metric of their own. */
+  readonly passwordFallbacks?: readonly PreviousPasswordUse[];
+}
+
+interface PreviousPasswordUse {
+  readonly mount: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly sinceWallMs: number;
 }
 
 interface ScheduledSnapshots {
@@ -71,6 +80,7 @@ export function evaluate(verification: Verification, facts: ClusterFacts): reado
     ...ofReplacedKeys(facts),
     ...ofCluster(facts),
     ...(verification.accounts ?? []).flatMap(ofAccounts),
+    ...(facts.passwordFallbacks ?? []).map(ofPreviousPassword),
   ];
 }
 
@@ -290,6 +300,14 @@ function ofAccounts(at: ComparedAccounts): readonly Check[] {
     checks.push(found("skipped", name, "it cannot list its accounts", advice));
   }
   return checks;
+}
+
+function ofPreviousPassword({ mount, kind, name, sinceWallMs }: PreviousPasswordUse): Check {
+  const since = new Date(sinceWallMs).toISOString();
+  const message = `the last ${kind} rotation is not in effect: only the previous password has worked since ${since}`;
+  const advice =
+    "Check that the rotation statements change the account that logs in, and that replicas are current. Coffer keeps both passwords and retries.";
+  return found("warn", `${mount} ${name}`, message, advice);
 }
 
 function namesOf({ count, first }: Found): string {

@@ -3,9 +3,9 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import {
   bindCredential,
-  bindPasswords,
   type DirectoryConfig,
   orRejected,
+  withBindPasswords,
 } from "#sdk/framework/directory/bind-password.ts";
 import { comparable, comparableDn, fillFilter } from "#sdk/framework/directory/names.ts";
 import { type PasswordSchema, withinTime } from "#sdk/framework/directory/password.ts";
@@ -69,8 +69,7 @@ export class LdapMount {
     work: (directory: Directory, config: ConfigRecord) => Promise<T>,
   ): Promise<T> {
     const config = requireConfig(act.cachedStorage);
-    const passwords = bindPasswords(act.credentials, config.directory);
-    const settings = { ...withinTime(config.directory, act.remainingMs()), bindPasswords: passwords };
+    const settings = withBindPasswords(act.credentials, withinTime(config.directory, act.remainingMs()));
     return orRejected(
       withSomeServer(this.egress, settings, async (directory) => {
         await bindAccount(directory, settings);

@@ -7,6 +7,7 @@ import { Effects } from "#core/effects/effects.ts";
 import { EffectsOwner } from "#core/effects/effects-owner.ts";
 import { ExternalCalls } from "#core/effects/external-calls.ts";
 import { ExternalWorkQueues } from "#core/effects/external-work-queues.ts";
+import { PasswordFallbacks } from "#core/effects/password-fallbacks.ts";
 import { applyRestoredPasswords } from "#core/effects/restored-passwords.ts";
 import { releaseUnneededHold } from "#core/effects/unneeded-hold.ts";
 import { AccountComparison } from "#core/leases/account-comparison.ts";
@@ -89,7 +90,8 @@ export function createEffectServices(
     limitsOf: (entry) => mounts.limitsOf(entry),
     restoredAtMs: (nowMs) => effectsOwner.restoredAtMs(nowMs),
   });
-  const effects: Effects = new Effects({ ...shared, effectsOwner, leases });
+  const fallbacks = new PasswordFallbacks({ ...shared, mountsWhere: (...of) => mounts.whoseEngine(...of) });
+  const effects: Effects = new Effects({ ...shared, effectsOwner, leases, fallbacks });
   /** For the leader. */
   const queues = new ExternalWorkQueues({
     ...shared,
@@ -104,7 +106,7 @@ export function createEffectServices(
     mountsWithAccounts: (transaction) =>
       mounts.whoseEngine(transaction, ({ secrets = [] }) => secrets.some(({ isExternal }) => isExternal)),
   });
-  return { leases, effects, effectsOwner, queues, comparison };
+  return { leases, effects, effectsOwner, queues, comparison, fallbacks };
 }
 
 /** An upgrade must not reapply passwords for a failover that an earlier release ran long ago. */

@@ -77,7 +77,15 @@ export function leaderTasks(options: LeaderTasksOptions): readonly BackgroundTas
       logger,
       name: "comparing accounts with leases",
       everyMs: SECOND_MS,
-      work: (_isFirst, signal) => compareAccounts(thread, () => effectServices.comparison.run(signal)),
+      work: (_isFirst, signal) => compareAccounts(thread, () => checkExternalSystems(effectServices, signal)),
+    }),
+    new PeriodicLeaderTask({
+      ...thread,
+      logger,
+      name: "checking the passwords of mounts",
+      everyMs: HOUR_MS,
+      // Later, the daily integrity check does.
+      work: async (isFirst, signal) => (isFirst ? effectServices.fallbacks.probe(signal) : undefined),
     }),
     ...maintenance(thread, parts, audit),
     autopilot,
@@ -85,6 +93,14 @@ export function leaderTasks(options: LeaderTasksOptions): readonly BackgroundTas
     options.schedules.metricsTask,
   ];
   return [...external, ...withoutExternalEffects.map(internal)];
+}
+
+async function checkExternalSystems(
+  { fallbacks, comparison }: ServerServices["effectServices"],
+  signal: AbortSignal,
+) {
+  const [accounts] = await Promise.all([comparison.run(signal), fallbacks.probe(signal)]);
+  return accounts;
 }
 
 const SECOND_MS = 1000;

@@ -112,6 +112,7 @@ function clusterWidePaths(options: AssembleOptions, parts: SystemPathServices): 
     ...verificationPaths(
       async (transaction) => ({
         ...clusterFacts(options, parts),
+        passwordFallbacks: await parts.effectServices.fallbacks.list(transaction),
         snapshots: (await storedSchedules(transaction)).map(({ name, schedule, status }) => ({
           name,
           intervalMs: schedule.interval * 1000,

@@ -3,7 +3,7 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { DIRECTORY } from "#sdk/framework/directory/bind-password.ts";
-import { setPassword } from "#sdk/framework/directory/password.ts";
+import { bindAfterChange, setPassword } from "#sdk/framework/directory/password.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import {
   describeRotation,
@@ -14,14 +14,24 @@ import {
   withRotationFields,
 } from "#sdk/framework/rotation-schedule.ts";
 import { changesCredential, defineCredential } from "#sdk/logical/effects/credential-kind.ts";
-import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
+import type { Directory } from "#sdk/logical/egress.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import { findAccount, type LdapMount, namesBelow, release, requireConfig, take } from "../ldap-mount.ts";
+import {
+  type ConfigRecord,
+  findAccount,
+  type LdapMount,
+  namesBelow,
+  readConfig,
+  release,
+  requireConfig,
+  take,
+} from "../ldap-mount.ts";
 
 const nameFields = { name: text("Name of the role.") };
 const fields = {
@@ -61,18 +71,19 @@ export const staticCredential = defineCredential<LdapMount>({
   describedAt: (name) => [`static-role/${name}`, `static-cred/${name}`],
   event: (name) => ({ type: "ldap/rotate", path: `rotate-role/${name}`, dataPath: `static-cred/${name}` }),
   async apply(mount, name, { next }, externalCall) {
-    const role = readStaticRole(externalCall.cachedStorage, name);
-    if (!role || !next)
-      throw new RejectedCallError("refused", `there is no static role ${JSON.stringify(name)}`);
-    await mount.withDirectory(externalCall, async (directory, config) => {
-      const dn = await findAccount(
-        directory,
-        { cachedStorage: externalCall.cachedStorage, config },
-        role,
-        STATIC_ROLES + name,
-      );
-      await setPassword(directory, dn, utf8Text(next.reveal()), config.directory);
+    if (!next) throw new RejectedCallError("refused", "there is no new password");
+    const password = utf8Text(next.reveal());
+    return withAccount(mount, name, externalCall, async (directory, dn, config) => {
+      await setPassword(directory, dn, password, config.directory);
+      return bindAfterChange(directory, dn, password);
     });
+  },
+  login: {
+    serversOf: (_name, cachedStorage) => readConfig(cachedStorage)?.directory.url,
+    logIn: (mount, name, password, externalCall) =>
+      withAccount(mount, name, externalCall, async (directory, dn) =>
+        (await directory.bind(dn, utf8Text(password.reveal()))) ? "accepted" : "rejected",
+      ),
   },
   makeNext: (mount, _name, { cachedStorage }) => Secret.ofText(mount.newPassword(cachedStorage)),
   nextChange(_mount, name, { cachedStorage, changedAtWallMs, wallMs }) {
@@ -80,6 +91,21 @@ export const staticCredential = defineCredential<LdapMount>({
     return role && nextRotationMs(role.rotation, { changedAtMs: changedAtWallMs, nowMs: wallMs });
   },
 });
+
+async function withAccount<T>(
+  mount: LdapMount,
+  name: string,
+  externalCall: ExternalCall,
+  work: (directory: Directory, dn: string, config: ConfigRecord) => Promise<T>,
+): Promise<T> {
+  const { cachedStorage } = externalCall;
+  const role = readStaticRole(cachedStorage, name);
+  if (!role) throw new RejectedCallError("refused", `there is no static role ${JSON.stringify(name)}`);
+  return mount.withDirectory(externalCall, async (directory, config) => {
+    const dn = await findAccount(directory, { cachedStorage, config }, role, STATIC_ROLES + name);
+    return work(directory, dn, config);
+  });
+}
 
 export const staticPaths = [
   definePath<LdapMount>()(fields, {

@@ -10,7 +10,8 @@ import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type AnyPath, definePath, type WriteCall } from "#sdk/logical/path.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { nextRotationMs, type RotationSchedule } from "../rotation-schedule.ts";
-import { changeBindPassword, type PasswordSchema } from "./password.ts";
+import { changeBindPassword, type PasswordSchema, withinTime } from "./password.ts";
+import { type SearchedDirectory, withSomeServer } from "./server.ts";
 import type { DirectorySettings } from "./settings.ts";
 
 const BIND = "bind";
@@ -40,7 +41,23 @@ export function bindCredential<M extends DirectoryMount>(readConfig: ReadConfig)
         throw new RejectedCallError("refused", "the directory is no longer configured");
       const passwords = valuesOf({ next, current, previous }, directory);
       const change = { passwords, next: textOf(next), timeMs: externalCall.remainingMs() };
-      await orRejected(changeBindPassword(egress, directory, change));
+      const outcome = await orRejected(changeBindPassword(egress, directory, change));
+      return isRotating({ current, next }) ? outcome : undefined;
+    },
+    login: {
+      serversOf: (_name, cachedStorage) => readConfig(cachedStorage)?.directory.url,
+      async logIn({ egress }, _name, password, { cachedStorage, credentials, remainingMs }) {
+        const { directory } = readConfig(cachedStorage) ?? {};
+        if (!directory) return "failed";
+        // A rotation is complete where it is made. A fallback ends when the servers in daily use agree.
+        const url = (isRotating(credentials.find(BIND, BIND)) && directory.rotation_url) || directory.url;
+        const isIn = await withSomeServer(
+          egress,
+          withinTime({ ...directory, url }, remainingMs()),
+          (server) => server.bind(directory.binddn, textOf(password)),
+        );
+        return isIn ? "accepted" : "rejected";
+      },
     },
     makeNext: ({ makePassword }, _name, { cachedStorage }) =>
       Secret.ofText(makePassword(readConfig(cachedStorage)?.directory.password_policy ?? "")),
@@ -50,6 +67,11 @@ export function bindCredential<M extends DirectoryMount>(readConfig: ReadConfig)
       return nextRotationMs(rotation, { changedAtMs: changedAtWallMs, nowMs: wallMs });
     },
   };
+}
+
+function isRotating(credential: Pick<Credential, "current" | "next"> | undefined): boolean {
+  const { current, next } = credential ?? {};
+  return next !== undefined && textOf(next) !== (current && textOf(current));
 }
 
 /** A change that the directory rejects had no effect. */
@@ -106,9 +128,16 @@ export function keepBindPassword(
   credentials.reschedule(BIND, BIND);
 }
 
-/** The passwords that may be valid: the current one and, during a rotation, the next. */
-export function bindPasswords(credentials: ReadCredentials, directory: DirectorySettings): string[] {
-  return valuesOf(credentials.find(BIND, BIND), directory);
+/** The settings, with the passwords that may be valid. */
+export function withBindPasswords(
+  credentials: ReadCredentials,
+  directory: DirectorySettings,
+): SearchedDirectory {
+  return {
+    ...directory,
+    bindPasswords: valuesOf(credentials.find(BIND, BIND), directory),
+    onOtherPassword: (accepted) => credentials.reportLogin?.(BIND, BIND, accepted),
+  };
 }
 
 type Values = Pick<Credential, "current" | "next" | "previous">;
@@ -117,7 +146,7 @@ type Values = Pick<Credential, "current" | "next" | "previous">;
 function valuesOf(credential: Values | undefined, { bindpass }: DirectorySettings): string[] {
   const { current, next, previous } = credential ?? {};
   const others = [next, previous].flatMap((password) => (password ? textOf(password) : []));
-  return [current ? textOf(current) : bindpass, ...others];
+  return [...new Set([current ? textOf(current) : bindpass, ...others])];
 }
 
 function textOf(password: Secret): string {

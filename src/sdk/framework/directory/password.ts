@@ -1,5 +1,6 @@
 // Changes LDAP passwords according to the directory's schema.
 import { utf8 } from "#lib/base/bytes.ts";
+import type { LoginOutcome } from "#sdk/logical/effects/credential-kind.ts";
 import { type Directory, type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { findPrincipal, withSomeServer } from "./server.ts";
 import { DIRECTORY_DEFAULTS, type DirectorySettings } from "./settings.ts";
@@ -17,19 +18,31 @@ export interface PasswordSchema {
   readonly isPhrase?: boolean;
 }
 
-/** @throws EgressError, "refused" if the directory rejected it and nothing changed */
+/**
+ * @returns the outcome of a login with the new password
+ * @throws EgressError, "refused" if the directory rejected it and nothing changed
+ */
 export function changeBindPassword(
   egress: Egress,
   config: DirectorySettings & PasswordSchema,
   { passwords, next, timeMs }: PasswordChange,
-): Promise<void> {
+): Promise<LoginOutcome> {
   const settings = withinTime({ ...config, url: config.rotation_url || config.url }, timeMs);
   return withSomeServer(egress, settings, async (directory) => {
     const inForce = await firstAccepted(directory, config.binddn, passwords);
     if (inForce === undefined) throw new EgressError("refused", "the directory rejected binddn and bindpass");
-    if (inForce === next) return;
+    if (inForce === next) return "accepted";
     await setPassword(directory, await nameOfAccount(directory, config), next, config);
+    return bindAfterChange(directory, config.binddn, next);
   });
+}
+
+/** Uses the connection of the change, since another may lead to a replica. Never rejects. */
+export function bindAfterChange(directory: Directory, name: string, password: string): Promise<LoginOutcome> {
+  return directory.bind(name, password).then(
+    (isIn) => (isIn ? "accepted" : "rejected"),
+    () => "failed",
+  );
 }
 
 /** Limits the LDAP timeouts to the external call's deadline. */

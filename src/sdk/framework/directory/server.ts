@@ -9,6 +9,8 @@ const VERSIONS: Readonly<Record<string, "TLSv1.2" | "TLSv1.3">> = { tls12: "TLSv
 /** A directory and the Bind DN passwords that may be valid, most likely first. */
 export interface SearchedDirectory extends DirectorySettings {
   readonly bindPasswords: readonly string[];
+  /** Called when a bind has needed another password than the first. */
+  readonly onOtherPassword?: (accepted: string) => void;
 }
 
 /** Uses the first reachable server. @throws EgressError */
@@ -52,12 +54,13 @@ function timerMs(seconds: number): number {
 
 export async function bindAccount(
   directory: Directory,
-  { binddn, bindPasswords }: SearchedDirectory,
+  { binddn, bindPasswords, onOtherPassword }: SearchedDirectory,
 ): Promise<void> {
   for (const password of bindPasswords) {
     const isIn = await directory.bind(binddn, password).catch((error: unknown) => {
       throw isRejection(error) ? unusableAccount(error.message) : error;
     });
+    if (isIn && password !== bindPasswords[0]) onOtherPassword?.(password);
     if (isIn) return;
   }
   throw unusableAccount("wrong name or password");

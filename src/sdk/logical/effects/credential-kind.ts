@@ -26,6 +26,21 @@ interface CredentialEvent {
   readonly dataPath: string;
 }
 
+/**
+ * - "relayed": accepted by a proxy or a replica, which may have another password than the server behind it.
+ * - "rejected": the server denied the login. It may do so for the right password too, as for a wrong host.
+ * - "failed": any other error.
+ */
+export type LoginOutcome = "accepted" | "relayed" | "rejected" | "failed";
+
+/** Lets the core confirm a rotation, and find a mount that works only with its previous password. */
+export interface LoginCheck<E> {
+  /** Identifies the servers that a login sends the password to. `undefined`: no login is possible. */
+  serversOf(name: string, cachedStorage: ReadStorageView): string | undefined;
+  /** Logs in on a new connection. An error counts as "failed". */
+  logIn(engine: E, name: string, password: Secret, externalCall: ExternalCall): Promise<LoginOutcome>;
+}
+
 export interface CredentialKind<E> {
   readonly name: string;
   /** The engine logs in with it. It is not reapplied after a restore, since another value may be current. */
@@ -38,14 +53,16 @@ export interface CredentialKind<E> {
    * Sets the password to `credential.next`. Must be idempotent: it is retried with the same value until it
    * succeeds. @throws RejectedCallError
    * @returns the actual value if the server generates it, as with cloud access keys; `credential.next` then
-   * only describes the request
+   * only describes the request. Or the outcome of a login with it, which replaces the first of `login`
    */
   apply(
     engine: E,
     name: string,
     credential: Credential,
     externalCall: ExternalCall,
-  ): Promise<Secret | undefined> | Promise<void>;
+  ): Promise<Secret | LoginOutcome | undefined> | Promise<void>;
+  /** Absent: a rotation is complete when `apply` succeeds. */
+  readonly login?: LoginCheck<E>;
   /** Paths in the mount that describe it. The rotation overview shows it to callers who may read one. */
   describedAt?(name: string): readonly string[];
   /** The event to emit after a rotation. Absent: none. */

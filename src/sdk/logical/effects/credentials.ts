@@ -31,6 +31,11 @@ export interface CredentialInForce extends Connection {
 /** A mount's credentials, by kind and name. */
 export interface ReadCredentials {
   find(kind: string, name: string): Credential | undefined;
+  /**
+   * Call after a login that may have needed the previous password. If `accepted` is that one, the core
+   * reports it and sets the current one again. Absent: the data is read-only.
+   */
+  reportLogin?(kind: string, name: string, accepted: string): void;
 }
 
 export interface Credentials extends ReadCredentials {

@@ -40,6 +40,13 @@ function judged(changes: Record<string, Partial<NodeReport>>, of: ClusterFacts =
   );
 }
 
+test("a mount on its previous password is named", () => {
+  const passwordFallbacks = [{ mount: "database/", kind: "root", name: "shop", sinceWallMs: 0 }];
+  assert.deepEqual(judged({}, { ...facts, passwordFallbacks }), [
+    "warn database/ shop: the last root rotation is not in effect: only the previous password has worked since 1970-01-01T00:00:00.000Z",
+  ]);
+});
+
 test("nodes that are well need nothing", () => {
   assert.deepEqual(judged({}), []);
 });

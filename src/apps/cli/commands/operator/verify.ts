@@ -18,7 +18,7 @@ export const verify = defineCommand({
   summary: "Run an integrity check on a running cluster",
   description: [
     "Each node decrypts all of its data and checks it against the Raft log. The leader then compares the nodes' data, clocks, settings and versions, and compares leases with the accounts in external systems. The check also reports expiring certificates, low disk space, and missing audit devices or snapshots. Each finding includes a remedy.",
-    "The check is safe at any time: it uses little CPU time and changes no secrets or external accounts. The cluster also runs it once a day. A node that is unreachable or does not report in time is listed as not checked.",
+    "The check is safe at any time: it uses little CPU time and changes no secrets. If a mount works only with its previous password, the leader sets the current one again. The cluster also runs it once a day. A node that is unreachable or does not report in time is listed as not checked.",
     "The exit code is 0 without findings, 1 for failures, and 2 for warnings or a timeout. Missing recovery keys and an installation that does not verify reads do not affect it.",
   ],
   examples: [

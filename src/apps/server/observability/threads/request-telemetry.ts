@@ -30,6 +30,7 @@ import { auditVolumeGauges } from "../metrics/audit.ts";
 import { CertificateFigures } from "../metrics/certificates.ts";
 import { MountScan } from "../metrics/mount-scan.ts";
 import { OverdueLeases } from "../metrics/overdue-leases.ts";
+import { PreviousPasswords } from "../metrics/previous-passwords.ts";
 import { SecretExpiryFigures } from "../metrics/secret-expiry.ts";
 import { meterCache } from "../metrics/storage.ts";
 import { jobGauges, mountGauges, usageGauges } from "../metrics/usage.ts";
@@ -256,9 +257,10 @@ export class RequestTelemetry {
       return latest ? usageGauges(latest, { nowMs, maxSeries, labelsLeaseNamespaces }) : [];
     });
     const overdue = new OverdueLeases(thread);
-    instruments.meter.gauges(() => overdue.gauges);
+    const passwords = new PreviousPasswords(thread);
+    instruments.meter.gauges(() => [...overdue.gauges, ...passwords.gauges]);
     // Counting comes first, since it loads the mount table into the cache in time slices.
-    const scan = new MountScan({ ...local, figures: [mounts, certificates, secrets, overdue] });
+    const scan = new MountScan({ ...local, figures: [mounts, certificates, secrets, overdue, passwords] });
     return { scan, jobs, certificates, secrets };
   }
 
