@@ -3,12 +3,19 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import { parseDurationMs } from "#lib/base/duration.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
+import type { LoginOutcome } from "#sdk/logical/effects/credential-kind.ts";
 import type { Credential, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import { valuesToTry } from "#sdk/logical/effects/credentials.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import { type ConnectionRecord, ROOT, requireKnown, widthOf } from "./config/connection-record.ts";
+import {
+  type ConnectionRecord,
+  ROOT,
+  readConnection,
+  requireKnown,
+  widthOf,
+} from "./config/connection-record.ts";
 import { pluginOf } from "./plugins/all.ts";
 import { type DatabasePlugin, type Line, LoginRejected, type Session } from "./plugins/plugin.ts";
 import { type ExternalCallTime, SessionPool } from "./plugins/session-pool.ts";
@@ -26,8 +33,15 @@ interface Views {
 interface OpenServer {
   readonly generation: string;
   readonly pool: SessionPool;
-  /** The most recent known passwords. */
-  passwords: readonly string[];
+  readonly warned: Set<string>;
+  /** As of the most recent call. */
+  login: Login;
+}
+
+interface Login {
+  /** To be tried in this order. */
+  readonly passwords: readonly string[];
+  onSuccess?(accepted: string, session: Session): void;
 }
 
 export class DatabaseMount {
@@ -49,21 +63,54 @@ export class DatabaseMount {
     // A pooler opens server connections with the password of the last login, so a rotation needs a new one.
     const login = root?.current && sha256Text(root.current.reveal());
     const server = this.#serverOf(name, connection, `${connection.generation}/${login}`);
-    server.passwords = passwordsOf(root);
+    const { credentials } = externalCall;
+    // The account of a deleted connection may have a new owner, whose password Coffer must not change.
+    const isDeleted = readConnection(externalCall.cachedStorage, name) === undefined;
+    server.login = {
+      passwords: passwordsOf(root),
+      onSuccess: (accepted, { warnings = [] }) => {
+        if (!isDeleted) credentials.reportLogin?.(ROOT, name, accepted);
+        for (const reason of warnings.filter((one) => !server.warned.has(one))) {
+          server.warned.add(reason);
+          this.context.logger.warn("a setting of a database connection is ignored", {
+            connection: name,
+            reason,
+          });
+        }
+      },
+    };
     return server.pool.use(externalCall, (session) => work(session, connection));
   }
 
   /** Logs in once, with unsaved settings. */
-  async useOnce(
+  async useOnce<T>(
     { connection, passwords }: { connection: ConnectionRecord; passwords: readonly string[] },
     time: ExternalCallTime,
-    work: (session: Session) => Promise<void> = async (session) => session.verify?.(time.remainingMs()),
-  ): Promise<void> {
-    const pool = this.#poolOf(connection, () => passwords);
+    work: (session: Session) => Promise<T>,
+  ): Promise<T> {
+    const pool = this.#poolOf(connection, () => ({ passwords }));
     try {
-      await pool.use(time, work);
+      return await pool.use(time, work);
     } finally {
       pool.close();
+    }
+  }
+
+  /** Tries one password on a new connection. @throws if the server gives no verdict */
+  async tryLogin(
+    connection: ConnectionRecord,
+    password: string,
+    time: ExternalCallTime,
+  ): Promise<LoginOutcome> {
+    try {
+      // The login has succeeded, even if the account may run no query.
+      const isRelayed = await this.useOnce({ connection, passwords: [password] }, time, async (session) =>
+        session.isRelayed?.().catch(() => true),
+      );
+      return isRelayed ? "relayed" : "accepted";
+    } catch (error) {
+      if (error instanceof LoginRejected) return "rejected";
+      throw error;
     }
   }
 
@@ -79,14 +126,15 @@ export class DatabaseMount {
     known?.pool.close();
     const server: OpenServer = {
       generation,
-      pool: this.#poolOf(connection, () => server.passwords),
-      passwords: [],
+      pool: this.#poolOf(connection, () => server.login),
+      warned: new Set(),
+      login: { passwords: [] },
     };
     this.#servers.set(name, server);
     return server;
   }
 
-  #poolOf(connection: ConnectionRecord, passwords: () => readonly string[]): SessionPool {
+  #poolOf(connection: ConnectionRecord, login: () => Login): SessionPool {
     const plugin = pluginOf(connection.plugin);
     const settings = plugin.settingsOf(connection.details);
     const { max_idle_connections: idle = 0, max_connection_lifetime: lifetime = 0 } = connection.details;
@@ -97,7 +145,7 @@ export class DatabaseMount {
       programs: this.context.databases,
       maxIdle: Math.min(Number(idle) || widthOf(connection), widthOf(connection)),
       maxLifetimeMs: typeof lifetimeMs === "number" ? lifetimeMs : 0,
-      connect: (line) => logIn(plugin, settings, passwords(), line),
+      connect: (line) => logIn(plugin, settings, login(), line),
     });
   }
 }
@@ -106,21 +154,25 @@ export class DatabaseMount {
 async function logIn(
   plugin: DatabasePlugin,
   settings: unknown,
-  passwords: readonly string[],
+  { passwords, onSuccess }: Login,
   line: Line,
 ): Promise<Session> {
   const [first = "", ...others] = passwords;
   try {
-    return await plugin.connect(settings, first, line);
+    const session = await plugin.connect(settings, first, line);
+    onSuccess?.(first, session);
+    return session;
   } catch (error) {
     // A proxy may report a wrong password with any code.
     if (!(error instanceof RejectedCallError) || others.length === 0) throw error;
-    return logIn(plugin, settings, others, line).catch((later: unknown) => {
-      throw later instanceof LoginRejected ? error : later;
-    });
+    return logIn(plugin, settings, { passwords: others, ...(onSuccess && { onSuccess }) }, line).catch(
+      (later: unknown) => {
+        throw later instanceof LoginRejected ? error : later;
+      },
+    );
   }
 }
 
 export function passwordsOf(credential: Credential | undefined): string[] {
-  return credential ? valuesToTry(credential).map((value) => utf8Text(value.reveal())) : [];
+  return [...new Set(credential && valuesToTry(credential).map((value) => utf8Text(value.reveal())))];
 }

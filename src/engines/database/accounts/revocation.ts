@@ -1,9 +1,13 @@
-// Revokes a dynamic credential. The role's statements always run, and only the database's own response to a
-// drop proves that an account is gone: Coffer's user may not be allowed to see it.
+// Revokes a dynamic credential. The account is locked first, since dropping it may fail or wait. The role's
+// statements always run, and only the database's own response to a drop proves that an account is gone:
+// Coffer's user may not be allowed to see it.
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import type { DatabaseMount } from "../database-mount.ts";
+import type { Session } from "../plugins/plugin.ts";
 import { promptly } from "../plugins/session-pool.ts";
 import { storedRoles } from "../roles/role.ts";
 import { statementsOf } from "../statements/statement-list.ts";
@@ -27,6 +31,8 @@ interface RoleStatements {
 const NAME = /\{\{(?:user)?name\}\}/;
 const ACCOUNT_STATEMENT =
   /\b(?:CREATE|DROP)\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}(?:["'`\]\s;]|$)/i;
+const ENDS_LOGIN =
+  /\bDROP\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}|\{\{(?:user)?name\}\}[^;]{0,80}\b(?:NOLOGIN|ACCOUNT\s+LOCK|DISABLE)\b/i;
 
 export async function accountExists(
   mount: DatabaseMount,
@@ -44,10 +50,28 @@ export async function lockAccount(
   facts: AccountFacts,
   call: ExternalCall,
 ): Promise<void> {
-  const { revocation } = statementsFor(facts, call);
-  await mount.withDatabase(facts.connection, call, async (session) =>
-    session.lock?.(facts.username, revocation),
+  await mount.withDatabase(facts.connection, call, (session) =>
+    lock(session, facts, statementsFor(facts, call)),
   );
+}
+
+/** @returns whether the account is locked. A failure must not prevent the drop. */
+async function lock(
+  session: Session,
+  { username, scopes }: AccountFacts,
+  role: RoleStatements,
+): Promise<boolean> {
+  const { revocation } = role;
+  // A name without a random part is issued again, and its statements may keep the account for that.
+  const isKept =
+    revocation.length > 0 && !isGeneratedName(username) && !ENDS_LOGIN.test(revocation.join(";"));
+  try {
+    return !isKept && (await session.lock?.(username, { scopes, ...role })) === true;
+  } catch (error) {
+    const isAnswered = error instanceof EgressError && error.failure === "unusable answer";
+    if (isAnswered || error instanceof RejectedCallError) return false;
+    throw error;
+  }
 }
 
 export async function revokeAccount(
@@ -57,9 +81,11 @@ export async function revokeAccount(
 ): Promise<"absent" | undefined> {
   const { username, connection, scopes } = facts;
   const role = statementsFor(facts, call);
+  let isLocked = false;
   const drop = (statements: readonly string[]) =>
     mount.withDatabase(connection, call, async (session) => {
       const isAbsent = isAccount(role) && !(await promptly(session.exists(username)));
+      isLocked ||= await lock(session, facts, role);
       const origin = { scopes, creation: role.creation };
       const outcome = await session.drop(username, statements, call.remainingMs(), origin);
       return isAbsent ? "absent" : (outcome ?? undefined);
@@ -67,10 +93,11 @@ export async function revokeAccount(
   try {
     return await drop(role.revocation);
   } catch (error) {
+    if (!(error instanceof RejectedCallError)) throw error;
     // Unlike the default statements, a role's may fail because the account is already gone.
-    const mayBeGone = error instanceof RejectedCallError && role.revocation.length > 0;
-    if (!mayBeGone || (await accountExists(mount, facts, call))) throw error;
-    return await drop([]);
+    if (role.revocation.length > 0 && !(await accountExists(mount, facts, call))) return await drop([]);
+    if (!isLocked || error.rejection === "not kept") throw error;
+    throw new RejectedCallError(error.rejection, `${error.message}; the account is locked`, { cause: error });
   }
 }
 

@@ -23,6 +23,7 @@ import { pemOfJson } from "../plugins/pem-bundle.ts";
 import { type ConnectionDetails, textIn } from "../plugins/plugin.ts";
 import { isSecretDetail, programDetails } from "../plugins/program/program-details.ts";
 import type { ExternalCallTime } from "../plugins/session-pool.ts";
+import { literalPlaceholders, NAMES } from "../statements/literal-placeholders.ts";
 import { CONFIG_FIELDS, DETAIL_FIELDS } from "./config-fields.ts";
 import {
   CONNECTIONS,
@@ -102,7 +103,7 @@ const configPath = definePath<DatabaseMount>()(fields, {
   exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(CONNECTIONS + name),
   operations: {
     read: reads(showConfig, { summary: "Read the settings of a connection, without passwords." }),
-    update: queriesExternal<DatabaseMount, ConfigFields, void>(
+    update: queriesExternal<DatabaseMount, ConfigFields, readonly string[]>(
       { ask: verify, commitOutcome: saveConfig },
       { summary: "Create or change a connection. It is tested, unless verify_connection is false." },
     ),
@@ -143,23 +144,26 @@ function showConfig(
   };
 }
 
-/** Tests the login with the settings to be stored. */
+/** Tests the login with the settings to be stored. @returns the warnings of the session */
 async function verify(
   mount: DatabaseMount,
   call: ReadCall<ConfigFields>,
   time: ExternalCallTime,
-): Promise<void> {
+): Promise<readonly string[]> {
   const { cachedStorage, credentials, fields } = call;
   const record = changed(mount, call);
   await accountName(record, { displayName: "token", role: "role" }, mount.context.wallMs());
   // Only its static roles have passwords.
-  if (!record.verifiesConnection || isSelfManaged(record)) return;
+  if (!record.verifiesConnection || isSelfManaged(record)) return [];
   const isKnown = cachedStorage.has(CONNECTIONS + (fields.name ?? ""));
   const stored = isKnown ? credentials.find(ROOT, fields.name ?? "") : undefined;
   const known = fields.password === undefined ? passwordsOf(stored) : [];
   const passwords = known.length > 0 ? known : [fields.password ?? ""];
   try {
-    await mount.useOnce({ connection: record, passwords }, time);
+    return await mount.useOnce({ connection: record, passwords }, time, async (session) => {
+      await session.verify?.(time.remainingMs());
+      return session.warnings ?? [];
+    });
   } catch (error) {
     if (!(error instanceof RejectedCallError || error instanceof EgressError)) throw error;
     const reason = `error creating database object: error verifying connection: ${error.message}`;
@@ -169,7 +173,7 @@ async function verify(
 
 function saveConfig(
   mount: DatabaseMount,
-  _response: unknown,
+  ofSession: readonly string[],
   call: WriteCall<ConfigFields>,
 ): Response | undefined {
   const { cachedStorage, credentials, fields } = call;
@@ -185,12 +189,17 @@ function saveConfig(
   credentials.reschedule(ROOT, name);
   credentials.retryRejected(name);
   call.emitEvent("database/config-write", { metadata: { name } });
-  if (!hasPassword(String(record.details.connection_url ?? ""))) return undefined;
-  call.warn(
-    "Password found in connection_url, use a templated url to enable root rotation and prevent read access to password information.",
-  );
-  return {};
+  const warnings = [
+    ...(hasPassword(String(record.details.connection_url ?? "")) ? [PASSWORD_IN_URL] : []),
+    ...ofSession,
+    ...literalPlaceholders("root_rotation_statements", record.rootRotationStatements, [...NAMES, "password"]),
+  ];
+  for (const warning of warnings) call.warn(warning);
+  return warnings.length > 0 ? {} : undefined;
 }
+
+const PASSWORD_IN_URL =
+  "Password found in connection_url, use a templated url to enable root rotation and prevent read access to password information.";
 
 function deleteConfig(
   mount: DatabaseMount,

@@ -102,7 +102,8 @@ const TEMPLATE = "{{password}}";
 export function withoutPassword(address: string): string {
   return address
     .replace(LOGIN, (whole, before: string, password: string, after: string) =>
-      password === TEMPLATE || password === "" ? whole : `${before}xxxxx${after}`,
+      // A parameter may contain an @ too, as in `sql_mode=@@global.sql_mode`.
+      `${password}@`.startsWith(`${TEMPLATE}@`) || password === "" ? whole : `${before}xxxxx${after}`,
     )
     .replace(KEYWORD, (whole, before: string, password: string) =>
       password.includes(TEMPLATE) ? whole : `${before}xxxxx`,

@@ -21,6 +21,8 @@ import {
   ROOT,
   readConnection,
   requireConnection,
+  requireKnown,
+  serversOf,
   storeConnection,
   widthOf,
 } from "./connection-record.ts";
@@ -44,6 +46,20 @@ export const rootCredential = defineCredential<DatabaseMount>({
         externalCall.remainingMs(),
       ),
     );
+    // The account may be limited to one connection, which the confirming login needs.
+    mount.forget(name);
+  },
+  login: {
+    serversOf(name, cachedStorage) {
+      const connection = readConnection(cachedStorage, name);
+      return connection && serversOf(connection).join();
+    },
+    logIn: (mount, name, password, externalCall) =>
+      mount.tryLogin(
+        requireKnown(externalCall.cachedStorage, name),
+        utf8Text(password.reveal()),
+        externalCall,
+      ),
   },
   makeNext: ({ context }, name, { cachedStorage }) =>
     Secret.ofText(context.makePassword(requireConnection(cachedStorage, name).passwordPolicy)),

@@ -22,6 +22,8 @@ export interface DatabasePlugin<S = unknown> {
   readonly namesAccounts?: true;
   /** Coffer logs in with a key in the settings, which can only be changed where it was created. */
   readonly hasOwnKey?: true;
+  /** Statements are JSON, in which no placeholder is filled in. */
+  readonly hasLiteralStatements?: true;
   readonly defaultName: string;
   /** Reads and checks the details. @throws VaultError invalid_request that names the field */
   settingsOf(details: ConnectionDetails): S;
@@ -52,6 +54,10 @@ export interface Line {
 
 /** An authenticated session. Methods throw RejectedCallError only on proof: see `unknownOutcome`. */
 export interface Session {
+  /** The settings that the server has not applied, and why. */
+  readonly warnings?: readonly string[];
+  /** Whether the login was checked by a proxy or a replica, whose passwords may lag. Absent: no. */
+  isRelayed?(): Promise<boolean>;
   /** Logs in again, if `connect` may have reused an earlier login. */
   verify?(remainingMs: number): Promise<void>;
   create(account: NewAccount, remainingMs: number): Promise<void>;
@@ -72,8 +78,11 @@ export interface Session {
     remainingMs: number,
     origin?: AccountOrigin,
   ): Promise<void> | Promise<"absent" | undefined>;
-  /** Denies logins ahead of `drop`, if these revocation statements would. */
-  lock?(username: string, statements: readonly string[]): Promise<void>;
+  /**
+   * Denies logins ahead of `drop`. It must not create an account that is gone. Absent: the database cannot.
+   * @returns whether an account was locked
+   */
+  lock?(username: string, origin: AccountOrigin): Promise<boolean>;
   setCredential(change: CredentialUpdate, remainingMs: number): Promise<void>;
   extend(extension: Extension, remainingMs: number): Promise<void>;
 }
@@ -83,6 +92,7 @@ export interface AccountOrigin {
   readonly scopes?: readonly string[] | undefined;
   /** The role's current statements, which may have changed since. */
   readonly creation?: readonly string[];
+  readonly revocation?: readonly string[];
 }
 
 /** The credential as statements may name it. */

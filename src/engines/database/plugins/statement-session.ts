@@ -4,6 +4,7 @@ import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { fillEach, type StatementValues } from "../statements/fill-statement.ts";
 import type { SqlSyntax } from "../statements/sql-text.ts";
 import {
+  type AccountOrigin,
   type CredentialUpdate,
   type CredentialValues,
   type Extension,
@@ -16,6 +17,7 @@ import {
 interface UsualStatements {
   readonly syntax: SqlSyntax;
   readonly create?: readonly string[];
+  readonly lock?: readonly string[];
   readonly drop?: readonly string[];
   readonly setPassword: readonly string[];
   /** For accounts that log in with a key. */
@@ -46,6 +48,12 @@ export abstract class StatementSession implements Session {
       const rollback = orUsual(rollbackStatements, drop);
       throw await rolledBack(error, () => this.run("rollback_statements", rollback, this.valuesOf(username)));
     }
+  }
+
+  async lock(username: string, _origin?: AccountOrigin): Promise<boolean> {
+    const { lock = [] } = this.#usual;
+    await this.run("revocation_statements", lock, this.valuesOf(username));
+    return lock.length > 0;
   }
 
   async drop(username: string, statements: readonly string[]): Promise<"absent" | undefined> {

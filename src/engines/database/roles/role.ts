@@ -7,9 +7,10 @@ import { holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
 import { choice, multiline } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
+import { readConnection } from "../config/connection-record.ts";
 import type { DatabaseMount } from "../database-mount.ts";
-import { emptyPlaceholders } from "../statements/fill-statement.ts";
-import { statementsOf } from "../statements/statement-list.ts";
+import { pluginOf } from "../plugins/all.ts";
+import { literalPlaceholders, NAMES, OF_CREDENTIAL } from "../statements/literal-placeholders.ts";
 import { staticRoles } from "../static/static-credential.ts";
 import {
   type CredentialSettings,
@@ -72,10 +73,16 @@ export const rolePaths = defineRoles<DatabaseMount>()({
   deleted: ({ emitEvent }, name) => emitEvent("database/role-delete", { metadata: { name } }),
 });
 
-function warningsOf(role: RoleRecord): string[] {
-  const empty = emptyPlaceholders(statementsOf(role.creation), role.credential.type);
+/** @param plugin absent: the connection does not exist yet */
+function warningsOf(role: RoleRecord, plugin: string | undefined): string[] {
+  const all = [...NAMES, "expiration", OF_CREDENTIAL[role.credential.type]];
+  const isLiteral = plugin !== undefined && pluginOf(plugin).hasLiteralStatements;
+  const isPostgresql = plugin === undefined || plugin === "postgresql-database-plugin";
   return [
-    ...(empty.length > 0 ? [`creation_statements: there is no value for ${empty.join(", ")}`] : []),
+    ...literalPlaceholders("creation_statements", role.creation, isLiteral ? [] : all),
+    ...literalPlaceholders("revocation_statements", role.revocation, NAMES),
+    ...literalPlaceholders("rollback_statements", role.rollback, isPostgresql ? all : NAMES),
+    ...literalPlaceholders("renew_statements", role.renewal, [...NAMES, "expiration"]),
     ...(role.maxTtlSeconds > 0 && role.defaultTtlSeconds > role.maxTtlSeconds
       ? ["default_ttl is longer than max_ttl: accounts are valid for max_ttl"]
       : []),
@@ -99,5 +106,6 @@ function saveRole(_mount: DatabaseMount, call: WriteCall<RoleFields>): undefined
   if (role.connection === "") throwInvalid("database name is required");
   storedRoles.write(cachedStorage, name, role);
   call.emitEvent(`database/role-${known ? "update" : "create"}`, { metadata: { name } });
-  for (const warning of warningsOf(role)) call.warn(warning);
+  for (const warning of warningsOf(role, readConnection(cachedStorage, role.connection)?.plugin))
+    call.warn(warning);
 }

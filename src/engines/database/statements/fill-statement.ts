@@ -1,29 +1,14 @@
 // Fills placeholders such as `"{{name}}"` and `'{{password}}'` in role statements. Users control parts of
 // names, and passwords may contain any character, so each value is quoted for its context.
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import type { CredentialType } from "../plugins/plugin.ts";
 import { closingOf, piecesOf, type SqlPiece, type SqlSyntax } from "./sql-text.ts";
 
 /** By placeholder. */
 export type StatementValues = Readonly<Record<string, string>>;
 
 const PLACEHOLDER = /\{\{([a-z_]+)\}\}/g;
-/** The additional placeholder for each type of credential. */
-const ALWAYS = ["name", "username", "expiration"];
-const OF_CREDENTIAL: Readonly<Record<CredentialType, string>> = {
-  password: "password",
-  rsa_private_key: "public_key",
-  client_certificate: "subject",
-};
 /** Characters without a special meaning in any language. */
 const HARMLESS = /^[\w.:+@ -]*$/;
-
-/** Placeholders without a value where accounts get credentials of this type. */
-export function emptyPlaceholders(statements: readonly string[], type: CredentialType): string[] {
-  const known = [...ALWAYS, OF_CREDENTIAL[type]];
-  const found = statements.flatMap((statement) => [...statement.matchAll(PLACEHOLDER)]);
-  return found.filter(([, name = ""]) => !known.includes(name)).map(([whole]) => whole);
-}
 
 /** @throws VaultError invalid_request if a value is not allowed at its place in the statement */
 export function fillStatement(statement: string, values: StatementValues, syntax: SqlSyntax): string {

@@ -15,6 +15,8 @@ import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { newRsaKey } from "../accounts/new-credential.ts";
 import {
+  type ConnectionRecord,
+  hasPassword,
   isSelfManaged,
   readConnection,
   requireAllowed,
@@ -22,6 +24,7 @@ import {
   serversOf,
 } from "../config/connection-record.ts";
 import { type DatabaseMount, passwordsOf } from "../database-mount.ts";
+import { pluginOf } from "../plugins/all.ts";
 import type { CredentialValues, Session } from "../plugins/plugin.ts";
 import type { CredentialSettings } from "../roles/credential-config.ts";
 import { statementsOf } from "../statements/statement-list.ts";
@@ -62,8 +65,18 @@ export const staticCredential = defineCredential<DatabaseMount>({
     if (!isSelfManaged(record)) return mount.withDatabase(connection, externalCall, work);
     const [before, after] = [role.loginServers, serversOf(record)];
     if (before) requireKnownServers({ secret: "password", before, after });
-    const own = { ...record, details: { ...record.details, username } };
-    await mount.useOnce({ connection: own, passwords: passwordsOf(credential) }, externalCall, work);
+    const own = { connection: asUser(record, username), passwords: passwordsOf(credential) };
+    await mount.useOnce(own, externalCall, work);
+  },
+  login: {
+    serversOf(name, cachedStorage) {
+      const connection = loginOf(name, cachedStorage);
+      return connection && serversOf(connection).join();
+    },
+    async logIn(mount, name, password, externalCall) {
+      const connection = loginOf(name, externalCall.cachedStorage);
+      return connection ? mount.tryLogin(connection, utf8Text(password.reveal()), externalCall) : "failed";
+    },
   },
   async makeNext(mount, name, { cachedStorage }) {
     const role = staticRoles.find(cachedStorage, name);
@@ -75,6 +88,27 @@ export const staticCredential = defineCredential<DatabaseMount>({
     return role && nextRotationMs(role.rotation, { changedAtMs: changedAtWallMs, nowMs: wallMs });
   },
 });
+
+function asUser(connection: ConnectionRecord, username: string): ConnectionRecord {
+  return { ...connection, details: { ...connection.details, username } };
+}
+
+/** The settings with which a role's account logs in. `undefined`: the connection's do not allow that. */
+function loginOf(name: string, cachedStorage: ReadStorageView): ConnectionRecord | undefined {
+  const role = staticRoles.find(cachedStorage, name);
+  const connection = role && readConnection(cachedStorage, role.connection);
+  if (!connection || role.credential.type !== "password") return undefined;
+  const { hasOwnKey, namesAccounts: isExternal, settingsOf } = pluginOf(connection.plugin);
+  // An external plugin's only login is that of an administrator.
+  if (hasOwnKey || isExternal || hasPassword(String(connection.details.connection_url ?? "")))
+    return undefined;
+  const { loginServers } = role;
+  const isMoved = loginServers && !serversOf(connection).every((one) => loginServers.includes(one));
+  if (isSelfManaged(connection) && isMoved) return undefined;
+  // The address may name Coffer's own user, whom failed logins could lock out.
+  const [one, other] = ["a", "b"].map((user) => JSON.stringify(settingsOf(asUser(connection, user).details)));
+  return one === other ? undefined : asUser(connection, role.username);
+}
 
 /** A new password, or a new key as PEM. */
 export async function nextCredential(

@@ -29,6 +29,7 @@ import {
 import type { DatabaseMount } from "../database-mount.ts";
 import { credentialSettings, describeCredentialConfig } from "../roles/credential-config.ts";
 import { storedRoles } from "../roles/role.ts";
+import { literalPlaceholders, NAMES, OF_CREDENTIAL } from "../statements/literal-placeholders.ts";
 import {
   nextCredential,
   STATIC,
@@ -136,6 +137,7 @@ async function saveRole(
   const { isOwnLogin, ...servers } = loginOf(call, { before, connection, db: changed.connection });
   const role = { ...changed, skipsImportRotation: skips ?? false, ...servers };
   staticRoles.write(cachedStorage, name, role);
+  warnOfPlaceholders(call, role);
   const isKept = !before && role.skipsImportRotation;
   if (isKept || isOwnLogin) takePassword(call, role);
   if (!before && !isKept) return changeOf(mount, { name, role, cachedStorage });
@@ -178,6 +180,14 @@ function takePassword(
     throwInvalid("password: the current password of the account is missing");
   const width = widthOf(connection);
   credentials.put(STATIC, name, { connection: role.connection, width, value: Secret.ofText(value) });
+}
+
+function warnOfPlaceholders(
+  { warn }: WriteCall<RoleFields>,
+  { statements, credential }: StaticRoleRecord,
+): void {
+  const known = [...NAMES, OF_CREDENTIAL[credential.type]];
+  for (const warning of literalPlaceholders("rotation_statements", statements, known)) warn(warning);
 }
 
 function emitCreated({ fields: { name = "" }, emitEvent }: WriteCall<RoleFields>): undefined {

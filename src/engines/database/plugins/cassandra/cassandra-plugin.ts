@@ -105,6 +105,7 @@ async function connectTo(
 const USUAL = {
   syntax: { hasBackslashes: false, isPostgresql: false },
   create: ["CREATE USER '{{username}}' WITH PASSWORD '{{password}}' NOSUPERUSER"],
+  lock: ["ALTER ROLE '{{username}}' WITH LOGIN = false"],
   drop: ["DROP USER IF EXISTS '{{username}}'"],
   setPassword: ["ALTER USER '{{username}}' WITH PASSWORD '{{password}}'"],
 };

@@ -31,6 +31,7 @@ export const couchbasePlugin: DatabasePlugin<CouchbaseSettings> = {
   names: ["couchbase-database-plugin"],
   credentialTypes: ["password"],
   needsStatements: false,
+  hasLiteralStatements: true,
   supportsExpiration: false,
   defaultName:
     '{{printf "V_%s_%s_%s_%s" (printf "%s" .DisplayName | uppercase | truncate 64) (printf "%s" .RoleName | uppercase | truncate 64) (random 20 | uppercase) (unix_time) | truncate 128}}',

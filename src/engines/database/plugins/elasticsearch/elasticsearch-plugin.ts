@@ -24,6 +24,7 @@ export const elasticsearchPlugin: DatabasePlugin<ElasticsearchSettings> = {
   names: ["elasticsearch-database-plugin"],
   credentialTypes: ["password"],
   needsStatements: true,
+  hasLiteralStatements: true,
   supportsExpiration: false,
   defaultName:
     '{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 15) (.RoleName | truncate 15) (random 20) (unix_time) | truncate 100 }}',
@@ -102,6 +103,11 @@ class ElasticsearchSession implements Session {
   async names(): Promise<readonly string[]> {
     const users = await this.#call({ method: "GET", path: "/user", field: "username" });
     return Object.keys(users as object);
+  }
+
+  lock(username: string): Promise<boolean> {
+    const path = `${pathOf("user", username)}/_disable`;
+    return isFound(this.#call({ method: "PUT", path, field: "revocation" }));
   }
 
   async drop(username: string): Promise<"absent" | undefined> {

@@ -1,5 +1,6 @@
 // InfluxDB 1.x, whose users are managed with InfluxQL (docs.influxdata.com/influxdb/v1/administration).
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
 import type { ApiServer } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { readPemBundle } from "../pem-bundle.ts";
@@ -92,6 +93,12 @@ class InfluxdbSession extends StatementSession {
 
   async names(): Promise<readonly string[]> {
     return (await this.#users()).map(([name]) => String(name));
+  }
+
+  /** InfluxDB cannot disable a user, so it gets a password that nobody knows. */
+  override async lock(username: string): Promise<boolean> {
+    await this.setCredential({ username, credential: { password: randomBase62(32) }, statements: [] });
+    return true;
   }
 
   override async drop(username: string, statements: readonly string[]): Promise<"absent" | undefined> {

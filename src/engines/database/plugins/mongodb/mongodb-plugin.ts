@@ -39,6 +39,7 @@ export const mongodbPlugin: DatabasePlugin<MongodbSettings> = {
   names: ["mongodb-database-plugin"],
   credentialTypes: ["password"],
   needsStatements: true,
+  hasLiteralStatements: true,
   supportsExpiration: false,
   defaultName:
     '{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 15) (.RoleName | truncate 15) (random 20) (unix_time) | replace "." "-" | truncate 100 }}',

@@ -31,6 +31,7 @@ export const mongodbatlasPlugin: DatabasePlugin<AtlasSettings> = {
   credentialTypes: ["password"],
   hasOwnKey: true,
   needsStatements: true,
+  hasLiteralStatements: true,
   supportsExpiration: false,
   defaultName: '{{ printf "v-%s-%s" (.RoleName | truncate 15) (random 20) | truncate 20 }}',
   settingsOf(details) {

@@ -86,7 +86,12 @@ class MssqlSession extends StatementSession {
 
   constructor(connection: DriverConnection, isContained: boolean) {
     const kind = isContained ? "USER" : "LOGIN";
-    super({ syntax: SYNTAX, setPassword: [`ALTER ${kind} [{{username}}] WITH PASSWORD = '{{password}}'`] });
+    const lock = [isContained ? "REVOKE CONNECT FROM [{{name}}]" : "ALTER LOGIN [{{name}}] DISABLE"];
+    super({
+      syntax: SYNTAX,
+      lock,
+      setPassword: [`ALTER ${kind} [{{username}}] WITH PASSWORD = '{{password}}'`],
+    });
     this.#connection = connection;
     this.#isContained = isContained;
   }
@@ -121,7 +126,7 @@ class MssqlSession extends StatementSession {
     if (first && (!isVisible || (await this.exists(username)))) throw first;
   }
 
-  /** Disables the login first, then finds its sessions and its users in all databases. */
+  /** Finds the login's sessions and its users in all databases. */
   async #removalOf(username: string, isVisible: boolean): Promise<string[]> {
     const values = { name: username };
     const fill = (statement: string, more: StatementValues = {}) =>
@@ -129,7 +134,6 @@ class MssqlSession extends StatementSession {
     // A role can create a user without a login even if `contained_db` is not set.
     if (this.#isContained || !isVisible) return [fill("DROP USER IF EXISTS [{{name}}]")];
     const field = "revocation_statements";
-    await this.#ask(field, "ALTER LOGIN [{{name}}] DISABLE", values);
     const sessions = await this.#ask(
       field,
       "SELECT session_id FROM sys.dm_exec_sessions WHERE login_name = N'{{name}}'",

@@ -18,6 +18,7 @@ import {
 import { createdHosts } from "./account-hosts.ts";
 import { MysqlSession } from "./mysql-session.ts";
 import { readAddress, type ServerAddress } from "./server-address.ts";
+import { prepareSession } from "./session-variables.ts";
 
 interface MysqlSettings extends ServerAddress {
   readonly caPem: string;
@@ -105,11 +106,7 @@ async function logIn(settings: MysqlSettings, given: string, line: Line): Promis
   // The socket detects the loss of an idle session.
   connection.on("error", () => {});
   const wait = Math.max(1, Math.ceil(line.remainingMs() / 1000));
-  // Value quoting depends on the first of these settings.
-  await connection.query(
-    `SET SESSION sql_mode = REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', ''), lock_wait_timeout = ${wait}`,
-  );
-  return new MysqlSession(connection);
+  return new MysqlSession(connection, await prepareSession(connection, settings.variables ?? [], wait));
 }
 
 function tlsOf({ tls, caPem, pairPem, isUnverified }: MysqlSettings): object {
@@ -123,6 +120,7 @@ function tlsOf({ tls, caPem, pairPem, isUnverified }: MysqlSettings): object {
 }
 
 function failureOf(error: unknown, { place }: MysqlSettings): Error {
+  if (error instanceof RejectedCallError) return error;
   const { errno = 0, code, sqlState, message } = error as Partial<QueryError & { sqlState: string }>;
   if (LOGIN_ERRORS.includes(errno))
     return new LoginRejected(`username, password: the server rejected the login: ${message}`, {

@@ -4,19 +4,25 @@ import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { fillEach } from "../../statements/fill-statement.ts";
-import { type AccountOrigin, unknownOutcome, withoutSecrets } from "../plugin.ts";
+import { type AccountOrigin, type CredentialUpdate, unknownOutcome, withoutSecrets } from "../plugin.ts";
 import { StatementSession } from "../statement-session.ts";
 import { dropsUser, namedHosts, SYNTAX } from "./account-hosts.ts";
 
-const USUAL = {
-  syntax: SYNTAX,
-  setPassword: ["ALTER USER '{{username}}'@'%' IDENTIFIED BY '{{password}}'"],
-};
+const SET_PASSWORD = "ALTER USER '{{username}}'@'%' IDENTIFIED BY '{{password}}'";
+const SET_PASSWORD_AT_HOST = "ALTER USER '{{username}}'@'{{host}}' IDENTIFIED BY '{{password}}'";
+const USUAL = { syntax: SYNTAX, setPassword: [SET_PASSWORD] };
 const REVOCATION = "revocation_statements";
 const REVOKE = "REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'{{host}}'";
+const LOCK = "ALTER USER '{{name}}'@'{{host}}' ACCOUNT LOCK";
+const REVOKE_ROLE = "REVOKE '{{role}}'@'{{role_host}}' FROM '{{name}}'@'{{host}}'";
+const GRANTED_ROLES = "SELECT from_user AS role, from_host AS host FROM mysql.role_edges WHERE to_user = ?";
+/** Without access to that table, Coffer can have granted only its own roles. */
+const OWN_ROLES = "SELECT role_name AS role, role_host AS host FROM information_schema.applicable_roles";
 const DROP = "DROP USER '{{name}}'@'{{host}}'";
 const CANNOT_USER = 1396;
 const CANNOT_REVOKE_ALL = 1269;
+/** MySQL 8 and later do not drop the definer of a view, routine or trigger. */
+const IS_DEFINER = 4006;
 /** For the table, and for a column. */
 const SELECT_DENIED = [1142, 1143];
 /** The first also covers other options, such as --skip-grant-tables. */
@@ -29,7 +35,7 @@ const REJECTED_ERRORS = [
   // Passwords, their policies and authentication plugins.
   ...[1372, 1524, 1699, 1819, 1820, 1827, 3638, 3891, 3892, 3893],
   // Accounts, roles and definers.
-  ...[1268, 1449, 1470, 1961, 1962, 3162, 3163, 3523, 3530, 3619, 4006],
+  ...[1268, 1449, 1470, 1961, 1962, 3162, 3163, 3523, 3530, 3619, IS_DEFINER],
   // Other objects, invalid values and lock timeouts.
   ...[1007, 1008, 1094, 1095, 1193, 1205, 1210, 1221, 1243, 1267, 1295, 1364, 1366, 1525],
 ];
@@ -37,11 +43,39 @@ const REJECTED_ERRORS = [
 const IS_REPLICA = "CONCAT(@@global.read_only) NOT IN ('0', 'OFF')";
 
 export class MysqlSession extends StatementSession {
+  readonly warnings: readonly string[];
   readonly #connection: Connection;
 
-  constructor(connection: Connection) {
+  constructor(connection: Connection, warnings: readonly string[] = []) {
     super(USUAL);
     this.#connection = connection;
+    this.warnings = warnings;
+  }
+
+  /** A proxy that checks logins itself greets its clients with connection IDs of its own. */
+  async isRelayed(): Promise<boolean> {
+    const text = `SELECT ${IS_REPLICA} AS replica, CONNECTION_ID() AS id`;
+    const [[row]] = await this.#connection.query<RowDataPacket[]>(text);
+    return Boolean(row?.replica) || Number(row?.id) !== this.#connection.threadId;
+  }
+
+  /**
+   * Coffer's own user may also exist at a specific host, which the server prefers. The account at `%` must
+   * change too: other nodes may log in with it, and it has the same password.
+   */
+  override async setCredential(change: CredentialUpdate): Promise<void> {
+    const { username, credential, statements } = change;
+    const host = statements.length === 0 ? await this.#ownHost(username) : undefined;
+    if (host === undefined || host === "%") return super.setCredential(change);
+    const values = { ...this.valuesOf(username, credential), host };
+    await this.run("rotation_statements", [SET_PASSWORD, SET_PASSWORD_AT_HOST], values);
+  }
+
+  /** @returns undefined if this session has logged in as another user */
+  async #ownHost(username: string): Promise<string | undefined> {
+    const [[row]] = await this.#connection.query<RowDataPacket[]>("SELECT CURRENT_USER() AS account");
+    const [, name, host] = /^(.*)@([^@]*)$/s.exec(String(row?.account)) ?? [];
+    return name === username ? host : undefined;
   }
 
   /**
@@ -77,11 +111,47 @@ export class MysqlSession extends StatementSession {
     }
   }
 
+  /** Servers before MySQL 5.7.6 and MariaDB 10.4.2 reject the statement. */
+  override async lock(name: string, origin: AccountOrigin = {}): Promise<boolean> {
+    let isLocked = false;
+    for (const host of await this.#hostsOf(name, candidateHosts(origin)))
+      if (await isAccepted(this.run(REVOCATION, [LOCK], { name, host }))) isLocked = true;
+    return isLocked;
+  }
+
   override async drop(
     username: string,
     statements: readonly string[],
     _remainingMs?: number,
-    { scopes: hosts, creation = [] }: AccountOrigin = {},
+    origin: AccountOrigin = {},
+  ): Promise<"absent" | undefined> {
+    try {
+      return await this.#drop(username, statements, origin);
+    } catch (error) {
+      const { errno } = ((error as Error).cause ?? {}) as Partial<QueryError>;
+      if (errno === IS_DEFINER) await this.#restrict(username, { ...origin, revocation: statements });
+      throw error;
+    }
+  }
+
+  /** A lock does not affect open sessions, and REVOKE ALL leaves roles. */
+  async #restrict(name: string, origin: AccountOrigin): Promise<void> {
+    const granted = await this.#visibleRows(GRANTED_ROLES, name);
+    const roles = granted.length > 0 ? granted : await this.#visibleRows(OWN_ROLES, name);
+    for (const host of await this.#hostsOf(name, candidateHosts(origin))) {
+      await isAccepted(this.run(REVOCATION, [REVOKE], { name, host }));
+      for (const row of roles) {
+        const values = { name, host, role: String(row.role), role_host: String(row.host) };
+        // Mandatory roles cannot be revoked, and their errors are of no known kind.
+        await this.run(REVOCATION, [REVOKE_ROLE], values).catch(() => {});
+      }
+    }
+  }
+
+  async #drop(
+    username: string,
+    statements: readonly string[],
+    { scopes: hosts, creation = [] }: AccountOrigin,
   ): Promise<"absent" | undefined> {
     const named = hosts ?? namedHosts([...creation, ...statements]);
     if (statements.length > 0 && named.length === 0) return super.drop(username, statements);
@@ -100,18 +170,20 @@ export class MysqlSession extends StatementSession {
     );
   }
 
-  /** @returns whether an account was dropped */
-  async #dropAt(name: string, hosts: readonly string[]): Promise<boolean> {
+  async #hostsOf(name: string, hosts: readonly string[]): Promise<ReadonlySet<string>> {
     // A name without a random part may belong to another user at another host.
     const listed = isGeneratedName(name)
       ? await this.#visibleRows("SELECT host AS host FROM mysql.user WHERE user = ?", name)
       : [];
+    return new Set([...hosts, ...listed.map((row) => String(row.host))]);
+  }
+
+  /** @returns whether an account was dropped */
+  async #dropAt(name: string, hosts: readonly string[]): Promise<boolean> {
     let isDropped = false;
-    for (const host of new Set([...hosts, ...listed.map((row) => String(row.host))])) {
-      // Restricts the account in case it cannot be dropped, as the definer of a view.
-      await this.run(REVOCATION, [REVOKE], { name, host }).catch((error: unknown) => {
-        if (!(error instanceof RejectedCallError)) throw error;
-      });
+    for (const host of await this.#hostsOf(name, hosts)) {
+      // Open sessions outlive their account, and servers that cannot lock it may not drop it either.
+      await isAccepted(this.run(REVOCATION, [REVOKE], { name, host }));
       if (await foundAccount(this.run(REVOCATION, [DROP], { name, host }))) isDropped = true;
     }
     return isDropped;
@@ -129,6 +201,20 @@ export class MysqlSession extends StatementSession {
           : rejection;
       }
     }
+  }
+}
+
+function candidateHosts({ scopes, creation = [], revocation = [] }: AccountOrigin): readonly string[] {
+  return scopes ?? [...namedHosts([...creation, ...revocation]), "%"];
+}
+
+async function isAccepted(statement: Promise<void>): Promise<boolean> {
+  try {
+    await statement;
+    return true;
+  } catch (error) {
+    if (error instanceof RejectedCallError) return false;
+    throw error;
   }
 }
 

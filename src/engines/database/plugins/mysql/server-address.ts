@@ -3,6 +3,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { SocketPlace } from "#sdk/logical/egress.ts";
 import { type ConnectionDetails, type LoginTemplate, loginOf, textIn } from "../plugin.ts";
+import { type Variable, variablesIn } from "./session-variables.ts";
 
 export interface ServerAddress extends LoginTemplate {
   readonly place: SocketPlace;
@@ -11,18 +12,22 @@ export interface ServerAddress extends LoginTemplate {
   readonly tls: "off" | "on" | "unverified" | "preferred";
   /** The server may request the password in clear text, as for PAM or LDAP accounts. */
   readonly sendsClearPassword: boolean;
+  readonly variables?: readonly Variable[];
 }
 
 const FORM =
   /^(?:(?<login>.*)@)?(?:(?<net>[a-z0-9]*)(?:\((?<address>[^()]*)\))?)?\/(?<database>[^/?]*)(?:\?(?<query>.*))?$/s;
 const TLS: Readonly<Record<string, ServerAddress["tls"]>> = {
   "": "off",
+  0: "off",
   false: "off",
+  1: "on",
   true: "on",
   "skip-verify": "unverified",
   preferred: "preferred",
 };
 const DEFAULT_PORT = 3306;
+const DEFAULT_SOCKET = "/tmp/mysql.sock";
 /** Options that are enabled by default. */
 const NARROWING = ["allowNativePasswords"];
 
@@ -48,7 +53,15 @@ export function readAddress(details: ConnectionDetails): ServerAddress {
   if (words.has("serverPubKey"))
     throwInvalid("connection_url: serverPubKey is not supported by Coffer: use tls=true");
   const sendsClearPassword = isTrue(words.get("allowCleartextPasswords"));
-  return { ...loginOf(details, written), place: placeOf(net, address), database, tls, sendsClearPassword };
+  const variables = variablesIn(words);
+  return {
+    ...loginOf(details, written),
+    place: placeOf(net, address),
+    database,
+    tls,
+    sendsClearPassword,
+    ...(variables.length > 0 && { variables }),
+  };
 }
 
 /** As Go's driver reads it. */
@@ -57,7 +70,10 @@ function isTrue(text: string | null): boolean {
 }
 
 function placeOf(net: string, address: string): SocketPlace {
-  if (net === "unix") return { path: address };
+  if (net === "unix") return { path: address || DEFAULT_SOCKET };
+  // An IPv6 address needs no brackets without a port.
+  if (/^[\da-f]*:[\da-f]*:[\da-f:]*$/i.test(address) && address.includes("::"))
+    return placeOf(net, `[${address}]`);
   if (!["tcp", "tcp4", "tcp6", ""].includes(net))
     throwInvalid("connection_url: expected tcp(host:port) or unix(/path)");
   if (address.includes(","))

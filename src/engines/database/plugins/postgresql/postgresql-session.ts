@@ -126,8 +126,6 @@ const EXTEND = [`ALTER ROLE "{{username}}" VALID UNTIL '{{expiration}}'`];
 const LOCK = [`ALTER ROLE "{{username}}" NOLOGIN`];
 /** Reserved for locking an account, however long its revocation statements take. */
 const LOCK_ACCOUNT_MS = 5000;
-const ENDS_LOGIN =
-  /\bDROP\s+(?:ROLE|USER)\s+(?:IF\s+EXISTS\s+)?"?\{\{(?:user)?name\}\}["\s;]|\{\{(?:user)?name\}\}"?\s+(?:WITH\s+)?NOLOGIN\b/i;
 /** No account can be changed now: the server has become a standby, or has no memory or disk left. */
 const UNABLE_CODES = /^(?:25006|53...)$/;
 /** Also detects a proxy that routes reads to standbys and writes to the primary. */
@@ -174,15 +172,16 @@ export class PostgresqlSession implements Session {
     return rows.length > 0 ? rows.map(({ rolname }) => rolname) : undefined;
   }
 
-  async lock(username: string, statements: readonly string[]): Promise<void> {
-    if (statements.length === 0 || ENDS_LOGIN.test(`${statements.join(";")};`))
-      await this.#denyLogin(username);
+  /** A pooler gives its clients process IDs of its own. */
+  async isRelayed(): Promise<boolean> {
+    const text = "SELECT pg_backend_pid() AS pid, pg_is_in_recovery() AS standby";
+    const { rows } = await this.#client.query<{ pid: number; standby: boolean }>(text);
+    const { processID } = this.#client as Client & { processID?: number };
+    return rows[0]?.standby === true || rows[0]?.pid !== processID;
   }
 
   async drop(username: string, statements: readonly string[], remainingMs: number): Promise<void> {
     const field = "revocation_statements";
-    // The statements take effect only at their commit, which may be minutes away.
-    await this.lock(username, statements);
     const change =
       statements.length > 0
         ? { field, statements, values: { name: username, username } }
@@ -195,10 +194,8 @@ export class PostgresqlSession implements Session {
         // If a standby serves reads, only the attempt shows that the account is already gone.
         if ((await this.exists(username)) !== true) return this.#dropRest(username, change, remainingMs);
       }
-      const isLocked = error instanceof RejectedCallError && (await this.#restrict(username));
-      throw isLocked
-        ? new RejectedCallError("refused", `${error.message}; the account is locked`, { cause: error })
-        : error;
+      if (error instanceof RejectedCallError) await this.#restrict(username);
+      throw error;
     }
   }
 
@@ -218,22 +215,20 @@ export class PostgresqlSession implements Session {
     }
   }
 
-  /** If an account cannot be dropped, for example because it owns a table, it is locked. */
-  async #restrict(username: string): Promise<boolean> {
+  /** If an account cannot be dropped, for example because it owns a table, it loses its privileges. */
+  async #restrict(username: string): Promise<void> {
     try {
       await this.#client.query("ROLLBACK");
-      if (!(await this.#denyLogin(username))) return false;
+      if (!(await this.lock(username))) return;
     } catch {
-      return false;
+      return;
     }
     const rights = await grantsOf(this.#client, username);
     // Restricts open sessions, one of which may have caused the rejection.
     await this.#run({ field: "", statements: rights, values: {} }, LOCK_ACCOUNT_MS).catch(() => {});
-    return true;
   }
 
-  /** @returns false if the server rejects it */
-  async #denyLogin(username: string): Promise<boolean> {
+  async lock(username: string): Promise<boolean> {
     try {
       await this.#run(
         { field: "revocation_statements", statements: LOCK, values: { username } },

@@ -34,6 +34,7 @@ export const redisPlugin: DatabasePlugin<RedisSettings> = {
   names: ["redis-database-plugin", "valkey-database-plugin"],
   credentialTypes: ["password"],
   needsStatements: false,
+  hasLiteralStatements: true,
   supportsExpiration: false,
   defaultName:
     '{{ printf "V_%s_%s_%s_%s" (.DisplayName | truncate 15) (.RoleName | truncate 15) (random 20) (unix_time) | uppercase | truncate 64 }}',

@@ -53,8 +53,12 @@ export class RedisSession implements Session {
     return (await this.#call("username", ["ACL", "USERS"], "")) as string[];
   }
 
+  /** There is no `lock`, because SETUSER would create a user again that another call has just deleted. */
   async drop(username: string): Promise<void> {
-    await this.#call("revocation", ["ACL", "DELUSER", username], "");
+    await this.#call("revocation", ["ACL", "DELUSER", username], "").catch(async (error: unknown) => {
+      if (error instanceof RejectedCallError) await this.#disable(username).catch(() => {});
+      throw error;
+    });
     try {
       await this.#keep();
     } catch (error) {
@@ -72,6 +76,13 @@ export class RedisSession implements Session {
 
   /** Accounts have no expiration time in Redis. */
   async extend(): Promise<void> {}
+
+  /** Open sessions lose their commands too. */
+  async #disable(username: string): Promise<void> {
+    if (!(await this.exists(username))) return;
+    await this.#call("revocation", ["ACL", "SETUSER", username, "OFF", "-@all"], "");
+    await this.#keep();
+  }
 
   async #keep(): Promise<void> {
     const command = this.#persist;

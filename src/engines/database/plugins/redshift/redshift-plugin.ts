@@ -24,6 +24,7 @@ export const redshiftPlugin: DatabasePlugin<PostgresqlSettings> = {
 
 const USUAL = {
   syntax: { hasBackslashes: false, isPostgresql: true },
+  lock: [`ALTER USER "{{name}}" PASSWORD DISABLE`],
   setPassword: [`ALTER USER "{{name}}" WITH PASSWORD '{{password}}'`],
   extend: [`ALTER USER "{{name}}" VALID UNTIL '{{expiration}}'`],
 };
@@ -55,6 +56,11 @@ class RedshiftSession extends StatementSession {
   async names(): Promise<readonly string[]> {
     const { rows } = await this.#client.query<{ usename: string }>("SELECT usename FROM pg_user");
     return rows.map(({ usename }) => usename);
+  }
+
+  /** Every error has the code of a conflict, so one for a missing user would be retried. */
+  override async lock(username: string): Promise<boolean> {
+    return (await this.exists(username)) && super.lock(username);
   }
 
   /** Revokes as much as possible before an error prevents the rest. */

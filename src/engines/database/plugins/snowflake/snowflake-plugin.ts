@@ -75,6 +75,7 @@ interface SnowflakeSettings {
 
 const USUAL = {
   syntax: { hasBackslashes: true, isPostgresql: false, hasBareNames: true },
+  lock: ["ALTER USER {{name}} SET DISABLED = TRUE"],
   drop: ["DROP USER IF EXISTS {{name}}"],
   setPassword: ["ALTER USER {{name}} SET PASSWORD = '{{password}}'"],
   setKey: ["ALTER USER {{name}} SET RSA_PUBLIC_KEY = '{{public_key}}'"],
