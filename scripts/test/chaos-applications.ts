@@ -9,11 +9,12 @@ import { missingClocks } from "#test/cluster/faked-clocks.ts";
 import { leave } from "#test/command/leave.ts";
 import { readOptions } from "#test/command/read-options.ts";
 import { vaultProgram } from "#test/compare/vault-program.ts";
+import { mysqlMissing } from "#test/databases/mysql.ts";
 import { pgbouncerMissing } from "#test/databases/pgbouncer.ts";
 import { postgresqlMissing } from "#test/databases/postgresql.ts";
 
 const options = readOptions({ seed: Date.now() % 1_000_000, seeds: 1, minutes: 0, program: "bin/coffer" });
-const missing = postgresqlMissing() || pgbouncerMissing() || missingClocks();
+const missing = postgresqlMissing() || pgbouncerMissing() || mysqlMissing() || missingClocks();
 if (missing) leave(2, missing);
 const vault = vaultProgram() ?? leave(2, "Vault is not installed: run .ci/install, or set VAULT_PROGRAM");
 const programs = { coffer: resolve(options.program), vault };

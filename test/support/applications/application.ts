@@ -12,6 +12,7 @@ import { until } from "#test/until.ts";
 import { type Environment, MAX_TTL_SECONDS, TIMEOUT_MS, TTL_SECONDS } from "./environment.ts";
 import { type Check, Violation } from "./judge.ts";
 import type { Watched } from "./leak-watch.ts";
+import { queryMysql } from "./mysql-accounts.ts";
 import type { KvWriter } from "./observers.ts";
 
 export interface ApplicationOptions {
@@ -25,6 +26,8 @@ const LOGIN = "{{ .Data.username }} {{ .Data.password }}";
 const TEMPLATES = {
   account: `{{ with secret "database/creds/app" }}${LOGIN}{{ end }}`,
   "static-account": `{{ with secret "database/static-creds/reports" }}${LOGIN}{{ end }}`,
+  "mysql-account": `{{ with secret "database/creds/shop" }}${LOGIN}{{ end }}`,
+  "mysql-static-account": `{{ with secret "database/static-creds/shop-reports" }}${LOGIN}{{ end }}`,
   certificate:
     '{{ with secret "pki/issue/app" "common_name=app.test" }}{{ .Data.certificate }}\n{{ .Data.private_key }}{{ end }}',
   "service-token":
@@ -97,6 +100,8 @@ export class Application implements AsyncDisposable {
       check("account", 2, (account) => this.#useAccount(account)),
       // Each rotation causes a short outage, until the agent has written the new password.
       check("static-account", 2, (account) => query(this.#environment.pooler.port, account)),
+      check("mysql-account", 2, (account) => queryMysql(this.#environment.mysql, account, true)),
+      check("mysql-static-account", 2, (account) => queryMysql(this.#environment.mysql, account, false)),
       check("certificate", 3, (pem) => verifyCertificate(pem, this.#environment.caPem)),
       check("token", logins, (token) => this.#useToken(token)),
       check("service-token", logins, (token) => this.#useToken(readsOnce ? first : token)),

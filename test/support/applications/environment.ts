@@ -1,5 +1,5 @@
-// What the applications depend on: three nodes behind a load balancer, their transit peer, and PostgreSQL
-// behind PgBouncer.
+// What the applications depend on: three nodes behind a load balancer, their transit peer, PostgreSQL
+// behind PgBouncer, and MySQL.
 import { Secret } from "#lib/base/secret.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
@@ -7,9 +7,11 @@ import { FakedClocks } from "#test/cluster/faked-clocks.ts";
 import { LoadBalancer } from "#test/cluster/load-balancer.ts";
 import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
 import { UnsealPeer } from "#test/cluster/unseal-peer.ts";
+import { Mysql } from "#test/databases/mysql.ts";
 import { Pgbouncer } from "#test/databases/pgbouncer.ts";
 import { Postgresql } from "#test/databases/postgresql.ts";
 import { until } from "#test/until.ts";
+import { mysqlRequests, prepareMysql } from "./mysql-accounts.ts";
 
 export interface Environment {
   readonly folder: string;
@@ -18,6 +20,7 @@ export interface Environment {
   readonly clocks: FakedClocks;
   readonly database: Postgresql;
   readonly pooler: Pgbouncer;
+  readonly mysql: Mysql;
   /** Connects through the load balancer. */
   readonly root: VaultClient;
   readonly caPem: string;
@@ -39,6 +42,7 @@ export const TIMEOUT_MS = 10_000;
 
 const POLICY = [
   "database/creds/app",
+  "database/creds/shop",
   "database/static-creds/*",
   "pki/issue/app",
   "auth/token/create/service",
@@ -62,6 +66,8 @@ export async function startEnvironment(
     CREATE ROLE job_manager SUPERUSER LOGIN PASSWORD 'first';
     CREATE TABLE orders (id int); CREATE ROLE reports LOGIN; GRANT SELECT ON orders TO reports`);
   const pooler = resources.use(await Pgbouncer.start(database, poolMode));
+  const mysql = resources.use(await Mysql.start());
+  await prepareMysql(mysql);
   const peer = resources.use(await UnsealPeer.start());
   const clocks = new FakedClocks(folder);
   const cluster = resources.use(
@@ -77,13 +83,13 @@ export async function startEnvironment(
   const address = `http://127.0.0.1:${resources.use(await LoadBalancer.before(ports)).port}`;
   const token = Secret.ofText(cluster.rootToken);
   const root = resources.use(new VaultClient({ address, token, timeoutMs: TIMEOUT_MS, retries: 0 }));
-  for (const [path, body] of setupRequests(pooler))
+  for (const [path, body] of setupRequests(pooler, mysql))
     await until(path, () => root.post(path, body).then(() => true));
   const caPem = String((await root.read("pki/cert/ca"))?.data?.certificate);
-  return { folder, cluster, peer, clocks, database, pooler, root, caPem, env };
+  return { folder, cluster, peer, clocks, database, pooler, mysql, root, caPem, env };
 }
 
-function setupRequests(pooler: Pgbouncer): [path: string, body: JsonObject][] {
+function setupRequests(pooler: Pgbouncer, mysql: Mysql): [path: string, body: JsonObject][] {
   const connection = { ...pooler.config, password: "first", allowed_roles: "*", rotation_period: 25 };
   return [
     ["sys/policies/acl/app", { policy: POLICY }],
@@ -101,5 +107,6 @@ function setupRequests(pooler: Pgbouncer): [path: string, body: JsonObject][] {
     ["database/roles/app", { ...ACCOUNT, default_ttl: TTL_SECONDS, max_ttl: MAX_TTL_SECONDS }],
     ["database/roles/job", { ...ACCOUNT, db_name: "jobs", default_ttl: 10 }],
     ["database/static-roles/reports", { db_name: "app", username: "reports", rotation_period: 40 }],
+    ...mysqlRequests(mysql, { default_ttl: TTL_SECONDS, max_ttl: MAX_TTL_SECONDS }),
   ];
 }

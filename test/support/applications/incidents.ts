@@ -13,7 +13,7 @@ const CORRECTION_MS = 5000;
 
 /** Every seed has all incidents, in its own order. Later rounds restart no node, which would hide a leak. */
 export function incidentsOf(environment: Environment, random: SeededRandom, round: number): Incident[] {
-  const { cluster, peer, pooler, database, clocks, root } = environment;
+  const { cluster, peer, pooler, database, mysql, clocks, root } = environment;
   const stepSeconds = random.pick([3600, -3600]);
   const post = async (path: string): Promise<void> => {
     await until(path, () => root.post(path).then(() => true), REQUEST_MS, 1000);
@@ -25,7 +25,7 @@ export function incidentsOf(environment: Environment, random: SeededRandom, roun
     await leader.start();
     await cluster.whole();
   };
-  const restart = async (server: typeof pooler | typeof database): Promise<void> => {
+  const restart = async (server: typeof pooler | typeof database | typeof mysql): Promise<void> => {
     await server.kill();
     await delay(random.between(200, 1500));
     await server.startAgain();
@@ -34,6 +34,9 @@ export function incidentsOf(environment: Environment, random: SeededRandom, roun
     await peer.rotateKey();
     await post("sys/rotate");
     await post("sys/rotate/root");
+  };
+  const rotateRoots = async (): Promise<void> => {
+    await Promise.all(["app", "shop"].map((name) => post(`database/rotate-root/${name}`)));
   };
   const ofLeader: Incident[] =
     round > 0
@@ -47,8 +50,9 @@ export function incidentsOf(environment: Environment, random: SeededRandom, roun
     ...ofLeader,
     ["restart PgBouncer", () => restart(pooler)],
     ["restart PostgreSQL", () => restart(database)],
+    ["restart MySQL", () => restart(mysql)],
     ["rotate the seal, barrier and root keys", rotateKeys],
-    ["rotate the root password", () => post("database/rotate-root/app")],
+    ["rotate the root passwords", rotateRoots],
     [
       `step the leader's clock by ${stepSeconds} s`,
       async () => {

@@ -31,9 +31,10 @@ export class KvWriter {
 }
 
 /** Jobs abandon their accounts, so that leases expire during every fault. */
-export function jobAccounts({ root }: Environment): Check {
-  const run = async (): Promise<string> => String((await root.read("database/creds/job"))?.data?.username);
-  return { name: "new accounts", run, minDistinct: 10, intervalMs: 2000 };
+export function jobAccounts({ root }: Environment, role: string): Check {
+  const run = async (): Promise<string> =>
+    String((await root.read(`database/creds/${role}`))?.data?.username);
+  return { name: `new accounts of ${role}`, run, minDistinct: 10, intervalMs: 2000 };
 }
 
 export function rootPasswords({ database }: Environment): Check {

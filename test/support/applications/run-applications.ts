@@ -11,6 +11,7 @@ import { type Environment, MAX_TTL_SECONDS, startEnvironment } from "./environme
 import { incidentsOf } from "./incidents.ts";
 import { Judge } from "./judge.ts";
 import { fillRaftLog, LeakWatch, type Watched } from "./leak-watch.ts";
+import { mysqlAccountExpiry, mysqlRootPasswords } from "./mysql-accounts.ts";
 import { accountExpiry, jobAccounts, KvWriter, MAX_DROP_DELAY_SECONDS, rootPasswords } from "./observers.ts";
 
 interface RunOptions {
@@ -27,6 +28,10 @@ interface RunOptions {
 const RUN_MS = (MAX_TTL_SECONDS + 10) * 1000;
 /** Separates outages even if a busy host has delayed the schedule. */
 const RECOVERY_MS = 5000;
+const MAX_ACCOUNT_SECONDS = {
+  job: 10 + MAX_DROP_DELAY_SECONDS,
+  other: MAX_TTL_SECONDS + MAX_DROP_DELAY_SECONDS,
+};
 /** A trend needs three samples, and the first round has none. */
 const MIN_ROUNDS = 4;
 
@@ -61,7 +66,10 @@ export async function runApplications({
   const checks = [
     ...applications.flatMap((application) => application.checks(kv)),
     kv.check(environment),
-    ...[jobAccounts, rootPasswords, accountExpiry].map((checkOf) => checkOf(environment)),
+    ...["job", "shop-job"].map((role) => jobAccounts(environment, role)),
+    ...[rootPasswords, accountExpiry].map((checkOf) => checkOf(environment)),
+    mysqlRootPasswords(environment.mysql),
+    mysqlAccountExpiry(environment.mysql, MAX_ACCOUNT_SECONDS),
   ];
   const summaries = Promise.all(checks.map((check) => judge.watch(check, done.signal)));
   const attempt = (name: string, run: () => Promise<void>): Promise<void> => {
@@ -101,11 +109,13 @@ export async function runApplications({
 }
 
 /** Finds accounts that have no lease, and proves that Coffer still knows the root password. */
-async function revokeAll({ root, database }: Environment): Promise<void> {
+async function revokeAll({ root, database, mysql }: Environment): Promise<void> {
   const isClean = async (): Promise<true> => {
     // It fails for a while if a former leader has dropped a new account without recording that.
     await root.post("sys/leases/revoke-prefix/database/creds").catch(() => undefined);
-    const left = (await database.users()).filter((name) => name.startsWith("v-"));
+    const left = [...(await database.users()), ...(await mysql.users())].filter((name) =>
+      name.startsWith("v-"),
+    );
     if (left.length > 0) throw new Error(`accounts remain: ${left.join(", ")}`);
     return true;
   };
