@@ -3,9 +3,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ACCOUNTS_ROWS, LIBRARY, PASSWORDS_ROWS } from "#test/accounts/counterparts-of-engines.ts";
+import { ROOT_ROWS, STATIC_ROWS } from "#test/accounts/counterparts-with-logins.ts";
 import { ENGINES } from "#test/all-engines.ts";
 import { seededRandom } from "#test/seeded-random.ts";
 import { ACCOUNTS_CASES, LOANS_CASES, PASSWORDS_CASES } from "./accounts-contract.ts";
+import { ROOT_CASES, STATIC_CASES } from "./accounts-contract-rotations.ts";
 
 const SEED = 7;
 
@@ -23,5 +25,11 @@ for (const { name, check } of ACCOUNTS_CASES)
 
 for (const { name, check } of PASSWORDS_CASES)
   for (const row of PASSWORDS_ROWS) test(`${name}: ${row.engine.type}`, () => check(row, seededRandom(SEED)));
+
+for (const { name, check } of ROOT_CASES)
+  for (const row of ROOT_ROWS) test(`${name}: ${row.name}`, () => check(row, seededRandom(SEED)));
+
+for (const { name, check } of STATIC_CASES)
+  for (const row of STATIC_ROWS) test(`${name}: ${row.name}`, () => check(row, seededRandom(SEED)));
 
 for (const { name, check } of LOANS_CASES) test(name, () => check(LIBRARY, seededRandom(SEED)));

@@ -7,11 +7,12 @@ import { SessionPool } from "#engines/database/plugins/session-pool.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import { withLease } from "#test/databases/database-lease.ts";
-
-export interface Login {
-  username: string;
-  password: string;
-}
+import {
+  type AccountRules,
+  testLocking,
+  testRotations,
+  testUndroppable,
+} from "./accounts-contract-databases.ts";
 
 export interface Server extends AsyncDisposable {
   readonly port: number;
@@ -22,10 +23,9 @@ export interface Server extends AsyncDisposable {
   users(): Promise<string[]>;
 }
 
-export interface Kind {
+export interface Kind extends AccountRules<Server> {
   readonly missing: string | false;
   start(): Promise<Server>;
-  readonly creation: readonly string[];
   /** A creation that its server rejects in the middle, and what takes the rest back. Absent: it makes accounts at one blow. */
   readonly cutShort?: {
     readonly creation: readonly string[];
@@ -34,13 +34,14 @@ export interface Kind {
   };
   /** Creates the account `manager` with only the documented privileges. Absent: the server is a fake. */
   createManager?(server: Server): Promise<unknown>;
-  whoAmI(server: Server, login: Login): Promise<unknown>;
   /** Makes the account `crowded`, which has no connection left. Absent: the server limits none. */
   crowd?(server: Server): Promise<unknown>;
   /** Makes the account `blind`, which makes accounts and cannot list them. Absent: the server has no such accounts. */
   blind?(server: Server): Promise<unknown>;
   /** Makes the account `watcher`, for which the server is a standby. Absent: a standby takes accounts. */
   watchOnly?(server: Server): Promise<unknown>;
+  /** Undoes what `watchOnly` has done to other accounts. */
+  endWatch?(server: Server): Promise<unknown>;
   /** Names that the server takes. Absent: all. */
   takes?(name: string): boolean;
   /** Details for TLS that trusts the server's certificate, or nobody's. Absent: TLS is not the driver's. */
@@ -216,6 +217,7 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
         const made = ask((session) => session.create(accountOf("eve", "pw"), 9000), { username: "watcher" });
         await assert.rejects(made, { name: "EgressError", failure: "busy" });
         await ask(async (session) => void (await session.drop("watcher", [], 9000)));
+        await kind.endWatch?.(server);
       });
     }
 
@@ -240,6 +242,10 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
       });
     });
 
+    testLocking(kind, () => server);
     more?.(() => server);
+    // Last, because they leave accounts behind.
+    testRotations(kind, () => server);
+    testUndroppable(kind, () => server);
   });
 }

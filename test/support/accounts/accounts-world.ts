@@ -75,9 +75,10 @@ export class AccountsWorld implements AsyncDisposable {
     const world = new AccountsWorld(works, leasing, server);
     if (namespace !== "") await world.must(core.post(`sys/namespaces/${namespace.slice(0, -1)}`));
     const config = { default_lease_ttl: "1h", max_lease_ttl: "2h" };
-    await world.must(core.post(`${namespace}sys/mounts/m`, { type, config }));
+    const [table, mount] = row.engine.kind === "auth" ? ["auth", "auth/m"] : ["mounts", "m"];
+    await world.must(core.post(`${namespace}sys/${table}/m`, { type, config }));
     for (const [path, body] of Object.entries(row.setup))
-      await world.must(core.post(`${namespace}m/${path}`, body as Record<string, unknown>));
+      await world.must(core.post(`${namespace}${mount}/${path}`, body as Record<string, unknown>));
     core.startLeaderTasks();
     return world;
   }

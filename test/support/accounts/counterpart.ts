@@ -26,6 +26,7 @@ export interface Faults {
   delaysMs(): readonly [request: number, answer: number];
   /** The response to what has changed something is lost. */
   losesResponse(): boolean;
+  isUnreachable(): boolean;
 }
 
 export const WELL: Faults = {
@@ -36,6 +37,7 @@ export const WELL: Faults = {
   rejects: () => false,
   delaysMs: () => [0, 0],
   losesResponse: () => false,
+  isUnreachable: () => false,
 };
 
 export interface Call<T> {
@@ -91,6 +93,20 @@ export class Counterpart {
       for (const key of things.keys()) if (key.startsWith(ACCOUNT)) things.delete(key);
   }
 
+  /** An operator changes all replicas. `undefined` deletes. */
+  set(key: string, value: unknown): void {
+    for (const things of this.#replicas) {
+      if (value === undefined) things.delete(key);
+      else things.set(key, value);
+    }
+  }
+
+  /** At the first replica. */
+  get(key: string): unknown {
+    this.#replicate();
+    return this.#replicas[0]?.get(key);
+  }
+
   /** Whether all replicas have this text somewhere, such as a password. */
   knows(text: string): boolean {
     this.#replicate();
@@ -121,6 +137,7 @@ export class Counterpart {
   }
 
   async #travel<T>(call: Call<T>): Promise<T> {
+    if (this.faults.isUnreachable()) throw new EgressError("unreachable", "the connection was refused");
     const [requestMs, responseMs] = this.faults.delaysMs();
     if (requestMs > 0) await this.#clock.pause(requestMs);
     const { response, hasChanged } = this.#execute(call);

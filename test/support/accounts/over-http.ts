@@ -8,6 +8,7 @@ export interface Question {
   readonly method: string;
   readonly host: string;
   readonly path: string;
+  readonly authorization: string;
   /** Of the address, and of a form in the body. */
   readonly given: URLSearchParams;
   /** Of a body of JSON. */
@@ -47,12 +48,21 @@ export function overHttp(
   });
 }
 
-function questionOf({ method, url, body }: Pick<EgressExchangeRequest, "method" | "url" | "body">): Question {
+function questionOf(request: Pick<EgressExchangeRequest, "method" | "url" | "body" | "headers">): Question {
+  const { method, url, body, headers } = request;
+  const authorization = headers?.Authorization ?? "";
   const { host, pathname: path, searchParams } = new URL(url);
   const text = body ? utf8Text(body) : "";
   const isJson = /^[{[]/.test(text);
   const given = new URLSearchParams([...searchParams, ...new URLSearchParams(isJson ? "" : text)]);
-  return { method, host, path: decodeURIComponent(path), given, sent: isJson ? JSON.parse(text) : {} };
+  return {
+    method,
+    host,
+    authorization,
+    path: decodeURIComponent(path),
+    given,
+    sent: isJson ? JSON.parse(text) : {},
+  };
 }
 
 /** Things at their paths, as far as a server has no ways of its own. */

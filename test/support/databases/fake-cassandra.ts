@@ -87,6 +87,15 @@ export class FakeCassandra implements AsyncDisposable {
 
   #run(query: string): Response {
     if (query === "LIST USERS") return [RESULT, rowsOf([...this.people.keys()])];
+    const locked = new RegExp(`^ALTER ROLE ${TEXT} WITH LOGIN = false$`)
+      .exec(query)?.[1]
+      ?.replaceAll("''", "'");
+    if (locked !== undefined) {
+      if (!this.people.has(locked)) return rejection(INVALID, `${locked} doesn't exist`);
+      // No client can send this password.
+      this.people.set(locked, "\0");
+      return [RESULT, integer(1)];
+    }
     const form = new RegExp(
       `^(CREATE|ALTER|DROP) USER (?:IF EXISTS )?${TEXT}(?: WITH PASSWORD ${TEXT})?(?: NOSUPERUSER)?$`,
     );

@@ -23,6 +23,7 @@ export class FakeElasticsearch implements AsyncDisposable {
   readonly people = new Map<string, User>([
     [ROOT.username, { password: ROOT.password, roles: ["superuser"] }],
   ]);
+  readonly disabled = new WeakSet<object>();
   readonly roles = new Map<string, unknown>([["viewer", {}]]);
   readonly #server: Server;
 
@@ -61,7 +62,8 @@ export class FakeElasticsearch implements AsyncDisposable {
   }
 
   whoAmI({ username, password }: { username: string; password: string }): string {
-    if (this.people.get(username)?.password !== password) throw new Error("401");
+    const user = this.people.get(username);
+    if (user?.password !== password || this.disabled.has(user)) throw new Error("401");
     return username;
   }
 
@@ -96,6 +98,7 @@ export class FakeElasticsearch implements AsyncDisposable {
       return all.delete(given ?? "") ? [200, { found: true }] : [404, { found: false }];
     if (method !== "PUT" && method !== "POST") return [405, {}];
     if (kind === "role") return this.#putRole(given ?? "", body);
+    if (part === "_disable") return this.#disable(given ?? "");
     if (body.password.length < MIN_PASSWORD)
       return rejected("passwords must be at least [6] characters long");
     if (part === "_password") return this.#change(given ?? "", body.password);
@@ -112,6 +115,13 @@ export class FakeElasticsearch implements AsyncDisposable {
     if (unknown) return rejected(`failed to parse role [${name}]. unexpected field [${unknown}]`);
     this.roles.set(name, role);
     return [200, { role: { created: true } }];
+  }
+
+  #disable(name: string): FakeResponse {
+    const user = this.people.get(name);
+    if (!user) return rejected("only existing users can be disabled");
+    this.disabled.add(user);
+    return [200, {}];
   }
 
   #change(name: string, password: string): FakeResponse {

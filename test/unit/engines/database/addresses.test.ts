@@ -137,6 +137,18 @@ describe("MySQL", () => {
     test(url, () => assert.deepEqual(read(url), { ...expected, sendsClearPassword: false }));
   }
 
+  test("the other spellings of Go's driver are accepted", () => {
+    const modes = ["0", "False", "1", "TRUE", "Skip-Verify"].map((word) => read(`${LOGIN}@tcp(h)/?tls=${word}`).tls);
+    assert.deepEqual(modes, ["off", "off", "on", "on", "unverified"]);
+    assert.deepEqual(read(`${LOGIN}@tcp(::1)/`).place, { host: "::1", port: 3306 });
+    assert.deepEqual(read(`${LOGIN}@unix/`).place, { path: "/tmp/mysql.sock" });
+  });
+
+  test("an @ in a system variable is not the end of a password", () => {
+    const url = `${LOGIN}@tcp(h)/?sql_mode=@@global.sql_mode`;
+    assert.deepEqual([read(url).variables, hasPassword(url)], [[["sql_mode", "@@global.sql_mode"]], false]);
+  });
+
   test("a password in clear is allowed in the words of Go's driver", () => {
     assert.equal(read(`${LOGIN}@tcp(h)/?allowCleartextPasswords=1`).sendsClearPassword, true);
     assert.equal(read(`${LOGIN}@tcp(h)/?allowCleartextPasswords=false`).sendsClearPassword, false);

@@ -5,6 +5,7 @@ runDatabaseContract("Cassandra", {
   missing: false,
   start: () => FakeCassandra.start(),
   creation: [],
+  statements: { failing: "REVOKE NOTHING" },
   cutShort: {
     creation: ["CREATE USER '{{username}}' WITH PASSWORD '{{password}}'; GRANT NOTHING"],
     rollback: [],

@@ -14,6 +14,8 @@ const MONGODB: Kind = {
   creation: ['{"roles": [{"role": "readWrite", "db": "app"}, "read"]}'],
   createManager: (server) =>
     (server as Mongodb).run({ createUser: "manager", pwd: "root-pw", roles: ["userAdminAnyDatabase"] }),
+  createRoot: (server, createUser) =>
+    (server as Mongodb).run({ createUser, pwd: "root-pw", roles: ["userAdminAnyDatabase"] }),
   async whoAmI(server, login) {
     const { authInfo } = await (server as Mongodb).run({ connectionStatus: 1 }, "admin", login);
     return (authInfo as { authenticatedUsers: { user: string }[] }).authenticatedUsers[0]?.user;

@@ -7,7 +7,8 @@ import { databaseCore } from "#test/databases/database-core.ts";
 import { withLease } from "#test/databases/database-lease.ts";
 import { FakeMssql } from "#test/databases/fake-mssql.ts";
 import { stopped } from "#test/databases/postgresql-core.ts";
-import { type Kind, type Login, runDatabaseContract } from "../../../conformance/database-contract.ts";
+import type { Login } from "../../../conformance/accounts-contract-databases.ts";
+import { type Kind, runDatabaseContract } from "../../../conformance/database-contract.ts";
 
 function whoAmI({ port }: { port: number }, { username: userName, password }: Login, database?: string) {
   return new Promise<unknown>((resolve, reject) => {
@@ -32,6 +33,7 @@ const MSSQL: Kind = {
   missing: false,
   start: () => FakeMssql.start(),
   creation: [CREATION],
+  statements: { failing: "EXEC no_such_procedure" },
   whoAmI,
   secure: ({ config }, tls_ca) => ({ connection_url: `${config.connection_url}?encrypt=true`, tls_ca }),
 };

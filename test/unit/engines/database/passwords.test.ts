@@ -4,6 +4,7 @@ import { after, before, describe, test } from "node:test";
 import { credentialKey, credentialRecord } from "#core/effects/credential-entry.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
 import { coreWithPostgresql, ROLE, stopped } from "#test/databases/postgresql-core.ts";
+import { skippingPauses } from "#test/databases/skipping-pauses.ts";
 import { until } from "#test/until.ts";
 
 describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
@@ -66,6 +67,13 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
     assert.equal((await core.post("database/rotate-root/pg")).status, 204);
     await assert.rejects(server.query("SELECT 1", login), /password authentication failed/);
     await server.query("DROP ROLE modest");
+  });
+
+  test("the root password of an account that is limited to one connection rotates", async () => {
+    await server.query("CREATE ROLE lonely LOGIN CONNECTION LIMIT 1 PASSWORD 'first'");
+    const core = await withDatabase({ username: "lonely", password: "first", verify_connection: false });
+    assert.equal((await skippingPauses(core, core.post("database/rotate-root/pg"))).status, 204);
+    await server.query("DROP ROLE lonely");
   });
 
   test("a root password is kept if the statements commit it and then fail", async () => {

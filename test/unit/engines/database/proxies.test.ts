@@ -75,6 +75,16 @@ describe("PgBouncer", { skip: postgresqlMissing() || pgbouncerMissing() }, () =>
         assert.deepEqual((await core.get("database/creds/app")).errors, []);
       });
 
+      test("a static role does not wait for a pooler that still accepts its old password", async () => {
+        const { core, username } = await aMount();
+        const role = { db_name: "db", username: `${username}_app`, rotation_period: "1h" };
+        await server.query(`CREATE ROLE ${role.username} LOGIN`);
+        assert.equal((await core.post("database/static-roles/own", role)).status, 204);
+        // Like a pooler whose list of passwords is filled from static-creds.
+        await core.post("database/static-roles/own", { rotation_statements: "SELECT 1" });
+        assert.equal((await core.post("database/rotate-role/own")).status, 204);
+      });
+
       test("a lost response keeps the new root password", async () => {
         const { core } = await aMount();
         proxy.loseResponseTo("ALTER ROLE");

@@ -11,6 +11,7 @@ runDatabaseContract("InfluxDB", {
   missing: influxdbMissing(),
   start: () => Influxdb.start(),
   creation: [],
+  statements: { failing: "REVOKE NOTHING" },
   cutShort: {
     creation: [`CREATE USER "{{username}}" WITH PASSWORD '{{password}}'; GRANT NOTHING`],
     rollback: [],
