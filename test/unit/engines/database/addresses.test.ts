@@ -138,7 +138,9 @@ describe("MySQL", () => {
   }
 
   test("the other spellings of Go's driver are accepted", () => {
-    const modes = ["0", "False", "1", "TRUE", "Skip-Verify"].map((word) => read(`${LOGIN}@tcp(h)/?tls=${word}`).tls);
+    const modes = ["0", "False", "1", "TRUE", "Skip-Verify"].map(
+      (word) => read(`${LOGIN}@tcp(h)/?tls=${word}`).tls,
+    );
     assert.deepEqual(modes, ["off", "off", "on", "on", "unverified"]);
     assert.deepEqual(read(`${LOGIN}@tcp(::1)/`).place, { host: "::1", port: 3306 });
     assert.deepEqual(read(`${LOGIN}@unix/`).place, { path: "/tmp/mysql.sock" });
