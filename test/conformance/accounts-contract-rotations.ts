@@ -122,6 +122,18 @@ export const ROOT_CASES: readonly Case<RootRow>[] = [
     },
   },
   {
+    name: "a mount logs in although its rotation takes effect between two tries",
+    async check(row) {
+      await using world = await AccountsWorld.with(row);
+      const lagMs = 3 * MINUTE_MS;
+      world.faults = { lagMs, route: () => 1 };
+      await rotate(world, row);
+      let logins = 0;
+      world.faults = { lagMs, route: () => (logins++ === 0 ? 1 : 0) };
+      await use(world, row);
+    },
+  },
+  {
     name: "a root password is kept if the server is unreachable after the change",
     async check(row) {
       await using world = await AccountsWorld.with(row);

@@ -66,8 +66,10 @@ export class DatabaseMount {
     const { credentials } = externalCall;
     // The account of a deleted connection may have a new owner, whose password Coffer must not change.
     const isDeleted = readConnection(externalCall.cachedStorage, name) === undefined;
+    const passwords = passwordsOf(root);
     server.login = {
-      passwords: passwordsOf(root),
+      // A rotation may take effect between the tries of the new and the old password.
+      passwords: root?.next && passwords.length > 1 ? [...passwords, ...passwords.slice(0, 1)] : passwords,
       onSuccess: (accepted, { warnings = [] }) => {
         if (!isDeleted) credentials.reportLogin?.(ROOT, name, accepted);
         for (const reason of warnings.filter((one) => !server.warned.has(one))) {
