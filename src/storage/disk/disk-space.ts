@@ -25,6 +25,8 @@ export interface DiskFigures {
   readonly isShrinking: boolean;
   /** Free space that the log and the state need now for work that was already accepted. */
   readonly wantedBytes: number;
+  /** For how long the disk has had its level. */
+  readonly levelAgeMs: number;
 }
 
 export interface DiskSpaceLimits {
@@ -54,8 +56,9 @@ const RUNNING_BYTES = MIB;
 const CLEANUP_SHARE = 0.75;
 /** Cleanup pauses below this, until a checkpoint or a compaction has returned space. */
 const LAST_BYTES = 4 * MIB;
-/** Free space must grow by this before writes are accepted again, or every write would switch the level. */
+/** For a while, room must grow by this before writes are accepted again, or each would switch the level. */
 const RETURN_FACTOR = 1.125;
+const RETURN_MS = 10_000;
 
 export function accepts(level: DiskSpaceLevel, kind: WriteKind): boolean {
   return byRoom(level, LAST_LEVEL[kind]) <= 0;
@@ -86,11 +89,12 @@ export function evaluateDiskSpace(
 }
 
 function levelOf(
-  { freeBytes, heldBytes }: DiskFigures,
+  { freeBytes, heldBytes, levelAgeMs }: DiskFigures,
   { reserveBytes, holdsFile }: DiskSpaceLimits,
   before: DiskSpaceLevel,
 ): DiskSpaceLevel {
-  const factor = (level: DiskSpaceLevel): number => (byRoom(before, level) > 0 ? RETURN_FACTOR : 1);
+  const factor = (level: DiskSpaceLevel): number =>
+    byRoom(before, level) > 0 && levelAgeMs < RETURN_MS ? RETURN_FACTOR : 1;
   const startBytes = holdsFile ? START_BYTES : 0;
   const fileBytes = holdsFile ? reserveBytes + startBytes : 0;
   if (freeBytes + heldBytes >= (reserveBytes + fileBytes) * factor("ample")) return "ample";

@@ -15,7 +15,10 @@ import { StateDamageError } from "../storage-errors.ts";
 import { requireBindingVersion } from "./native-binding.ts";
 
 /** The type of Level in Node; the browser's has no compactRange, so the package's type omits it. */
-type Binding = Level<string, Uint8Array> & { compactRange(start: string, end: string): Promise<void> };
+type Binding = Level<string, Uint8Array> & {
+  compactRange(start: string, end: string): Promise<void>;
+  getProperty(name: string): string;
+};
 type BindingSnapshot = ReturnType<Binding["snapshot"]>;
 
 export interface DatabaseOptions {
@@ -114,6 +117,11 @@ export class LevelDatabase implements IteratorSource {
       await binding.close();
       throw error;
     }
+  }
+
+  /** Tables that no compaction has merged yet. */
+  get level0Tables(): number {
+    return Number(this.#binding.getProperty("leveldb.num-files-at-level0"));
   }
 
   /** Unlike the binding's asynchronous reads, this opens no snapshot. */

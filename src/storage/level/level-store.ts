@@ -35,7 +35,10 @@ export interface LevelStoreOptions extends DatabaseOptions {
 /** About a millisecond of hashing. The thread yields after each page. */
 const SCAN_PAGE: PageSize = { bytes: 256 * 1024, records: 1000 };
 
-/** A compaction that fills the disk would fail all later writes. */
+/** LevelDB compacts from 4 new tables on, and slows writes from 8. */
+const BACKLOG_TABLES = 7;
+
+/** A compaction that fills the disk would fail all later writes of the stock binding. */
 const COMPACTION_ROOM_BYTES = 256 * 1024 * 1024;
 
 export class LevelStore implements KvStore, StateStore, AsyncDisposable {
@@ -85,6 +88,10 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
   /** Opens the existing state of a running node. See `LevelStoreOptions.isNodeState`. */
   static openNodeState(directory: string, cacheBytes: number, memory: StoreMemory): Promise<LevelStore> {
     return LevelStore.open({ directory, cacheBytes, memory, mustExist: true, isNodeState: true });
+  }
+
+  get hasCompactionBacklog(): boolean {
+    return this.#database.level0Tables >= BACKLOG_TABLES;
   }
 
   get(key: string): StoredValue | undefined {

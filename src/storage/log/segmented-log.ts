@@ -136,7 +136,7 @@ export class SegmentedLog {
       assert(this.#state.writtenCommit <= this.#state.lastIndex, "the commit index lies beyond the log");
       this.#flush();
       this.#removeUnneeded();
-      if (this.#space.level() === "none") this.#spare.release(this.#usedShare > SPARE_FROM ? 1 : 0);
+      if (this.#space.level() !== "ample") this.#spare.release(this.#usedShare > SPARE_FROM ? 1 : 0);
       return positions;
     });
   }

@@ -89,7 +89,7 @@ export class RaftLog extends RaftNode implements OrderedLog {
     const before = this.#diskSpace.own;
     this.#diskSpace.check(this.membership);
     // Any write makes the log release its spare segments.
-    if (this.#diskSpace.own === "none" && before !== "none") this.checkpoints.settle(() => {});
+    if (this.#diskSpace.own !== "ample" && before === "ample") this.checkpoints.settle(() => {});
   }
 
   override setRequestsStalled(isStalled: boolean, reason?: string): void {

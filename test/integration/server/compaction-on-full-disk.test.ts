@@ -39,6 +39,19 @@ test("a compaction that finds no space returns what it took, and writes continue
   }),
 );
 
+test("deletes and flushes continue while no compaction fits", { skip }, (t) =>
+  onVolume(t, async (store, volumes) => {
+    await writeTables(store, 3);
+    volumes.fill(3 * MIB);
+    for (let round = 0; round < 16; round++) {
+      await store.write([`100/${round}`, "last"].map((key) => ({ key, value: undefined })));
+      await store.flush();
+    }
+    assert.ok(store.hasCompactionBacklog);
+    assert.equal(store.getRaw("last"), undefined);
+  }),
+);
+
 test("a compaction with little room proceeds in steps, and keeps the newest versions", { skip }, (t) =>
   onVolume(t, async (store, volumes) => {
     await writeTables(store, 5);

@@ -7,7 +7,7 @@ import type { StagedState } from "#storage/ordered-log.ts";
 import type { RestoreEntry, StatePort, StateScan } from "#storage/replicated/state/state-port.ts";
 import { LAST_OWN_KEY, type RawRecord, type StateWrite } from "#storage/state/applied-state.ts";
 import type { StateMachine } from "#storage/state/state-machine.ts";
-import { retryWhileFull, type StateDisk, tableBytes, withRoom } from "./state-room.ts";
+import { awaitCompactions, retryWhileFull, type StateDisk, tableBytes, withRoom } from "./state-room.ts";
 
 /** A background scan pauses for this many times the duration of its work. */
 const CALM_FACTOR = 4;
@@ -41,13 +41,13 @@ export class LevelStatePort implements StatePort {
   readonly #reclaim: SpaceReclaim;
   #flushing: Promise<void> = Promise.resolve();
   #replacing: Promise<unknown> = Promise.resolve();
-  #writes = 0;
+  #isReplacing = false;
   #isAbandoned = false;
 
   constructor(options: LevelStatePortOptions) {
     this.#options = options;
     this.#reclaim = new SpaceReclaim({
-      writes: () => this.#writes,
+      sizeOf: (key) => this.getRaw(key)?.length ?? 0,
       compact: (ended) => this.#compact(ended),
     });
   }
@@ -70,7 +70,7 @@ export class LevelStatePort implements StatePort {
   write(batch: readonly StateWrite[], done: () => void): void {
     const { store, disk, written } = this.#options;
     const startedMs = performance.now();
-    this.#writes++;
+    this.#reclaim.note(disk.room.level, batch);
     this.#then(
       retryWhileFull(
         () => (this.#isAbandoned ? NEVER : store().write(batch)),
@@ -92,8 +92,12 @@ export class LevelStatePort implements StatePort {
   }
 
   #compact(ended: () => void): void {
+    const { store, disk } = this.#options;
+    const isInUse = (): boolean => !this.#isAbandoned && !this.#isReplacing;
     // A store that fails reports it at its next write.
-    this.#writeTable((store) => store.compact()).then(ended, ended);
+    awaitCompactions(() => isInUse() && store().hasCompactionBacklog, disk)
+      .then(() => (isInUse() ? this.#writeTable((one) => one.compact()) : undefined))
+      .then(ended, ended);
   }
 
   /** Runs work that begins with a flush. The store is not closed meanwhile (see `#replace`). */
@@ -145,7 +149,10 @@ export class LevelStatePort implements StatePort {
 
   /** Waits for LevelDB's work to finish before the store is closed. */
   #replace(execute: () => Promise<StateMachine>, done: (machine: StateMachine) => void): void {
-    const replacing = this.#flushing.then(execute);
+    this.#isReplacing = true;
+    const replacing = this.#flushing.then(execute).finally(() => {
+      this.#isReplacing = false;
+    });
     this.#replacing = replacing;
     this.#then(replacing, done);
   }

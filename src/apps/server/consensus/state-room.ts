@@ -12,6 +12,8 @@ export interface StateDisk {
 const AGAIN_MS = 50;
 /** For whole blocks, LevelDB's framing and its manifest. */
 const SLACK_BYTES = 64 * 1024;
+/** The largest usual step of a compaction, and what it leaves free. */
+const COMPACTION_BYTES = 28 * 1024 * 1024;
 /** After a failed table write, the stock binding rejects writes even with free space, until reopened. */
 const MAX_TRIES_WITH_ROOM = 40;
 const REOPEN = "the disk was full during a compaction of the state store; restart this node: no data is lost";
@@ -48,6 +50,17 @@ export async function withRoom<T>(
     if ((await freeBytesAt(dataDirectory)) >= needed) return await write();
     await delay(AGAIN_MS);
     needed = (await bytes()) + SLACK_BYTES;
+  }
+}
+
+/**
+ * Asks for the space that LevelDB's own compactions lack, until they have caught up. At `none`, the rest of
+ * the reserve file stays for elections and starts.
+ */
+export async function awaitCompactions(isBacklogged: () => boolean, { room }: StateDisk): Promise<void> {
+  while (room.level !== "ample" && isBacklogged()) {
+    using _wanted = room.want(room.level === "none" ? 0 : COMPACTION_BYTES);
+    await delay(AGAIN_MS);
   }
 }
 

@@ -40,6 +40,7 @@ export class DiskWatch {
   readonly #reserve: ReserveFile;
   #reserveBytes = 0;
   #level: DiskSpaceLevel = "ample";
+  #changedAtMs = 0;
   /** At the last check. */
   #freeBytes = 0;
   #derivedAtRoomBytes = Number.NEGATIVE_INFINITY;
@@ -103,7 +104,13 @@ export class DiskWatch {
     const isShrinking = freeBytes < this.#freeBytes - STEADY_BYTES;
     this.#freeBytes = freeBytes;
     const { level, holdBytes } = evaluateDiskSpace(
-      { freeBytes, heldBytes, isShrinking, wantedBytes: status.get("diskWanted") },
+      {
+        freeBytes,
+        heldBytes,
+        isShrinking,
+        wantedBytes: status.get("diskWanted"),
+        levelAgeMs: performance.now() - this.#changedAtMs,
+      },
       limits,
       this.#level,
     );
@@ -142,6 +149,7 @@ export class DiskWatch {
   #changed(level: DiskSpaceLevel, freeBytes: number): void {
     const { logger, dataDirectory } = this.#options;
     this.#level = level;
+    this.#changedAtMs = performance.now();
     const fields = { directory: dataDirectory, free_mib: Math.floor(freeBytes / MIB) };
     if (level === "ample") {
       logger.info("the disk has free space again: this node accepts writes", fields);

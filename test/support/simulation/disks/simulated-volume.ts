@@ -33,7 +33,8 @@ export class SimulatedVolume {
   #stateBytes = 0;
   #compactingBytes = 0;
   #checkedFreeBytes = 0;
-  #writes = 0;
+  #changedAtMs = 0;
+  #reclaim: SpaceReclaim | undefined;
 
   constructor(machine: SimulatedMachine, sizeBytes: number) {
     this.#machine = machine;
@@ -62,9 +63,10 @@ export class SimulatedVolume {
     this.#compactingBytes = 0;
     if (this.freeBytes < START_BYTES) this.#heldBytes = 0;
     const reclaim = new SpaceReclaim({
-      writes: () => this.#writes,
+      sizeOf: (key) => SCALE * (this.#machine.store.getRaw(key)?.length ?? 0),
       compact: (ended) => this.#compact(process, ended),
     });
+    this.#reclaim = reclaim;
     const again = (): void => {
       if (this.#otherBytes > 0) this.#otherBytes += Math.min(MIB, this.freeBytes);
       this.#check(process);
@@ -96,7 +98,10 @@ export class SimulatedVolume {
     const bytes = sizeOf(batch.map(({ key, value }) => [key, value]));
     if (bytes <= this.freeBytes) {
       this.#stateBytes += bytes;
-      this.#writes++;
+      this.#reclaim?.note(
+        this.level,
+        batch.filter(({ value }) => value === undefined),
+      );
       write();
       return;
     }
@@ -118,16 +123,19 @@ export class SimulatedVolume {
 
   #check({ status }: SimulatedProcess): void {
     const { freeBytes } = this;
+    const { nowMs } = this.#machine.world.time;
     const figures = {
       freeBytes,
       heldBytes: this.#heldBytes,
       isShrinking: freeBytes < this.#checkedFreeBytes - MIB,
       wantedBytes: status.get("diskWanted"),
+      levelAgeMs: nowMs - this.#changedAtMs,
     };
     const reserveBytes = defaultReserveBytes(this.#stateBytes + this.#compactingBytes);
     const { level, holdBytes } = evaluateDiskSpace(figures, { reserveBytes, holdsFile: true }, this.level);
     this.#checkedFreeBytes = freeBytes;
     this.#heldBytes = holdBytes;
+    if (level !== this.level) this.#changedAtMs = nowMs;
     this.level = level;
     status.set("diskRoom", diskSpaceNumber(level));
   }

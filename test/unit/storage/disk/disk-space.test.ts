@@ -14,13 +14,14 @@ const evaluate = (
   freeMib: number,
   heldMib: number,
   before: DiskSpaceLevel = "ample",
-  { isShrinking = false, wantedMib = 0 } = {},
+  { isShrinking = false, wantedMib = 0, levelAgeMs = 0 } = {},
 ) => {
   const figures = {
     freeBytes: freeMib * MIB,
     heldBytes: heldMib * MIB,
     isShrinking,
     wantedBytes: wantedMib * MIB,
+    levelAgeMs,
   };
   const { level, holdBytes } = evaluateDiskSpace(figures, LIMITS, before);
   return [level, holdBytes / MIB];
@@ -80,8 +81,12 @@ test("writes come back with some room to spare, not with the first byte", () => 
   assert.deepEqual(evaluate(146, 12, "short"), ["ample", 76]);
 });
 
+test("a volume that has no room to spare accepts writes again a little later", () => {
+  assert.deepEqual(evaluate(128, 12, "short", { levelAgeMs: 10_000 }), ["ample", 76]);
+});
+
 test("a reserve of nothing turns all of it off", () => {
-  const figures = { freeBytes: 0, heldBytes: 0, isShrinking: false, wantedBytes: 0 };
+  const figures = { freeBytes: 0, heldBytes: 0, isShrinking: false, wantedBytes: 0, levelAgeMs: 0 };
   const limits = { reserveBytes: 0, holdsFile: true };
   assert.deepEqual(evaluateDiskSpace(figures, limits, "ample"), { level: "ample", holdBytes: 0 });
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { retryWhileFull } from "#apps/server/consensus/state-room.ts";
+import { awaitCompactions, retryWhileFull } from "#apps/server/consensus/state-room.ts";
+import { diskSpaceNumber } from "#storage/disk/disk-space.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 import { aDiskRoom } from "#test/disk-room.ts";
 import { fakeFreeBytes } from "#test/fake-free-bytes.ts";
@@ -28,4 +29,22 @@ test("any other failure is told at once", async () => {
     retryWhileFull(write, () => 1, { room: aDiskRoom(), dataDirectory: "/" }),
     /bad sector/,
   );
+});
+
+test("a backlog of compactions asks for space, unless the disk has nothing left", async () => {
+  for (const [level, expected] of [
+    ["ample", []],
+    ["short", [true, true]],
+    ["none", [false, false]],
+  ] as const) {
+    const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
+    status.set("diskRoom", diskSpaceNumber(level));
+    const wanted: boolean[] = [];
+    const isBacklogged = () => {
+      queueMicrotask(() => wanted.length < 2 && wanted.push(status.get("diskWanted") > 0));
+      return wanted.length < 2;
+    };
+    await awaitCompactions(isBacklogged, { room: aDiskRoom(status), dataDirectory: "/" });
+    assert.deepEqual(wanted, expected);
+  }
 });
