@@ -122,6 +122,13 @@ groups:
         annotations:
           runbook: docs/operate/troubleshooting.md#disk-full
           summary: "The data disk of {{ $labels.instance }} is full or nearly full"
+      - alert: CofferPreviousPassword
+        expr: coffer_previous_passwords_in_use > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          runbook: docs/operate/troubleshooting.md#alerts
+          summary: "An account works only with its previous password: run coffer operator verify"
       - alert: CofferNoSnapshots
         expr: >-
           max by (job, namespace) (vault_core_active) == 1
