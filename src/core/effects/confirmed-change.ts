@@ -16,11 +16,15 @@ const MANAGED_LOGIN_MS = 5000;
 
 /** The server has accepted the change, but only an older password logs in. */
 export class IneffectiveChange extends RejectedCallError {
-  constructor() {
+  /** The change has reached the account, and a replica or pooler does not know of it yet. */
+  readonly isLagging: boolean;
+
+  constructor(isLagging: boolean) {
     super(
       "half done",
       "the server accepted the new password, but only the old one logs in: the change has reached another account or none, or has not replicated yet. Coffer keeps both passwords and will retry",
     );
+    this.isLagging = isLagging;
   }
 }
 
@@ -115,29 +119,37 @@ class Logins {
     for (let round = 0; ; round++) {
       const outcome = (round === 0 && first) || (await this.#logIn(entry.next ?? ""));
       if (isIn(outcome)) return;
-      // This also resets the server's count of failed logins.
-      const isUnchanged = await this.#acceptsOlder();
-      if (isManaged && !isUnchanged) {
+      // This also resets the server's count of failed logins, but would only add to it without a rejection.
+      const ofOlder = isManaged && outcome === "failed" ? undefined : await this.#logInWithOlder();
+      // A pooler's own list of passwords may be filled from Coffer, and change only after the rotation.
+      if (isManaged && ofOlder !== "accepted") {
         // Coffer's host may be unable to use the account at all.
         logger.info("a new password could not be confirmed by a login", { kind, name, outcome });
         return;
       }
       const pauseMs = waits ? PAUSES_MS[round] : undefined;
       if (pauseMs === undefined || pauseMs + MANAGED_LOGIN_MS > call.remainingMs())
-        throw isUnchanged ? new IneffectiveChange() : new RejectedCallError("half done", NO_LOGIN);
+        throw this.#unconfirmed(ofOlder);
       logger.debug("waiting for a new password to take effect", { kind, name, pauseMs });
       await pause(pauseMs, call.signal);
       call.signal.throwIfAborted();
     }
   }
 
-  async #acceptsOlder(): Promise<boolean> {
+  #unconfirmed(ofOlder: LoginOutcome | undefined): RejectedCallError {
+    if (ofOlder === undefined) return new RejectedCallError("half done", NO_LOGIN);
+    const { login, call } = this.#account;
+    const isReached = login.reachesAccount?.(this.#change.name, call.cachedStorage) === true;
+    return new IneffectiveChange(isReached && ofOlder === "relayed");
+  }
+
+  /** @returns undefined if none logs in */
+  async #logInWithOlder(): Promise<LoginOutcome | undefined> {
     for (const password of this.#account.older) {
       const outcome = await this.#logIn(password);
-      // A pooler's own list of passwords may be filled from Coffer, and change only after the rotation.
-      if (this.#account.isManaged ? outcome === "accepted" : isIn(outcome)) return true;
+      if (isIn(outcome)) return outcome;
     }
-    return false;
+    return undefined;
   }
 
   /** Never throws, since an error such as "unreachable" would mean that the change was not sent. */

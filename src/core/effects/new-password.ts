@@ -28,6 +28,9 @@ type NewPasswordOptions = Pick<NewSecretOptions, "externalCalls" | "wallMs" | "l
   Pick<CoreThread, "transactor" | "pause">;
 type Commit = (commitOutcome: CommitOutcome) => Promise<CoreResponse>;
 
+const LAGGING =
+  "the password has changed, but a replica or pooler still accepts only the old one. Coffer keeps both passwords, and completes the rotation when the new one logs in";
+
 export class NewPassword implements StartedEffect {
   readonly #options: NewPasswordOptions;
   readonly #started: PasswordEffect;
@@ -50,7 +53,7 @@ export class NewPassword implements StartedEffect {
         conditions,
       );
     } catch (error) {
-      if (error instanceof IneffectiveChange) throw await this.#keepOlder(error);
+      if (error instanceof IneffectiveChange) return this.#keepOlder(error, commit);
       throw failureOf(error, await this.#isUndone(error, commit));
     }
     try {
@@ -78,16 +81,21 @@ export class NewPassword implements StartedEffect {
     return sendAndConfirm(this.#options, { mount, kind, name, entry, waits: true, send }, call);
   }
 
-  /** @returns the error for the client. Without this commit, the leader's retry finds the same. */
-  async #keepOlder(error: IneffectiveChange): Promise<VaultError> {
+  /** The change stays pending, and the request fails unless only a replica or pooler is behind. */
+  async #keepOlder(error: IneffectiveChange, commit: Commit): Promise<CoreResponse> {
     const { transactor, logger } = this.#options;
     const { origin, kind, change, entry } = this.#started;
     const fields = { mount: pathFromRoot(origin.openMount.entry), kind, name: change.name };
     logger.warn("a rotation has had no effect yet, so the previous password stays in use", fields);
+    // Without this commit, the leader's retry finds the same.
     await transactor
       .run((now) => this.#credentials(now).keepOlder(kind, change.name, entry.next ?? ""))
       .catch(() => this.#doubt());
-    return failureOf(error, false);
+    if (!error.isLagging) throw failureOf(error, false);
+    return commit((call) => {
+      call.warn(LAGGING);
+      return { response: {} };
+    }).catch(() => Promise.reject(failureOf(error, false)));
   }
 
   /** Discards the new value, if it is certainly not active. */

@@ -33,6 +33,8 @@ const ACCOUNT_STATEMENT =
   /\b(?:CREATE|DROP)\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}(?:["'`\]\s;]|$)/i;
 const ENDS_LOGIN =
   /\bDROP\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}|\{\{(?:user)?name\}\}[^;]{0,80}\b(?:NOLOGIN|ACCOUNT\s+LOCK|DISABLE)\b/i;
+/** Changes an account's privileges or records its name, but is not meant to end its access. */
+const KEEPS_LOGIN = /^\s*(?:GRANT|REVOKE(?!\s+(?:ALL|CONNECT)\b)|REASSIGN|COMMENT|INSERT|UPDATE)\b/i;
 
 export async function accountExists(
   mount: DatabaseMount,
@@ -50,8 +52,18 @@ export async function lockAccount(
   facts: AccountFacts,
   call: ExternalCall,
 ): Promise<void> {
-  await mount.withDatabase(facts.connection, call, (session) =>
-    lock(session, facts, statementsFor(facts, call)),
+  const role = statementsFor(facts, call);
+  if (!isKept(facts.username, role))
+    await mount.withDatabase(facts.connection, call, (session) => lock(session, facts, role));
+}
+
+/** Whether the role's statements are meant to leave the account usable. */
+function isKept(username: string, { revocation }: RoleStatements): boolean {
+  const text = revocation.join(";");
+  if (revocation.length === 0 || ENDS_LOGIN.test(text)) return false;
+  // A name without a random part is issued again. Any other may be passed to a procedure that drops it.
+  return (
+    !isGeneratedName(username) || text.split(";").every((one) => !NAME.test(one) || KEEPS_LOGIN.test(one))
   );
 }
 
@@ -61,12 +73,8 @@ async function lock(
   { username, scopes }: AccountFacts,
   role: RoleStatements,
 ): Promise<boolean> {
-  const { revocation } = role;
-  // A name without a random part is issued again, and its statements may keep the account for that.
-  const isKept =
-    revocation.length > 0 && !isGeneratedName(username) && !ENDS_LOGIN.test(revocation.join(";"));
   try {
-    return !isKept && (await session.lock?.(username, { scopes, ...role })) === true;
+    return (await session.lock?.(username, { scopes, ...role })) === true;
   } catch (error) {
     const isAnswered = error instanceof EgressError && error.failure === "unusable answer";
     if (isAnswered || error instanceof RejectedCallError) return false;
@@ -85,7 +93,7 @@ export async function revokeAccount(
   const drop = (statements: readonly string[]) =>
     mount.withDatabase(connection, call, async (session) => {
       const isAbsent = isAccount(role) && !(await promptly(session.exists(username)));
-      isLocked ||= await lock(session, facts, role);
+      if (!isKept(username, role)) isLocked ||= await lock(session, facts, role);
       const origin = { scopes, creation: role.creation };
       const outcome = await session.drop(username, statements, call.remainingMs(), origin);
       return isAbsent ? "absent" : (outcome ?? undefined);
@@ -96,6 +104,9 @@ export async function revokeAccount(
     if (!(error instanceof RejectedCallError)) throw error;
     // Unlike the default statements, a role's may fail because the account is already gone.
     if (role.revocation.length > 0 && !(await accountExists(mount, facts, call))) return await drop([]);
+    // The account has all the privileges that the statements should have removed.
+    if (isKept(username, role) && isGeneratedName(username))
+      isLocked = await mount.withDatabase(connection, call, (session) => lock(session, facts, role));
     if (!isLocked || error.rejection === "not kept") throw error;
     throw new RejectedCallError(error.rejection, `${error.message}; the account is locked`, { cause: error });
   }

@@ -60,6 +60,8 @@ export const rootCredential = defineCredential<DatabaseMount>({
         utf8Text(password.reveal()),
         externalCall,
       ),
+    reachesAccount: (name, cachedStorage) =>
+      statementsOf(requireKnown(cachedStorage, name).rootRotationStatements).length === 0,
   },
   makeNext: ({ context }, name, { cachedStorage }) =>
     Secret.ofText(context.makePassword(requireConnection(cachedStorage, name).passwordPolicy)),

@@ -39,6 +39,8 @@ export interface LoginCheck<E> {
   serversOf(name: string, cachedStorage: ReadStorageView): string | undefined;
   /** Logs in on a new connection. An error counts as "failed". */
   logIn(engine: E, name: string, password: Secret, externalCall: ExternalCall): Promise<LoginOutcome>;
+  /** Whether `apply` is known to change the account that logs in, unlike a user's statements. Absent: no. */
+  reachesAccount?(name: string, cachedStorage: ReadStorageView): boolean;
 }
 
 export interface CredentialKind<E> {

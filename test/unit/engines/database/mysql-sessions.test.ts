@@ -5,6 +5,7 @@ import { createConnection } from "mysql2/promise";
 import { databaseCore } from "#test/databases/database-core.ts";
 import { withLease } from "#test/databases/database-lease.ts";
 import { Mariadb, mariadbMissing } from "#test/databases/mariadb.ts";
+import { skippingPauses } from "#test/databases/skipping-pauses.ts";
 import { until } from "#test/until.ts";
 
 const CREATE = "CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'";
@@ -44,14 +45,94 @@ describe("sessions in MariaDB", { skip: mariadbMissing() }, () => {
     ]);
   });
 
-  test("a variable that the user may not set is rejected by name", async () => {
-    const core = await databaseCore(server.origin);
-    const config = { ...withQuery("sql_log_bin=0"), username: "manager" };
-    assert.match(
-      (await core.post("database/config/db", config)).errors.join(),
-      /privilege to set sql_log_bin/,
+  for (const [query, reason] of [
+    ["sql_log_bin=0", "sql_log_bin is ignored: the user lacks the privilege to set it (1227)"],
+    ["time_zone=zone()", "time_zone is ignored: the server rejects it (1305)"],
+  ] as const)
+    test(`${query} gets a warning, and accounts are still issued and revoked`, async () => {
+      const config = { ...withQuery(query), username: "manager" };
+      const role = { creation_statements: CREATE };
+      await withLease({ port: server.port, config }, { role }, async ({ core, revoke }) => {
+        const { warnings } = await core.post("database/config/db", config);
+        assert.deepEqual([warnings, await revoke()], [[`connection_url: ${reason}`], "revoked"]);
+      });
+    });
+
+  for (const [revocation_statements, isUsable] of [
+    ["DO 1", true],
+    ["REVOKE INSERT ON shop.* FROM '{{name}}'@'%'", true],
+    ["REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'%'", false],
+    ["SET @account = '{{name}}'", false],
+  ] as const)
+    test(`an account is ${isUsable ? "usable" : "locked"} after ${revocation_statements}`, async () => {
+      const creation_statements = [CREATE, "GRANT SELECT, INSERT ON shop.* TO '{{name}}'@'%'"];
+      const role = { creation_statements, revocation_statements };
+      await withLease(server, { role }, async ({ login, revoke }) => {
+        assert.equal(await revoke(), "revoked");
+        assert.equal(await server.query("SELECT 1", login).then(Boolean, () => false), isUsable);
+      });
+    });
+
+  test("a user that may not lock accounts revokes them with a procedure", async () => {
+    await server.query(
+      "CREATE PROCEDURE shop.run(statement text) SQL SECURITY DEFINER EXECUTE IMMEDIATE statement",
+    );
+    await server.query("GRANT EXECUTE ON shop.* TO caller IDENTIFIED BY 'root-pw'");
+    const role = {
+      creation_statements: "CALL shop.run(CONCAT('CREATE USER ', QUOTE('{{name}}')))",
+      revocation_statements: "CALL shop.run(CONCAT('DROP USER ', QUOTE('{{name}}')))",
+    };
+    await withLease(server, { role, user: "caller" }, async ({ login, revoke }) => {
+      assert.deepEqual([await revoke(), (await server.users()).includes(login.username)], ["revoked", false]);
+    });
+  });
+
+  test("a static role that may not use the connection's database gets no wrong password", async () => {
+    await server.query("CREATE USER outsider");
+    const config = { ...server.config, connection_url: `${server.config.connection_url}shop` };
+    await withLease(
+      { port: server.port, config },
+      { role: { creation_statements: CREATE } },
+      async ({ core }) => {
+        const role = { db_name: "db", username: "outsider", rotation_period: "1h" };
+        await core.post("database/static-roles/outsider", role);
+        // After one wrong password, the server blocks the account.
+        await server.query("SET GLOBAL max_password_errors = 1");
+        try {
+          assert.equal((await core.post("database/rotate-role/outsider")).status, 204);
+          await server.query("SELECT 1", (await core.get("database/static-creds/outsider")).data);
+        } finally {
+          await server.query("SET GLOBAL max_password_errors = DEFAULT");
+        }
+      },
     );
   });
+
+  for (const [user, root_rotation_statements, status] of [
+    ["lagging", "", 200],
+    ["ineffective", "DO 1", 409],
+  ] as const)
+    test(`rotate-root returns ${status} behind a replica with the statements "${root_rotation_statements}"`, async () => {
+      const grant = (account: string) =>
+        server.query(`GRANT ALL ON *.* TO ${account} IDENTIFIED BY 'root-pw'`);
+      await grant(user);
+      const config = { ...server.config, root_rotation_statements };
+      const role = { creation_statements: CREATE };
+      await withLease({ port: server.port, config }, { role, user }, async ({ core }) => {
+        await core.node.turns.during(core.stopLeaderTasks());
+        // The open session changes one account, and new ones find the old password on a read-only server.
+        await grant(`${user}@'127.0.0.1'`);
+        await server.query("SET GLOBAL read_only = 1");
+        const rotation = await skippingPauses(core, core.post("database/rotate-root/db"));
+        await server.query("SET GLOBAL read_only = 0");
+        assert.equal(rotation.status, status);
+        assert.match(JSON.stringify(rotation.body), /Coffer keeps both passwords/);
+        assert.deepEqual((await core.get("database/creds/app")).errors, []);
+        await server.query(`DROP USER ${user}@'127.0.0.1'`);
+        await core.post("database/reset/db");
+        assert.deepEqual((await core.get("database/creds/app")).errors, []);
+      });
+    });
 
   test("accounts are locked while their revocations wait for a turn", async () => {
     const gate = await createConnection({

@@ -1,6 +1,5 @@
 // Sets the system variables of connection_url, and the session state that Coffer's statements depend on.
 import type { Connection, QueryError } from "mysql2/promise";
-import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 
 export type Variable = readonly [name: string, expression: string];
 
@@ -15,7 +14,7 @@ const DRIVER_OPTIONS: ReadonlySet<string> = new Set([
 const NAME = /^(?:@{0,2})[\w.]+$/;
 /** With another encoding, a byte of a value could hide the backslash that escapes its quote. */
 const ENCODING = /character_set_client$/i;
-/** The server has no such session variable, or not that value, so nothing that it could do is left out. */
+/** The server has no such session variable, or not that value. */
 const MEANINGLESS = [1054, 1064, 1115, 1193, 1229, 1231, 1232, 1238, 1273, 1298, 1621];
 const DENIED = 1227;
 
@@ -23,7 +22,10 @@ export function variablesIn(parameters: URLSearchParams): Variable[] {
   return [...parameters].filter(([name]) => !DRIVER_OPTIONS.has(name));
 }
 
-/** @returns a warning for each variable that is ignored. @throws RejectedCallError, or the driver's error */
+/**
+ * No variable fails the login, since revocations need it too.
+ * @returns a warning for each variable that is ignored. @throws the driver's error if the session is lost
+ */
 export async function prepareSession(
   connection: Connection,
   variables: readonly Variable[],
@@ -49,12 +51,9 @@ async function whyNotSet(connection: Connection, [name, expression]: Variable): 
     await connection.query(`SET ${name} = ${expression}`);
     return undefined;
   } catch (error) {
-    const { errno = 0 } = error as Partial<QueryError>;
+    const { errno = 0, sqlState } = error as Partial<QueryError & { sqlState: string }>;
+    if (sqlState === undefined) throw error;
     if (MEANINGLESS.includes(errno)) return `the server has no such session variable or value (${errno})`;
-    if (errno !== DENIED) throw error;
-    throw new RejectedCallError(
-      "refused",
-      `connection_url: the user lacks the privilege to set ${name} (${errno})`,
-    );
+    return `${errno === DENIED ? "the user lacks the privilege to set it" : "the server rejects it"} (${errno})`;
   }
 }
