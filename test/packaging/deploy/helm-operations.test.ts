@@ -184,7 +184,7 @@ describe("the Helm chart in operation", { skip }, () => {
 
   test("uses and authorizes an existing service account", () => {
     const server = {
-      serviceAccount: { create: false, name: "own" },
+      serviceAccount: { existingName: "own" },
       authDelegator: { readNamespaces: true },
     };
     const manifests = manifestsWith({ server, injector: { enabled: false } }).filter(
@@ -199,6 +199,15 @@ describe("the Helm chart in operation", { skip }, () => {
       manifests.flatMap(({ subjects = [] }) => subjects).map(({ name }) => name),
       ["own", "own", "own"],
     );
+  });
+
+  test("keeps its own service account if the values have Vault's settings for one", () => {
+    const expected = manifestsWith({});
+    for (const serviceAccount of [
+      { create: true, name: "own" },
+      { create: false, name: "vault" },
+    ])
+      assert.deepEqual(manifestsWith({ server: { serviceAccount } }), expected);
   });
 
   test("grants optional permissions only on request", () => {

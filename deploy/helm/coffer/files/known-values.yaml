@@ -141,9 +141,8 @@ server:
     # Route only to the active node. Otherwise standbys serve or forward requests.
     activeService: true
   serviceAccount:
-    # With false, the servers use the existing account that `name` names. The chart still grants its permissions.
-    create: true
-    name: "" # the release's name
+    # An account that the servers use instead of the chart's own. The chart still grants its permissions.
+    existingName: ""
     annotations: {}
   # Allow the server to use the TokenReview API, for the Kubernetes auth method.
   authDelegator:

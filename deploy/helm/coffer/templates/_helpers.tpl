@@ -11,7 +11,8 @@
 {{- .Values.global.externalVaultAddr | default (printf "%s://%s.%s.svc:8200" (include "coffer.scheme" .) (include "coffer.name" .) .Release.Namespace) -}}
 {{- end }}
 
-{{- define "coffer.serviceAccount" -}}{{ .Values.server.serviceAccount.name | default (include "coffer.name" .) }}{{- end }}
+{{/* Not Vault's `name`: values that still carry it would move running servers to an account without their cloud role. */}}
+{{- define "coffer.serviceAccount" -}}{{ .Values.server.serviceAccount.existingName | default (include "coffer.name" .) }}{{- end }}
 
 {{- define "coffer.tlsSecret" -}}{{ .Values.server.tls.secretName | default (printf "%s-tls" (include "coffer.name" .)) }}{{- end }}
 

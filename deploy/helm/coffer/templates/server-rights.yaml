@@ -2,7 +2,7 @@
 {{- if include "coffer.hasServer" . }}
 {{- $name := include "coffer.name" . }}
 {{- $account := include "coffer.serviceAccount" . }}
-{{- if or (ne (toString .Values.server.serviceAccount.create) "false") (not .Values.server.serviceAccount.name) }}
+{{- if not .Values.server.serviceAccount.existingName }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

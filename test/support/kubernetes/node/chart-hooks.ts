@@ -67,7 +67,7 @@ async function loseQuorumAndRollBack(release: ChartRelease): Promise<void> {
 
 export async function correctRenderedImage(): Promise<void> {
   const release = new ChartRelease("rendered");
-  const values = `${STATIC},${SMALL},server.initialize.enabled=true,server.serviceAccount.create=false,server.serviceAccount.name=own`;
+  const values = `${STATIC},${SMALL},server.initialize.enabled=true,server.serviceAccount.existingName=own`;
   const limits = "--set server.generateSecrets.resources.limits.cpu=1,server.resources.limits.cpu=1";
   const render = (flags: string) =>
     `helm template vault deploy/helm/coffer -n rendered ${values} ${limits} ${flags}`;
