@@ -89,13 +89,25 @@ describe("a change to a Helm release", { skip }, () => {
         { seal: { static: true, config: 'seal "awskms" { kms_key_id = "a" }' } },
         /"fail".*priority: is required/,
       ],
-      [{ seal: { config: 'seal "awskms" {}' } }, /"fail".*kms_key_id: is required/],
+      [{ seal: { config: 'seal "transit" { auth "userpass" {} }' } }, /"fail".*username: is required/],
       [
         { extraConfig: 'audit "socket" "a" { options { address = "no-port" } }' },
         /"fail".*must be host:port/,
       ],
     ] as const)
       assert.match(JSON.stringify(checked(server)), reason);
+  });
+
+  test("only warns of a missing setting that a webhook can supply as a variable", () => {
+    for (const server of [
+      { seal: { config: 'seal "awskms" {}' } },
+      { seal: { config: 'seal "transit" {\naddress = "https://peer"\nkey_name = "a"\n}' } },
+      { ha: { raft: { config: 'storage "postgresql" {}\nlistener "tcp" { tls_disable = true }' } } },
+    ]) {
+      const result = JSON.stringify(checked(server));
+      assert.match(result, /is required/);
+      assert.doesNotMatch(result, /"fail"/);
+    }
   });
 
   test("puts credentials in no pod's spec", () => {

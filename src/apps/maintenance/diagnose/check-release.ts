@@ -1,6 +1,7 @@
 // Checks a Helm release's configuration in a pod that lacks the servers' volumes, labels and cloud identity.
 // It must not fail for what only this pod lacks or the release has yet to create, so it opens no seal.
 import { auditSettings } from "#apps/server/main/node-settings.ts";
+import { ALL_STANZAS } from "#config/all-stanzas.ts";
 import { nodeNetworkAddresses } from "#config/files/node-network.ts";
 import { decideConfig, type ServerConfig } from "#config/server-config.ts";
 import { type Check, groupOf } from "#lib/base/check.ts";
@@ -8,9 +9,14 @@ import type { ConfigProblem } from "#lib/config-reader/config-problem.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
 import { configurationOf } from "./diagnose.ts";
 
-/** Settings that the identity webhooks of AWS, Azure and Alibaba Cloud add to the servers' pods. */
-const INJECTED =
-  /^(seal|storage)\.\w+\.(region|role_arn|oidc_provider_arn|oidc_token_file|client_id|tenant_id)$/;
+/** Settings that have a variable, which a webhook may add to the servers' pods alone. */
+const INJECTABLE = new Set(
+  ALL_STANZAS.flatMap(({ title, keys }) => {
+    const [, block, type] = /^(seal|storage) "(\w+)"$/.exec(title) ?? [];
+    const names = Object.keys(keys).filter((key) => block && keys[key]?.environment);
+    return names.map((key) => `${block}.${type}.${key}`);
+  }),
+);
 
 interface ReleaseConfig {
   readonly files: Readonly<Record<string, string>>;
@@ -47,5 +53,5 @@ function auditBlocksOf(config: ServerConfig): Check {
 }
 
 function mayBeInjected({ field, reason }: ConfigProblem): boolean {
-  return INJECTED.test(field) && reason.startsWith("is required");
+  return INJECTABLE.has(field) && reason.includes("require");
 }
