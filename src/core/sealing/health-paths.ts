@@ -70,6 +70,7 @@ interface Known {
 }
 
 async function health(node: NodePort, call: HealthCall): Promise<Response> {
+  await node.tryFirstAudit();
   const known = {
     isInitialized: await isClusterInitialized(node),
     isRemoved: await node.removedFromCluster(),

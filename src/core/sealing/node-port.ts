@@ -67,6 +67,8 @@ export interface NodePort {
   isReplaced(): boolean;
   /** Why this pod's configuration is not known to work, which must stop its rollout. */
   whyNotReady(): string | undefined;
+  /** Briefly tries the audit devices if none has worked yet, so that a node is ready once it is unsealed. */
+  tryFirstAudit(): Promise<void>;
 }
 
 /** The condition of the configured seals, as of their last use and the last health check. */

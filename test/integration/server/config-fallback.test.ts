@@ -6,7 +6,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { startCluster } from "#test/cluster/start-cluster.ts";
+import { startCluster, unseal } from "#test/cluster/start-cluster.ts";
 import { until } from "#test/until.ts";
 
 const directory = mkdtempDisposableSync(join(tmpdir(), "coffer-fallback-"));
@@ -100,4 +100,13 @@ test("stays sealed with a wrong seal, and restarts when its files are corrected"
   node.configure(SEAL);
   await untilItStopsAndStartAgain();
   await untilReadiness(200);
+});
+
+test("is ready as soon as its unseal request returns", async () => {
+  const envOf = () => ({ COFFER_SAVED_CONFIG: join(directory.path, "shamir") });
+  await using shamir = await startCluster({ nodes: 1, seal: "shamir", envOf });
+  const pod = shamir.node(0);
+  await pod.restart();
+  await unseal(shamir, pod);
+  assert.equal((await pod.client.get(READINESS)).json.not_ready, undefined);
 });

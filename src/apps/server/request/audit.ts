@@ -66,6 +66,14 @@ export interface AuditWatchOptions {
   readonly audit: AuditBroker;
 }
 
+/** Whether this thread can audit. The first success makes a pod ready. @throws VaultError sealed */
+export async function tryAudit(thread: AuditWatchOptions["thread"], audit: AuditBroker): Promise<boolean> {
+  thread.cache.refresh();
+  const works = !(await audit.isBlocked());
+  if (works) thread.status.set("awaitsFirstAudit", 0);
+  return works;
+}
+
 const CHECK_INTERVAL_MS = 250;
 
 /**
@@ -115,11 +123,9 @@ export class AuditWatch {
     const { thread, audit } = this.#options;
     if (thread.barrier.isSealed) return false;
     try {
-      thread.cache.refresh();
+      const works = await tryAudit(thread, audit);
       this.#reportMismatch();
-      const isBlocked = await audit.isBlocked();
-      if (!isBlocked) thread.status.set("awaitsFirstAudit", 0);
-      return isBlocked;
+      return !works;
     } catch {
       // The node was sealed in the meantime, or requests report the same error.
       return false;

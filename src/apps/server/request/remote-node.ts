@@ -2,6 +2,7 @@
 import type { ClusterMembers, MemberView } from "#cluster/membership/cluster-view.ts";
 import type { JoiningPort, JoinTarget, SelfInitVote } from "#cluster/membership/joining/join-target.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
+import type { AuditBroker } from "#core/audit/audit-broker.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { InitRequest } from "#core/sealing/init-request.ts";
 import type { Initialization } from "#core/sealing/initialize.ts";
@@ -19,12 +20,18 @@ import type { SiteRole } from "#storage/shared/node-status.ts";
 import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
+import { pause } from "../system-clock.ts";
+import { tryAudit } from "./audit.ts";
 import type { ConfirmedState } from "./forwarding/confirmed-state.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
+
+/** Far below a probe's timeout: an unreachable collector must not fail the liveness probe. */
+const FIRST_AUDIT_MS = 250;
 
 export interface RemoteNodeOptions {
   data: Pick<RequestThreadData, "facts" | "record" | "addresses">;
   thread: CoreResources;
+  audit: AuditBroker;
   main: Rpc<MainMethods>;
   members: Pick<ClusterMembers, "member">;
   verifier: Pick<MemberVerifier, "isGenuine">;
@@ -184,6 +191,12 @@ export class RemoteNode implements NodePort, JoiningPort {
     if (status.get("usesSavedConfig") === 1) return "this node runs on its saved configuration";
     if (this.isSealed() || status.get("awaitsFirstAudit") === 0) return undefined;
     return "no audit device has worked since this node started";
+  }
+
+  async tryFirstAudit(): Promise<void> {
+    const { thread, audit } = this.#options;
+    if (this.isSealed() || thread.status.get("awaitsFirstAudit") === 0) return;
+    await Promise.race([tryAudit(thread, audit).catch(() => {}), pause(FIRST_AUDIT_MS)]);
   }
 
   removedFromCluster(): boolean {

@@ -144,7 +144,7 @@ export function createThreadCore(options: ThreadCoreOptions) {
   const failover = new Failover({ data, thread, cluster: peers, verifier, steps: siteSteps });
   const audit = createAuditBroker(thread, data, instruments.audit);
   const confirmed = confirmedStateOf(thread, data, { audit, forwarding });
-  const node = new RemoteNode({ data, thread, main, members, verifier, forwarding, confirmed });
+  const node = new RemoteNode({ data, thread, audit, main, members, verifier, forwarding, confirmed });
 
   /** Changed by SIGHUP. */
   const auditRules = { ...data.audit };

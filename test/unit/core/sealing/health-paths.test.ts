@@ -35,6 +35,7 @@ function aNode(state: Partial<NodePort>): NodePort {
     isSelfInitPending: () => false,
     isReplaced: () => false,
     whyNotReady: () => undefined,
+    tryFirstAudit: async () => {},
     siteRole: () => "alone",
     respondsWithoutLeader: () => false,
     ...state,
