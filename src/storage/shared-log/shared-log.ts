@@ -269,7 +269,8 @@ export class SharedLog implements OrderedLog {
     this.#noticeLeader();
     if (this.#isClosed) return;
     // After a full restart, the lease has the time before the outage until it is renewed and polled.
-    if (from === this.role.leader) this.#user.timeNoteReceived(from, batch.note);
+    // The leader needs the other members' wall clocks, because only a majority moves the cluster's time.
+    if (from === this.role.leader || this.isLeading) this.#user.timeNoteReceived(from, batch.note);
     for (const message of batch.messages) {
       if (message.kind === "read-index" && this.#isServing) {
         const response = { kind: "read-index-response", from: this.#options.id, to: from } as const;

@@ -48,6 +48,8 @@ export class SimulatedCluster {
   readonly nodes: SimulatedNode[] = [];
   readonly records = new Map<string, Uint8Array>();
   nowMs = 0;
+  /** What all wall clocks show when `nowMs` is 0. */
+  wallOriginMs = 1e12;
   /** Nodes reach only the store. Set it before adding any. */
   hasNoClusterPort = false;
   /** Gets what the nodes log. */
@@ -201,7 +203,7 @@ export class SimulatedNode {
     this.store.leaseTimes = cluster.leaseTimes;
     const status = new NodeStatus(new SharedArrayBuffer(NODE_STATUS_BYTES));
     status.set("unsealed", 1);
-    const clock = { wallMs: () => 1e12 + cluster.nowMs, monotonicMs: () => cluster.nowMs };
+    const clock = { wallMs: () => cluster.wallOriginMs + cluster.nowMs, monotonicMs: () => cluster.nowMs };
     const start = { machine, membership: EMPTY_MEMBERSHIP, isVerified: true };
     this.node = new ReplicatedNode({
       id,

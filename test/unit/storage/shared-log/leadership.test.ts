@@ -132,6 +132,15 @@ test("a standby reads at its leader's log time, even if the stored lease is far 
   assert.deepEqual(readAtMs, [logTimeMs]);
 });
 
+test("the leader of several nodes follows their wall clocks", async () => {
+  const { cluster, leader } = await twoNodes();
+  const expectedMs = leader.node.clock.nowMs() + 3_600_000 + 1000;
+  cluster.wallOriginMs += 3_600_000;
+  await cluster.pass(1000);
+  const errorMs = leader.node.clock.nowMs() - expectedMs;
+  assert.ok(Math.abs(errorMs) <= 1000, `log time is off by ${errorMs} ms`);
+});
+
 test("without a cluster port, a leader yields to any other member, and leads again if none takes over", async () => {
   const cluster = new SimulatedCluster(1);
   cluster.hasNoClusterPort = true;
