@@ -17,7 +17,7 @@ export interface AwsNetwork {
   readonly caFile?: string;
 }
 
-export interface AwsEnvironment extends AwsNetwork {
+interface AwsEnvironment extends AwsNetwork {
   /** The region of the server's own identity. */
   readonly region?: string;
 }
