@@ -24,7 +24,7 @@ after(() => {
 
 test("a node whose disk is too small for a restored snapshot lives on, starts, and finishes once there is room", {
   skip: !disks.areMounted,
-}, async () => {
+}, async (t) => {
   await using server = await UnsealedServer.start({
     folder,
     tls: false,
@@ -49,6 +49,9 @@ test("a node whose disk is too small for a restored snapshot lives on, starts, a
   rmSync(other);
 
   let restoring: Promise<boolean>;
+  // The node trims its log on a full disk, which alone can make room for the restore.
+  let filling: NodeJS.Timeout | undefined;
+  t.after(() => clearInterval(filling));
   for (;;) {
     const isTime = newState(process.dataDirectory);
     restoring = root.send({ method: "POST", path: PATH, body: content }).then(
@@ -59,9 +62,11 @@ test("a node whose disk is too small for a restored snapshot lives on, starts, a
     // Stopped, so that the disk is full before the new state is complete.
     process.signal("SIGSTOP");
     disks.fill(folder);
+    filling = setInterval(() => disks.fill(folder), 100);
     process.signal("SIGCONT");
     const isTooLate = await Promise.race([restoring, process.printed(WAITS).then(() => false)]);
     if (!isTooLate) break;
+    clearInterval(filling);
     disks.clear(folder);
     await until("it takes writes again", async () => (await root.put("/v1/kv/0", { value: "now" })).isDone);
   }
@@ -70,7 +75,10 @@ test("a node whose disk is too small for a restored snapshot lives on, starts, a
   const metrics = (await root.get("/v1/sys/metrics?format=prometheus")).expect(200).text;
   assert.match(metrics, /coffer_storage_full 2/);
 
-  await process.restart("SIGKILL");
+  await process.end("SIGKILL");
+  clearInterval(filling);
+  disks.fill(folder);
+  await process.start();
   await process.printed(/\[ERROR\] disk: the disk is full/);
   disks.clear(folder);
   await restoring;

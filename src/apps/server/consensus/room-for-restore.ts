@@ -32,6 +32,7 @@ export class RoomForRestore {
   async wait<T>(restore: () => Promise<T>): Promise<T> {
     const { dataDirectory: directory, status, logger } = this.#options;
     for (let hasWaited = false; ; hasWaited = true) {
+      const before = await this.#bytes();
       try {
         const restored = await restore();
         if (hasWaited) logger.info("the disk has enough space again: restoring the snapshot", { directory });
@@ -41,7 +42,8 @@ export class RoomForRestore {
         if (!isNoSpace(error)) throw error;
       }
       status.set("restoreWaits", 1);
-      const bytes = await this.#bytes();
+      // Space may have been freed since the attempt failed.
+      const bytes = Math.min(before, await this.#bytes());
       logger.error(
         "the disk cannot hold both the restored snapshot and the current data: free some space so that this node can continue",
         { directory, free_mib: Math.floor(bytes / MIB) },
