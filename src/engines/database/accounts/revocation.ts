@@ -34,7 +34,8 @@ const ACCOUNT_STATEMENT =
 const ENDS_LOGIN =
   /\bDROP\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}|\{\{(?:user)?name\}\}[^;]{0,80}\b(?:NOLOGIN|ACCOUNT\s+LOCK|DISABLE)\b/i;
 /** Changes an account's privileges or records its name, but is not meant to end its access. */
-const KEEPS_LOGIN = /^\s*(?:GRANT|REVOKE(?!\s+(?:ALL|CONNECT)\b)|REASSIGN|COMMENT|INSERT|UPDATE)\b/i;
+const KEEPS_LOGIN =
+  /^\s*(?:GRANT|REVOKE(?!\s+(?:IF\s+EXISTS\s+)?(?:\w+\s*,\s*)*(?:ALL|CONNECT)\b)|REASSIGN|COMMENT|INSERT|UPDATE)\b/i;
 
 export async function accountExists(
   mount: DatabaseMount,
