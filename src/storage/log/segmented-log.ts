@@ -60,6 +60,8 @@ export class SegmentedLog {
   #failure: LogFailure | undefined;
   /** Size of the segment when the disk had no space for a spare: the next attempt follows its growth. */
   #noSpareAt = -1;
+  /** No spare is prepared during this segment, because that may be what filled the disk. */
+  #shortInSegment = 0;
 
   /**
    * Reads and checks the whole log, cuts off a torn tail, and syncs the rest.
@@ -136,7 +138,7 @@ export class SegmentedLog {
       assert(this.#state.writtenCommit <= this.#state.lastIndex, "the commit index lies beyond the log");
       this.#flush();
       this.#removeUnneeded();
-      if (this.#space.level() !== "ample") this.#spare.release(this.#usedShare > SPARE_FROM ? 1 : 0);
+      this.#releaseSpares();
       return positions;
     });
   }
@@ -175,6 +177,7 @@ export class SegmentedLog {
   /** Whether the next segment's file is behind schedule. A disk that is nearly full gets none in advance. */
   get needsSpare(): boolean {
     if (this.#current.nextOffset === this.#noSpareAt) return false;
+    if (this.#current.segment === this.#shortInSegment) return false;
     const used = this.#usedShare;
     if (used <= SPARE_FROM || this.#space.level() !== "ample") return false;
     return this.#spare.progress < Math.min(1, (used - SPARE_FROM) / (0.9 - SPARE_FROM));
@@ -202,6 +205,14 @@ export class SegmentedLog {
     this.#reader.close();
     this.#spare.close();
     this.#current.close();
+  }
+
+  /** Below `short`, another program may take the space, so a spare that is needed soon stays. */
+  #releaseSpares(): void {
+    const level = this.#space.level();
+    if (level === "ample") return;
+    this.#shortInSegment = this.#current.segment;
+    this.#spare.release(level !== "short" && this.#usedShare > SPARE_FROM ? 1 : 0);
   }
 
   get #usedShare(): number {
