@@ -94,6 +94,13 @@ describe("a change to a Helm release", { skip }, () => {
         { extraConfig: 'audit "socket" "a" { options { address = "no-port" } }' },
         /"fail".*must be host:port/,
       ],
+      [
+        {
+          seal: { config: 'seal "awskms" {}' },
+          extraConfig: 'audit "socket" "a" { options { address = "no-port" } }',
+        },
+        /"fail".*must be host:port/,
+      ],
     ] as const)
       assert.match(JSON.stringify(checked(server)), reason);
   });
@@ -108,6 +115,13 @@ describe("a change to a Helm release", { skip }, () => {
       assert.match(result, /is required/);
       assert.doesNotMatch(result, /"fail"/);
     }
+  });
+
+  test("fails the hook if a setting that has a variable requires a missing block", () => {
+    const storage = 'storage "raft" {\npath = "/vault/data"\nretry_join_as_non_voter = true\n}';
+    const files = { "a.hcl": `${storage}\nlistener "tcp" { tls_disable = true }` };
+    const result = checkRelease({ files, variables: [] }, {});
+    assert.match(JSON.stringify(result), /"fail","message":"[^"]*requires at least one retry_join/);
   });
 
   test("puts credentials in no pod's spec", () => {

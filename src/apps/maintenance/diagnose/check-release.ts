@@ -1,12 +1,16 @@
 // Checks a Helm release's configuration in a pod that lacks the servers' volumes, labels and cloud identity.
 // It must not fail for what only this pod lacks or the release has yet to create, so it opens no seal.
-import { auditSettings } from "#apps/server/main/node-settings.ts";
+import { declaredDevices } from "#apps/server/main/node-settings.ts";
 import { ALL_STANZAS } from "#config/all-stanzas.ts";
+import { readAuditDevices } from "#config/audit.ts";
 import { nodeNetworkAddresses } from "#config/files/node-network.ts";
-import { decideConfig, type ServerConfig } from "#config/server-config.ts";
+import { decideConfig } from "#config/server-config.ts";
+import { TOP_LEVEL } from "#config/top-level.ts";
 import { type Check, groupOf } from "#lib/base/check.ts";
-import type { ConfigProblem } from "#lib/config-reader/config-problem.ts";
-import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
+import type { HclObject } from "#lib/base/hcl/ast.ts";
+import { type ConfigProblem, ProblemList } from "#lib/config-reader/config-problem.ts";
+import { type EnvironmentVariables, foreignContext } from "#lib/config-reader/read-context.ts";
+import { Stanza } from "#lib/config-reader/stanza.ts";
 import { configurationOf } from "./diagnose.ts";
 
 /** Settings that have a variable, which a webhook may add to the servers' pods alone. */
@@ -29,7 +33,7 @@ export function checkRelease({ files, variables }: ReleaseConfig, environment: E
   const unset = variables.find((variable) => environment[variable] === undefined);
   if (unset) return { name, status: "skipped", message: `no Secret provides ${unset} yet` };
   const sources = Object.entries(files).map(([file, text]) => ({ name: file, text }));
-  const { config, errors, warnings } = decideConfig({
+  const { tree, errors, warnings } = decideConfig({
     sources,
     environment,
     networkAddresses: nodeNetworkAddresses(),
@@ -38,14 +42,18 @@ export function checkRelease({ files, variables }: ReleaseConfig, environment: E
     errors: errors.filter((error) => !mayBeInjected(error)),
     warnings: [...warnings, ...errors.filter(mayBeInjected)],
   });
-  return groupOf(name, config ? [parsed, auditBlocksOf(config)] : [parsed]);
+  return groupOf(name, errors.every(mayBeInjected) ? [parsed, auditBlocksOf(tree, environment)] : [parsed]);
 }
 
-/** The server reads the options of audit devices only after it has parsed the configuration. */
-function auditBlocksOf(config: ServerConfig): Check {
+/**
+ * The server reads the options of audit devices only after it has parsed the configuration. They come from
+ * the tree here, because there is no parsed configuration while a webhook's setting is missing.
+ */
+function auditBlocksOf(tree: HclObject, environment: EnvironmentVariables): Check {
   const name = "Check Audit Blocks";
+  const context = foreignContext(new ProblemList(), environment);
   try {
-    auditSettings(config);
+    declaredDevices(readAuditDevices(new Stanza(TOP_LEVEL, { object: tree, path: "", field: "" }, context)));
     return { name, status: "ok" };
   } catch (error) {
     return { name, status: "fail", message: (error as Error).message };
@@ -53,5 +61,5 @@ function auditBlocksOf(config: ServerConfig): Check {
 }
 
 function mayBeInjected({ field, reason }: ConfigProblem): boolean {
-  return INJECTABLE.has(field) && reason.includes("require");
+  return INJECTABLE.has(field) && reason.startsWith("is required");
 }

@@ -4,6 +4,7 @@ import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts"
 import { programDirectory } from "#config/installation.ts";
 import { clusterListener } from "#config/listener.ts";
 import type { ServerConfig } from "#config/server-config.ts";
+import type { DeviceRequest } from "#core/audit/device-record.ts";
 import { declaredDevice, readDeviceSettings, unknownOptions } from "#core/audit/device-settings.ts";
 import { declaredFileProblem } from "#core/audit/devices/declared-file.ts";
 import { isLoopbackHost } from "#lib/address/host-port.ts";
@@ -97,19 +98,23 @@ export type AuditSettings = Readonly<ReturnType<typeof auditSettings>>;
 
 /** @throws Error that names the block and the rule that it violates */
 export function auditSettings({ auditDevices, node }: Pick<ServerConfig, "auditDevices" | "node">) {
-  const declared = auditDevices.map((block) => {
+  return {
+    declared: declaredDevices(auditDevices),
+    /** `undefined`: not configured. */
+    allowsApiCreation: node.allowsApiAuditCreation,
+    allowsPrefix: node.allowsAuditLogPrefix,
+  };
+}
+
+/** @throws Error for an invalid block */
+export function declaredDevices(blocks: ServerConfig["auditDevices"]): DeviceRequest[] {
+  return blocks.map((block) => {
     try {
       return declaredDevice(block);
     } catch (error) {
       throw new Error(`audit "${block.type}" "${block.path}": ${(error as Error).message}`);
     }
   });
-  return {
-    declared,
-    /** `undefined`: not configured. */
-    allowsApiCreation: node.allowsApiAuditCreation,
-    allowsPrefix: node.allowsAuditLogPrefix,
-  };
 }
 
 /**
