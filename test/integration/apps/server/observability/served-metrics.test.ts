@@ -103,9 +103,9 @@ test("every name that Vault's dashboards look for is there, with Vault's type an
 
 test("no name is described that a node with all of this never shows", async () => {
   const shown = await scrapedUntil(isCounted);
-  // Of other sites, of followers, of forwarding to a leader, of a seal that is far away, and of listeners with TLS: this node has none of them.
+  // This node has no other sites, followers, forwarding, remote seal, TLS listener or external storage.
   const ofOthers =
-    /^(autosnapshots\.|replication\.rpc\.|raft_storage\.follower\.|raft\.replication\.|ha\.rpc\.|coffer\.(seal|snapshot|forward|peer|quorum_risk|listener_certificate)_)/;
+    /^(autosnapshots\.|replication\.rpc\.|raft_storage\.follower\.|raft\.replication\.|ha\.rpc\.|coffer\.(seal|snapshot|forward|peer|quorum_risk|listener_certificate|storage_durability)_)/;
   const names = new Set(shown.names);
   const missing = METRICS.map(({ name }) => name)
     .filter((name) => !ofOthers.test(name))
