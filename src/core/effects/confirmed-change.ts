@@ -73,7 +73,7 @@ export async function sendAndConfirm(
 }
 
 /**
- * Whoever may change a server's address must not receive a password that is valid elsewhere. Engines ensure
+ * Users who may set a server's address must not receive a password that is valid elsewhere. Engines ensure
  * that for their own logins.
  */
 function olderPasswords(entry: CredentialEntry, isOwnLogin: boolean, servers: string | undefined): string[] {
