@@ -210,6 +210,17 @@ describe("the Helm chart in operation", { skip }, () => {
       assert.deepEqual(manifestsWith({ server: { serviceAccount } }), expected);
   });
 
+  test("lets the token reviewer read service accounts only on request", () => {
+    const name = "vault-vault-serviceaccounts";
+    assert.doesNotMatch(JSON.stringify(manifestsWith({})), new RegExp(name));
+    const manifests = manifestsWith({ server: { authDelegator: { readServiceAccounts: true } } });
+    const { roleRef, subjects } = find(manifests, "ClusterRoleBinding", name);
+    assert.deepEqual(subjects, [{ kind: "ServiceAccount", name: "vault", namespace: "vault" }]);
+    assert.deepEqual(find(manifests, "ClusterRole", roleRef.name).rules, [
+      { apiGroups: [""], resources: ["serviceaccounts"], verbs: ["get"] },
+    ]);
+  });
+
   test("grants optional permissions only on request", () => {
     const rulesWith = (server: object) => {
       const manifests = manifestsWith({ server });

@@ -54,23 +54,26 @@ metadata:
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 automountServiceAccountToken: false
 {{- end }}
-{{- if .Values.server.authDelegator.readNamespaces }}
-{{- $role := printf "%s-%s-namespaces" .Release.Namespace $name }}
+{{- $reviewer := .Values.server.authDelegator }}
+{{- range $resource, $isGranted := dict "namespaces" $reviewer.readNamespaces "serviceaccounts" $reviewer.readServiceAccounts }}
+{{- if $isGranted }}
+{{- $role := printf "%s-%s-%s" $.Release.Namespace $name $resource }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ $role }}
-  labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
-rules: [{ apiGroups: [""], resources: [namespaces], verbs: [get] }]
+  labels: {{- include "coffer.labels" (list $ "server") | nindent 4 }}
+rules: [{ apiGroups: [""], resources: [{{ $resource }}], verbs: [get] }]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: {{ $role }}
-  labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
+  labels: {{- include "coffer.labels" (list $ "server") | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role }} }
-subjects: [{ kind: ServiceAccount, name: {{ $account }}, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: {{ $account }}, namespace: {{ $.Release.Namespace }} }]
+{{- end }}
 {{- end }}
 {{- if .Values.server.authDelegator.enabled }}
 ---
