@@ -3,6 +3,7 @@
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import { type Egress, EgressError, type EgressRequest, type EgressResponse } from "#sdk/logical/egress.ts";
+import type { UncheckedReason } from "#sdk/logical/mount-context.ts";
 import type { Labels } from "./binding.ts";
 import type { ClusterConfig } from "./config.ts";
 import type { Rejection, RejectionLog } from "./rejection-log.ts";
@@ -87,17 +88,18 @@ export class ClusterApi {
     );
   }
 
-  /** Reads an object for a renewal. "unknown": the cluster gave no definite response, which is logged. */
-  async find(path: string, signal: AbortSignal): Promise<ObjectMetadata | "deleted" | "unknown"> {
+  /** Reads an object for a renewal. Without a definite response, it logs and returns the reason. */
+  async find(path: string, signal: AbortSignal): Promise<ObjectMetadata | "deleted" | UncheckedReason> {
     const { token, source } = await this.#bearer();
-    if (source === "login") return this.#unknown("the mount has no token reviewer", "set token_reviewer_jwt");
+    if (source === "login")
+      return this.#unchecked("no_reviewer", "the mount has no token reviewer", "set token_reviewer_jwt");
     let response: EgressResponse;
     try {
       const request = await this.#requestTo(path, token);
       response = await this.#options.egress.request({ method: "GET", ...request, signal });
     } catch (error) {
       if (!(error instanceof EgressError)) throw error;
-      return this.#unknown(error.message, REMEDY_FOR_OUTAGE);
+      return this.#unchecked("unavailable", error.message, REMEDY_FOR_OUTAGE);
     }
     const { status } = response;
     const { kind, reason, metadata } = (jsonOf(response) ?? {}) as {
@@ -109,13 +111,14 @@ export class ClusterApi {
     if (status === 404 && kind === "Status" && reason === "NotFound") return "deleted";
     if (status === 200 && metadata?.uid) return metadata.deletionTimestamp ? "deleted" : metadata;
     const remedy = { 401: REMEDIES_FOR_401[source], 403: REMEDY_FOR_RENEWALS }[status];
-    return this.#unknown(`the API responded with ${status}`, remedy ?? REMEDY_FOR_OUTAGE);
+    const cause = `the API responded with ${status}`;
+    return this.#unchecked(remedy ? "denied" : "unavailable", cause, remedy ?? REMEDY_FOR_OUTAGE);
   }
 
-  #unknown(reason: string, remedy: string): "unknown" {
+  #unchecked(reason: UncheckedReason, cause: string, remedy: string): UncheckedReason {
     const { rejections, role } = this.#options;
-    rejections.sayUnchecked(role, reason, remedy);
-    return "unknown";
+    rejections.sayUnchecked(role, cause, remedy);
+    return reason;
   }
 
   async #requestTo(path: string, token: string, body?: object): Promise<Omit<EgressRequest, "method">> {

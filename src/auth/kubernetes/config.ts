@@ -13,6 +13,7 @@ import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { pemBlocks } from "#sdk/logical/fields/form.ts";
 import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
 import { boolean, defaultTrue, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import { namesSet, type Response } from "#sdk/logical/response.ts";
@@ -128,6 +129,7 @@ export interface Kubernetes {
   readonly egress: Egress;
   readonly rejections: RejectionLog;
   readonly wallMs: () => number;
+  readonly countUncheckedRenewal: MountContext["countUncheckedRenewal"];
   /** Caches TokenReviews across the attempts of one request. */
   readonly asked: OncePerRequest;
 }

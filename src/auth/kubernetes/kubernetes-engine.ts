@@ -93,9 +93,10 @@ export const kubernetesEngine = defineEngine<Kubernetes>({
   grantedLogins: [grantedRoles({ folder: "role", storedBelow: "role/", area: "storage", read: readRole })],
   paths: [loginPath, configPath, ...rolePaths],
   vaultImport,
-  open: ({ egress, logger, wallMs }) => ({
+  open: ({ egress, logger, wallMs, countUncheckedRenewal }) => ({
     egress,
     wallMs,
+    countUncheckedRenewal,
     rejections: new RejectionLog(logger),
     asked: new OncePerRequest(),
   }),

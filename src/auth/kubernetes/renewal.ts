@@ -2,6 +2,7 @@
 // then, so the reviewer reads the account instead. Only a definite response ends renewals: an outage must
 // not expire the tokens of all pods, and `system:auth-delegator` does not allow reading accounts.
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import type { UncheckedReason } from "#sdk/logical/mount-context.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { bindingFault } from "./binding.ts";
 import { accountPath, ClusterApi, namespacePath, type ObjectMetadata } from "./cluster-api.ts";
@@ -31,7 +32,7 @@ export async function requireRenewable(
 }
 
 async function faultOf(
-  { egress, rejections }: Kubernetes,
+  { egress, rejections, countUncheckedRenewal }: Kubernetes,
   { config, role, roleName, account }: Renewal,
 ): Promise<string | undefined> {
   const { audiences, uid } = account;
@@ -40,8 +41,13 @@ async function faultOf(
     return "the audience of the login no longer matches the role's";
   const api = config && new ClusterApi({ egress, rejections, config, role: roleName, jwt: "" });
   const signal = AbortSignal.timeout(WAIT_MS);
-  const find = async (path: string): Promise<ObjectMetadata | "deleted" | "unknown"> =>
-    (await api?.find(path, signal)) ?? "unknown";
+  let unchecked: UncheckedReason | undefined;
+  const find = async (path: string): Promise<ObjectMetadata | "deleted" | "unknown"> => {
+    const found = (await api?.find(path, signal)) ?? "no_reviewer";
+    if (typeof found === "object" || found === "deleted") return found;
+    unchecked ??= found;
+    return "unknown";
+  };
   const unbound = await bindingFault(role, account, async () => {
     const found = await find(namespacePath(account));
     if (found === "unknown") return found;
@@ -49,8 +55,9 @@ async function faultOf(
   });
   if (unbound) return unbound.reason;
   const found = await find(accountPath(account));
-  if (found === "unknown") return undefined;
   // A new account of the same name has another UID.
-  const isGone = found === "deleted" || (uid !== "" && found.uid !== uid);
-  return isGone ? "the service account of the login was deleted" : undefined;
+  if (found === "deleted" || (found !== "unknown" && uid !== "" && found.uid !== uid))
+    return "the service account of the login was deleted";
+  if (unchecked) countUncheckedRenewal?.(unchecked);
+  return undefined;
 }

@@ -4,7 +4,7 @@ import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { QueueHost } from "#lib/queues/queue-host.ts";
-import type { KeyWork, MountLimits, PasswordHasher } from "#sdk/logical/mount-context.ts";
+import type { KeyWork, MountContext, MountLimits, PasswordHasher } from "#sdk/logical/mount-context.ts";
 import type { Consensus, ProposalId } from "#storage/consensus.ts";
 import type { KvStore } from "#storage/kv-store.ts";
 import { ChangeRingReader } from "#storage/shared/change-ring.ts";
@@ -44,6 +44,7 @@ export interface ThreadDependencies {
   pause: Pause;
   passwords: PasswordHasher;
   keyWork: KeyWork;
+  countUncheckedRenewal?: MountContext["countUncheckedRenewal"];
   cacheBytes?: number;
   /** Where calls to external systems wait, and how many run for each mount and server. */
   outbound?: { readonly host: QueueHost; readonly maxCalls: number };

@@ -40,6 +40,7 @@ const COUNTERS = {
   "coffer.overload_rejections": "Requests and connections dropped because of overload, by queue and reason",
   "coffer.cache_evictions": "Times a thread cleared its cache because it was full",
   "coffer.logins_rejected": "Logins rejected because the node was overloaded",
+  "coffer.renewals_unchecked": "Kubernetes token renewals that could not check their account, by reason",
   "coffer.audit_device_entries": "Audit entries by device and outcome",
   "coffer.log_lines": "Log lines by level",
   "coffer.monitor_dropped_lines": "Log lines that sys/monitor skipped for slow clients",

@@ -70,7 +70,11 @@ export interface MountContext {
   commitPart(work: (views: MountViews) => void): Promise<void>;
   /** Absent: the engine limits such work on its own thread only. */
   keyWork?: KeyWork;
+  /** Counts a token that was renewed although its provider could not confirm the login. */
+  countUncheckedRenewal?: ((reason: UncheckedReason) => void) | undefined;
 }
+
+export type UncheckedReason = "denied" | "no_reviewer" | "unavailable";
 
 export interface IdentityTokenRequest {
   readonly audience: string;

@@ -274,6 +274,7 @@ function mountContext(
     databases,
     commitPart: partWriter({ ...thread, namespace }, entry),
     keyWork: thread.keyWork,
+    countUncheckedRenewal: thread.countUncheckedRenewal,
   };
 }
 

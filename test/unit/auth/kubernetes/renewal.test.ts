@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { bind, configure, login, withCluster } from "./kubernetes-stage.ts";
+import { kubernetesEngine } from "#auth/kubernetes/kubernetes-engine.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
+import { FakeKubernetesCluster } from "#test/fakes/fake-kubernetes-cluster.ts";
+import { bind, configure, coreFor, login } from "./kubernetes-stage.ts";
 
 const UNCHECKED = "a renewal could not check its service account";
 const SELECTOR = {
@@ -8,16 +11,23 @@ const SELECTOR = {
   bound_service_account_namespace_selector: '{"matchLabels":{"team":"sales"}}',
 };
 
-/** `renew` returns the errors of a renewal. */
+/** `renew` returns the errors of a renewal; `unchecked` has the reasons that the metric has counted. */
 async function loggedIn(t: TestContext, role: object = {}) {
-  const { cluster, core } = await withCluster({ token_period: "1h", ...role });
+  const cluster = await FakeKubernetesCluster.start();
   t.after(() => cluster[Symbol.asyncDispose]());
+  const unchecked: string[] = [];
+  const open = (context: MountContext) =>
+    kubernetesEngine.open({ ...context, countUncheckedRenewal: (reason) => unchecked.push(reason) });
+  const core = await coreFor([cluster], {}, { ...kubernetesEngine, open });
+  await configure(core, cluster);
+  await bind(core, { token_period: "1h", ...role });
+  cluster.addAccount("shop", "web");
   cluster.namespaces.set("shop", { team: "sales" });
   const { auth } = await login(core, await cluster.token("shop", "web"));
   const renew = async (): Promise<string> =>
     (await core.post("auth/token/renew", { token: auth.client_token })).errors.join();
   assert.equal(await renew(), "");
-  return { cluster, core, renew };
+  return { cluster, core, renew, unchecked };
 }
 
 test("a deleted service account cannot renew, even if it is created again (GHSA-gf3j)", async (t) => {
@@ -66,6 +76,17 @@ test("without a reviewer, tokens renew, and the cluster is not called", async (t
   await configure(core, cluster, { token_reviewer_jwt: "", disable_local_ca_jwt: true });
   cluster.calls.length = 0;
   assert.deepEqual([await renew(), cluster.calls], ["", []]);
+});
+
+test("each unchecked renewal is counted once, with its reason", async (t) => {
+  const { cluster, core, renew, unchecked } = await loggedIn(t, SELECTOR);
+  cluster.allowsReads = false;
+  await renew();
+  cluster.fault = { status: 503, text: "" };
+  await renew();
+  await configure(core, cluster, { token_reviewer_jwt: "", disable_local_ca_jwt: true });
+  await renew();
+  assert.deepEqual(unchecked, ["denied", "unavailable", "no_reviewer"]);
 });
 
 test("only the API's own NotFound counts as a deletion", async (t) => {

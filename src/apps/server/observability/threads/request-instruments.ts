@@ -21,6 +21,7 @@ import { MeteredPasswords } from "../metrics/passwords.ts";
 import { RequestMeters } from "../metrics/requests.ts";
 import { MeteredStore } from "../metrics/storage.ts";
 import { MeteredTokens, meterEnded } from "../metrics/tokens.ts";
+import { meterUncheckedRenewals } from "../metrics/unchecked-renewals.ts";
 import { meterLog, ThreadMeter } from "./thread-meter.ts";
 
 interface RequestInstrumentsOptions {
@@ -62,6 +63,7 @@ export class RequestInstruments {
       store: new MeteredStore(dependencies.store, meter),
       consensus: new MeteredConsensus(dependencies.consensus, meter),
       passwords: new MeteredPasswords(dependencies.passwords, meter),
+      countUncheckedRenewal: meterUncheckedRenewals(meter),
     };
   }
 
