@@ -95,8 +95,7 @@ export class ClusterApi {
       return this.#unchecked("no_reviewer", "the mount has no token reviewer", "set token_reviewer_jwt");
     let response: EgressResponse;
     try {
-      const request = await this.#requestTo(path, token);
-      response = await this.#options.egress.request({ method: "GET", ...request, signal });
+      response = await this.#getUntil(await this.#requestTo(path, token), signal);
     } catch (error) {
       if (!(error instanceof EgressError)) throw error;
       return this.#unchecked("unavailable", error.message, REMEDY_FOR_OUTAGE);
@@ -113,6 +112,19 @@ export class ClusterApi {
     const remedy = { 401: REMEDIES_FOR_401[source], 403: REMEDY_FOR_RENEWALS }[status];
     const cause = `the API responded with ${status}`;
     return this.#unchecked(remedy ? "denied" : "unavailable", cause, remedy ?? REMEDY_FOR_OUTAGE);
+  }
+
+  /**
+   * A late request is not aborted, because that would close its connection. A busy node would then spend its
+   * time on TLS handshakes that are late as well. @throws EgressError
+   */
+  #getUntil(request: Omit<EgressRequest, "method">, signal: AbortSignal): Promise<EgressResponse> {
+    return new Promise((resolve, reject) => {
+      const giveUp = (): void => reject(new EgressError("given up", "the API did not respond in time"));
+      if (signal.aborted) return giveUp();
+      signal.addEventListener("abort", giveUp, { once: true });
+      this.#options.egress.request({ method: "GET", ...request, waitSignal: signal }).then(resolve, reject);
+    });
   }
 
   #unchecked(reason: UncheckedReason, cause: string, remedy: string): UncheckedReason {

@@ -133,7 +133,8 @@ export class MountEgress implements Egress {
     const usualMs = request.isNearby ? NEARBY_TIMEOUT_MS : (this.#options.timeoutMs ?? TIMEOUT_MS);
     const { timeoutMs = usualMs } = request;
     const place = URL.parse(request.url)?.origin ?? "the address";
-    return this.#inTurn({ server: place, maxWaitMs: timeoutMs, signal: request.signal }, async () => {
+    const signal = request.waitSignal ?? request.signal;
+    return this.#inTurn({ server: place, maxWaitMs: timeoutMs, signal }, async () => {
       const timeout = AbortSignal.timeout(timeoutMs);
       const { signal: caller } = request;
       try {

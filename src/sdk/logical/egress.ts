@@ -26,8 +26,8 @@ export interface EgressRequest {
   readonly certifiedName?: string | undefined;
   /** Skips certificate verification. */
   readonly isUnverified?: boolean | undefined;
-  /** Aborts the request. The server may already have received it. */
-  readonly signal?: AbortSignal | undefined;
+  /** Ends only the wait for a turn. A request that has started continues, and keeps its connection. */
+  readonly waitSignal?: AbortSignal | undefined;
 }
 
 export interface ClientIdentity {
@@ -52,6 +52,8 @@ export interface EgressExchangeRequest extends Omit<EgressRequest, "method" | "b
   readonly maxResponseBytes?: number;
   /** Default 10 s, or 1 s with `isNearby`. */
   readonly timeoutMs?: number;
+  /** Aborts the request. The server may already have received it. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface EgressExchangeResponse {

@@ -42,6 +42,8 @@ export class FakeKubernetesCluster implements AsyncDisposable {
   allowsReads = true;
   /** While set, requests get this text instead of a response; `hang`: nothing at all. */
   fault: "hang" | { readonly text: string; readonly status?: number } | undefined;
+  /** Called with each response that `hang` withholds. */
+  onHang: (withheld: ServerResponse) => void = () => {};
   /** Calls by path. */
   readonly calls: string[] = [];
   readonly #accounts = new Map<string, Account>();
@@ -121,7 +123,7 @@ export class FakeKubernetesCluster implements AsyncDisposable {
     const chunks: Buffer[] = [];
     for await (const chunk of incoming) chunks.push(chunk as Buffer);
     this.calls.push(`${incoming.method} ${incoming.url}`);
-    if (this.fault === "hang") return;
+    if (this.fault === "hang") return this.onHang(outgoing);
     if (this.fault) return void outgoing.writeHead(this.fault.status ?? 200).end(this.fault.text);
     const { status, json } = await this.#respond(incoming, Buffer.concat(chunks).toString());
     outgoing.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(json));

@@ -110,5 +110,26 @@ test("a renewal waits at most 2 seconds for an API server that hangs", async (t)
   t.mock.method(AbortSignal, "timeout", (ms: number) => timeout(ms <= 2000 ? 1 : ms));
   cluster.fault = "hang";
   assert.equal(await renew(), "");
-  assert.match(JSON.stringify(core.logger.lines), /was aborted|not executed/);
+  assert.match(JSON.stringify(core.logger.lines), /did not respond in time/);
+});
+
+test("a renewal that stops waiting does not close its connection", async (t) => {
+  const { cluster, renew } = await loggedIn(t);
+  const timeout = AbortSignal.timeout.bind(AbortSignal);
+  const wait = new AbortController();
+  const mock = t.mock.method(AbortSignal, "timeout", (ms: number) => (ms <= 2000 ? wait.signal : timeout(ms)));
+  let isClosed = false;
+  cluster.fault = "hang";
+  cluster.onHang = (withheld) => {
+    withheld.once("close", () => {
+      isClosed = true;
+    });
+    wait.abort();
+  };
+  assert.equal(await renew(), "");
+  mock.mock.restore();
+  cluster.fault = undefined;
+  // The server would notice a close before it responds to this.
+  assert.equal(await renew(), "");
+  assert.equal(isClosed, false);
 });
