@@ -101,13 +101,9 @@ export class ClusterApi {
       return this.#unchecked("unavailable", error.message, REMEDY_FOR_OUTAGE);
     }
     const { status } = response;
-    const { kind, reason, metadata } = (jsonOf(response) ?? {}) as {
-      kind?: unknown;
-      reason?: unknown;
-      metadata?: ObjectMetadata;
-    };
-    // A proxy in front of the API can also respond with 404, but not with a Status.
-    if (status === 404 && kind === "Status" && reason === "NotFound") return "deleted";
+    const json = jsonOf(response) ?? {};
+    if (status === 404 && saysNotFound(json, path)) return "deleted";
+    const { metadata } = json as { metadata?: ObjectMetadata };
     if (status === 200 && metadata?.uid) return metadata.deletionTimestamp ? "deleted" : metadata;
     const remedy = { 401: REMEDIES_FOR_401[source], 403: REMEDY_FOR_RENEWALS }[status];
     const cause = `the API responded with ${status}`;
@@ -174,6 +170,12 @@ export class ClusterApi {
       "the Kubernetes API returned no usable response; see the server's log for the reason",
     );
   }
+}
+
+/** A proxy can also respond with 404, and so does an API server for a route that it does not serve. */
+function saysNotFound(json: unknown, path: string): boolean {
+  const { kind, reason, details } = json as { kind?: unknown; reason?: unknown; details?: { name?: unknown } };
+  return kind === "Status" && reason === "NotFound" && (!details || path.endsWith(`/${details.name}`));
 }
 
 function rejectionIn(

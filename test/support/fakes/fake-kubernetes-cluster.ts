@@ -151,7 +151,7 @@ export class FakeKubernetesCluster implements AsyncDisposable {
       return { status: 200, json: { kind: "ServiceAccount", metadata: { uid, annotations } } };
     }
     if (method !== "POST" || url !== "/apis/authentication.k8s.io/v1/tokenreviews") {
-      return failure(404, `nothing at ${url}`);
+      return failure(404, `nothing at ${url}`, method === "GET" ? { name: url.split("/").at(-1) } : {});
     }
     const { kind = "TokenReview", apiVersion = "authentication.k8s.io/v1", spec } = JSON.parse(body);
     if (kind !== "TokenReview" || apiVersion !== "authentication.k8s.io/v1")
@@ -203,7 +203,7 @@ export class FakeKubernetesCluster implements AsyncDisposable {
   }
 }
 
-function failure(code: number, message: string): FakeResponse {
+function failure(code: number, message: string, details?: object): FakeResponse {
   const reason = { 401: "Unauthorized", 403: "Forbidden", 404: "NotFound" }[code];
-  return { status: code, json: { kind: "Status", status: "Failure", code, reason, message } };
+  return { status: code, json: { kind: "Status", status: "Failure", code, reason, message, details } };
 }

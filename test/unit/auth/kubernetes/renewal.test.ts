@@ -94,6 +94,8 @@ test("only the API's own NotFound counts as a deletion", async (t) => {
   for (const fault of [
     { status: 404, text: "default backend - 404" },
     { status: 404, text: '{"message":"no route"}' },
+    { status: 404, text: '{"kind":"Status","reason":"NotFound","details":{}}' },
+    { status: 404, text: '{"kind":"Status","reason":"NotFound","details":{"name":"east","kind":"clusters"}}' },
     { status: 401, text: '{"kind":"Status","reason":"Unauthorized"}' },
     { status: 500, text: "null" },
     { status: 200, text: "<html>Sign in</html>" },
