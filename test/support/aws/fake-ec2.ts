@@ -6,7 +6,7 @@ import { ATTRIBUTES, writeName } from "#lib/crypto/x509/name.ts";
 import { makeKey } from "#lib/crypto/x509/new-key.ts";
 import { signCertificate } from "#lib/crypto/x509/sign-certificate.ts";
 import { signerOf } from "#lib/crypto/x509/signer.ts";
-import type { Egress } from "#sdk/logical/egress.ts";
+import { type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { connectOnlyTo } from "../core-harness/connect-only-to.ts";
 
 const ACCOUNT = "123456789012";
@@ -20,6 +20,7 @@ interface FakeInstance {
 
 export class FakeEc2 {
   readonly instances = new Map<string, FakeInstance>();
+  isIamDown = false;
   readonly certificatePem: string;
   readonly #key: AsymmetricKey;
 
@@ -66,6 +67,8 @@ export class FakeEc2 {
       ...connectOnlyTo([]),
       exchange: async ({ body }) => {
         const asked = new URLSearchParams(utf8Text(body ?? utf8("")));
+        if (this.isIamDown && asked.get("Action") === "GetInstanceProfile")
+          throw new EgressError("unreachable", "IAM is down");
         const xml =
           asked.get("Action") === "GetInstanceProfile"
             ? `<Roles><member><Arn>arn:aws:iam::${ACCOUNT}:role/${asked.get("InstanceProfileName")}</Arn></member></Roles>`

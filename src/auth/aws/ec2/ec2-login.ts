@@ -33,6 +33,12 @@ interface Limits {
   readonly isOnce: boolean;
 }
 
+/** The IAM role that a login found in its instance's profile. */
+interface ProfileRole {
+  readonly profile: string;
+  readonly arn: string;
+}
+
 export async function logInInstance(aws: AwsLogin, sent: Ec2Login, call: WriteCall): Promise<AuthGrant> {
   const { storage, nowMs } = call;
   const document = await provenDocument(storage, sent);
@@ -41,7 +47,7 @@ export async function logInInstance(aws: AwsLogin, sent: Ec2Login, call: WriteCa
     readRole(storage, roleName) ?? throwInvalid(`entry for role ${JSON.stringify(roleName)} not found`);
   const { ec2 } = role;
   if (!ec2) throwInvalid(`auth method ec2 not allowed for role ${roleName}`);
-  const instance = await boundInstance(aws, { role, roleName, document }, call);
+  const { instance, profileRole } = await boundInstance(aws, { role, roleName, document }, call);
   const known = findInstance(storage, document.instance);
   const nonce = sent.nonce ?? randomUuid();
   if (known) requireSameClient(known, document, { nonce: sent.nonce ?? "", ...ec2 });
@@ -60,15 +66,16 @@ export async function logInInstance(aws: AwsLogin, sent: Ec2Login, call: WriteCa
     expiresAtMs: expiryOf(aws, role, limits, nowMs),
   });
   const shown = sent.nonce === undefined && !isOnce ? { nonce } : {};
-  return grantOf({ role, roleName, document, limits, shown }, call);
+  return grantOf({ role, roleName, document, limits, shown, profileRole }, call);
 }
 
 /** @throws VaultError unless the instance runs, and is one that the role names */
 async function boundInstance(
   aws: AwsLogin,
-  { role, roleName, document }: Pick<GrantInput, "role" | "roleName" | "document">,
+  input: Omit<GrantInput, "limits" | "shown">,
   call: RenewalCall,
-): Promise<Instance> {
+): Promise<{ instance: Instance; profileRole: ProfileRole | undefined }> {
+  const { role, roleName, document } = input;
   const { instance: id, region, account } = document;
   const regions = role.ec2?.regions ?? [];
   if (regions.length > 0 && !regions.includes(region)) {
@@ -77,13 +84,19 @@ async function boundInstance(
     );
   }
   const access = accessOf(call);
-  const ask = async (): Promise<Instance> => {
+  const ask = async () => {
     const instance = instanceIn(await describeInstance(aws, access, { id, region, account }), id);
     // The signed document is authoritative for the account, which an imported login may lack.
     const told = { ...instance, account: account || instance.account };
-    if (role.instance)
-      await requireBounds(told, role.instance, () => roleOfProfile(aws, access, instance.profile));
-    return instance;
+    let { profileRole } = input;
+    const roleOf = async (): Promise<string> => {
+      const { profile } = instance;
+      if (profileRole?.profile !== profile)
+        profileRole = { profile, arn: await roleOfProfile(aws, access, profile) };
+      return profileRole.arn;
+    };
+    if (role.instance) await requireBounds(told, role.instance, roleOf);
+    return { instance, profileRole };
   };
   return await aws.asked.run(call.request, ask, JSON.stringify([role, access]));
 }
@@ -122,10 +135,12 @@ interface GrantInput {
   readonly document: IdentityDocument;
   readonly limits: Limits;
   readonly shown: Readonly<Record<string, string>>;
+  /** Absent if the login checked no IAM role, in imported tokens, and in those of 0.5 and earlier. */
+  readonly profileRole?: ProfileRole | undefined;
 }
 
 function grantOf(input: GrantInput, { storage, request }: Pick<WriteCall, "storage" | "request">): AuthGrant {
-  const { role, roleName, document, limits, shown } = input;
+  const { role, roleName, document, limits, shown, profileRole } = input;
   const { ec2Alias, ec2Metadata } = readIdentityConfig(storage);
   const names = { role_id: role.id, instance_id: document.instance, image_id: document.image };
   const known: Readonly<Record<string, string>> = {
@@ -154,7 +169,7 @@ function grantOf(input: GrantInput, { storage, request }: Pick<WriteCall, "stora
     },
     alias: { name: names[ec2Alias], metadata },
     renewable: true,
-    internal: { ec2: { roleName, roleId: role.id, document, limits, shown } } as unknown as JsonObject,
+    internal: { ec2: { roleName, roleId: role.id, document, limits, shown, profileRole } } as unknown as JsonObject,
   };
 }
 
@@ -163,20 +178,24 @@ export interface StoredEc2Login extends Omit<GrantInput, "role"> {
   readonly roleId: string;
 }
 
-/** @throws VaultError invalid_request unless the instance runs, is known, and its role still admits it */
+/**
+ * IAM is called only if the instance has another profile, so that its outages and rate limit end no token.
+ * @throws VaultError invalid_request unless the instance runs, is known, and its role still admits it
+ */
 export async function renewInstance(
   aws: AwsLogin,
   login: StoredEc2Login,
   call: RenewalCall,
 ): Promise<AuthGrant> {
-  const { roleName, roleId, document, limits } = login;
+  const { roleName, roleId, document, limits, profileRole } = login;
   const { storage, nowMs } = call;
   const role = readRole(storage, roleName);
   if (!role?.ec2 || (roleId !== "" && role.id !== roleId))
     throwInvalid("the role of the login no longer exists, not renewing");
   const known = findInstance(storage, document.instance);
   if (!known) throwInvalid("the instance is no longer in identity-accesslist, so the token is not renewed");
-  const instance = await boundInstance(aws, { role, roleName, document }, call);
+  const checked = profileRole || !role.instance ? role : { ...role, instance: { ...role.instance, roles: [] } };
+  const { instance } = await boundInstance(aws, { ...login, role: checked }, call);
   if (role.ec2.roleTag !== "") limitsOfTag(storage, { role, roleName, ec2: role.ec2, instance });
   const expiresAtMs = expiryOf(aws, role, limits, nowMs);
   writeInstance(storage, document.instance, { ...known, updatedAtMs: nowMs, expiresAtMs });

@@ -169,6 +169,35 @@ describe("logins of instances", () => {
     assert.equal(await renew(), 400);
   });
 
+  const iamRole = (name: string) => ({ bound_iam_role_arn: `arn:aws:iam::123456789012:role/${name}` });
+
+  /** The instance has the profile `node`. @returns a function that renews its token */
+  async function renewalOf(aws: TestCore): Promise<() => ReturnType<typeof logIn>> {
+    ec2.run(ID, { profile: "node" });
+    const { client_token: token } = (await logIn(aws)).body.auth;
+    return () => aws.post("auth/token/renew", { token });
+  }
+
+  for (const [when, atLogin] of Object.entries({ before: iamRole("node"), after: {} })) {
+    test(`a token is renewed during an IAM outage if an IAM role was bound ${when} its login`, async (t) => {
+      const aws = await core(atLogin);
+      const renew = await renewalOf(aws);
+      await aws.post("auth/aws/role/web", iamRole("no*"));
+      t.mock.property(ec2, "isIamDown", true);
+      assert.deepEqual((await renew()).errors, []);
+    });
+  }
+
+  test("a token is not renewed after the bound IAM role or the instance's profile changes", async () => {
+    const aws = await core(iamRole("node"));
+    const renew = await renewalOf(aws);
+    await aws.post("auth/aws/role/web", iamRole("other"));
+    await assertRejected(renew(), /bound_iam_role_arn/);
+    await aws.post("auth/aws/role/web", iamRole("node"));
+    ec2.run(ID, { profile: "other" });
+    await assertRejected(renew(), /bound_iam_role_arn/);
+  });
+
   test("a token is not renewed after its role tag is deny listed", async () => {
     const aws = await core({ role_tag: "VaultRole" });
     const { data } = await aws.post("auth/aws/role/web/tag", {});
