@@ -85,6 +85,8 @@ const MAX_REDIRECTS = 3;
 const USER_AGENT = `Coffer/${COFFER_VERSION}`;
 /** A mount's certificates rarely change, so older pools are evicted. */
 const MAX_POOLS = 4;
+/** A burst of optional calls must not cost a TLS handshake each. */
+const MAX_OPTIONAL_CALLS = 16;
 const NO_PROXY: ProxySettings = {};
 
 export interface MountEgressOptions {
@@ -116,7 +118,7 @@ export class MountEgress implements Egress {
   readonly #pools = new Map<string, NodeTransport>();
   /** With the function that releases each. */
   readonly #sockets = new Map<Socket, () => void>();
-  #queue: HandlerQueue | undefined;
+  readonly #queues: { required?: HandlerQueue; optional?: HandlerQueue } = {};
   #isClosed = false;
 
   constructor(options: MountEgressOptions = {}) {
@@ -133,8 +135,9 @@ export class MountEgress implements Egress {
     const usualMs = request.isNearby ? NEARBY_TIMEOUT_MS : (this.#options.timeoutMs ?? TIMEOUT_MS);
     const { timeoutMs = usualMs } = request;
     const place = URL.parse(request.url)?.origin ?? "the address";
-    const signal = request.waitSignal ?? request.signal;
-    return this.#inTurn({ server: place, maxWaitMs: timeoutMs, signal }, async () => {
+    const { waitSignal, signal } = request;
+    const wait = { server: place, maxWaitMs: timeoutMs, signal: waitSignal ?? signal, isOptional: !!waitSignal };
+    return this.#inTurn(wait, async () => {
       const timeout = AbortSignal.timeout(timeoutMs);
       const { signal: caller } = request;
       try {
@@ -188,12 +191,15 @@ export class MountEgress implements Egress {
   }
 
   /** @throws EgressError "busy" without starting the call, and what `call` throws */
-  async #inTurn<T>(wait: WaitOptions, call: () => Promise<T>): Promise<T> {
+  async #inTurn<T>(wait: WaitOptions & { isOptional?: boolean }, call: () => Promise<T>): Promise<T> {
     const { host, maxCalls = RUNNING_PER_MOUNT } = this.#options;
-    this.#queue ??= new HandlerQueue(host ?? new QueueHost(), "outbound", maxCalls);
+    const [kind, running] = wait.isOptional
+      ? (["optional", MAX_OPTIONAL_CALLS] as const)
+      : (["required", maxCalls] as const);
+    this.#queues[kind] ??= new HandlerQueue(host ?? new QueueHost(), "outbound", running);
     let hasStarted = false;
     try {
-      return await this.#queue.run(() => {
+      return await this.#queues[kind].run(() => {
         hasStarted = true;
         return call();
       }, wait);

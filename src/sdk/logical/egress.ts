@@ -26,7 +26,10 @@ export interface EgressRequest {
   readonly certifiedName?: string | undefined;
   /** Skips certificate verification. */
   readonly isUnverified?: boolean | undefined;
-  /** Ends only the wait for a turn. A request that has started continues, and keeps its connection. */
+  /**
+   * Marks a request that its caller can do without, of which only a few run concurrently. The signal ends
+   * only the wait for a turn: a request that has started continues, and keeps its connection.
+   */
   readonly waitSignal?: AbortSignal | undefined;
 }
 

@@ -44,6 +44,7 @@ export class FakeKubernetesCluster implements AsyncDisposable {
   fault: "hang" | { readonly text: string; readonly status?: number } | undefined;
   /** Called with each response that `hang` withholds. */
   onHang: (withheld: ServerResponse) => void = () => {};
+  connections = 0;
   /** Calls by path. */
   readonly calls: string[] = [];
   readonly #accounts = new Map<string, Account>();
@@ -55,6 +56,7 @@ export class FakeKubernetesCluster implements AsyncDisposable {
     this.#server = server;
     this.caPem = caPem;
     this.#keys = keys;
+    server.on("connection", () => this.connections++);
     server.on("request", (incoming, outgoing) => void this.#serve(incoming, outgoing));
   }
 

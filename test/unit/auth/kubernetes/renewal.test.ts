@@ -115,6 +115,16 @@ test("a renewal waits at most 2 seconds for an API server that hangs", async (t)
   assert.match(JSON.stringify(core.logger.lines), /did not respond in time/);
 });
 
+test("many concurrent renewals share a few connections", async (t) => {
+  const { cluster, core } = await loggedIn(t);
+  const jwt = await cluster.token("shop", "web");
+  const tokens: string[] = [];
+  while (tokens.length < 40) tokens.push((await login(core, jwt)).auth.client_token);
+  const renewals = await Promise.all(tokens.map((token) => core.post("auth/token/renew", { token })));
+  assert.deepEqual(new Set(renewals.map(({ status }) => status)), new Set([200]));
+  assert.ok(cluster.connections <= 17, `${cluster.connections} connections`);
+});
+
 test("a renewal that stops waiting does not close its connection", async (t) => {
   const { cluster, renew } = await loggedIn(t);
   const timeout = AbortSignal.timeout.bind(AbortSignal);
