@@ -174,7 +174,11 @@ export class ClusterApi {
 
 /** A proxy can also respond with 404, and so does an API server for a route that it does not serve. */
 function saysNotFound(json: unknown, path: string): boolean {
-  const { kind, reason, details } = json as { kind?: unknown; reason?: unknown; details?: { name?: unknown } };
+  const { kind, reason, details } = json as {
+    kind?: unknown;
+    reason?: unknown;
+    details?: { name?: unknown };
+  };
   return kind === "Status" && reason === "NotFound" && (!details || path.endsWith(`/${details.name}`));
 }
 

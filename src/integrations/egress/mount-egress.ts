@@ -136,7 +136,12 @@ export class MountEgress implements Egress {
     const { timeoutMs = usualMs } = request;
     const place = URL.parse(request.url)?.origin ?? "the address";
     const { waitSignal, signal } = request;
-    const wait = { server: place, maxWaitMs: timeoutMs, signal: waitSignal ?? signal, isOptional: !!waitSignal };
+    const wait = {
+      server: place,
+      maxWaitMs: timeoutMs,
+      signal: waitSignal ?? signal,
+      isOptional: !!waitSignal,
+    };
     return this.#inTurn(wait, async () => {
       const timeout = AbortSignal.timeout(timeoutMs);
       const { signal: caller } = request;

@@ -169,7 +169,9 @@ function grantOf(input: GrantInput, { storage, request }: Pick<WriteCall, "stora
     },
     alias: { name: names[ec2Alias], metadata },
     renewable: true,
-    internal: { ec2: { roleName, roleId: role.id, document, limits, shown, profileRole } } as unknown as JsonObject,
+    internal: {
+      ec2: { roleName, roleId: role.id, document, limits, shown, profileRole },
+    } as unknown as JsonObject,
   };
 }
 
@@ -194,7 +196,8 @@ export async function renewInstance(
     throwInvalid("the role of the login no longer exists, not renewing");
   const known = findInstance(storage, document.instance);
   if (!known) throwInvalid("the instance is no longer in identity-accesslist, so the token is not renewed");
-  const checked = profileRole || !role.instance ? role : { ...role, instance: { ...role.instance, roles: [] } };
+  const checked =
+    profileRole || !role.instance ? role : { ...role, instance: { ...role.instance, roles: [] } };
   const { instance } = await boundInstance(aws, { ...login, role: checked }, call);
   if (role.ec2.roleTag !== "") limitsOfTag(storage, { role, roleName, ec2: role.ec2, instance });
   const expiresAtMs = expiryOf(aws, role, limits, nowMs);

@@ -95,7 +95,10 @@ test("only the API's own NotFound counts as a deletion", async (t) => {
     { status: 404, text: "default backend - 404" },
     { status: 404, text: '{"message":"no route"}' },
     { status: 404, text: '{"kind":"Status","reason":"NotFound","details":{}}' },
-    { status: 404, text: '{"kind":"Status","reason":"NotFound","details":{"name":"east","kind":"clusters"}}' },
+    {
+      status: 404,
+      text: '{"kind":"Status","reason":"NotFound","details":{"name":"east","kind":"clusters"}}',
+    },
     { status: 401, text: '{"kind":"Status","reason":"Unauthorized"}' },
     { status: 500, text: "null" },
     { status: 200, text: "<html>Sign in</html>" },
@@ -129,7 +132,9 @@ test("a renewal that stops waiting does not close its connection", async (t) => 
   const { cluster, renew } = await loggedIn(t);
   const timeout = AbortSignal.timeout.bind(AbortSignal);
   const wait = new AbortController();
-  const mock = t.mock.method(AbortSignal, "timeout", (ms: number) => (ms <= 2000 ? wait.signal : timeout(ms)));
+  const mock = t.mock.method(AbortSignal, "timeout", (ms: number) =>
+    ms <= 2000 ? wait.signal : timeout(ms),
+  );
   let isClosed = false;
   cluster.fault = "hang";
   cluster.onHang = (withheld) => {
