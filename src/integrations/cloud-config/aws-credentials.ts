@@ -68,8 +68,12 @@ export const AWS_CREDENTIAL_KEYS = {
 
 type Key = keyof typeof AWS_CREDENTIAL_KEYS;
 
-/** @param sessionName default for role_session_name */
-export function readAwsCredentials(stanza: Stanza<Key>, sessionName: string): AwsCredentialSettings {
+/** @param sessionName default for role_session_name. @param region the block's, if it has one */
+export function readAwsCredentials(
+  stanza: Stanza<Key>,
+  sessionName: string,
+  region?: string,
+): AwsCredentialSettings {
   const roles = readRole(stanza, sessionName);
   const keys = readKeys(stanza, roles.webIdentity ? ["role_arn", ...OTHER_SOURCES] : OTHER_SOURCES);
   const { environment } = stanza.context;
@@ -82,6 +86,10 @@ export function readAwsCredentials(stanza: Stanza<Key>, sessionName: string): Aw
   const network = awsNetworkOf((name) => environment.exactly(name)?.value);
   if (network.caFile !== undefined && readBundle(network.caFile) === undefined)
     stanza.warn("sts_endpoint", `AWS_CA_BUNDLE is ignored while ${network.caFile} cannot be read`);
+  if (network.usesFips && region !== undefined && !/^us-(east|west|gov)/.test(region)) {
+    const reason = `AWS_USE_FIPS_ENDPOINT is ignored for services that have no FIPS endpoint in ${region}, such as STS`;
+    stanza.warn("sts_endpoint", reason);
+  }
   return {
     ...network,
     keys,

@@ -54,12 +54,13 @@ type DynamodbKey = keyof (typeof DYNAMODB_STORAGE)["keys"];
 export function readDynamodb(stanza: Stanza<DynamodbKey>) {
   const table = stanza.word("table") ?? TABLE;
   if (!TABLE_NAME.test(table)) stanza.error("table", "must be 3 to 255 letters, digits and . _ -");
+  const region = stanza.word("region") ?? DEFAULT_REGION;
   return {
     /** URL; `undefined`: that of the region. */
     endpoint: readEndpoint(stanza),
     table,
-    region: stanza.word("region") ?? DEFAULT_REGION,
-    credentials: readAwsCredentials(stanza, SESSION_NAME),
+    region,
+    credentials: readAwsCredentials(stanza, SESSION_NAME, region),
     /** Capacity of a new table, in units per second; `undefined`: on-demand billing. */
     capacity: readCapacity(stanza),
     maxConnections: readMaxConnections(stanza),

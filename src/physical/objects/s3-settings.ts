@@ -1,5 +1,6 @@
 // storage "s3": the log is in a bucket. Same keys as in Vault.
 import { readAwsCredentials } from "#integrations/cloud-config/aws-credentials.ts";
+import { hostOf } from "#integrations/clouds/aws/aws-network.ts";
 import { partitionOf } from "#lib/base/aws-partitions.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { overriddenByForeign, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
@@ -47,10 +48,10 @@ function readBucket(stanza: Stanza<S3Key>, endpoint: string) {
   const bucket = stanza.word("bucket");
   if (bucket === undefined) stanza.error("bucket", "is required, here or as AWS_S3_BUCKET");
   const region = stanza.word("region") ?? DEFAULT_REGION;
-  const credentials = readAwsCredentials(stanza, SESSION_NAME);
-  const fipsHost = credentials.usesFips ? `s3-fips.${region}.${partitionOf(region).domain}` : "";
+  const credentials = readAwsCredentials(stanza, SESSION_NAME, region);
+  const host = endpoint || hostOf({ service: "s3", region }, credentials);
   const options = {
-    address: addressOf(stanza, { bucket: bucket ?? "", region, endpoint: endpoint || fipsHost }),
+    address: addressOf(stanza, { bucket: bucket ?? "", region, endpoint: host }),
     path: stanza.word("path") ?? "",
     region,
     credentials,

@@ -45,7 +45,7 @@ export function readAwsKmsSeal(stanza: Stanza<Key>) {
   if (region !== undefined && !/^[a-z0-9-]{1,64}$/.test(region))
     stanza.error("region", "must be a region name");
   const endpoint = readServiceUrl(stanza, "endpoint");
-  const credentials = readAwsCredentials(stanza, "coffer-seal");
+  const credentials = readAwsCredentials(stanza, "coffer-seal", region);
   if (keyId === undefined) return undefined;
   // EKS sets AWS_REGION to the pod's region, which need not be the key's.
   const isWritten = region !== undefined && !stanza.isFromOutside("region");

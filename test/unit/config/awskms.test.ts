@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { SecretLocation } from "#sdk/framework/secret-location.ts";
-import { accept, MINIMAL } from "./decide.ts";
+import { accept, decide, lines, MINIMAL } from "./decide.ts";
 
 function read(block: string, environment: Record<string, string> = {}) {
   const { seal } = accept(`${MINIMAL}seal "awskms" { ${block} }`, { environment });
@@ -82,4 +82,14 @@ test("AWS_USE_FIPS_ENDPOINT selects the FIPS endpoint of S3 storage", () => {
   const addresses = 'api_addr = "http://a:8200"\ncluster_addr = "https://a:8201"';
   const { storage } = accept(`${text}\n${addresses}`, { environment: { AWS_USE_FIPS_ENDPOINT: "true" } });
   assert.match(JSON.stringify(storage), /"https:\/\/b\.s3-fips\.us-east-2\.amazonaws\.com"/);
+});
+
+test("in a region without FIPS endpoints, S3 storage keeps its endpoint, with a warning", () => {
+  const text = `storage "s3" { bucket = "b" region = "eu-central-1" }
+    listener "tcp" { tls_disable = true }
+    api_addr = "http://a:8200"
+    cluster_addr = "https://a:8201"`;
+  const { config, warnings } = decide(text, { environment: { AWS_USE_FIPS_ENDPOINT: "true" } });
+  assert.match(JSON.stringify(config?.storage), /"https:\/\/b\.s3\.eu-central-1\.amazonaws\.com"/);
+  assert.match(lines(warnings).join(), /AWS_USE_FIPS_ENDPOINT is ignored .* in eu-central-1/);
 });

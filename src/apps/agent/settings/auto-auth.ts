@@ -231,7 +231,7 @@ function readCloudCredentials(
   if (cloud === "gcp") return readGcpLogin(stanza);
   if (cloud === "aws") {
     stanza.wordOf("type", ["iam", "ec2"]);
-    return { cloud, ...readAwsCredentials(stanza, SESSION_NAME) };
+    return { cloud, ...readAwsCredentials(stanza, SESSION_NAME, region) };
   }
   const sts = `https://${region === undefined ? "sts" : `sts.${region}`}.aliyuncs.com`;
   const aliases = {

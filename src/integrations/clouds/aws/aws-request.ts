@@ -1,11 +1,11 @@
 // Signs AWS requests with Signature Version 4, and parses their JSON or XML errors.
 import { AwsV4Signer } from "aws4fetch";
-import { partitionOf } from "#lib/base/aws-partitions.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import type { EgressExchangeRequest, EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import type { AwsNetwork } from "#sdk/logical/own-cloud-identity.ts";
 import { ServiceRejection } from "../service-call.ts";
 import { xmlErrorText } from "../xml-text.ts";
+import { hostOf } from "./aws-network.ts";
 
 export interface AwsCredentials {
   readonly accessKeyId: string;
@@ -84,13 +84,8 @@ function signHeaderBytes(signer: AwsV4Signer): void {
   };
 }
 
-/** In GovCloud, the standard endpoints of these services are the FIPS ones. */
-const FIPS_IN_GOVCLOUD = ["dynamodb", "ec2", "sts"];
-
-export function endpointOf({ service, region }: AwsScope, { usesFips }: AwsNetwork = {}): string {
-  const { name, domain } = partitionOf(region);
-  const hasSuffix = usesFips && !(name === "aws-us-gov" && FIPS_IN_GOVCLOUD.includes(service));
-  return `https://${service}${hasSuffix ? "-fips" : ""}.${region}.${domain}/`;
+export function endpointOf(scope: AwsScope, network?: AwsNetwork): string {
+  return `https://${hostOf(scope, network)}/`;
 }
 
 /** Some services report errors in JSON, `{"__type": "…#NotFoundException", "message": …}`, others in XML. */

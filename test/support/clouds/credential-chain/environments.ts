@@ -103,6 +103,13 @@ export const ENVIRONMENTS: readonly Environment[] = [
     { ...EUROPE, AWS_SHARED_CREDENTIALS_FILE: "~/mounted" },
     { files: { mounted: profile("default") } },
   ),
+  // The library calls sts-fips.eu-central-1.amazonaws.com, which AWS does not have.
+  aws(
+    "EKS with IRSA and FIPS in Europe",
+    "role-pod",
+    { ...IRSA, ...FIPS },
+    { kept: { issuer: "sts.eu-central-1.amazonaws.com" } },
+  ),
   // The next two follow botocore's order, from which the JavaScript SDK differs.
   aws("EKS with IRSA and a credentials file", "file-default", IRSA, {
     files: SHARED,
