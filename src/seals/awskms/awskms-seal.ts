@@ -75,9 +75,7 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
   async decrypt(wrapped: WrappedDataKey): Promise<Uint8Array> {
     let response: Uint8Array;
     try {
-      response = await this.#call("Decrypt", () =>
-        new JsonBytes().literal('{"CiphertextBlob":').text(wrapped.ciphertext),
-      );
+      response = await this.#decrypt(wrapped);
     } catch (error) {
       throw (await this.#isForeign(error, wrapped.keyId)) ? new ForeignCiphertextError(error) : error;
     }
@@ -94,6 +92,15 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
   async close(): Promise<void> {
     this.#account.close();
     this.#context.egress.close();
+  }
+
+  /** A replica or an earlier key in the node's own region comes first, since the key's region may be down. */
+  async #decrypt({ ciphertext, keyId }: WrappedDataKey): Promise<Uint8Array> {
+    const open = () => new JsonBytes().literal('{"CiphertextBlob":').text(ciphertext);
+    const { region, keyRegion = region } = this.#settings;
+    const mayBeLocal = keyId.includes(":key/mrk-") || keyId.includes(`:kms:${region}:`);
+    if (region === undefined || region === keyRegion || !mayBeLocal) return await this.#call("Decrypt", open);
+    return await this.#call("Decrypt", open, region).catch(() => this.#call("Decrypt", open));
   }
 
   /** An error for the configured key's ciphertext may be transient; for another key's it is permanent. */
@@ -114,13 +121,23 @@ class AwsKmsKey implements RemoteKey<AwsKmsSettings> {
     return region ?? keyRegion ?? readRegion(sources.sharedFile) ?? credentials?.region ?? STANDARD_REGION;
   }
 
-  async #call(operation: "Encrypt" | "Decrypt", open: () => JsonBytes): Promise<Uint8Array> {
-    return (await this.#account.call((credentials) => this.#callFor(operation, open, credentials))).bytes;
+  async #call(
+    operation: "Encrypt" | "Decrypt",
+    open: () => JsonBytes,
+    region = this.#settings.keyRegion,
+  ): Promise<Uint8Array> {
+    const callWith = (credentials: AwsCredentials) => this.#callFor(operation, open, credentials, region);
+    return (await this.#account.call(callWith)).bytes;
   }
 
-  #callFor(operation: string, open: () => JsonBytes, credentials: AwsCredentials): ServiceCall {
-    const { keyRegion, endpoint, credentials: network } = this.#settings;
-    const scope = { service: "kms", region: keyRegion ?? this.#regionFor(credentials) };
+  #callFor(
+    operation: string,
+    open: () => JsonBytes,
+    credentials: AwsCredentials,
+    region?: string,
+  ): ServiceCall {
+    const { endpoint, credentials: network } = this.#settings;
+    const scope = { service: "kms", region: region ?? this.#regionFor(credentials) };
     const url = endpoint ?? endpointOf(scope, network);
     const caPem = trustedBy(network);
     const headers = {
