@@ -60,6 +60,9 @@ export function readAliCloudCredentials(
   aliases: Aliases = {},
 ): AliCloudCredentialSettings {
   const stsEndpoint = readServiceUrl(stanza, "sts_endpoint") ?? vpcEndpoint(stanza) ?? sts;
+  // ACK's webhook also names the VPC endpoint to pods whose proxy or firewall admits only the public one.
+  const isWritten = stanza.has("sts_endpoint") && !stanza.isFromOutside("sts_endpoint");
+  const isInjected = !isWritten && stsEndpoint.startsWith("https://sts-vpc.");
   const isOff = stanza.word("metadata_endpoint")?.toLowerCase() === "off";
   const keys = readKeys(stanza, aliases);
   // Assuming that role, as Vault does, would change the identity of a setup that works.
@@ -70,6 +73,7 @@ export function readAliCloudCredentials(
     oidc: readOidcRole(stanza, sessionName, keys !== undefined),
     metadataAddress: isOff ? undefined : (readServiceUrl(stanza, "metadata_endpoint") ?? INSTANCE),
     stsEndpoint,
+    ...(isInjected && { publicStsEndpoint: sts }),
   };
 }
 

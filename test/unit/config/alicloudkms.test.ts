@@ -1,6 +1,9 @@
 // The settings that result from a `seal "alicloudkms"` block and the variables of ACK and Vault.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { aliCloudCredentialSource } from "#integrations/clouds/alicloud/alicloud-credentials.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { EgressError, type EgressExchange } from "#sdk/logical/egress.ts";
 import { accept, decide, lines, MINIMAL } from "./decide.ts";
 
 const KEY = { ALICLOUD_ACCESS_KEY: "LTAIFIRST", ALICLOUD_SECRET_KEY: "first-secret" };
@@ -26,6 +29,40 @@ test("ACK's variables select the STS endpoint, unless the block sets one", () =>
     );
   }
   assert.equal(read({}).stsEndpoint, "https://sts.cn-hangzhou.aliyuncs.com");
+});
+
+const VPC_HOST = "sts-vpc.cn-hangzhou.aliyuncs.com";
+const PUBLIC_HOST = "sts.cn-hangzhou.aliyuncs.com";
+
+/** @returns the host that issued the credentials of a pod with RRSA */
+async function issuer(reachable: readonly string[], block = ""): Promise<string> {
+  const environment = {
+    ALIBABA_CLOUD_ROLE_ARN: "acs:ram::1:role/pod",
+    ALIBABA_CLOUD_OIDC_PROVIDER_ARN: "acs:ram::1:oidc-provider/ack",
+    ALIBABA_CLOUD_OIDC_TOKEN_FILE: import.meta.filename,
+    ALIBABA_CLOUD_STS_ENDPOINT: VPC_HOST,
+  };
+  const egress: EgressExchange = {
+    async exchange({ url }) {
+      const { host } = new URL(url);
+      if (!reachable.includes(host)) throw new EgressError("unreachable", `${host} is unreachable`);
+      const Credentials = { AccessKeyId: host, AccessKeySecret: "secret" };
+      return { status: 200, headers: {}, bytes: utf8(JSON.stringify({ Credentials })) };
+    },
+    close() {},
+  };
+  const context = { egress, pause: async () => {}, wallMs: Date.now };
+  return (await aliCloudCredentialSource(read(environment, block), context).obtain()).value.accessKeyId;
+}
+
+test("a pod that cannot reach the VPC endpoint that ACK names keeps the public one", async () => {
+  assert.equal(await issuer([VPC_HOST, PUBLIC_HOST]), VPC_HOST);
+  assert.equal(await issuer([PUBLIC_HOST]), PUBLIC_HOST);
+  await assert.rejects(issuer([]), /sts-vpc.* is unreachable/);
+});
+
+test("a VPC endpoint in the block is the only one that is used", async () => {
+  await assert.rejects(issuer([PUBLIC_HOST], `sts_endpoint = "${VPC_HOST}"`), /sts-vpc.* is unreachable/);
 });
 
 test("ALICLOUD_ACCESS_KEY_STS_TOKEN belongs only to a key from the environment", () => {

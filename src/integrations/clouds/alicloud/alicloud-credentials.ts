@@ -2,7 +2,7 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { CredentialError, pathsOf, readCredentialText } from "#sdk/framework/secret-location.ts";
-import type { EgressExchange } from "#sdk/logical/egress.ts";
+import { EgressError, type EgressExchange } from "#sdk/logical/egress.ts";
 import type { CredentialSource, Granted } from "../cloud-account.ts";
 import { jsonObjectOf, openMetadata } from "../metadata-service.ts";
 import { type CloudContext, callService, type ServiceCall } from "../service-call.ts";
@@ -25,11 +25,18 @@ export function aliCloudCredentialSource(
 }
 
 async function findCredentials(
-  { keys, oidc, metadataAddress, stsEndpoint }: AliCloudCredentialSettings,
+  { keys, oidc, metadataAddress, stsEndpoint, publicStsEndpoint }: AliCloudCredentialSettings,
   context: CloudContext,
 ): Promise<Granted<AliCloudCredentials>> {
   if (keys) return { value: readKeys(keys), endsAtMs: undefined };
-  if (oidc) return await assumeRole(oidc, stsEndpoint, context);
+  if (oidc) {
+    return await assumeRole(oidc, stsEndpoint, context).catch(async (error: unknown) => {
+      if (publicStsEndpoint === undefined || !(error instanceof EgressError)) throw error;
+      return await assumeRole(oidc, publicStsEndpoint, context).catch((other: unknown) => {
+        throw other instanceof EgressError ? error : other;
+      });
+    });
+  }
   if (metadataAddress !== undefined) return await fromInstance(metadataAddress, context.egress);
   throw new CredentialError(
     "there are no credentials for Alibaba Cloud: no access key and no role is configured",

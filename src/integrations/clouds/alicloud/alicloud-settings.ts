@@ -8,6 +8,8 @@ export interface AliCloudCredentialSettings {
   readonly metadataAddress: string | undefined;
   /** URL of the token service. */
   readonly stsEndpoint: string;
+  /** Used while `stsEndpoint` is unreachable. */
+  readonly publicStsEndpoint?: string;
 }
 
 export interface AliCloudKeyLocations {
