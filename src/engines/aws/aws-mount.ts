@@ -43,7 +43,7 @@ export class AwsMount {
     const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
     const environment = this.context.ownIdentity.awsEnvironment?.() ?? {};
     // The mount's own key or role may belong to another partition than the server.
-    const defaultRegion = (!current && !root.identity && environment.region) || "";
+    const defaultRegion = (!current && !root.identity && root.usesServerRegion && environment.region) || "";
     const stsApis = stsApisOf(root, defaultRegion, environment);
     const account = this.#account.get(JSON.stringify(current ?? [root.identity, stsApis]), () =>
       awsMountAccount({ key: current, identity: root.identity, stsApis }, NO_KEYS, this.context),

@@ -62,10 +62,13 @@ function saveRoot(
   mount: AwsMount,
   { cachedStorage, credentials, fields: sent, warn }: WriteCall<RootFields>,
 ): undefined {
-  const root = changed(readRoot(cachedStorage) ?? NEW_ROOT, sent);
+  const before = readRoot(cachedStorage) ?? NEW_ROOT;
+  const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
+  const root = changed(before, sent);
+  // Only a mount that already uses the server's credentials has an endpoint to keep.
+  if (current || before.identity) root.usesServerRegion = true;
   cachedStorage.write(rootRecord, ROOT_KEY, root);
   if (root.identity) return useIdentity({ credentials }, sent);
-  const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
   const { access_key: id = current?.id ?? "" } = sent;
   // The key ID and the secret may arrive in separate requests.
   const isFirst = id !== "" && !current?.id;

@@ -52,9 +52,16 @@ export interface RootRecord extends SettingsOf<typeof fields> {
   rotation: RotationSchedule;
   /** Workload identity federation. Absent: an access key, or the server's identity. */
   identity?: RoleIdentity | undefined;
+  /** AWS_REGION is the default with the server's credentials. Absent in records of 0.5.0: us-east-1. */
+  usesServerRegion?: boolean;
 }
 
-export const NEW_ROOT: RootRecord = { ...rootSettings.first, stsFallbacks: [], rotation: NO_ROTATION };
+export const NEW_ROOT: RootRecord = {
+  ...rootSettings.first,
+  stsFallbacks: [],
+  rotation: NO_ROTATION,
+  usesServerRegion: true,
+};
 
 export const rootRecord = jsonRecord<RootRecord>("aws-root", 1, { defaults: rootSettings.first });
 export const ROOT_KEY = "config/root";

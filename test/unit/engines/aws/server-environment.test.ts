@@ -3,6 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ownCloudIdentity } from "#apps/server/request/own-cloud-identity.ts";
 import { awsEngine } from "#engines/aws/aws-engine.ts";
+import type { AwsMount } from "#engines/aws/aws-mount.ts";
+import { NEW_ROOT, ROOT_KEY, rootRecord } from "#engines/aws/config/root-record.ts";
+import { definePath, writes } from "#sdk/logical/path.ts";
 import { awsEverywhere } from "#test/aws/aws-in-process.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { testFile } from "#test/fakes/fake-vault.ts";
@@ -10,13 +13,28 @@ import { testFile } from "#test/fakes/fake-vault.ts";
 const KEY = { access_key: "AKIAMOUNT", secret_key: "secret" };
 const POD = { AWS_REGION: "eu-central-1" };
 
-/** @returns the host and signing region of STS, then of IAM */
-async function calls(variables: Record<string, string>, root?: Record<string, unknown>) {
+const { usesServerRegion: _, ...OLD_ROOT } = NEW_ROOT;
+const oldRootPath = definePath<AwsMount>()(
+  {},
+  {
+    pattern: "old-root",
+    summary: "Stores config/root as 0.5.0 does.",
+    operations: {
+      update: writes((_mount, { cachedStorage }) => void cachedStorage.write(rootRecord, ROOT_KEY, OLD_ROOT)),
+    },
+  },
+);
+
+/** @param roots writes to config/root. @returns the host and signing region of STS, then of IAM */
+async function calls(
+  variables: Record<string, string>,
+  ...roots: (Record<string, unknown> | "0.5.0" | undefined)[]
+) {
   const aws = awsEverywhere();
   const seen: { place: string; caPem: string | undefined }[] = [];
   const environment = { AWS_ACCESS_KEY_ID: "AKIAOWN", AWS_SECRET_ACCESS_KEY: "secret", ...variables };
   const core = await aCore({
-    engines: [awsEngine],
+    engines: [{ ...awsEngine, paths: [...awsEngine.paths, oldRootPath] }],
     mounts: [{ path: "aws/", type: "aws" }],
     egress: () => ({
       ...aws,
@@ -28,7 +46,10 @@ async function calls(variables: Record<string, string>, root?: Record<string, un
     }),
     ownIdentity: ownCloudIdentity({ egress: aws, pause: async () => {}, wallMs: Date.now }, environment),
   });
-  if (root) await core.post("aws/config/root", root);
+  for (const root of roots) {
+    if (root === "0.5.0") await core.post("aws/old-root");
+    else if (root) await core.post("aws/config/root", root);
+  }
   for (const type of ["session_token", "iam_user"]) {
     await core.post(`aws/roles/${type}`, { credential_type: type });
     const { status, errors } = await core.get(`aws/creds/${type}`);
@@ -59,6 +80,13 @@ const ROWS: [string, Record<string, string>, Record<string, unknown> | undefined
     "iam.us-gov.amazonaws.com us-gov-west-1",
   ],
   [
+    "FIPS in a region without it",
+    { ...POD, AWS_USE_FIPS_ENDPOINT: "true" },
+    undefined,
+    "sts.eu-central-1.amazonaws.com eu-central-1",
+    "iam-fips.amazonaws.com us-east-1",
+  ],
+  [
     "FIPS",
     { AWS_USE_FIPS_ENDPOINT: "true" },
     KEY,
@@ -74,6 +102,16 @@ for (const [name, variables, root, ...expected] of ROWS)
       expected,
     );
   });
+
+test("a mount that used the server's credentials in 0.5.0 keeps its endpoint, also after a write", async () => {
+  const [sts] = await calls(POD, "0.5.0", { max_retries: 1 });
+  assert.equal(sts?.place, "sts.us-east-1.amazonaws.com us-east-1");
+});
+
+test("a mount of 0.5.0 that gives up its key uses the server's region", async () => {
+  const [sts] = await calls(POD, KEY, "0.5.0", { access_key: "" });
+  assert.equal(sts?.place, "sts.eu-central-1.amazonaws.com eu-central-1");
+});
 
 test("AWS_CA_BUNDLE adds to the system's CAs, and changes nothing if the file is missing", async () => {
   for (const { caPem = "" } of await calls({ AWS_CA_BUNDLE: testFile("test-server.pem") }))
