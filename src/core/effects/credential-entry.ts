@@ -93,6 +93,7 @@ export function shownCredential(entry: CredentialEntry): Credential {
     next: secret(entry.next),
     ...(phaseOf(entry) === "reapplying" && isRejected && { isReplaceable: true }),
     ...(isRejected && { isRejected }),
+    ...(phaseOf(entry) !== "idle" && attemptOf(entry) !== "first" && { wasAttempted: true }),
     previous: secret(entry.previous),
     changedAtWallMs,
     nextChangeWallMs,

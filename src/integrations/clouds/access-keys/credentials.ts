@@ -54,14 +54,14 @@ async function apply(
   { credential, rotation, overlapMs, sparesOthers = false }: Change,
   externalCall: ExternalCall,
 ) {
-  const { next, current, isRejected = false } = credential;
+  const { next, current, isRejected = false, wasAttempted = false } = credential;
   if (!next) return undefined;
   const ring = ringOf(current);
   const wish = dueIntent(wishOf(next), ring, { rotation, nowMs: context.wallMs() });
   return secretOf(
     await changeKeys(
       keys,
-      { ring, wish, sparesOthers, isRejected },
+      { ring, wish, sparesOthers, isRejected, isFirstAttempt: !wasAttempted },
       rotationTime(context, externalCall, overlapMs),
     ),
   );

@@ -32,6 +32,8 @@ export interface KeyChange {
   readonly sparesOthers?: boolean;
   /** The cloud has rejected an earlier attempt. */
   readonly isRejected?: boolean;
+  /** No earlier attempt can have created a key. */
+  readonly isFirstAttempt?: boolean;
 }
 
 /** Log time and wall-clock time differ a little. */
@@ -82,7 +84,7 @@ async function makeKey(
   const listing = await keys.list();
   let surplus: { readonly id: string } | undefined = former;
   if (listing) {
-    const sorted = sortKeys(ring, listing, evidence);
+    const sorted = sortKeys(ring, listing, { ...evidence, isFirstAttempt: change.isFirstAttempt });
     requireRoom(sorted, change);
     if (sorted.lost) await keys.delete(sorted.lost.id);
     const { survey } = evidence;

@@ -38,6 +38,8 @@ export interface Evidence {
   readonly survey: KeySurvey | undefined;
   /** When the change was requested. Version 0.5.0 creates keys without a survey. */
   readonly sinceMs: number;
+  /** No key can have been lost yet, so every new key is someone else's. */
+  readonly isFirstAttempt?: boolean | undefined;
 }
 
 export interface SortedKeys {
@@ -52,7 +54,7 @@ export interface SortedKeys {
 export function sortKeys(
   { current, former, candidate }: KeyRing,
   { keys }: KeyListing,
-  { survey, sinceMs }: Evidence,
+  { survey, sinceMs, isFirstAttempt }: Evidence,
 ): SortedKeys {
   const own = [current?.id, former?.id, candidate?.id];
   const isNew = ({ id, madeAtMs }: ListedKey) =>
@@ -62,7 +64,7 @@ export function sortKeys(
   const covered = added.filter(
     ({ madeAtMs }) => survey && madeAtMs >= survey.atMs && madeAtMs <= survey.atMs + COVERED_MS,
   );
-  const lost = covered.length === 1 ? covered[0] : undefined;
+  const lost = covered.length === 1 && !isFirstAttempt ? covered[0] : undefined;
   const left = keys.filter((key) => key !== lost);
   const [leastNeeded] = left
     .filter(({ id }) => id !== current?.id)

@@ -55,6 +55,7 @@ export function staticUserPaths<M extends KeyedMount>(
               if (saveRole(call) === "changed") return undefined;
               const { name = "" } = call.fields;
               const survey = await credential.survey(mount, name, call);
+              if (survey?.keyIds.length) call.warn(takeoverWarning(survey.keyIds));
               return { name, connection, next: newIntent(mount.context, "rotate", survey) };
             },
             commitOutcome(_mount, call) {
@@ -79,6 +80,12 @@ export function staticUserPaths<M extends KeyedMount>(
       operations: { read: reads(showCredential, { summary: "Read the access key and its secret." }) },
     }),
   ];
+}
+
+/** A user can have only two keys, so a rotation needs the places of the keys that the user had before. */
+function takeoverWarning(keyIds: readonly string[]): string {
+  const when = keyIds.length > 1 ? "one now, and the other" : "it";
+  return `the role takes over the user's existing access keys (${keyIds.join(", ")}): Coffer deletes ${when} at the next rotation`;
 }
 
 function describeRole({

@@ -90,6 +90,28 @@ for (const name of CLOUDS) {
     assert.deepEqual(await idsOf(world, "robot"), [APPLICATION_KEY, await served(world)]);
   });
 
+  test(`${name}: a key that someone creates together with the role is kept`, async () => {
+    await using started = await strictWorld(name);
+    const { world, cloud } = started;
+    world.server.set(`key/${APPLICATION_KEY}`, undefined);
+    cloud.throttlesEvery = 0;
+    let listings = 0;
+    cloud.onCall = (action) => {
+      if (action !== "ListAccessKeys" || ++listings !== 2) return;
+      const things = new Map();
+      addKey(things, { user: "robot", id: APPLICATION_KEY, nowMs: cloud.nowMs() });
+      for (const [key, value] of things) world.server.set(key, value);
+    };
+    await world.must(world.core.post("m/static-roles/robot", ROLE));
+    assert.deepEqual(await idsOf(world, "robot"), [APPLICATION_KEY, await served(world)]);
+  });
+
+  test(`${name}: a new static role names the existing key that a rotation will delete`, async () => {
+    await using world = (await strictWorld(name)).world;
+    const { warnings } = await world.must(world.core.post("m/static-roles/robot", ROLE));
+    assert.match(warnings.join(), new RegExp(`${APPLICATION_KEY}.*deletes it at the next rotation`));
+  });
+
   test(`${name}: a new key that the first listing omits is not taken for a lost one`, async () => {
     await using started = await strictWorld(name);
     const { world } = started;
