@@ -35,15 +35,22 @@ function sortedMembers(_name: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
+/** Of the PKI engine, of the SSH engine, and the whole response, which also has the key. */
+const CERTIFICATE_FIELDS = ["certificate", "signed_key", ""];
+
 /** A private key is useless without its certificate, so it joins a certificate of its path that has none. */
 function pairKeys<File extends { question: SecretQuestion; readonly field: string }>(
   files: readonly File[],
   hasArguments: (file: File) => boolean,
 ): void {
-  // The whole response has both.
-  const certificates = files.filter(({ field }) => field === "certificate" || field === "");
+  const certificates = files.filter(({ field }) => CERTIFICATE_FIELDS.includes(field));
   const certified = new Set(certificates.map(({ question }) => question));
   const keys = files.filter(({ field }) => field === "private_key");
+  for (const key of keys.filter(({ question }) => !certified.has(question))) {
+    const name = key.question.data?.common_name;
+    const [named, another] = [...certified].filter(({ data }) => data?.common_name === name);
+    if (name !== undefined && named && !another) key.question = named;
+  }
   const loose = keys.filter((key) => !(hasArguments(key) && certified.has(key.question)));
   const paired = new Set(
     [...keys.filter((key) => !loose.includes(key)), ...files.filter(({ field }) => field === "")].map(
@@ -51,8 +58,8 @@ function pairKeys<File extends { question: SecretQuestion; readonly field: strin
     ),
   );
   const waiting = [...certified].filter((question) => !paired.has(question));
-  // With fewer keys than certificates, the order is no guide, and a key stays with the one before it.
-  const isOneEach = loose.length >= waiting.length;
+  // Unless each certificate has one key, the order is no guide, and a key stays with the one before it.
+  const isOneEach = loose.length === waiting.length;
   for (const [at, key] of loose.entries()) {
     const kept = certified.has(key.question) ? key.question : undefined;
     const next = isOneEach || !kept ? waiting[at] : undefined;

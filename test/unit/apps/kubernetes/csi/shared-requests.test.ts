@@ -30,6 +30,17 @@ const ROWS: [string, object[], number[]][] = [
   ["two certificates, each followed by its key", [cert(A), key(), cert(B), key()], [0, 0, 1, 1]],
   ["two certificates, then both keys", [cert(A), cert(B), key(), key()], [0, 1, 0, 1]],
   ["two certificates and one key", [cert(A), cert(B), key()], [0, 1, 1]],
+  [
+    "keys that give only the name",
+    [cert({ ...A, ttl: "1h" }), cert({ ...B, ttl: "1h" }), key(B), key(A)],
+    [0, 1, 1, 0],
+  ],
+  [
+    "two certificates, one with its key in two files",
+    [cert(A), key(), key(), cert(B), key()],
+    [0, 0, 0, 1, 1],
+  ],
+  ["an SSH certificate", [object("signed_key", { ttl: "1h" }), key({ ttl: "60m" })], [0, 0]],
   ["a key in two files", [cert(A), key(A), key({ ...A, ttl: "1h" })], [0, 0, 0]],
   ["a key beside a whole response", [cert(A), object("", B), key(B)], [0, 1, 1]],
   ["another path", [cert(A), key(A, { secretPath: "pki/issue/db" })], [0, 1]],
