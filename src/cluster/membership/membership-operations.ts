@@ -85,6 +85,32 @@ export class MembershipOperations {
     return new Map(members.map((member) => [member.nodeId, member]));
   }
 
+  /** The members that can reach each other, by name. */
+  get withClusterPort(): ReadonlyMap<string, MemberView> {
+    const { cluster, reachesNoMembers } = this.#options;
+    const members = reachesNoMembers ? [] : withDistinctIds(cluster.members.members);
+    return new Map(members.flatMap((one) => (one.redirectAddr === undefined ? [[one.nodeId, one]] : [])));
+  }
+
+  nameOf(incarnation: number): string | undefined {
+    const members = withDistinctIds(this.#options.cluster.members.members);
+    return members.find((member) => member.incarnation === incarnation)?.nodeId;
+  }
+
+  /** On the leader: names of the connected members that autopilot counts as too far behind. */
+  async behind(transaction: Transaction): Promise<string[]> {
+    const { status, members } = await this.#read();
+    const { maxTrailingLogs } = readAutopilot(transaction);
+    return members.flatMap(({ incarnation, nodeId, isConnected }) => {
+      // A new leader knows nothing about a member until it responds.
+      const { match = 0 } = status.progress.find((one) => one.incarnation === incarnation) ?? {};
+      const isOther = incarnation !== status.leader;
+      return isOther && isConnected && match > 0 && status.lastIndex - match > maxTrailingLogs
+        ? [nodeId]
+        : [];
+    });
+  }
+
   /** A member that has not reported its level counts as up to date. */
   below(level: number): string[] {
     return this.#options.cluster.members.members

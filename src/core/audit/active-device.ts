@@ -28,6 +28,8 @@ export class ActiveDevice {
   readonly entry: AuditEntry | undefined;
   readonly #options: ActiveDeviceOptions;
   #lostAtMs = Number.NEGATIVE_INFINITY;
+  /** Unlike `#lostAtMs`, also for a backlog or a failed check. */
+  #failedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ActiveDeviceOptions) {
     this.path = options.path;
@@ -73,9 +75,16 @@ export class ActiveDevice {
         }),
       (error) => {
         failures.foundUnready(error);
+        this.#failedAtMs = this.#options.monotonicMs();
         return false;
       },
     );
+  }
+
+  /** Its latest write or check has failed, not long ago. */
+  get isFailing(): boolean {
+    const { failures, monotonicMs } = this.#options;
+    return failures.isFailing && monotonicMs() - this.#failedAtMs < LOST_MS;
   }
 
   reopen(): void {
@@ -101,6 +110,7 @@ export class ActiveDevice {
   #failed(error: unknown, count: number, startedAtMs: number): false {
     const { meter, failures, monotonicMs } = this.#options;
     if (!(error instanceof BacklogError)) this.#lostAtMs = monotonicMs();
+    this.#failedAtMs = monotonicMs();
     failures.failed(error);
     meter.device(this.path, count, monotonicMs() - startedAtMs, false);
     return false;

@@ -102,6 +102,11 @@ export class AuditBroker implements AuditLog {
     return missing.length + extra.length > 0 ? { missing, extra } : undefined;
   }
 
+  /** Their paths. @throws VaultError sealed */
+  get failingDevices(): string[] {
+    return this.#set.devices.filter(({ isFailing }) => isFailing).map(({ path }) => path);
+  }
+
   /** Whether all devices fail, so that no request can be served. @throws VaultError sealed */
   async isBlocked(): Promise<boolean> {
     const { devices } = this.#set;

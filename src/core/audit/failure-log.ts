@@ -22,6 +22,10 @@ export class FailureLog {
     this.#options = options;
   }
 
+  get isFailing(): boolean {
+    return this.#isFailing;
+  }
+
   /** The device did not accept entries. */
   failed(error: unknown): void {
     this.#failures++;

@@ -35,19 +35,20 @@ const HEALTH = {
   uninitcode: status("Status code for a node that is not initialized. Default: 501."),
   haunhealthycode: status("Status code for a standby that cannot reach the active node. Default: 474."),
   removedcode: status("Status code for a node that was removed from its cluster. Default: 530."),
+  conditions: boolean("Also return the conditions that keep this node from serving."),
 };
 type HealthCall = SystemReadCall<typeof HEALTH>;
 
 const NODE = { access: "none", runsOn: "asked", whenSealed: "serve" } as const;
 
-export function healthPaths(node: NodePort): AnyPath<unknown>[] {
+export function healthPaths(node: NodePort, conditions: () => Promise<JsonObject[]>): AnyPath<unknown>[] {
   return [
     systemPath(HEALTH, {
       ...NODE,
       supportsHead: true,
       pattern: "health",
       summary: "Health of the node, as an HTTP status.",
-      operations: { read: systemReads((call) => health(node, call)) },
+      operations: { read: systemReads((call) => health(node, call, conditions)) },
     }),
     systemPath({
       ...NODE,
@@ -69,13 +70,18 @@ interface Known {
   readonly isRemoved: boolean;
 }
 
-async function health(node: NodePort, call: HealthCall): Promise<Response> {
+async function health(
+  node: NodePort,
+  call: HealthCall,
+  conditions: () => Promise<JsonObject[]>,
+): Promise<Response> {
   await node.tryFirstAudit();
   const known = {
     isInitialized: await isClusterInitialized(node),
     isRemoved: await node.removedFromCluster(),
   };
-  const data = redacted(healthBody(node, known), call.request);
+  const body = redacted(healthBody(node, known), call.request);
+  const data = call.fields.conditions ? { ...body, conditions: await conditions() } : body;
   return { data, bare: true, status: healthStatus(node, call.fields, known) };
 }
 

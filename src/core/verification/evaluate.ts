@@ -1,63 +1,35 @@
 // Turns the nodes' reports into findings and advice.
 
 import type { Check, CheckStatus } from "#lib/base/check.ts";
-import { formatDurationShort } from "#lib/base/duration.ts";
 import { isOutsideKeyring } from "#storage/key-areas.ts";
-import { UNVERIFIED_READS, VERIFY_READS } from "#storage/storage-errors.ts";
 import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
-import { quorumRisks } from "../state/quorum-risks.ts";
 import { ofClockOffset, ofClocks } from "./clock-checks.ts";
+import { type ConditionCheck, checkOf } from "./condition-checks.ts";
+import * as cluster from "./conditions/cluster-rules.ts";
+import { finding } from "./conditions/condition.ts";
+import * as own from "./conditions/node-rules.ts";
 import type { CheckedMember } from "./missing-reports.ts";
 import type { NodeReport, Verification } from "./verification-record.ts";
 
 /** What the leader knows of the cluster as a whole. */
-export interface ClusterFacts {
+export interface ClusterFacts extends cluster.LeaseFacts {
   /** By name. */
   readonly members: ReadonlyMap<string, CheckedMember>;
-  /** Leases that could not be revoked: their accounts may still exist. */
-  readonly irrevocableLeases: number;
-  /** Why changes on external systems are on hold; `undefined`: they are not. */
-  readonly holdReason: string | undefined;
   readonly lacksRecoveryKeys: boolean;
-  readonly replacedSealKeys?: readonly { readonly seal: string; readonly atMs: number }[];
+  readonly replacedSealKeys?: readonly cluster.ReplacedSealKey[];
   readonly nowMs: number;
   /** Absent if the schedules are unavailable. */
   readonly snapshots?: readonly ScheduledSnapshots[];
   /** Absent for the count of findings: they have a metric of their own. */
-  readonly passwordFallbacks?: readonly PreviousPasswordUse[];
+  readonly passwordFallbacks?: readonly cluster.PreviousPasswordUse[];
 }
 
-interface PreviousPasswordUse {
-  readonly mount: string;
-  readonly kind: string;
-  readonly name: string;
-  readonly sinceWallMs: number;
-}
-
-interface ScheduledSnapshots {
-  readonly name: string;
-  readonly intervalMs: number;
-  /** Age of the newest snapshot; `undefined`: there is none yet. */
-  readonly ageMs: number | undefined;
-  /** The last attempt's error; "": it succeeded. */
-  readonly error: string;
+interface ScheduledSnapshots extends cluster.SnapshotSchedule {
   /** The timeout for checking the newest snapshot. */
   readonly checkMs: number;
-  /** Time since the next run became due. */
-  readonly overdueMs: number;
   /** From before a restore or failover. */
   readonly earlierSeries?: readonly { series: string; files: number; prunable: boolean }[] | undefined;
 }
-
-const DAY_MS = 86_400_000;
-const SOON_MS = 30 * DAY_MS;
-const URGENT_MS = 7 * DAY_MS;
-/** Certificates, TOTP codes and third-party tokens tolerate only less clock skew than this. */
-/** A restore needs space for the snapshot alongside the data that it replaces. */
-const SPACE_FACTOR = 2;
-const MIN_FREE_BYTES = 1024 ** 3;
-/** A new schedule has this long to save its first snapshot. */
-const FIRST_RUN_MS = 60_000;
 
 const REPLACE_NODE =
   "Replace the node's data: remove it from the cluster (operator raft remove-peer), empty its data directory, and restart it.";
@@ -65,53 +37,49 @@ const REPLACE_NODE =
 const KEEP_NODE =
   "No node has reported intact data, so do not empty any data directory yet. Restore a good snapshot to a new cluster.";
 
-export function evaluate(verification: Verification, facts: ClusterFacts): readonly Check[] {
-  const reports = Object.entries(verification.reports)
-    .filter(([node]) => facts.members.has(node))
-    .map(([node, report]): [string, NodeReport] => [node, withoutFalseDamage(report)]);
+export function evaluate(verification: Verification, facts: ClusterFacts): readonly ConditionCheck[] {
+  const reports = reportsOfMembers(verification, facts);
   const hasIntactCopy = reports.some(([, { damaged, isWhole }]) => isWhole && damaged.length === 0);
   const repair = hasIntactCopy ? REPLACE_NODE : KEEP_NODE;
   return [
-    ...reports.flatMap(([node, report]) => ofNode(node, report, facts.nowMs, repair)),
+    ...reports.flatMap(([node, report]) => [...ofData(node, report, repair), ...ofNode(node, report, facts)]),
     ...reports.flatMap(([node, report]) => ofLog(node, report, repair)),
     ...ofDifferences(reports, facts.members),
     ...reports.flatMap(([, report]) => ofMissingSnapshots(report)),
     ...ofSecrets(reports, facts.nowMs),
-    ...ofReplacedKeys(facts),
     ...ofCluster(facts),
     ...(verification.accounts ?? []).flatMap(ofAccounts),
-    ...(facts.passwordFallbacks ?? []).map(ofPreviousPassword),
+    ...(facts.passwordFallbacks ?? []).map((use) => checkOf(cluster.ofPreviousPassword(use))),
   ];
 }
 
+/** Whether the check has a failure that only reading all data and snapshots can find. */
+export function hasFoundDamage(verification: Verification, facts: ClusterFacts): boolean {
+  return evaluate(verification, facts).some(({ status, condition }) => status === "fail" && !condition);
+}
+
 /** Warnings that affect neither the status nor the metrics, so that an upgrade fails no script or alert. */
-export function recommendations(verification: Verification, facts: ClusterFacts): readonly Check[] {
+export function recommendations(verification: Verification, facts: ClusterFacts): readonly ConditionCheck[] {
   return [
-    ...ofUnverifiedReads(verification, facts),
+    ...reportsOfMembers(verification, facts).flatMap(([node, { whyReadsAreUnverified }]) =>
+      own.ofUnverifiedReads(whyReadsAreUnverified).map((one) => checkOf(one, node)),
+    ),
     ...ofRecoveryKeys(facts),
-    ...ofPlacement(facts),
+    ...cluster.ofPlacement(facts.members).map((one) => checkOf(one)),
     ...ofClockOffset(Object.values(verification.reports)),
   ];
 }
 
-function ofUnverifiedReads({ reports }: Verification, { members }: ClusterFacts): readonly Check[] {
-  return Object.entries(reports).flatMap(([node, { whyReadsAreUnverified: reason }]) => {
-    if (reason === undefined || !members.has(node)) return [];
-    return [found("warn", node, `${UNVERIFIED_READS}: ${reason}`, VERIFY_READS)];
-  });
+function reportsOfMembers({ reports }: Verification, { members }: ClusterFacts): Reports {
+  return Object.entries(reports)
+    .filter(([node]) => members.has(node))
+    .map(([node, report]) => [node, withoutFalseDamage(report)]);
 }
 
 function ofRecoveryKeys({ lacksRecoveryKeys }: ClusterFacts): readonly Check[] {
   if (!lacksRecoveryKeys) return [];
   const message = "there are no recovery keys, so losing the administrator login would be permanent";
   return [found("warn", "seal", message, "Create them: coffer operator rekey -target=recovery -init")];
-}
-
-function ofPlacement({ members }: ClusterFacts): readonly Check[] {
-  return quorumRisks(members).map(({ kind, name, voters }) => {
-    const message = `losing it would end the quorum, because it holds the voters ${voters.join(", ")}`;
-    return found("warn", `${kind} ${name}`, message, `Spread the voters over at least three ${kind}s.`);
-  });
 }
 
 /** Version 0.1.0 tries to decrypt the site keys with the keyring, which does not encrypt them. */
@@ -125,44 +93,26 @@ function found(status: CheckStatus, name: string, message: string, advice: strin
   return { name, status, message, advice };
 }
 
-function ofNode(node: string, report: NodeReport, nowMs: number, repair: string): readonly Check[] {
-  const { records, restartObstacle, damaged, isWhole, freeBytes, bytes, failingSeals, certificateEnds } =
-    report;
-  const checks: Check[] = [];
-  if (damaged.length > 0) checks.push(found("fail", node, `damaged records: ${damaged.join(", ")}`, repair));
-  else if (restartObstacle !== undefined) {
+function ofData(node: string, report: NodeReport, repair: string): readonly Check[] {
+  const { records, restartObstacle, damaged, isWhole } = report;
+  if (damaged.length > 0) return [found("fail", node, `damaged records: ${damaged.join(", ")}`, repair)];
+  if (restartObstacle !== undefined) {
     const message = `${restartObstacle} is missing or corrupt, so the node may not restart`;
-    checks.push(found("fail", node, message, `Save a snapshot before the node stops. ${repair}`));
-  } else if (records === 0) checks.push(found("fail", node, "a table of its data is corrupt", repair));
-  else if (!isWhole) checks.push(found("fail", node, "records are missing, or outdated", repair));
-  if (report.repairedAtMs !== undefined) {
-    const message = `its state was damaged, and was repaired at ${new Date(report.repairedAtMs).toISOString()}`;
-    const advice = "Check its log and disk, then delete state.damaged in its data directory.";
-    checks.push(found("warn", node, message, advice));
+    return [found("fail", node, message, `Save a snapshot before the node stops. ${repair}`)];
   }
-  const neededBytes = Math.max(MIN_FREE_BYTES, SPACE_FACTOR * bytes);
-  if (freeBytes < neededBytes) {
-    const message = `the disk has ${mib(freeBytes)} MiB left, but a restore may need ${mib(neededBytes)} MiB`;
-    checks.push(found("warn", node, message, "Free some space, or enlarge the disk."));
-  }
-  for (const seal of failingSeals) {
-    const advice = "Until it works, a node that restarts stays sealed. See sys/seal-backend-status.";
-    checks.push(found("fail", node, `the seal ${seal} does not work`, advice));
-  }
-  if (report.needsSealMigration) {
-    const message = "auto-unseal is configured, but the data has a Shamir seal";
-    const advice = "Complete the seal migration. Until then, a node that restarts stays sealed.";
-    checks.push(found("fail", node, message, advice));
-  }
-  for (const [what, endMs] of Object.entries(certificateEnds)) {
-    const leftMs = endMs - nowMs;
-    if (leftMs > SOON_MS) continue;
-    const when = expiryText(leftMs);
-    checks.push(
-      found(leftMs < URGENT_MS ? "fail" : "warn", node, `the certificate of ${what} ${when}`, "Renew it."),
-    );
-  }
-  return checks;
+  if (records === 0) return [found("fail", node, "a table of its data is corrupt", repair)];
+  return isWhole ? [] : [found("fail", node, "records are missing, or outdated", repair)];
+}
+
+function ofNode(node: string, report: NodeReport, { nowMs }: ClusterFacts): readonly Check[] {
+  const failing = report.failingSeals.map((name) => ({ name }));
+  return [
+    ...(report.usesSavedConfig ? [finding("saved-configuration")] : []),
+    ...own.ofRepair(report.repairedAtMs),
+    ...own.ofFreeSpace(report.freeBytes, report.bytes),
+    ...own.ofSeals({ failing, needsMigration: report.needsSealMigration === true }),
+    ...Object.entries(report.certificateEnds).flatMap(([of, endMs]) => own.ofCertificate(of, endMs, nowMs)),
+  ].map((one) => checkOf(one, node));
 }
 
 function ofLog(node: string, { logDamage }: NodeReport, repair: string): readonly Check[] {
@@ -183,17 +133,11 @@ function ofSecrets(reports: Reports, nowMs: number): readonly Check[] {
   const expiries = new Map(reports.flatMap(([, report]) => Object.entries(report.secretExpiries ?? {})));
   return [...expiries].flatMap(([mount, seconds]) => {
     const leftMs = seconds * 1000 - nowMs;
-    if (leftMs > SOON_MS) return [];
+    if (leftMs > own.SOON_MS) return [];
     const advice =
       "Rotate it and update its expires_at. To find it, run in its namespace: vault read sys/internal/ui/secrets expiring=true";
-    return [found("warn", mount, `a secret ${expiryText(leftMs)}`, advice)];
+    return [found("warn", mount, `a secret ${own.expiryText(leftMs)}`, advice)];
   });
-}
-
-function expiryText(leftMs: number): string {
-  if (leftMs < 0) return "has expired";
-  const days = Math.floor(leftMs / DAY_MS);
-  return days === 0 ? "expires within a day" : `expires in ${days} ${days === 1 ? "day" : "days"}`;
 }
 
 function ofDifferences(reports: Reports, members: ClusterFacts["members"]): readonly Check[] {
@@ -205,8 +149,7 @@ function ofAudit(reports: Reports): readonly Check[] {
   const without = reports.filter(([, { hasAudit }]) => !hasAudit).map(([node]) => node);
   if (without.length === 0) return [];
   const where = without.length === reports.length ? "the cluster" : without.join(", ");
-  const advice = "Enable one: vault audit enable file file_path=/var/log/coffer/audit.log";
-  return [found("warn", where, "no audit device is enabled", advice)];
+  return [checkOf(finding("no-audit"), where)];
 }
 
 /** A node whose state differs from the majority is wrong. With only two nodes, either may be wrong. */
@@ -228,13 +171,15 @@ function isSameState(one: NodeReport["stateHashes"], other: NodeReport["stateHas
 }
 
 function ofSettings(reports: Reports, members: ClusterFacts["members"]): readonly Check[] {
-  const [first, ...others] = reports;
+  // A node on its saved configuration is no reference, and has a finding of its own.
+  const current = reports.filter(([, { usesSavedConfig }]) => !usesSavedConfig);
+  const [first, ...others] = [...current, ...reports.filter((one) => !current.includes(one))];
   if (!first) return [];
   const [reference, { settings, version }] = first;
   return others.flatMap(([node, report]) => {
-    const names = Object.keys({ ...settings, ...report.settings });
+    const names = report.usesSavedConfig ? [] : Object.keys({ ...settings, ...report.settings });
     // Each DR site may have its own seals.
-    const ofSite = reports.find(([other]) => members.get(other)?.site === members.get(node)?.site) ?? first;
+    const ofSite = current.find(([other]) => members.get(other)?.site === members.get(node)?.site) ?? first;
     const referenceFor = (name: string) => (name === "seals" ? ofSite : first);
     const differing = names.filter((name) => referenceFor(name)[1].settings[name] !== report.settings[name]);
     const checks: Check[] = [];
@@ -252,29 +197,14 @@ function ofSettings(reports: Reports, members: ClusterFacts["members"]): readonl
   });
 }
 
-function ofReplacedKeys({ replacedSealKeys = [] }: ClusterFacts): readonly Check[] {
-  return replacedSealKeys.map(({ seal, atMs }) => {
-    const message = `its key was replaced at ${new Date(atMs).toISOString()}, so older snapshots may need the earlier key`;
-    const advice =
-      "Restore the earlier key, or back up the current one and save a snapshot. Then retire the unused key: vault delete sys/seal-replaced-keys";
-    return found("warn", `seal ${seal}`, message, advice);
-  });
-}
-
-function ofCluster({ irrevocableLeases, holdReason, snapshots }: ClusterFacts): readonly Check[] {
-  const checks = snapshots ? [...ofSnapshots(snapshots), ...snapshots.flatMap(ofEarlierSeries)] : [];
-  if (irrevocableLeases > 0) {
-    const message = `${irrevocableLeases} leases could not be revoked: their accounts may still exist`;
-    const advice =
-      "See why: vault read sys/leases type=irrevocable. Then retry: vault write -f sys/leases/tidy";
-    checks.push(found("warn", "leases", message, advice));
-  }
-  // The reason includes the command that releases the hold.
-  if (holdReason !== undefined)
-    checks.push(
-      found("warn", "leases", holdReason, "Stop the original cluster before you release the hold."),
-    );
-  return checks;
+function ofCluster(facts: ClusterFacts): readonly Check[] {
+  const { replacedSealKeys = [], snapshots } = facts;
+  return [
+    ...cluster.ofReplacedKeys(replacedSealKeys).map((one) => checkOf(one)),
+    ...(snapshots ? cluster.ofSnapshots(snapshots) : []).map((one) => checkOf(one)),
+    ...(snapshots ?? []).flatMap(ofEarlierSeries),
+    ...cluster.ofLeases(facts).map((one) => checkOf(one)),
+  ];
 }
 
 function ofAccounts(at: ComparedAccounts): readonly Check[] {
@@ -302,14 +232,6 @@ function ofAccounts(at: ComparedAccounts): readonly Check[] {
   return checks;
 }
 
-function ofPreviousPassword({ mount, kind, name, sinceWallMs }: PreviousPasswordUse): Check {
-  const since = new Date(sinceWallMs).toISOString();
-  const message = `the last ${kind} rotation is not in effect: only the previous password has worked since ${since}`;
-  const advice =
-    "Check that the rotation statements change the account that logs in, and that replicas are current. Coffer keeps both passwords and retries.";
-  return found("warn", `${mount} ${name}`, message, advice);
-}
-
 function namesOf({ count, first }: Found): string {
   return first.join(", ") + (count > first.length ? ` and ${count - first.length} more` : "");
 }
@@ -330,27 +252,4 @@ function ofEarlierSeries({ name, earlierSeries = [] }: ScheduledSnapshots): read
     const message = `retention ignores ${files} snapshot(s) from before a restore or failover`;
     return found("ok", `snapshots ${name}`, message, advice);
   });
-}
-
-function ofSnapshots(schedules: readonly ScheduledSnapshots[]): readonly Check[] {
-  if (schedules.length === 0) {
-    const advice =
-      "Schedule them in the web UI (Cluster, Snapshots), or write sys/storage/raft/snapshot-auto/config/daily.";
-    return [found("warn", "snapshots", "none are scheduled", advice)];
-  }
-  return schedules.flatMap(({ name, intervalMs, ageMs, error, overdueMs }) => {
-    const advice = `See sys/storage/raft/snapshot-auto/status/${name}.`;
-    const finding = (status: CheckStatus, message: string): Check[] => [
-      found(status, `snapshots ${name}`, message, advice),
-    ];
-    if (error !== "") return finding("fail", error);
-    if (ageMs === undefined)
-      return overdueMs > FIRST_RUN_MS ? finding("warn", "no snapshot has been saved yet") : [];
-    if (ageMs <= 2 * intervalMs) return [];
-    return finding("fail", `the newest is ${formatDurationShort(ageMs - (ageMs % 1000))} old`);
-  });
-}
-
-function mib(bytes: number): number {
-  return Math.floor(bytes / 1024 ** 2);
 }

@@ -10,6 +10,7 @@ import { systemPath, systemReads, systemWrites } from "../model/system-path.ts";
 import type { ComparedAccounts } from "../state/compared-accounts.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import type { Transaction } from "../state/transaction.ts";
+import type { ConditionCheck } from "./condition-checks.ts";
 import { type ClusterFacts, evaluate, recommendations } from "./evaluate.ts";
 import { awaitedMembers, silentMembers } from "./missing-reports.ts";
 import {
@@ -116,7 +117,7 @@ export function countFindings(last: Verification, facts: ClusterFacts): Record<"
 
 function describe(last: Verification, facts: ClusterFacts): JsonObject {
   const silent = silentMembers(last, facts);
-  const { status, children = [] } = groupOf("", [...evaluate(last, facts), ...silent]);
+  const checks: readonly ConditionCheck[] = [...evaluate(last, facts), ...silent];
   return {
     id: last.id,
     started_time: formatRfc3339(last.startedAtMs),
@@ -124,13 +125,14 @@ function describe(last: Verification, facts: ClusterFacts): JsonObject {
       ...awaitedMembers(last, facts),
       ...(last.accounts === null ? ["accounts in external systems"] : []),
     ],
-    status,
-    findings: [...children, ...recommendations(last, facts)].map(
+    status: groupOf("", checks).status,
+    findings: [...checks, ...recommendations(last, facts)].map(
       ({ name, message = "", advice = "", ...one }) => ({
         status: one.status,
         concerns: name,
         message,
         advice,
+        ...(one.condition && { condition: one.condition }),
       }),
     ),
     nodes: Object.fromEntries(

@@ -34,6 +34,8 @@ export interface NodeReport {
   /** By schedule: why its newest snapshot is missing or unusable. Absent in reports of 0.1.0. */
   readonly snapshotProblems?: Readonly<Record<string, string>> | undefined;
   readonly hasAudit: boolean;
+  /** Absent before 0.6. */
+  readonly usesSavedConfig?: boolean;
   readonly failingSeals: readonly string[];
   /** Auto-unseal is configured, but the data has a Shamir seal. Absent in reports of 0.1.0. */
   readonly needsSealMigration?: boolean;

@@ -16,6 +16,7 @@ export interface NextExpirations {
 interface IssuerEnds {
   /** Its name, or its id where it has none. */
   readonly issuer: string;
+  readonly startMs: number;
   readonly endMs: number;
   /** The CRL's nextUpdate; `undefined`: it signs none. */
   readonly nextUpdateMs: number | undefined;
@@ -38,6 +39,7 @@ export async function nextExpirations(views: MountViews, wallMs: number): Promis
     issuers: await Promise.all(
       (await parsedIssuers(views.cachedStorage)).map(async (issuer) => ({
         issuer: issuer.name || issuer.id,
+        startMs: certificateOf(issuer).notBeforeMs,
         endMs: certificateOf(issuer).notAfterMs,
         nextUpdateMs: await nextUpdate(views, issuer, wallMs),
       })),

@@ -180,6 +180,8 @@ const NODE_GAUGES = {
   "coffer.pki_crl_next_update_time_seconds": "Next update of an issuer's CRL, as a Unix timestamp",
   "coffer.listener_certificate_end_time_seconds":
     "Expiration time of a listener's certificate, as a Unix timestamp",
+  "coffer.conditions":
+    "Live conditions by name and severity: a node's own, and on the leader those of the cluster; absent without any",
   "coffer.verification_findings":
     "Findings of the last integrity check, by severity; reported by the active node",
   "coffer.verification_start_time_seconds": "Start of the last integrity check, as a Unix timestamp",

@@ -23,6 +23,7 @@ export const REFUSALS = {
 } as const;
 
 export type QueueName = keyof typeof REFUSALS;
+export const QUEUE_NAMES = Object.keys(REFUSALS) as readonly QueueName[];
 type RefusalReason = (typeof REFUSALS)[QueueName][number];
 
 export interface Refusal {

@@ -7,6 +7,7 @@ export interface DurabilityWatchOptions {
   readonly store: Pick<SharedStore, "durabilityRisks">;
   readonly type: string;
   readonly logger: Pick<Logger, "info" | "warn">;
+  readonly onCount?: (count: number) => void;
 }
 
 const CHECK_MS = 5 * 60_000;
@@ -40,5 +41,6 @@ export class DurabilityWatch {
     if (risks.length === 0 && this.count > 0)
       logger.info(`storage ${type} no longer has settings that can lose acknowledged writes`);
     this.#risks = risks;
+    this.#options.onCount?.(risks.length);
   }
 }

@@ -5,11 +5,15 @@ import type { StoreFault } from "./shared-store.ts";
 
 /** The shared status contains the position in this list plus 1; 0: no fault. */
 const FAULTS: readonly StoreFault[] = ["unreachable", "full", "refusing"];
-const ADVICE: Readonly<Record<StoreFault, string>> = {
-  unreachable: "is unreachable, so no node can be the leader. Service resumes automatically when it is back",
-  full: "is full, so no node can be the leader. Service resumes automatically when there is free space",
-  refusing:
-    "rejects requests, so no node can be the leader. Service resumes automatically when that is fixed",
+const EFFECTS: Readonly<Record<StoreFault, string>> = {
+  unreachable: "is unreachable, so no node can be the leader",
+  full: "is full, so no node can be the leader",
+  refusing: "rejects requests, so no node can be the leader",
+};
+const RESUMES: Readonly<Record<StoreFault, string>> = {
+  unreachable: "it is back",
+  full: "there is free space",
+  refusing: "that is fixed",
 };
 
 export interface StoreHealthOptions {
@@ -39,7 +43,7 @@ export class StoreHealth {
     // A store that is full or rejects requests may also lose connections.
     if (fault === "unreachable" && this.#fault !== undefined) return;
     this.#set(fault);
-    logger.error(`storage ${type} ${ADVICE[fault]}`, { reason: this.#reason });
+    logger.error(adviceOn(type, fault), { reason: this.#reason });
   }
 
   /** To be called after a successful read, which is possible from a full store too. */
@@ -71,8 +75,18 @@ function reasonOf(error: unknown): string {
   return message || code;
 }
 
+/** @param fault its number @returns `undefined` if there is no fault */
+export function describeFault(type: string, fault: number): string | undefined {
+  const kind = FAULTS[fault - 1];
+  return kind && `storage ${type} ${EFFECTS[kind]}`;
+}
+
 /** The error for clients. @param fault its number @returns `undefined` if there is no fault */
 export function rejectionFor(type: string, fault: number): string | undefined {
   const kind = FAULTS[fault - 1];
-  return kind && `not executed: storage ${type} ${ADVICE[kind]}`;
+  return kind && `not executed: ${adviceOn(type, kind)}`;
+}
+
+function adviceOn(type: string, fault: StoreFault): string {
+  return `storage ${type} ${EFFECTS[fault]}. Service resumes automatically when ${RESUMES[fault]}`;
 }

@@ -68,6 +68,8 @@ const CELLS = [
   "leaseEndMs",
   /** The shared store's fault, as `store-health.ts` numbers it; 0: healthy, or no such store. */
   "storeFault",
+  /** Number of the shared store's settings that can lose acknowledged writes. */
+  "durabilityRisks",
   /** Log time at which this node became the leader; 0: it does not lead. */
   "leaderSinceMs",
   /** 1: this node was removed from its cluster. */
@@ -104,6 +106,9 @@ const CELLS = [
   "restoreWaits",
   /** Level of the disks that a write needs, as this leader sees it. */
   "writeRoom",
+  /** Monotonic time of the last rejection because of overload (0: none), and its index in `QUEUE_NAMES`. */
+  "refusedAtMs",
+  "refusedQueue",
   /** Grows when a cell of `ANNOUNCED` is written: threads that wait for it are woken. */
   "announcements",
 ] as const;
@@ -133,19 +138,23 @@ export class NodeStatus {
     this.set("halted", HALTS.indexOf(halt));
   }
 
+  get halt(): FailoverHalt {
+    return HALTS[this.get("halted")] ?? "none";
+  }
+
   /** A DR failover has halted this node. */
   get isHalted(): boolean {
-    return HALTS[this.get("halted")] !== "none";
+    return this.halt !== "none";
   }
 
   /** Halted because its site is about to fail over. */
   get isFailoverPending(): boolean {
-    return HALTS[this.get("halted")] === "pending";
+    return this.halt === "pending";
   }
 
   /** Halted because another site has failed over. */
   get isReplaced(): boolean {
-    return HALTS[this.get("halted")] === "replaced";
+    return this.halt === "replaced";
   }
 
   /** The node serves nothing until it has fetched the state of another member. */

@@ -1,7 +1,9 @@
 // Opens the source of the log that the configuration selects.
+
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
 import { randomBelow } from "#lib/crypto/secure-random.ts";
 import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";
+import { NodeStatus } from "#storage/shared/node-status.ts";
 import { UNVERIFIED_READS, VERIFY_READS } from "#storage/storage-errors.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
 import { type ConsensusTelemetry, raftReports } from "../observability/threads/consensus-telemetry.ts";
@@ -36,6 +38,7 @@ export async function openSource(options: SourceOptions): Promise<LogSource> {
       type,
       telemetry,
       hasNoClusterPort: !data.addresses.isClustered,
+      onDurabilityRisks: (count) => new NodeStatus(data.memory.status).set("durabilityRisks", count),
       onCluster,
     });
   }

@@ -29,6 +29,7 @@ export interface SharedSourceOptions extends SourceContext {
   readonly type: string;
   readonly hasNoClusterPort: boolean;
   readonly telemetry: Pick<ConsensusTelemetry, "gauges">;
+  readonly onDurabilityRisks: (count: number) => void;
   /** The store contains a cluster, whose name the members need. */
   readonly onCluster: (ids: ClusterIds) => void;
 }
@@ -47,7 +48,7 @@ export class SharedSource implements LogSource {
   constructor(options: SharedSourceOptions) {
     this.#options = options;
     this.applicants = new JoinRequests(options.store, () => this.#states?.want());
-    this.#durability = new DurabilityWatch(options);
+    this.#durability = new DurabilityWatch({ ...options, onCount: options.onDurabilityRisks });
     options.telemetry.gauges(() => [gauge("coffer.storage_durability_risks", this.#durability.count)]);
   }
 

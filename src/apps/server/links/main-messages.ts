@@ -12,6 +12,7 @@ import type { QuorumMethods } from "#core/sealing/quorum/quorum-methods.ts";
 import type { KeyUse, UnsealProgress } from "#core/sealing/seal-manager.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import type { SiteRootKey } from "#core/sealing/site-root-key.ts";
+import type { Condition } from "#core/verification/conditions/condition.ts";
 import type { HsmRequest, OperationName, ResponseOf } from "#integrations/pkcs11/token-work.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { LogLevel } from "#lib/base/logger.ts";
@@ -24,6 +25,7 @@ import type { AuditSettings } from "../main/node-settings.ts";
 import type { NamedProfile } from "../observability/profiling/pprof.ts";
 import type { ProfileRequest, ThreadProfile } from "../observability/profiling/take-profile.ts";
 import type { CollectedReadings } from "../observability/threads/meter-collector.ts";
+import type { ConditionScope } from "../request/conditions/node-conditions.ts";
 import type { ConfirmationHistory } from "../request/forwarding/confirmed-state.ts";
 
 /** Handled by the main thread, which owns the node's own state: sealing, lockouts, metrics. */
@@ -60,6 +62,8 @@ export type MainMethods = QuorumMethods & {
   lockedLogins(): LockedNames[];
   /** The metrics of all threads. */
   collectReadings(): Promise<CollectedReadings>;
+  /** The list of the first request thread. */
+  readConditions(scope: ConditionScope): Promise<readonly Condition[]>;
   /** The requests that all threads are serving, by id. */
   collectInFlight(): Promise<JsonObject>;
   /** Worker threads cannot read it. */
@@ -107,6 +111,7 @@ export type RequestMethods = {
   /** Reads the node's credentials again. */
   credentialsChanged(): Promise<void>;
   readMeter(): Promise<Reading>;
+  readConditions(scope: ConditionScope): Promise<readonly Condition[]>;
   describeInFlight(): JsonObject;
   takeProfile(request: ProfileRequest): Promise<ThreadProfile>;
   /** See core/pipeline/handover-gate.ts. */

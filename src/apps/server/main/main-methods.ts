@@ -39,6 +39,7 @@ export function mainMethods(server: OpenedServer, options: MainMethodOptions): M
   return {
     ...quorumMethods(() => server.quorum),
     collectReadings: () => observability.collect(),
+    readConditions: (scope) => observability.readConditions(scope),
     collectInFlight: () => observability.collectInFlight(),
     commandLine: () =>
       process.argv.map((word) => word.replace(/^(-+dev-root-token-id=).*/, "$1[redacted]")).join(" "),

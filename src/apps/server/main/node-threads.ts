@@ -345,6 +345,7 @@ export class NodeThreads {
     this.#options.observability.addRequestThread({
       name: `request-${index}`,
       read: () => rpc.call("readMeter"),
+      readConditions: (scope) => rpc.call("readConditions", scope),
       describeInFlight: () => rpc.call("describeInFlight"),
       takeProfile: (request) => rpc.call("takeProfile", request),
     });

@@ -2,6 +2,7 @@
 
 import { placeOf } from "#config/listener.ts";
 import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
+import type { Validity } from "#core/verification/conditions/node-rules.ts";
 import type { LargeBodyRules } from "#http-api/request-body.ts";
 import { servesWebSocket, upgrade } from "#http-api/upgrade.ts";
 import { buildVaultApp, VaultApi } from "#http-api/vault-api.ts";
@@ -85,10 +86,9 @@ export class ListenerSet {
     for (const running of this.#running) running.rebalance();
   }
 
-  /** Expiration times, by listener address. */
-  get certificateEnds(): ReadonlyMap<string, number> {
-    const secured = this.#running.filter(({ certificateEndMs }) => certificateEndMs !== undefined);
-    return new Map(secured.map(({ place, certificateEndMs = 0 }) => [place, certificateEndMs]));
+  /** By listener address. */
+  get certificates(): ReadonlyMap<string, Validity> {
+    return new Map(this.#running.flatMap(({ place, tls }) => (tls ? [[place, tls.validity]] : [])));
   }
 
   /**
@@ -167,10 +167,6 @@ class RunningListener {
   }
 
   /** `undefined`: it has none. */
-  get certificateEndMs(): number | undefined {
-    return this.tls?.certificateEndMs;
-  }
-
   async listen(): Promise<number> {
     const port = await this.#listener.listen();
     if (this.#config.socket) giveAccess(this.#config.socket);

@@ -1,6 +1,8 @@
 // Keeps a listener's certificate and client CAs up to date with their files. Each is loaded on its own, so
 // that an unusable CA file cannot block a renewal, nor an unusable certificate the removal of a CA.
+
 import { readFileSync } from "node:fs";
+import type { Validity } from "#core/verification/conditions/node-rules.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { fileFingerprint } from "#lib/client/file-fingerprints.ts";
 import { readCertificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
@@ -77,8 +79,9 @@ export class ListenerTls {
       options.logger.warn("the changed TLS files cannot be used", { reason });
   }
 
-  get certificateEndMs(): number {
-    return readCertificate(this.#served.certificate)?.notAfterMs ?? 0;
+  get validity(): Validity {
+    const { notBeforeMs = 0, notAfterMs = 0 } = readCertificate(this.#served.certificate) ?? {};
+    return { startMs: notBeforeMs, endMs: notAfterMs };
   }
 
   /** SIGHUP. @throws Error that names the files that cannot be used; the others are in use */

@@ -1,6 +1,5 @@
 // Runs this node's part of the cluster integrity check: every record of its state, and conditions that need
 // an operator. It runs in the background on the first request thread.
-import { statSync } from "node:fs";
 import { withDistinctIds } from "#cluster/membership/cluster-view.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -17,10 +16,8 @@ import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
-import { SHAMIR } from "#seals/shamir-seal.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
-import { damagedStateDirectory } from "#storage/disk/state-directory.ts";
 import { isCorruption } from "#storage/level/level-database.ts";
 import type { PageSize } from "#storage/level/level-ranges.ts";
 import { findRestartObstacle } from "#storage/level/manifest-damage.ts";
@@ -33,9 +30,10 @@ import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts"
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
+import { repairedAtMs, sealFacts } from "./conditions/node-facts.ts";
+import { clusterFacts } from "./conditions/stored-facts.ts";
 import type { RemoteNode } from "./remote-node.ts";
 import type { ServerServices } from "./server-services.ts";
-import { clusterFacts } from "./system-paths.ts";
 
 export interface NodeVerificationOptions {
   readonly data: Pick<RequestThreadData, "record" | "dataDirectory" | "facts">;
@@ -107,7 +105,7 @@ export class NodeVerification {
     const { thread, membership, parts } = this.#options;
     if (!thread.status.isOpenLeader || thread.barrier.isSealed) return [];
     const last = thread.cache.read(verificationRecord, VERIFICATION_KEY).value;
-    const facts = clusterFacts({ thread, membership }, parts);
+    const facts = clusterFacts({ thread, membership, effectServices: parts.effectServices });
     const hold = gauge("coffer.leases_on_hold", facts.holdReason === undefined ? 0 : 1);
     const replaced = gauge("coffer.seal_key_replaced", facts.replacedSealKeys?.length ? 1 : 0);
     if (!last) return [hold, replaced];
@@ -202,17 +200,17 @@ export class NodeVerification {
     const { mark, ...state } = found;
     const logDamage = await peers.consensus.call("checkLog");
     const marks = await peers.consensus.call("stateMarks");
-    const { backends } = await node.sealCondition();
     // These checks read records too.
     const isReadable = state.records > 0;
     const { signal } = this.#closing;
     // After a step-down, the new leader may already have reported without checking the buckets.
     const isLeader = wasLeader || thread.status.isOpenLeader;
     const snapshotProblems = isReadable ? await this.#options.checkSnapshots(isLeader, signal) : {};
+    const seals = await sealFacts(node, { nowMs: thread.clock.wallMs(), isReadable });
     if (signal.aborted) return undefined;
     return {
       ...state,
-      repairedAtMs: statSync(damagedStateDirectory(data.dataDirectory), { throwIfNoEntry: false })?.mtimeMs,
+      repairedAtMs: repairedAtMs(data.dataDirectory),
       logDamage,
       whyReadsAreUnverified: WHY_READS_ARE_UNVERIFIED,
       stateHashes: hashesOf(mark ? [...marks, mark] : marks),
@@ -226,9 +224,9 @@ export class NodeVerification {
           .map(([name, value]) => [name, sha256Text(utf8(JSON.stringify(value))).slice(0, 12)]),
       ),
       hasAudit: audit.deviceCount > 0,
-      failingSeals: backends.flatMap(({ name, failingForMs }) => (failingForMs === undefined ? [] : [name])),
-      needsSealMigration:
-        isReadable && node.sealConfig()?.type === SHAMIR.type && (await node.progress()).isMigrating,
+      usesSavedConfig: thread.status.get("usesSavedConfig") === 1,
+      failingSeals: seals.failing.map(({ name }) => name),
+      needsSealMigration: seals.needsMigration,
       snapshotProblems,
       certificateEnds: isReadable ? await telemetry.certificateEnds() : {},
       secretExpiries: isReadable ? await telemetry.secretExpiries() : {},

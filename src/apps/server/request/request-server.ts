@@ -22,6 +22,7 @@ import type { AuditSettings } from "../main/node-settings.ts";
 import { slotSharesOf } from "../main/resource-plan.ts";
 import { paceCompiler } from "../threads/compiler-pace.ts";
 import { AuditWatch } from "./audit.ts";
+import { NodeConditions } from "./conditions/node-conditions.ts";
 import { ConfigClients } from "./config-clients/config-clients.ts";
 import { EventDelivery } from "./events/event-delivery.ts";
 import { serveMembers } from "./forwarding/serve-for-member.ts";
@@ -76,6 +77,8 @@ export class RequestServer {
   readonly ofMembers: ForwardingService;
   /** Stores the root key as the seal of this node's site has wrapped it. */
   readonly storeSiteRootKey: ReturnType<typeof siteRootKeyWrites>;
+  /** On the first thread only. */
+  readonly conditions: NodeConditions | undefined;
   readonly #core: ThreadCore;
   readonly #events: EventDelivery;
   readonly #configClients: ConfigClients;
@@ -114,6 +117,7 @@ export class RequestServer {
     this.#auditWatch = new AuditWatch({ thread, audit });
     this.#endLoading = loadMountedEngines(thread, parts.mounts);
     if (data.index === 0) this.#nodeTasks = new NodeTasks({ data, peers, core, askAsNode, writeAsNode });
+    if (data.index === 0) this.conditions = new NodeConditions(data, core);
     this.#core = core;
     this.#events = events;
     this.#configClients = configClients;
@@ -157,6 +161,7 @@ export class RequestServer {
   async close(): Promise<void> {
     const { forwarding, verifier, loaded, plugins, lastUses, telemetry, audit, keyThreads } = this.#core;
     const renewals = this.#nodeTasks?.endRenewals();
+    this.conditions?.close();
     this.#core.confirmed.close();
     forwarding.close();
     await renewals;

@@ -11,6 +11,7 @@ import type { QuorumPort } from "#core/sealing/quorum/quorum-methods.ts";
 import type { SealProbe } from "#core/sealing/replaced-keys.ts";
 import type { PluginPrograms } from "#core/state/plugin-registration.ts";
 import type { LastUses } from "#core/tokens/last-uses.ts";
+import type { ConditionSource } from "#core/verification/conditions/conditions-path.ts";
 import type { PluginPort } from "#plugins/mount/plugin-port.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { AuditSettings } from "../main/node-settings.ts";
@@ -34,6 +35,7 @@ export interface AssembleOptions {
   /** Promotes this node's DR site. */
   failover: Failover;
   telemetry: RequestTelemetry;
+  conditions: ConditionSource;
   /** Default: true. */
   isAudited?: boolean;
   plugins: PluginPrograms & PluginPort;

@@ -1,8 +1,5 @@
 // The paths of `sys/`, each declared by the part of the core that it belongs to.
 
-import { checkLimitMs } from "#backup/schedule/plan.ts";
-import { storedSchedules } from "#backup/schedule/schedule-record.ts";
-import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import { failoverPaths } from "#cluster/membership/paths/failover-paths.ts";
 import { admissionPaths, joiningPaths } from "#cluster/membership/paths/join-paths.ts";
 import { autopilotPaths, raftPaths, replicationPaths } from "#cluster/membership/paths/raft-paths.ts";
@@ -53,17 +50,16 @@ import { EncryptionCounter } from "#core/sealing/encryption-counter.ts";
 import { healthPaths } from "#core/sealing/health-paths.ts";
 import { rekeyPaths } from "#core/sealing/quorum/rekey-paths.ts";
 import { rootPaths } from "#core/sealing/quorum/root-paths.ts";
-import { replacedKeys, replacedKeysPath } from "#core/sealing/replaced-keys.ts";
+import { replacedKeysPath } from "#core/sealing/replaced-keys.ts";
 import { rotationPaths } from "#core/sealing/rotation-paths.ts";
 import { sealPaths } from "#core/sealing/seal-paths.ts";
-import { lacksRecoveryKeys } from "#core/sealing/seal-records.ts";
 import { siteRootKeyPath } from "#core/sealing/site-root-key.ts";
 import { namespacesDownTo } from "#core/state/namespace-record.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { lastUsesPath } from "#core/tokens/last-uses.ts";
 import type { Tokens } from "#core/tokens/tokens.ts";
 import { toolPaths } from "#core/tools/tool-paths.ts";
-import type { ClusterFacts } from "#core/verification/evaluate.ts";
+import { conditionsPath, publicConditions } from "#core/verification/conditions/conditions-path.ts";
 import { verificationPaths } from "#core/verification/verification-paths.ts";
 import { wrappingPaths } from "#core/wrapping/wrapping-paths.ts";
 import { KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
@@ -74,6 +70,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { ENGINES } from "../engines/engine-list.ts";
 import { AccessLookup } from "./access-lookup.ts";
+import { allClusterFacts } from "./conditions/stored-facts.ts";
 import { rotatedSecrets } from "./rotated-secrets.ts";
 import type { AssembleOptions, SystemPathServices } from "./server-services.ts";
 
@@ -110,19 +107,7 @@ function clusterWidePaths(options: AssembleOptions, parts: SystemPathServices): 
     }),
     releasePath(parts.effectServices.effectsOwner),
     ...verificationPaths(
-      async (transaction) => ({
-        ...clusterFacts(options, parts),
-        passwordFallbacks: await parts.effectServices.fallbacks.list(transaction),
-        snapshots: (await storedSchedules(transaction)).map(({ name, schedule, status }) => ({
-          name,
-          intervalMs: schedule.interval * 1000,
-          ageMs: status.kept.endedMs === 0 ? undefined : thread.clock.wallMs() - status.kept.endedMs,
-          error: status.error,
-          earlierSeries: status.kept.earlierSeries,
-          checkMs: checkLimitMs(status.kept),
-          overdueMs: transaction.nowMs - status.dueMs,
-        })),
-      }),
+      (transaction) => allClusterFacts({ ...options, effectServices: parts.effectServices }, transaction),
       () => thread.clock.wallMs(),
     ),
     ...configurationPaths(),
@@ -240,28 +225,6 @@ function openApiPathsOf({ mounts, router }: SystemPathServices): AnyPath<unknown
   });
 }
 
-/** For the verification of the cluster. */
-export function clusterFacts(
-  {
-    thread,
-    membership,
-  }: Pick<AssembleOptions, "thread"> & { readonly membership: Pick<MembershipOperations, "nodes"> },
-  { effectServices }: Pick<SystemPathServices, "effectServices">,
-): ClusterFacts {
-  const members: ClusterFacts["members"] = membership.nodes;
-  return {
-    members,
-    irrevocableLeases: thread.status.get("irrevocable"),
-    holdReason: effectServices.effectsOwner.holdReason(),
-    lacksRecoveryKeys: lacksRecoveryKeys(thread.store),
-    replacedSealKeys: replacedKeys(
-      thread.store,
-      members.values().map(({ site }) => site),
-    ),
-    nowMs: thread.clock.wallMs(),
-  };
-}
-
 function ofAllNamespaces(paths: readonly AnyPath<unknown>[]): AnyPath<unknown>[] {
   return paths.map((path) => ({ ...path, inNamespaces: true }));
 }
@@ -275,7 +238,8 @@ function nodePaths(options: AssembleOptions, tokens: Tokens): AnyPath<unknown>[]
   return [
     ...sealPaths(node),
     replacedKeysPath(thread.store, (wrappedRootKey) => node.probeSeal(wrappedRootKey)),
-    ...healthPaths(node),
+    ...healthPaths(node, () => publicConditions(options.conditions)),
+    conditionsPath(options.conditions),
     ...transactional(rotationPaths({ barrier, cache, encryptions })),
     ...rekeyPaths(quorum),
     ...rootPaths({

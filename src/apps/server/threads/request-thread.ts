@@ -82,7 +82,8 @@ const methods: RequestMethods = {
     peers.setCredentials(await openCredentials(data.dataDirectory, data.record.nodeId));
     core.forwarding.renewLinks();
   },
-  readMeter: () => core.telemetry.read(),
+  readMeter: () => core.telemetry.read(server.conditions?.beforeScrape()),
+  readConditions: async (scope) => (await server.conditions?.read(scope)) ?? [],
   describeInFlight: () => core.telemetry.describeInFlight(),
   takeProfile,
   closeHandoverGate: () => core.parts.pipeline.handover.close(),

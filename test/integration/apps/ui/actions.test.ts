@@ -362,20 +362,6 @@ test("a snapshot is saved and restored", { skip }, async () => {
   assert.equal((await data("secret/data/kept")).data.at, "first");
 });
 
-test("a hold is shown after the restore and on the home screen", { skip }, async () => {
-  await open("cluster/");
-  const snapshots = panel("Snapshots");
-  const file = await downloadedBy(() => press("Download a snapshot", snapshots));
-  const hold = { data: { held: true, reason: "rotations are on hold" } };
-  await page().route("**/sys/leases/release", (route) => route.fulfill({ json: hold }));
-  await chooseFile("Restore a snapshot", { name: "copy.snap", text: file });
-  await agree("Restore");
-  await shown(hold.data.reason, snapshots);
-  await open("");
-  await shown(hold.data.reason, panel("Needs attention"));
-  await page().unroute("**/sys/leases/release");
-});
-
 test("the node steps down, is sealed, and opened again", { skip }, async () => {
   await open("cluster/");
   await page().locator("[data-node]").getByText("leader").waitFor();

@@ -44,7 +44,9 @@ function aNode(state: Partial<NodePort>): NodePort {
 }
 
 async function read(node: NodePort, pattern: string, query = "") {
-  const path = [...healthPaths(node), ...sealPaths(node)].find((declared) => declared.pattern === pattern);
+  const path = [...healthPaths(node, async () => []), ...sealPaths(node)].find(
+    (declared) => declared.pattern === pattern,
+  );
   const parameters = new Map(new URLSearchParams(query));
   const { values } = readFields({ fields: path?.fields, parameters, captured: new Map() });
   const call = { fields: values, request: {} };

@@ -2,6 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { Query } from "#lib/client/server-address.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 
@@ -12,6 +13,8 @@ interface Target {
   /** One path whose response is the sample, or several paths keyed by their field in the sample. */
   readonly paths: string | Readonly<Record<string, string>>;
   readonly query?: Query;
+  /** Earlier releases and the policies written for them lack its path, which is no failure. */
+  readonly isOptional?: true;
 }
 
 /** Makes every health state a response rather than an error. */
@@ -25,6 +28,7 @@ const ANY_HEALTH = [
 ].map((name) => [name, "299"] as const);
 
 export const TARGETS: Readonly<Record<string, Target>> = {
+  conditions: { file: "conditions.json", often: "interval", paths: "sys/conditions", isOptional: true },
   config: { file: "config.json", often: "once", paths: "sys/config/state/sanitized" },
   host: { file: "host_info.json", often: "interval", paths: "sys/host-info" },
   metrics: { file: "metrics.json", often: "metrics-interval", paths: "sys/metrics" },
@@ -67,6 +71,7 @@ export async function capture(name: string, options: CaptureOptions): Promise<Js
     try {
       samples.push({ timestamp: new Date().toISOString(), ...(await sampleOf(target, options.client)) });
     } catch (error) {
+      if (target.isOptional && error instanceof ApiError && [403, 404].includes(error.status)) break;
       options.failed(name, error as Error);
     }
   } while (target.often !== "once" && (await hasWaited(options.intervalsMs[target.often], options.over)));

@@ -39,7 +39,7 @@ type DebugCall = Call<typeof flags>;
 export const debug = defineCommand({
   summary: "Collect debug information about a server",
   description:
-    "Collects a server's configuration, metrics, status and log for a period and packs them into an " +
+    "Collects a server's configuration, conditions, metrics, status and log for a period and packs them into an " +
     "archive. Press Ctrl-C to stop early. The archive contains no secrets, but it does contain path, " +
     "host and node names.",
   examples: [

@@ -146,6 +146,11 @@ export const group: CommandGroup = {
       "generateRoot",
     ),
     init: lazyCommand("Initialize a new cluster", () => import("./init.ts"), "init"),
+    health: lazyCommand(
+      "Show what is wrong with the cluster, and what to do",
+      () => import("./health.ts"),
+      "health",
+    ),
     "key-status": lazyCommand(
       "Show the status of the encryption key",
       () => import("./encryption-key.ts"),

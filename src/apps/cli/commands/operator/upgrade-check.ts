@@ -7,15 +7,26 @@ import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { printValue } from "../../output/print.ts";
 import { plainText } from "../../output/text.ts";
+import { checkOfCondition, conditionsIfAllowed } from "./conditions.ts";
 import { exitCodeOf, linesOf } from "./diagnose.ts";
 import { delegationChecks } from "./upgrade-delegations.ts";
 import { type RunningMember, upgradePlan } from "./upgrade-plan.ts";
 import { settingChecks } from "./upgrade-settings.ts";
 
+/** With these, a restarted node may not return, or the others may not serve without it. */
+const ENDANGERING: ReadonlySet<unknown> = new Set([
+  "saved-configuration",
+  "seal-unusable",
+  "seal-migration-pending",
+  "audit-blocked",
+  "disk-full",
+  "state-damaged",
+]);
+
 export const upgradeCheck = defineCommand({
   summary: "Check whether this version can join or replace members",
   description: [
-    "Shows the version of each member and checks whether this binary can join the cluster or replace a member, which requires it to read every format that the members write. Then prints the upgrade order, the grants and broker services that may stop or resume, and the affected snapshot schedules and policies. Nothing is changed.",
+    "Shows the version of each member and checks whether this binary can join the cluster or replace a member, which requires it to read every format that the members write. Then prints the upgrade order, the conditions that make a restart unsafe, the grants and broker services that may stop or resume, and the affected snapshot schedules and policies. Nothing is changed.",
     "The exit code is 0 if it is safe to upgrade, 1 if it is not, and 2 if there are warnings.",
   ],
   examples: [["Check before an upgrade, using the new binary:", "operator upgrade-check"]],
@@ -35,7 +46,13 @@ export const upgradeCheck = defineCommand({
       settingChecks(client, versions),
     );
     const failureTolerance = Number(state.failure_tolerance ?? 0);
-    const plan = [...upgradePlan(program, { members, failureTolerance }), ...delegations, ...settings];
+    const conditions = await conditionsIfAllowed(await call.client());
+    const plan = [
+      ...upgradePlan(program, { members, failureTolerance }),
+      ...conditions.filter(({ name }) => ENDANGERING.has(name)).map(checkOfCondition),
+      ...delegations,
+      ...settings,
+    ];
     const { status } = groupOf("upgrade", plan);
     if (call.format === "table")
       for (const check of plan) for (const line of linesOf(check, call.terminal, 0)) call.say(line);

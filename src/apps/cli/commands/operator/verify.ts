@@ -8,6 +8,7 @@ import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { printValue } from "../../output/print.ts";
 import { plainText } from "../../output/text.ts";
+import { checkOfCondition, conditionsIfAllowed } from "./conditions.ts";
 import { exitCodeOf, linesOf } from "./diagnose.ts";
 import { timeoutFlag, waitLimit } from "./wait-limit.ts";
 
@@ -19,7 +20,7 @@ export const verify = defineCommand({
   description: [
     "Each node decrypts all of its data and checks it against the Raft log. The leader then compares the nodes' data, clocks, settings and versions, and compares leases with the accounts in external systems. The check also reports expiring certificates, low disk space, and missing audit devices or snapshots. Each finding includes a remedy.",
     "The check is safe at any time: it uses little CPU time and changes no secrets. If a mount works only with its previous password, the leader sets the current one again. The cluster also runs it once a day. A node that is unreachable or does not report in time is listed as not checked.",
-    "The exit code is 0 without findings, 1 for failures, and 2 for warnings or a timeout. Missing recovery keys and an installation that does not verify reads do not affect it.",
+    "The exit code is 0 without findings, 1 for failures, and 2 for warnings or a timeout. Missing recovery keys, an installation that does not verify reads, and the further conditions of operator health, which are listed last, do not affect it.",
   ],
   examples: [
     ["Check the cluster now:", "operator verify"],
@@ -57,8 +58,9 @@ export const verify = defineCommand({
 
 async function show(call: Call<FlagSet>, result: JsonObject): Promise<number> {
   const status = result.status as CheckStatus;
+  const conditions = await conditionsIfAllowed(await call.client());
   if (call.format !== "table") {
-    await printValue(call, result);
+    await printValue(call, { ...result, conditions });
     return exitCodeOf(status);
   }
   for (const [node, counted] of Object.entries(objectOf(result.nodes)))
@@ -70,9 +72,13 @@ async function show(call: Call<FlagSet>, result: JsonObject): Promise<number> {
         `${plainText(mount ?? "")} ${plainText(connection ?? "")}: ${done} of ${all} accounts compared`,
       );
   }
-  const findings = listOf(result.findings).filter(isJsonObject).map(checkOf);
-  if (findings.every((finding) => finding.status === "ok")) call.say("No problems found.");
-  for (const finding of findings) for (const line of linesOf(finding, call.terminal, 0)) call.say(line);
+  const findings = listOf(result.findings).filter(isJsonObject);
+  const others = conditions.filter(
+    ({ name }) => name !== "integrity-check-failed" && !findings.some(({ condition }) => condition === name),
+  );
+  const checks = [...findings.map(checkOf), ...others.map(checkOfCondition)];
+  if (checks.every((check) => check.status === "ok")) call.say("No problems found.");
+  for (const check of checks) for (const line of linesOf(check, call.terminal, 0)) call.say(line);
   return exitCodeOf(status);
 }
 

@@ -40,15 +40,21 @@ export class AuditMeters implements AuditMeter {
 }
 
 export function auditVolumeGauges({ device, file }: WrittenLog): GaugeReading[] {
-  if (file === undefined) return [];
+  const volume = volumeOf(file);
+  if (!volume) return [];
+  return [
+    gauge("coffer.audit_volume_free_bytes", volume.freeBytes, { device }),
+    gauge("coffer.audit_volume_size_bytes", volume.sizeBytes, { device }),
+  ];
+}
+
+export function volumeOf(file: string | undefined): { freeBytes: number; sizeBytes: number } | undefined {
+  if (file === undefined) return undefined;
   try {
     const { bavail, blocks, bsize } = statfsSync(file);
-    return [
-      gauge("coffer.audit_volume_free_bytes", bavail * bsize, { device }),
-      gauge("coffer.audit_volume_size_bytes", blocks * bsize, { device }),
-    ];
+    return { freeBytes: bavail * bsize, sizeBytes: blocks * bsize };
   } catch {
-    // The device reports a file that it cannot open. Other devices keep their gauges.
-    return [];
+    // The device reports a file that it cannot open.
+    return undefined;
   }
 }

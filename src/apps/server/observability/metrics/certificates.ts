@@ -5,6 +5,7 @@ import {
   pathFromRoot,
   storedMounts,
 } from "#core/state/mount-entry.ts";
+import type { StoredFacts } from "#core/verification/conditions/cluster-rules.ts";
 import type { NextExpirations } from "#engines/pki/next-expirations.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -58,11 +59,8 @@ export class CertificateFigures {
     );
   }
 
-  /** When each issuer expires, by display name: Unix time in milliseconds. */
-  get issuerEnds(): readonly (readonly [issuer: string, endMs: number])[] {
-    return this.#ends.flatMap(([mount, { issuers }]) =>
-      issuers.map(({ issuer, endMs }) => [`the issuer ${issuer} of ${mount}`, endMs] as const),
-    );
+  get issuers(): StoredFacts["issuers"] {
+    return this.#ends.flatMap(([mount, { issuers }]) => issuers.map((one) => ({ ...one, mount })));
   }
 
   /** Called before each scrape. */

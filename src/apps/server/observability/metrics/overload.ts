@@ -6,8 +6,10 @@ import type { Meter } from "#lib/metrics/meter.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import { MemoryBudget } from "#lib/queues/memory-budget.ts";
 import type { QueueHost } from "#lib/queues/queue-host.ts";
-import { type QueueName, type QueueObserver, REFUSALS } from "#lib/queues/queue-observer.ts";
+import { QUEUE_NAMES, type QueueName, type QueueObserver, REFUSALS } from "#lib/queues/queue-observer.ts";
+import { NodeStatus } from "#storage/shared/node-status.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
+import { systemClock } from "../../system-clock.ts";
 
 type ThreadData = Pick<RequestThreadData, "index" | "plan" | "memory">;
 
@@ -16,16 +18,19 @@ const QUEUES = Object.entries<readonly string[]>(REFUSALS).flatMap(([queue, reas
   reasons.includes("timeout") ? [queue] : [],
 );
 
+/** These can happen to one client on an idle node, so they are no sign of overload. */
+const CLIENTS_OWN: ReadonlySet<string> = new Set(["idle", "slow_reader", "abandoned"]);
+
 export function meteredAdmission(meter: Meter, data: ThreadData): ThreadAdmission {
   const budget = new MemoryBudget(data.plan.clientBytes, data.memory.requests);
-  const admission = new ThreadAdmission(budget, observerOf(meter));
+  const admission = new ThreadAdmission(budget, observerOf(meter, new NodeStatus(data.memory.status)));
   meter.gauges(() => queueGauges(admission));
   // Budgets belong to the node, and the gauges of all threads are added.
   if (data.index === 0) meter.gauges(() => budgetGauges(budget, data));
   return admission;
 }
 
-function observerOf(meter: Meter): QueueObserver {
+function observerOf(meter: Meter, status: NodeStatus): QueueObserver {
   // No rate can be computed from a series that begins with an event.
   for (const [queue, reasons] of Object.entries(REFUSALS))
     for (const reason of reasons) meter.counter("coffer.overload_rejections", { queue, reason });
@@ -39,6 +44,9 @@ function observerOf(meter: Meter): QueueObserver {
     refused(queue, reason) {
       meter.counter("coffer.overload_rejections", { queue, reason }).add();
       if (queue === "login" || queue === "login_forwarding") logins.add();
+      if (CLIENTS_OWN.has(reason)) return;
+      status.set("refusedQueue", QUEUE_NAMES.indexOf(queue));
+      status.set("refusedAtMs", Math.floor(systemClock.monotonicMs()));
     },
   };
 }

@@ -1,9 +1,12 @@
 // The main thread's metrics: it reads the meters of all threads and adds figures of the node as a whole.
+import type { Condition } from "#core/verification/conditions/condition.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { gauge, type Reading } from "#lib/metrics/reading.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
+import type { ConditionScope } from "../../request/conditions/node-conditions.ts";
 import type { SharedMemory } from "../../threads/shared-memory.ts";
 import { nodeGauges } from "../metrics/node.ts";
 import { meterProcess } from "../metrics/process.ts";
@@ -32,6 +35,7 @@ export interface MainObservabilityOptions {
 
 /** The calls that a request thread handles for metrics. */
 export interface ObservedRequestThread extends MeteredThread {
+  readConditions(scope: ConditionScope): Promise<readonly Condition[]>;
   describeInFlight(): Promise<JsonObject>;
   takeProfile(request: ProfileRequest): Promise<ThreadProfile>;
 }
@@ -69,6 +73,12 @@ export class MainObservability {
       this.#refreshStorage(),
     ]);
     return { readings: [...readings, this.#read(lateThreads)], lateThreads };
+  }
+
+  async readConditions(scope: ConditionScope): Promise<readonly Condition[]> {
+    const first = this.#requestThreads.find(({ name }) => name === "request-0");
+    assert(first !== undefined, "the first request thread runs before any request is served");
+    return await first.readConditions(scope);
   }
 
   /** The in-flight requests of all threads that respond in time, by ID. */

@@ -13,6 +13,8 @@ import { nodeTelemetryPaths } from "#core/telemetry/node-telemetry-paths.ts";
 import { JobFigures, MountFigures } from "#core/telemetry/stored-figures.ts";
 import { UsageCount, type UsageFigures } from "#core/telemetry/usage-count.ts";
 import { noteVersion, versionHistoryPath } from "#core/telemetry/version-history.ts";
+import type { StoredFacts } from "#core/verification/conditions/cluster-rules.ts";
+import type { Validity } from "#core/verification/conditions/node-rules.ts";
 import { valueKey } from "#engines/kv/v1/kv-v1.ts";
 import { keyPath } from "#engines/kv/v2/stored-keys.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -29,7 +31,7 @@ import { LogMonitors } from "../log-monitors.ts";
 import { auditVolumeGauges } from "../metrics/audit.ts";
 import { CertificateFigures } from "../metrics/certificates.ts";
 import { MountScan } from "../metrics/mount-scan.ts";
-import { OverdueLeases } from "../metrics/overdue-leases.ts";
+import { type OldestRevocation, OverdueLeases } from "../metrics/overdue-leases.ts";
 import { PreviousPasswords } from "../metrics/previous-passwords.ts";
 import { SecretExpiryFigures } from "../metrics/secret-expiry.ts";
 import { meterCache } from "../metrics/storage.ts";
@@ -119,7 +121,12 @@ export interface RequestTelemetryOptions {
   figures: { everywhere(): Promise<JsonObject> };
 }
 
+interface Listeners {
+  readonly certificates: ReadonlyMap<string, Validity>;
+}
+
 interface NodeFigures {
+  readonly overdue: OverdueLeases;
   readonly scan: MountScan;
   readonly jobs: JobFigures;
   readonly certificates: CertificateFigures;
@@ -137,7 +144,7 @@ export class RequestTelemetry {
   readonly #node: NodeTelemetry;
   /** Figures of the node as a whole, which only the first thread shows. */
   readonly #figures: NodeFigures | undefined;
-  #listeners: { readonly certificateEnds: ReadonlyMap<string, number> } | undefined;
+  #listeners: Listeners | undefined;
   #configuration: JsonObject;
 
   constructor(options: RequestTelemetryOptions) {
@@ -171,20 +178,20 @@ export class RequestTelemetry {
   }
 
   /** Shows when the certificates of listeners expire, on the first thread only. */
-  showListeners(listeners: { readonly certificateEnds: ReadonlyMap<string, number> }): void {
+  showListeners(listeners: Listeners): void {
     const { data, instruments } = this.#options;
     if (data.index !== 0) return;
     this.#listeners = listeners;
     instruments.meter.gauges(() =>
-      Array.from(listeners.certificateEnds, ([listener, endMs]) =>
+      Array.from(listeners.certificates, ([listener, { endMs }]) =>
         gauge("coffer.listener_certificate_end_time_seconds", endMs / 1000, { listener }),
       ),
     );
   }
 
-  /** This thread's part of a scrape. */
-  async read(): Promise<Reading> {
-    await Promise.all([this.#figures?.jobs.refresh(), this.#figures?.scan.beforeScrape()]);
+  /** This thread's part of a scrape. @param refreshing other work that its gauges wait for */
+  async read(refreshing?: Promise<void>): Promise<Reading> {
+    await Promise.all([refreshing, this.#figures?.jobs.refresh(), this.#figures?.scan.beforeScrape()]);
     return this.instruments.meter.read();
   }
 
@@ -194,13 +201,23 @@ export class RequestTelemetry {
 
   /** When certificates of listeners and issuers expire, by what they are for: Unix time in milliseconds. */
   async certificateEnds(): Promise<Readonly<Record<string, number>>> {
-    const { certificates, scan } = this.#figures ?? {};
-    await scan?.run();
-    const listeners = [...(this.#listeners?.certificateEnds ?? [])];
+    const { issuers } = await this.scanMounts();
     return Object.fromEntries([
-      ...listeners.map(([address, endMs]) => [`the listener ${address}`, endMs] as const),
-      ...(certificates?.issuerEnds ?? []),
+      ...Array.from(this.listenerCertificates, ([address, { endMs }]) => [`the listener ${address}`, endMs]),
+      ...issuers.map(({ issuer, mount, endMs }) => [`the issuer ${issuer} of ${mount}`, endMs]),
     ]);
+  }
+
+  /** By listener address, on the first thread. */
+  get listenerCertificates(): Listeners["certificates"] {
+    return this.#listeners?.certificates ?? new Map();
+  }
+
+  /** On the first thread. */
+  async scanMounts(): Promise<{ issuers: StoredFacts["issuers"]; revocation: OldestRevocation }> {
+    const { certificates, overdue, scan } = this.#figures ?? {};
+    await scan?.run();
+    return { issuers: certificates?.issuers ?? [], revocation: overdue?.oldest ?? { lateMs: 0 } };
   }
 
   /** The earliest `expires_at` of KV mounts, as Unix time in seconds. */
@@ -261,7 +278,7 @@ export class RequestTelemetry {
     instruments.meter.gauges(() => [...overdue.gauges, ...passwords.gauges]);
     // Counting comes first, since it loads the mount table into the cache in time slices.
     const scan = new MountScan({ ...local, figures: [mounts, certificates, secrets, overdue, passwords] });
-    return { scan, jobs, certificates, secrets };
+    return { scan, overdue, jobs, certificates, secrets };
   }
 
   #makeNodeTelemetry(levels: LogLevels): NodeTelemetry {

@@ -15,6 +15,7 @@ import type { HttpResponse } from "#lib/http/exchange.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { ActivityRequest, ActivitySearch } from "../activity-search.ts";
 import type { ClusterFigures, FiguresRequest } from "../cluster-figures.ts";
+import type { ClusterConditions, ConditionsRequest } from "../conditions/cluster-conditions.ts";
 import type { LargeBodies } from "../large-bodies.ts";
 import type { RequestHandler } from "../request-handler.ts";
 import type { SiteSteps } from "./failover-steps.ts";
@@ -26,6 +27,7 @@ interface MemberServiceParts {
   readonly siteSteps: SiteSteps;
   readonly activity: ActivitySearch;
   readonly figures: ClusterFigures;
+  readonly conditions: ClusterConditions;
   readonly largeBodies: LargeBodies;
   readonly admission: Pick<ThreadAdmission, "budget" | "largeResponses">;
   readonly life: Pick<RequestHandler, "serveAsLeader">;
@@ -66,11 +68,12 @@ export function serveMembers(parts: MemberServiceParts): ForwardingService {
 }
 
 function respondTo(
-  { siteSteps, activity, figures }: MemberServiceParts,
-  question: SiteStep | ActivityRequest | FiguresRequest,
+  { siteSteps, activity, figures, conditions }: MemberServiceParts,
+  question: SiteStep | ActivityRequest | FiguresRequest | ConditionsRequest,
 ): Promise<object> {
   if (question.kind === "activity") return activity.here(question.query);
-  return question.kind === "figures" ? figures.here() : siteSteps.take(question);
+  if (question.kind !== "figures") return siteSteps.take(question);
+  return "conditions" in question ? conditions.here() : figures.here();
 }
 
 function serveForMember(parts: MemberServiceParts, request: Request): MaybePromise<ForwardedResponse> {

@@ -20,12 +20,11 @@ import { ApiScreen } from "../api/api-screen.tsx";
 import { checkNode, type NodeState, nodeState } from "../start/node-state.ts";
 import { SealedOthers } from "../start/sealed-others.tsx";
 import { Charts } from "./chart.tsx";
+import { LiveConditions } from "./conditions.tsx";
 import { Expiring } from "./expiring.tsx";
 import { Failover } from "./failover.tsx";
 import { Health } from "./health.tsx";
 import { NodeTable } from "./node-table.tsx";
-import { QuorumRisks } from "./quorum-risks.tsx";
-import { ReplacedSealKey } from "./replaced-seal-key.tsx";
 import { Snapshots } from "./snapshots.tsx";
 import { hasSuccessor } from "./tolerance.ts";
 import { AUTOPILOT, type ClusterNode, useCluster } from "./watch-cluster.ts";
@@ -88,8 +87,7 @@ function Overview() {
       {/* A denial needs no explanation if the user can use other pages here. */}
       {mayNotSee && !isOffered && <Notice kind="plain">{messageOf(cluster?.error)}</Notice>}
       {!cluster && <Waiting />}
-      <QuorumRisks risks={cluster?.risks ?? []} />
-      <ReplacedSealKey />
+      <LiveConditions />
       <Failover />
       <SealedOthers />
       <NodeTable nodes={nodes} history={history} run={run} />

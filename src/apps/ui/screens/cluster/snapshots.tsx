@@ -18,7 +18,6 @@ import { useLoaded } from "../../state/use-loaded.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
 import { agoText, fill, sizeText, t } from "../../texts/texts.ts";
 import { recordSnapshot } from "../start/steps-done.ts";
-import { Hold } from "./hold.tsx";
 
 const PATH = "sys/storage/raft/snapshot";
 
@@ -63,7 +62,6 @@ function SnapshotPanel() {
       )}
       <Failure error={error} />
       {isRestored && <Notice kind="good">{t.restored}</Notice>}
-      <Hold key={isRestored} />
       <SnapshotSchedules />
       <div class="row">
         <May to={["read"]} at={PATH}>

@@ -1,7 +1,7 @@
 // The members of the cluster, as seen by the leader and by this browser: a broken connection shows a node's
 // failure before the leader notices it.
 import { useState } from "preact/hooks";
-import { listOf, numberOf, objectOf, textOf, textsOf } from "../../api/json.ts";
+import { numberOf, objectOf, textOf } from "../../api/json.ts";
 import { addressOfNode, contacts, expectNodes, withoutContactMs } from "../../api/nodes.ts";
 import { hasStatus } from "../../api/read.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
@@ -25,15 +25,7 @@ export interface ClusterNode extends Member {
   readonly version: string;
 }
 
-/** A host or zone whose loss would end the quorum. */
-export interface QuorumRisk {
-  readonly kind: string;
-  readonly name: string;
-  readonly voters: readonly string[];
-}
-
 interface ClusterView {
-  readonly risks: readonly QuorumRisk[];
   readonly nodes: readonly ClusterNode[];
   readonly error: unknown;
 }
@@ -56,7 +48,7 @@ export function useCluster(): ClusterView | undefined {
     try {
       setView(await readCluster());
     } catch (error) {
-      setView((before) => ({ nodes: before?.nodes ?? [], risks: before?.risks ?? [], error }));
+      setView((before) => ({ nodes: before?.nodes ?? [], error }));
       // Retrying a forbidden request would fill the audit log.
       return !hasStatus(error, 403);
     }
@@ -104,10 +96,7 @@ export async function readCluster(): Promise<ClusterView> {
   });
   nodes.sort((a, b) => a.id.localeCompare(b.id));
   expectNodes(nodes.map(({ from }) => from).filter((from) => from !== UNKNOWN));
-  const risks = listOf(data.quorum_risks)
-    .map(objectOf)
-    .map(({ kind, name, voters }) => ({ kind: textOf(kind), name: textOf(name), voters: textsOf(voters) }));
-  return { nodes, risks, error: undefined };
+  return { nodes, error: undefined };
 }
 
 const UNITS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1, µs: 0.001, ns: 0 };

@@ -20,6 +20,7 @@ import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { CurrentRequests } from "../access/access-requests.tsx";
 import { ActivityTable } from "../activity/activity-table.tsx";
+import { Conditions } from "../cluster/conditions.tsx";
 import { ExpiringTable, OLD_COLUMNS } from "../cluster/expiring.tsx";
 import { hasExpired } from "../cluster/expiring-items.ts";
 import { Health } from "../cluster/health.tsx";
@@ -45,6 +46,7 @@ export function Home() {
       </Head>
       {form}
       <Failure error={error} />
+      <Conditions conditions={watched?.conditions ?? []} />
       {watched && watched.attention.length > 0 && (
         <ListGroup title={t.attention} items={watched.attention} icon="secret" empty="" most={MAX_ITEMS} />
       )}

@@ -1,22 +1,23 @@
 // The operator's summary: pending requests, problems, and the state of nodes and snapshots. Each part is read
 // only with permission.
 import { send } from "../../api/client.ts";
-import { listOf, objectOf, textOf } from "../../api/json.ts";
+import { type JsonObject, listOf, objectOf, textOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
 import type { NamedItem } from "../../parts/name-list.tsx";
 import { isAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { ALL_REQUESTS, waitingRequests } from "../access/access-request.ts";
+import { readConditions } from "../cluster/conditions.tsx";
 import { isOverdue } from "../cluster/expiring.tsx";
 import { keptCredentials } from "../cluster/expiring-items.ts";
-import { holdReason } from "../cluster/hold.tsx";
 import { AUTO, schedules } from "../cluster/snapshots.tsx";
 import { type ClusterNode, readCluster } from "../cluster/watch-cluster.ts";
 import { requestText } from "../mounts/broker.tsx";
 
 /** `undefined`: unknown, or not visible to this user. */
 export interface Watched {
+  readonly conditions: readonly JsonObject[];
   readonly attention: readonly NamedItem[];
   /** Access requests and broker approvals that await this user. */
   readonly waiting: number | undefined;
@@ -28,7 +29,7 @@ export interface Watched {
 
 /** Never rejects: a part that cannot be read is left out. */
 export async function readWatched(): Promise<Watched> {
-  const [isApprover, requests = [], approvals = [], findings = [], count, nodes, snapshot, hold] =
+  const [isApprover, requests = [], approvals = [], findings = [], count, nodes, snapshot, conditions] =
     await Promise.all([
       isAllowed(`${ALL_REQUESTS}/`, ["write"]),
       orNothing(waitingRequests()),
@@ -37,16 +38,16 @@ export async function readWatched(): Promise<Watched> {
       orNothing(countOverdueCredentials()),
       orNothing(stateOfNodes()),
       orNothing(newestSnapshot()),
-      orNothing(holdReason()),
+      orNothing(readConditions()),
     ]);
   const pending = [...requests, ...approvals];
   const more = fill(t.overdue, { count: count ?? 0 });
   const old = count ? [{ name: t.ending, more, to: "cluster/ending/", icon: "certificate" } as const] : [];
-  // The findings include a hold only after the first verification.
-  const isNew = hold && !findings.some((finding) => finding.more?.startsWith(hold));
-  const held = isNew ? [{ name: t.cluster, more: hold, to: "cluster/", icon: "cluster" } as const] : [];
+  // The live list is more recent than the findings that repeat it.
+  const others = findings.filter(({ condition }) => !(conditions && condition));
   return {
-    attention: [...held, ...findings, ...pending, ...old],
+    conditions: conditions ?? [],
+    attention: [...others.flatMap(itemOfFinding), ...pending, ...old],
     waiting: isApprover || pending.length > 0 ? pending.length : undefined,
     overdueCredentials: count,
     nodes,
@@ -75,17 +76,17 @@ async function waitingApprovals(): Promise<readonly NamedItem[]> {
 }
 
 /** The nodes check themselves every day. */
-async function findingsOfNodes(): Promise<readonly NamedItem[]> {
+async function findingsOfNodes(): Promise<readonly JsonObject[]> {
   const path = "sys/verification";
   if (!(await isAllowed(path, ["read"]))) return [];
-  const data = await orEmpty(send({ method: "GET", path, isQuiet: true }));
-  return listOf(data.findings).flatMap((given): NamedItem[] => {
-    const { status, concerns, message, advice } = objectOf(given);
-    if (status !== "fail" && status !== "warn") return [];
-    const tag = status === "fail" ? ({ text: t.fault, kind: "bad" } as const) : undefined;
-    const more = `${textOf(message)}. ${textOf(advice)}`;
-    return [{ name: textOf(concerns), more, tag, to: "cluster/", icon: "cluster" }];
-  });
+  return listOf((await orEmpty(send({ method: "GET", path, isQuiet: true }))).findings).map(objectOf);
+}
+
+function itemOfFinding({ status, concerns, message, advice }: JsonObject): readonly NamedItem[] {
+  if (status !== "fail" && status !== "warn") return [];
+  const tag = status === "fail" ? ({ text: t.fault, kind: "bad" } as const) : undefined;
+  const more = `${textOf(message)}. ${textOf(advice)}`;
+  return [{ name: textOf(concerns), more, tag, to: "cluster/", icon: "cluster" }];
 }
 
 async function countOverdueCredentials(): Promise<number | undefined> {

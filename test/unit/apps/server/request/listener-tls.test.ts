@@ -119,7 +119,7 @@ test("a missing client CA file does not block a renewal", async (t) => {
   const { config, tls, renew } = await mutualTls(t);
   rmSync(config.clientCaFile);
   renew();
-  await until("the renewal", () => tls.certificateEndMs === RENEWED_END_MS);
+  await until("the renewal", () => tls.validity.endMs === RENEWED_END_MS);
 });
 
 test("after a reload that turns off mTLS, the listener keeps its CAs without their file", async (t) => {
@@ -133,11 +133,11 @@ test("a reload that adds a check interval, as tls_issuer does, follows renewals"
   const { config, tls, renew } = await mutualTls(t, undefined, { isWatched: false });
   tls.reload({ ...config, reloadIntervalMs: 5 });
   renew();
-  await until("the renewal", () => tls.certificateEndMs === RENEWED_END_MS);
+  await until("the renewal", () => tls.validity.endMs === RENEWED_END_MS);
 });
 
 test("a thread that starts in the middle of a renewal loads the certificate when it is complete", async (t) => {
   const { tls, renew } = await mutualTls(t, ({ certFile }) => writeFileSync(certFile, renewed.pem));
   renew();
-  await until("the renewal", () => tls.certificateEndMs === RENEWED_END_MS);
+  await until("the renewal", () => tls.validity.endMs === RENEWED_END_MS);
 });

@@ -1,0 +1,95 @@
+// `operator health`: what is wrong with a running cluster, and what to do.
+import { groupOf } from "#lib/base/check.ts";
+import { parseDurationMs } from "#lib/base/duration.ts";
+import { durationFlag } from "#lib/base/flags/flag.ts";
+import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { CliError } from "../../cli-error.ts";
+import { defineCommand } from "../../command.ts";
+import { isFailure } from "../../describe-failure.ts";
+import { printValue } from "../../output/print.ts";
+import { plainText } from "../../output/text.ts";
+import { CONDITIONS_PATH, checkOfCondition, conditionsIn } from "./conditions.ts";
+import { exitCodeOf, linesOf } from "./diagnose.ts";
+
+/** Leaves time for the program's start within two seconds. */
+const DEFAULT_TIMEOUT = "1.7s";
+
+interface Report {
+  /** The nodes that have reported. */
+  readonly nodes: readonly string[];
+  readonly conditions: readonly JsonObject[];
+  /** Why the report has only what one node tells without a token; "": it is that of the cluster. */
+  readonly incomplete: string;
+}
+
+export const health = defineCommand({
+  summary: "Show what is wrong with the cluster, and what to do",
+  description: [
+    "Lists every state in which the cluster serves less, or less safely, than configured, with its cause and remedy. The command works through any node, and changes nothing.",
+    `The full list requires the read capability on ${CONDITIONS_PATH}. Without it, or if the node is sealed, cannot check tokens or cannot audit, the command shows only what keeps that node from serving.`,
+    "The exit code is 0 without conditions, 1 for failures, and 2 for warnings or an incomplete list.",
+  ],
+  examples: [
+    ["Check the cluster:", "operator health"],
+    ["Print the list for a script:", "operator health -format=json"],
+  ],
+  flags: {
+    timeout: durationFlag(`How long to wait for the node. The default is ${DEFAULT_TIMEOUT}.`),
+  },
+  output: "format",
+  isNeverWrapped: true,
+  async run(call) {
+    const timeoutMs = Number(parseDurationMs(call.flags.timeout ?? DEFAULT_TIMEOUT));
+    const { nodes, conditions, incomplete } = await call.request("Error checking the cluster", (client) =>
+      // Conditions belong to the cluster, whichever namespace the caller works in.
+      readReport(client.with({ timeoutMs, retries: 0, namespace: undefined })),
+    );
+    const checks = conditions.map(checkOfCondition);
+    const { status } = groupOf("", [...checks, { name: "", status: incomplete ? "warn" : "ok" }]);
+    if (call.format !== "table") {
+      await printValue(call, { status, nodes: [...nodes], conditions: [...conditions], incomplete });
+      return exitCodeOf(status);
+    }
+    for (const check of checks) for (const line of linesOf(check, call.terminal, 0)) call.say(line);
+    if (incomplete)
+      call.warn(`WARNING! Only this node's ability to serve was checked, because ${incomplete}.`);
+    else if (checks.length === 0) call.say(`No problems found on ${nodes.join(", ")}.`);
+    return exitCodeOf(status);
+  },
+});
+
+/** Asks both questions at once, so that the second costs no time if the first fails late. */
+async function readReport(client: VaultClient): Promise<Report> {
+  const whole = client.envelope({ method: "GET", path: CONDITIONS_PATH });
+  const own = client.json({
+    method: "GET",
+    path: "sys/health",
+    query: [["conditions", "true"]],
+    expected: () => true,
+  });
+  own.catch(() => {});
+  try {
+    const { nodes, conditions } = (await whole)?.data ?? {};
+    if (!Array.isArray(nodes)) throw new CliError("The server's response has no list of conditions.", 2);
+    return {
+      nodes: nodes.map((node) => plainText(node)),
+      conditions: conditionsIn(conditions),
+      incomplete: "",
+    };
+  } catch (error) {
+    if (!isFailure(error)) throw error;
+    const node = await own.catch(() => undefined);
+    if (!isJsonObject(node) || typeof node.sealed !== "boolean") throw error;
+    if (!Array.isArray(node.conditions))
+      throw new CliError("This node's version has no list of conditions. Run `operator verify` instead.", 2);
+    return { nodes: [], conditions: conditionsIn(node.conditions), incomplete: whyIncomplete(error) };
+  }
+}
+
+function whyIncomplete(error: Error): string {
+  if (!(error instanceof ApiError)) return "the full list did not arrive in time (see -timeout)";
+  if (error.status === 403) return `the full list requires a valid token that may read ${CONDITIONS_PATH}`;
+  return `it rejected the request for the full list (${plainText(error.errors.join("; "))}); try another node`;
+}

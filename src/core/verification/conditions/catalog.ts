@@ -1,0 +1,234 @@
+// Every state in which Coffer serves less, or less safely, than configured. Names are stable. The table in
+// docs/operate/troubleshooting.md is generated from this one.
+
+/** `fail`: requests fail now, or will without action. `warn`: the cluster has less margin or safety. */
+export type Severity = "warn" | "fail";
+
+export interface ConditionKind {
+  readonly severity: Severity;
+  /** Names nothing, so it also stands in for a cause that the caller may not see. */
+  readonly meaning: string;
+  readonly remedy: string;
+  /** Shown without a token, because unauthenticated paths or their errors reveal the same. */
+  readonly isPublic?: true;
+}
+
+export const CONDITIONS = {
+  uninitialized: {
+    severity: "fail",
+    isPublic: true,
+    meaning: "the node has not initialized or joined a cluster yet",
+    remedy: "Run `vault operator init` for a new cluster, or read in the node's log why it cannot join.",
+  },
+  removed: {
+    severity: "fail",
+    isPublic: true,
+    meaning: "the node was removed from its cluster",
+    remedy: "Stop the node, or empty its data directory and restart it to join again.",
+  },
+  sealed: {
+    severity: "fail",
+    isPublic: true,
+    meaning: "the node is sealed",
+    remedy: "Run `vault operator unseal` on the node, or with auto-unseal, check its log and restart it.",
+  },
+  "seal-unusable": {
+    severity: "fail",
+    isPublic: true,
+    meaning: "a seal does not work, so a restarted node may stay sealed",
+    remedy: "Restore the node's access to its KMS, HSM or peer cluster, and restart no node until then.",
+  },
+  "seal-migration-pending": {
+    severity: "fail",
+    isPublic: true,
+    meaning: "auto-unseal is configured, but the data has a Shamir seal",
+    remedy: "Complete the migration with `vault operator unseal -migrate`, or remove the `seal` block.",
+  },
+  "seal-key-replaced": {
+    severity: "warn",
+    meaning: "a seal's key was replaced, so older snapshots may need the earlier key",
+    remedy:
+      "Restore the earlier key, or back up the new one and save a snapshot, then run `vault delete sys/seal-replaced-keys`.",
+  },
+  "no-leader": {
+    severity: "fail",
+    isPublic: true,
+    meaning: "the node cannot reach a leader",
+    remedy:
+      "Start and unseal a majority of the voters, and check that they reach each other's cluster ports.",
+  },
+  "stale-reads": {
+    severity: "warn",
+    meaning: "the node serves reads that no leader confirms, so revoked tokens may still work",
+    remedy: "Restore the quorum or the network, or seal the node.",
+  },
+  "member-missing": {
+    severity: "warn",
+    meaning: "a member is down or cut off",
+    remedy: "Start or reconnect the node, or if it is gone, run `vault operator raft remove-peer`.",
+  },
+  "member-behind": {
+    severity: "warn",
+    meaning: "a member has not kept up with the leader's log",
+    remedy: "Wait for the node to catch up, and check its disk and network if it does not.",
+  },
+  "node-unchecked": {
+    severity: "warn",
+    meaning: "a member did not report its conditions in time, or its version cannot",
+    remedy: "Finish any upgrade, and run the command again with the node's own address.",
+  },
+  "versions-differ": {
+    severity: "warn",
+    meaning: "the members run different versions, so newer features are unavailable",
+    remedy: "Finish the upgrade or the rollback.",
+  },
+  "quorum-at-risk": {
+    severity: "warn",
+    meaning: "losing one host or zone would end the quorum",
+    remedy: "Spread the voters over at least three hosts and zones.",
+  },
+  "failover-halted": {
+    severity: "fail",
+    meaning: "a DR failover has halted the node",
+    remedy:
+      "Run `coffer operator site failover` again or with `-cancel`, or if another site took over, reconnect the node to it.",
+  },
+  "saved-configuration": {
+    severity: "warn",
+    isPublic: true,
+    meaning: "the node runs on its saved configuration, because it could not start with the changed one",
+    remedy: "Correct or roll back the change that the node's log names.",
+  },
+  "storage-unavailable": {
+    severity: "fail",
+    isPublic: true,
+    meaning: "the external storage is unreachable, is full or rejects requests",
+    remedy: "Repair the storage backend, whose error is in the node's log.",
+  },
+  "storage-not-durable": {
+    severity: "warn",
+    meaning: "a setting of the external storage can lose acknowledged writes",
+    remedy: "Change the setting that the node's log names, and wait five minutes or restart the node.",
+  },
+  "disk-low": {
+    severity: "warn",
+    meaning: "the data disk has less than 1 GiB free, or too little for a restore",
+    remedy: "Free some space, or enlarge the disk.",
+  },
+  "disk-full": {
+    severity: "fail",
+    meaning: "the data disk has too little room for some or all writes",
+    remedy: "Delete secrets, leases or other programs' files, or enlarge the disk.",
+  },
+  "state-damaged": {
+    severity: "fail",
+    isPublic: true,
+    meaning: "the node has found damage in its data, and has not repaired it",
+    remedy: "Start a member with intact data for the node to copy, or restore a snapshot to a new cluster.",
+  },
+  "state-repaired": {
+    severity: "warn",
+    meaning: "the node has replaced damaged data, so its disk may be failing",
+    remedy: "Check its log and disk, then delete `state.damaged` in its data directory.",
+  },
+  "unverified-reads": {
+    severity: "warn",
+    meaning: "reads are not verified, so a damaged disk can cause wrong responses",
+    remedy: "Use Coffer's packages or image, or in a checkout, run `npm run build:leveldb` and restart.",
+  },
+  "integrity-check-failed": {
+    severity: "fail",
+    meaning: "the last integrity check found damaged data or an unusable snapshot",
+    remedy: "Follow the advice of `coffer operator verify -last`, then run `coffer operator verify`.",
+  },
+  "clock-wrong": {
+    severity: "warn",
+    meaning: "the node's clock differs from the cluster's time by more than 5 seconds",
+    remedy: "Repair NTP on the node's host.",
+  },
+  "clocks-disagree": {
+    severity: "warn",
+    meaning: "no majority of the members' clocks agrees, so TTLs may end late",
+    remedy: "Correct the wrong clocks, and start the missing members.",
+  },
+  "audit-blocked": {
+    severity: "fail",
+    isPublic: true,
+    meaning: "no audit device works, so the node cannot serve requests",
+    remedy: "Fix the error that the node's log names for each device, and allow a minute to recover.",
+  },
+  "audit-device-failing": {
+    severity: "warn",
+    meaning: "an audit device cannot record entries",
+    remedy: "Fix the error that the node's log names for the device, and allow a minute to recover.",
+  },
+  "audit-device-missing": {
+    severity: "warn",
+    meaning: "the node lacks an `audit` block of the leader, so it forwards all reads",
+    remedy: "Give all nodes the same `audit` blocks, and reload them.",
+  },
+  "audit-volume-low": {
+    severity: "warn",
+    meaning: "the volume of an audit file has less than 15% free",
+    remedy: "Move rotated logs elsewhere, or enlarge the volume.",
+  },
+  "no-audit": {
+    severity: "warn",
+    meaning: "no audit device is enabled",
+    remedy: "Enable one, for example with `vault audit enable file file_path=/var/log/coffer/audit.log`.",
+  },
+  overloaded: {
+    severity: "warn",
+    meaning: "the node has rejected work because of overload in the last 30 seconds",
+    remedy: "Slow down the client that fills the queue, or give the node more CPU and memory.",
+  },
+  "certificate-expiring": {
+    severity: "warn",
+    meaning:
+      "a listener's or issuer's certificate is in the last quarter of its life and expires within 30 days (a failure within 7)",
+    remedy: "Renew the certificate, and delete an issuer that is no longer needed.",
+  },
+  "previous-password": {
+    severity: "warn",
+    meaning: "an account works only with its previous password",
+    remedy:
+      "Check that the rotation statements change the account that logs in, and that replicas are current.",
+  },
+  "rotation-failing": {
+    severity: "warn",
+    meaning: "a rotation was rejected, or is more than a minute late",
+    remedy: "Fix the external system or the mount's configuration, whose error is in the leader's log.",
+  },
+  "revocations-overdue": {
+    severity: "warn",
+    meaning: "a revocation is more than a minute late, so expired credentials may still work",
+    remedy: "Check that the external system responds, and that the data disks have room.",
+  },
+  "leases-irrevocable": {
+    severity: "warn",
+    meaning: "some leases could not be revoked, so their accounts may still exist",
+    remedy:
+      "Fix the errors in `vault read sys/leases type=irrevocable`, then run `vault write -f sys/leases/tidy`.",
+  },
+  "on-hold": {
+    severity: "warn",
+    meaning: "revocations and rotations are on hold after a restore or an import",
+    remedy: "Stop the original cluster, then run `vault write -f sys/leases/release`.",
+  },
+  "no-snapshots": {
+    severity: "warn",
+    meaning: "no snapshots are scheduled",
+    remedy: "Schedule them in the web UI, or write `sys/storage/raft/snapshot-auto/config/daily`.",
+  },
+  "snapshot-failing": {
+    severity: "fail",
+    meaning: "a scheduled snapshot has failed or is overdue",
+    remedy: "Fix the schedule's storage, then write the schedule again to take a snapshot at once.",
+  },
+} as const satisfies Record<string, ConditionKind>;
+
+export type ConditionName = keyof typeof CONDITIONS;
+
+export function isPublic(name: ConditionName): boolean {
+  return "isPublic" in CONDITIONS[name];
+}

@@ -1,0 +1,202 @@
+// The conditions of one node. Pure. The integrity check applies some of these rules to the nodes' reports.
+import type { DiskSpaceLevel } from "#storage/disk/disk-space.ts";
+import { STEP_MS } from "#storage/replicated/clock-offset.ts";
+import type { FailoverHalt } from "#storage/shared/node-status.ts";
+import { UNVERIFIED_READS } from "#storage/storage-errors.ts";
+import { type Finding, finding } from "./condition.ts";
+
+/** The first that applies. */
+export type NodeStanding = "removed" | "uninitialized" | "sealed" | "leaderless" | "serving";
+
+export interface NodeFacts {
+  readonly nowMs: number;
+  readonly standing: NodeStanding;
+  readonly halt: FailoverHalt;
+  readonly usesSavedConfig: boolean;
+  readonly servesStaleReads: boolean;
+  readonly seals: SealFacts;
+  readonly storage: StorageFacts;
+  /** Absent while sealed. */
+  readonly audit: AuditFacts | undefined;
+  /** How far the host's clock is ahead of the cluster's time. */
+  readonly skewMs: number;
+  readonly areClocksUndecided: boolean;
+  /** The latest rejection because of overload. */
+  readonly refusal: { readonly queue: string; readonly ageMs: number } | undefined;
+  /** By listener address. */
+  readonly certificates: ReadonlyMap<string, Validity>;
+}
+
+export interface SealFacts {
+  readonly failing: readonly { readonly name: string; readonly sinceMs?: number }[];
+  readonly needsMigration: boolean;
+}
+
+export interface StorageFacts {
+  /** What is wrong with the external storage. */
+  readonly fault: string | undefined;
+  readonly durabilityRisks: number;
+  readonly level: DiskSpaceLevel;
+  readonly isRestoreWaiting: boolean;
+  readonly freeBytes: number;
+  readonly dataBytes: number;
+  readonly isDamaged: boolean;
+  readonly repairedAtMs: number | undefined;
+  readonly whyReadsAreUnverified: string | undefined;
+}
+
+export interface AuditFacts {
+  readonly isBlocked: boolean;
+  /** Device paths, like the next. */
+  readonly failing: readonly string[];
+  readonly missing: readonly string[];
+  readonly volumes: readonly { readonly device: string; readonly freeShare: number }[];
+}
+
+export interface Validity {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+const MIB = 1024 ** 2;
+const DAY_MS = 86_400_000;
+export const SOON_MS = 30 * DAY_MS;
+const URGENT_MS = 7 * DAY_MS;
+/** Automatic renewals happen with a third of the life left, which can be far less than `SOON_MS`. */
+const LAST_SHARE_OF_LIFE = 1 / 4;
+/** A restore needs space for the snapshot alongside the data that it replaces. */
+const SPACE_FACTOR = 2;
+const MIN_FREE_BYTES = 1024 * MIB;
+const MIN_AUDIT_SHARE = 0.15;
+const OVERLOAD_MS = 30_000;
+
+const OF_STANDING: Readonly<Record<NodeStanding, readonly Finding[]>> = {
+  removed: [finding("removed")],
+  uninitialized: [finding("uninitialized")],
+  sealed: [finding("sealed")],
+  leaderless: [finding("no-leader")],
+  serving: [],
+};
+
+const REJECTED: Readonly<Record<Exclude<DiskSpaceLevel, "ample">, string>> = {
+  short: "writes, except deletes, logins and renewals",
+  reserved: "writes and logins, except deletes and revocations",
+  none: "any write",
+};
+
+const HALTS: Readonly<Record<Exclude<FailoverHalt, "none">, string>> = {
+  pending: "the node has stopped for a failover of its site, which has not completed",
+  replaced: "another site has taken over, and the node has not rejoined it",
+};
+
+export function nodeFindings(facts: NodeFacts): Finding[] {
+  const { nowMs, halt, audit, refusal } = facts;
+  return [
+    ...OF_STANDING[facts.standing],
+    ...(halt === "none" ? [] : [finding("failover-halted", { cause: HALTS[halt] })]),
+    ...(facts.usesSavedConfig ? [finding("saved-configuration")] : []),
+    ...(facts.servesStaleReads ? [finding("stale-reads")] : []),
+    ...ofSeals(facts.seals),
+    ...ofStorage(facts.storage),
+    ...(audit ? ofAudit(audit) : []),
+    ...ofClock(facts),
+    ...(refusal && refusal.ageMs < OVERLOAD_MS
+      ? [finding("overloaded", { cause: `the node rejects work in its ${refusal.queue} queue` })]
+      : []),
+    ...[...facts.certificates].flatMap(([address, validity]) =>
+      ofUnrenewed(`the listener ${address}`, validity, nowMs).map((one) => ({ ...one, subject: address })),
+    ),
+  ];
+}
+
+export function ofSeals({ failing, needsMigration }: SealFacts): Finding[] {
+  return [
+    ...failing.map(({ name, sinceMs }) =>
+      finding("seal-unusable", { subject: name, sinceMs, cause: `the seal ${name} does not work` }),
+    ),
+    ...(needsMigration ? [finding("seal-migration-pending")] : []),
+  ];
+}
+
+function ofStorage(facts: StorageFacts): Finding[] {
+  const { fault, durabilityRisks, isDamaged } = facts;
+  return [
+    ...(fault === undefined ? [] : [finding("storage-unavailable", { cause: fault })]),
+    ...(durabilityRisks > 0 ? [finding("storage-not-durable")] : []),
+    ...ofDisk(facts),
+    ...(isDamaged ? [finding("state-damaged")] : ofRepair(facts.repairedAtMs)),
+    ...ofUnverifiedReads(facts.whyReadsAreUnverified),
+  ];
+}
+
+function ofDisk({ level, isRestoreWaiting, freeBytes, dataBytes }: StorageFacts): Finding[] {
+  if (level === "ample" && !isRestoreWaiting) return ofFreeSpace(freeBytes, dataBytes);
+  const what = level === "ample" ? "the restored snapshot" : REJECTED[level];
+  return [
+    finding("disk-full", { cause: `the data disk has ${mib(freeBytes)} MiB left, too little for ${what}` }),
+  ];
+}
+
+export function ofFreeSpace(freeBytes: number, dataBytes: number): Finding[] {
+  const neededBytes = Math.max(MIN_FREE_BYTES, SPACE_FACTOR * dataBytes);
+  if (freeBytes >= neededBytes) return [];
+  const cause = `the disk has ${mib(freeBytes)} MiB left, but a restore may need ${mib(neededBytes)} MiB`;
+  return [finding("disk-low", { cause })];
+}
+
+export function ofRepair(repairedAtMs: number | undefined): Finding[] {
+  if (repairedAtMs === undefined) return [];
+  const cause = `its state was damaged, and was repaired at ${new Date(repairedAtMs).toISOString()}`;
+  return [finding("state-repaired", { cause, sinceMs: repairedAtMs })];
+}
+
+export function ofUnverifiedReads(reason: string | undefined): Finding[] {
+  return reason === undefined
+    ? []
+    : [finding("unverified-reads", { cause: `${UNVERIFIED_READS}: ${reason}` })];
+}
+
+function ofAudit({ isBlocked, failing, missing, volumes }: AuditFacts): Finding[] {
+  return [
+    ...(isBlocked
+      ? [finding("audit-blocked")]
+      : failing.map((subject) => finding("audit-device-failing", { subject }))),
+    ...missing.map((subject) => finding("audit-device-missing", { subject })),
+    ...volumes
+      .filter(({ freeShare }) => freeShare < MIN_AUDIT_SHARE)
+      .map(({ device, freeShare }) => {
+        const cause = `the volume of the audit file has ${Math.floor(100 * freeShare)}% free`;
+        return finding("audit-volume-low", { subject: device, cause });
+      }),
+  ];
+}
+
+function ofClock({ skewMs, areClocksUndecided }: NodeFacts): Finding[] {
+  if (areClocksUndecided) return [finding("clocks-disagree")];
+  if (Math.abs(skewMs) <= STEP_MS) return [];
+  const difference = `${Math.round(Math.abs(skewMs) / 1000)} s ${skewMs > 0 ? "ahead of" : "behind"}`;
+  return [finding("clock-wrong", { cause: `the node's clock is ${difference} the cluster's time` })];
+}
+
+export function ofCertificate(owner: string, endMs: number, nowMs: number): Finding[] {
+  const leftMs = endMs - nowMs;
+  if (leftMs > SOON_MS) return [];
+  const cause = `the certificate of ${owner} ${expiryText(leftMs)}`;
+  return [finding("certificate-expiring", { cause, severity: leftMs < URGENT_MS ? "fail" : "warn" })];
+}
+
+/** As `ofCertificate`, but a short-lived certificate counts only once its renewal is late. */
+export function ofUnrenewed(owner: string, { startMs, endMs }: Validity, nowMs: number): Finding[] {
+  const sinceMs = endMs - Math.min(SOON_MS, LAST_SHARE_OF_LIFE * (endMs - startMs));
+  return nowMs < sinceMs ? [] : ofCertificate(owner, endMs, nowMs).map((one) => ({ ...one, sinceMs }));
+}
+
+export function expiryText(leftMs: number): string {
+  if (leftMs < 0) return "has expired";
+  const days = Math.floor(leftMs / DAY_MS);
+  return days === 0 ? "expires within a day" : `expires in ${days} ${days === 1 ? "day" : "days"}`;
+}
+
+function mib(bytes: number): number {
+  return Math.floor(bytes / MIB);
+}

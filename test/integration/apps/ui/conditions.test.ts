@@ -1,0 +1,16 @@
+import { test } from "node:test";
+import { withoutBrowser } from "#test/browser/browser.ts";
+import { handsOn } from "#test/browser/hands.ts";
+import { startServerWithPage } from "#test/browser/server-with-page.ts";
+
+test("the cluster page and the home page show the live conditions", { skip: withoutBrowser }, async () => {
+  await using server = await startServerWithPage();
+  const page = server.page();
+  const noAudit = page.locator(".condition", { hasText: "No audit device is enabled." });
+  await page.goto(server.at("cluster/"));
+  await handsOn(server.page).logIn(page, "root");
+  await noAudit.locator("code", { hasText: "vault audit enable" }).waitFor();
+  await page.getByRole("link", { name: "Home" }).first().click();
+  await page.getByRole("heading", { name: "Home" }).waitFor();
+  await noAudit.waitFor();
+});
