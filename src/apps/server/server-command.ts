@@ -306,6 +306,7 @@ function reloadOf({ systemd, flags, dev, fallback, ...running }: ReloadInput): (
     onApplied: (loaded) => {
       fallback.noteReload(loaded);
       running.server.status.set("usesSavedConfig", 0);
+      running.server.status.set("hasChangedFiles", 0);
     },
     onPartlyApplied: () => fallback.notePartialReload(),
   });

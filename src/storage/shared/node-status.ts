@@ -94,6 +94,8 @@ const CELLS = [
   "awaitsFirstAudit",
   /** 1: this pod runs on its saved configuration, so it is not ready. */
   "usesSavedConfig",
+  /** 1: this pod's configuration files have changed since it read them. */
+  "hasChangedFiles",
   /** Number of tokens and leases with an expiry time. */
   "expiring",
   /** Number of leases that could not be revoked, as of the last count. */

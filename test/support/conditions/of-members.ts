@@ -1,6 +1,7 @@
 // Conditions of three nodes that need no other program.
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { TURN_MS } from "#apps/server/fallback/restart-turn.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { damagedStateDirectory, stateDirectory } from "#storage/disk/state-directory.ts";
 import { tablesOf } from "#storage/level/live-tables.ts";
@@ -73,6 +74,11 @@ export const OF_MEMBERS: Trials<HealthyWorld> = {
     await node.restart();
     const remedy = (): void => world.reload(node, SEAL + world.audit(node.name));
     return { through, expected: { node: node.name }, remedy };
+  },
+  async "configuration-not-applied"(world) {
+    const { node, through } = await aStandby(world);
+    node.configure(`${SEAL}${world.audit(node.name)}default_lease_ttl = "2h"`);
+    return { through, expected: { node: node.name }, detectedMs: TURN_MS, remedy: () => node.restart() };
   },
   async "audit-blocked"(world) {
     const { node } = await aStandby(world);

@@ -30,6 +30,8 @@ export interface Caused {
   /** Default: the first node. */
   readonly through?: ClusterNode;
   readonly expected?: Partial<ShownCondition>;
+  /** The interval of the timer that detects it. */
+  readonly detectedMs?: number;
   /** Runs before each look, to keep the cause in place. */
   readonly keep?: () => unknown;
   /** Does what the printed remedy says. */
@@ -42,7 +44,6 @@ export interface World extends AsyncDisposable {
   readonly cluster: TestCluster;
 }
 
-/** Each cause returns once the server has detected it, if that takes a timer of its own. */
 export type Trials<W extends World> = { readonly [N in ConditionName]?: (world: W) => Promise<Caused> };
 
 const LIMIT_MS = 15_000;
@@ -96,7 +97,7 @@ export function runTrials<W extends World>(
 }
 
 async function runTrial(cluster: TestCluster, name: ConditionName, caused: Caused): Promise<void> {
-  const { through = cluster.node(0), expected = {}, keep, remedy, lingersMs = 0 } = caused;
+  const { through = cluster.node(0), expected = {}, keep, remedy, detectedMs = 0, lingersMs = 0 } = caused;
   const look = async (): Promise<Health> => {
     await keep?.();
     const health = await healthOf(through, cluster.rootToken);
@@ -105,7 +106,12 @@ async function runTrial(cluster: TestCluster, name: ConditionName, caused: Cause
     assert.ok(health.conditions.some(isExpected), JSON.stringify(health));
     return health;
   };
-  const { code, status, conditions } = await until(`${name} to be named`, look, LIMIT_MS, LOOK_MS);
+  const { code, status, conditions } = await until(
+    `${name} to be named`,
+    look,
+    detectedMs + LIMIT_MS,
+    LOOK_MS,
+  );
   const shown = conditions.find((one) => one.name === name);
   assert.equal(shown?.severity, expected.severity ?? CONDITIONS[name].severity);
   assert.equal(code, status === "fail" ? 1 : 2);

@@ -74,13 +74,21 @@ export class ConfigFallback {
   /** Reads the files again. If they match what is in effect, as after a rollback, the fallback ends. */
   compareFiles(): FilesState {
     const files = this.#options.load();
-    const [tree, inEffect] = [files.tree, this.#inEffect];
     if (!files.config) return "invalid";
-    if (inEffect && isSame(tree, inEffect) && credentialsIn(tree) === credentialsIn(inEffect)) {
+    if (this.#isInEffect(files)) {
       if (this.reason !== undefined) this.noteReload(files);
       return "in-effect";
     }
     return this.#saved && whyNotStart(files, this.#saved) !== undefined ? "failed" : "changed";
+  }
+
+  /** Never throws: a node that lacks descriptors to read them must keep serving. */
+  hasChangedFiles(): boolean {
+    try {
+      return !this.#isInEffect(this.#options.load());
+    } catch {
+      return false;
+    }
   }
 
   noteFailure(reason: string): void {
@@ -125,6 +133,13 @@ export class ConfigFallback {
     this.#inEffect = tree;
     this.reason = undefined;
     if (this.#hasServed) this.noteServing();
+  }
+
+  #isInEffect({ tree }: LoadedConfig): boolean {
+    const inEffect = this.#inEffect;
+    return (
+      inEffect !== undefined && isSame(tree, inEffect) && credentialsIn(tree) === credentialsIn(inEffect)
+    );
   }
 
   #restore(saved: Saved, present: LoadedConfig): LoadedConfig | undefined {

@@ -26,6 +26,8 @@ export async function watchFiles(
     await pause(TURN_MS - (systemClock.wallMs() % TURN_MS), signal);
     if (signal.aborted) return;
     fallback.followKey();
+    // A ready pod only reports this, because its rollout must restart it.
+    status.set("hasChangedFiles", Number(fallback.hasChangedFiles()));
     if (fallback.reason === undefined && status.get("awaitsFirstAudit") === 0) continue;
     const files = fallback.compareFiles();
     status.set("usesSavedConfig", Number(fallback.reason !== undefined));

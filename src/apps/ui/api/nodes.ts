@@ -2,10 +2,7 @@
 // one node until it fails. The token is sent only to members reported by an unsealed node.
 import { Store } from "../state/store.ts";
 import { isObject, type JsonObject, parseJson, textOf, textsOf } from "./json.ts";
-import { nextAddress } from "./next-address.ts";
-
-/** The node or load balancer that served the web UI. */
-const HOME = "";
+import { addressAfter, HOME } from "./next-address.ts";
 
 /** Origins of nodes that may still be joining. They get status requests and unseal keys, but no token. */
 let nodes: readonly string[] = [];
@@ -15,6 +12,9 @@ let current = HOME;
 let isHomeIndirect = false;
 /** When a node stopped responding, by `performance.now()`; `undefined` if it responds. */
 export const contacts = new Store<ReadonlyMap<string, number | undefined>>(new Map());
+
+/** Members that were tried since the web UI's origin last responded, and have never responded themselves. */
+const unreached = new Set<string>();
 
 /** The browser allows only the nodes that were known when the web UI loaded. */
 let reachable: readonly string[] | undefined;
@@ -36,11 +36,8 @@ export function currentAddress(): string {
 
 /** Called after `address` did not respond. */
 export function leaveNode(address: string): void {
-  const known = contacts.value;
-  // A load balancer finds another node itself, and the browser may be unable to reach the nodes behind it.
-  const keepsHome = isHomeIndirect && known.get(HOME) === undefined;
-  const isSilent = (way: string): boolean => (known.has(way) ? known.get(way) !== undefined : keepsHome);
-  if (address === current) current = nextAddress(address, memberAddresses(), isSilent);
+  if (address !== current) return;
+  current = addressAfter(address, memberAddresses(), { contacts: contacts.value, unreached, isHomeIndirect });
 }
 
 export function shownAddress(address: string): string {
@@ -56,6 +53,9 @@ export function addressOfNode(apiAddress: string): string {
 export function recordContact(address: string, responds: boolean): void {
   const known = contacts.value;
   const isSilent = known.get(address) !== undefined;
+  if (responds && address === HOME) unreached.clear();
+  else if (responds) unreached.delete(address);
+  else if (address !== HOME && !known.has(address)) unreached.add(address);
   // This browser may be unable to reach a node that has never responded.
   if (known.has(address) ? responds !== isSilent : !responds) return;
   contacts.set(new Map(known).set(address, responds ? undefined : performance.now()));

@@ -99,6 +99,11 @@ export const CONDITIONS = {
     meaning: "the node runs on its saved configuration, because it could not start with the changed one",
     remedy: "Correct or roll back the change that the node's log names.",
   },
+  "configuration-not-applied": {
+    severity: "warn",
+    meaning: "the pod's configuration files have changed since it read them",
+    remedy: "Let any rollout finish, then delete the pod if it is still listed.",
+  },
   "storage-unavailable": {
     severity: "fail",
     isPublic: true,

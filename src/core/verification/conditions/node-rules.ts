@@ -12,7 +12,7 @@ export interface NodeFacts {
   readonly nowMs: number;
   readonly standing: NodeStanding;
   readonly halt: FailoverHalt;
-  readonly usesSavedConfig: boolean;
+  readonly configuration: "current" | "saved" | "outdated";
   readonly servesStaleReads: boolean;
   readonly seals: SealFacts;
   readonly storage: StorageFacts;
@@ -78,6 +78,12 @@ const OF_STANDING: Readonly<Record<NodeStanding, readonly Finding[]>> = {
   serving: [],
 };
 
+const OF_CONFIGURATION: Readonly<Record<NodeFacts["configuration"], readonly Finding[]>> = {
+  current: [],
+  saved: [finding("saved-configuration")],
+  outdated: [finding("configuration-not-applied")],
+};
+
 const REJECTED: Readonly<Record<Exclude<DiskSpaceLevel, "ample">, string>> = {
   short: "writes, except deletes, logins and renewals",
   reserved: "writes and logins, except deletes and revocations",
@@ -94,7 +100,7 @@ export function nodeFindings(facts: NodeFacts): Finding[] {
   return [
     ...OF_STANDING[facts.standing],
     ...(halt === "none" ? [] : [finding("failover-halted", { cause: HALTS[halt] })]),
-    ...(facts.usesSavedConfig ? [finding("saved-configuration")] : []),
+    ...OF_CONFIGURATION[facts.configuration],
     ...(facts.servesStaleReads ? [finding("stale-reads")] : []),
     ...ofSeals(facts.seals),
     ...ofStorage(facts.storage),

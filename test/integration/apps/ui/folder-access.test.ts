@@ -54,6 +54,16 @@ test("a Kubernetes role comes with its pod's annotations", { skip }, async () =>
     [data.bound_service_account_namespaces, data.bound_service_account_names, data.token_policies],
     [["shop"], ["web"], ["pods"]],
   );
+  assert.equal(data.audience, "vault");
+  await shown('audience: "vault"');
+});
+
+test("the chart's login for administrators is not preselected", { skip }, async () => {
+  (await root.delete("/v1/sys/auth/approle")).expect(204);
+  (await root.put("/v1/sys/auth/coffer-admin", { type: "kubernetes" })).expect(204);
+  await press("Close", panel(TITLE));
+  await choose(TITLE);
+  assert.equal(await panel(TITLE).getByLabel("Method").inputValue(), "auth/kubernetes/");
 });
 
 test("a folder whose name is a wildcard gets no policy", { skip }, async () => {

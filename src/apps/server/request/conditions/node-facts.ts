@@ -15,6 +15,7 @@ import { freeBytesAt, sizeOfFiles } from "#storage/disk/free-bytes.ts";
 import { damagedStateDirectory, stateDirectory } from "#storage/disk/state-directory.ts";
 import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";
 import { hostSkewMs } from "#storage/shared/log-time.ts";
+import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { describeFault } from "#storage/shared-log/store-health.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
 import { volumeOf } from "../../observability/metrics/audit.ts";
@@ -49,7 +50,7 @@ export class NodeFactReader {
       standing: await standingOf(node, isReadable),
       nowMs: clock.wallMs(),
       halt: status.halt,
-      usesSavedConfig: status.get("usesSavedConfig") === 1,
+      configuration: configurationOf(status),
       servesStaleReads: confirmed.staleMs !== undefined,
       seals,
       storage,
@@ -97,6 +98,11 @@ export class NodeFactReader {
       return undefined;
     }
   }
+}
+
+function configurationOf(status: NodeStatus): NodeFacts["configuration"] {
+  if (status.get("usesSavedConfig") === 1) return "saved";
+  return status.get("hasChangedFiles") === 1 ? "outdated" : "current";
 }
 
 async function standingOf(node: RemoteNode, isReadable: boolean): Promise<NodeStanding> {

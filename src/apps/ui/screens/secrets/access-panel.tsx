@@ -12,6 +12,7 @@ import { allMounts } from "../../state/all-mounts.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { namespace } from "../../state/namespace.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
+import { labelOf } from "../../texts/api-name.tsx";
 import { t } from "../../texts/texts.ts";
 import {
   type AppRoleLogin,
@@ -22,6 +23,7 @@ import {
   rolePath,
 } from "./folder-access.ts";
 import { valuesPath } from "./kv.ts";
+import { podTemplate } from "./pod-template.ts";
 
 interface AccessPanelProps {
   mount: Mount;
@@ -29,6 +31,8 @@ interface AccessPanelProps {
   onClose(): void;
 }
 
+/** The Helm chart keeps the administrator's login apart from those of applications. */
+const ADMINISTRATORS = "auth/coffer-admin/";
 const NAME = /^\w([\w.-]*\w)?$/;
 
 export function AccessPanel({ mount, folder, onClose }: AccessPanelProps) {
@@ -48,7 +52,7 @@ export function AccessPanel({ mount, folder, onClose }: AccessPanelProps) {
     setCreated(access);
   };
   if (!methods) return <LoadingOrFailure error={error} />;
-  const [first] = methods;
+  const first = methods.find(({ path }) => path !== ADMINISTRATORS) ?? methods[0];
   return (
     <Panel title={t.giveAccess} actions={<Button text={t.close} onClick={onClose} />}>
       {!policy && <Notice kind="bad">{t.giveAccessPattern}</Notice>}
@@ -58,7 +62,14 @@ export function AccessPanel({ mount, folder, onClose }: AccessPanelProps) {
       )}
       {created && <Notice kind="good">{t.saved}</Notice>}
       {created?.method.type === "kubernetes" && (
-        <Snippet title={t.giveAccessPod} text={podTemplate(created, valuesPath(mount, folder))} />
+        <Snippet
+          title={t.giveAccessPod}
+          text={podTemplate(
+            created,
+            { path: valuesPath(mount, folder), version: mount.version },
+            namespace.value,
+          )}
+        />
       )}
       {created && login && (
         <>
@@ -83,11 +94,13 @@ function AccessForm({ methods, first, policy, onCreate }: AccessFormProps) {
   const [typed, setTyped] = useState("");
   const [account, setAccount] = useState("");
   const [podNamespace, setPodNamespace] = useState("");
+  const [audience, setAudience] = useState("vault");
   const method = methods.find((one) => one.path === path) ?? first;
   const name = typed.trim().toLowerCase();
   const binding = method.type === "kubernetes" && {
     bound_service_account_names: [account.trim()],
     bound_service_account_namespaces: [podNamespace.trim()],
+    ...(audience.trim() !== "" && { audience: audience.trim() }),
   };
   const access = { method, name, policy, role: { ...binding, token_policies: [name], token_ttl: "1h" } };
   return (
@@ -109,6 +122,12 @@ function AccessForm({ methods, first, policy, onCreate }: AccessFormProps) {
             isCode
           />
           <Field label={t.giveAccessAccount} value={account} onValue={setAccount} required isCode />
+          <Field
+            label={labelOf({ name: "audience", type: "string" })}
+            value={audience}
+            onValue={setAudience}
+            isCode
+          />
         </>
       )}
       <Snippet title={`sys/policies/acl/${name}`} text={policy} />
@@ -132,18 +151,6 @@ function Snippet({ title, text }: { title: string; text: string }) {
       <pre class="value">{text}</pre>
     </div>
   );
-}
-
-function podTemplate({ method, name, role }: FolderAccess, secrets: string): string {
-  const annotations = Object.entries({
-    "agent-inject": "true",
-    ...(namespace.value && { namespace: namespace.value }),
-    "auth-path": method.path.slice(0, -1),
-    role: name,
-    "agent-inject-secret-NAME": `${secrets}NAME`,
-  }).map(([key, value]) => `    vault.hashicorp.com/${key}: ${JSON.stringify(value)}\n`);
-  const account = JSON.stringify(String(role.bound_service_account_names));
-  return `metadata:\n  annotations:\n${annotations.join("")}spec:\n  serviceAccountName: ${account}`;
 }
 
 function loginCommand({ method }: FolderAccess, { roleId }: AppRoleLogin): string {
