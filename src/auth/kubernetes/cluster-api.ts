@@ -3,6 +3,7 @@
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import { type Egress, EgressError, type EgressRequest, type EgressResponse } from "#sdk/logical/egress.ts";
+import type { UncheckedReason } from "#sdk/logical/mount-context.ts";
 import type { Labels } from "./binding.ts";
 import type { ClusterConfig } from "./config.ts";
 import type { Rejection, RejectionLog } from "./rejection-log.ts";
@@ -87,35 +88,45 @@ export class ClusterApi {
     );
   }
 
-  /** Reads an object for a renewal. "unknown": the cluster gave no definite response, which is logged. */
-  async find(path: string, signal: AbortSignal): Promise<ObjectMetadata | "deleted" | "unknown"> {
+  /** Reads an object for a renewal. Without a definite response, it logs and returns the reason. */
+  async find(path: string, signal: AbortSignal): Promise<ObjectMetadata | "deleted" | UncheckedReason> {
     const { token, source } = await this.#bearer();
-    if (source === "login") return this.#unknown("the mount has no token reviewer", "set token_reviewer_jwt");
+    if (source === "login")
+      return this.#unchecked("no_reviewer", "the mount has no token reviewer", "set token_reviewer_jwt");
     let response: EgressResponse;
     try {
-      const request = await this.#requestTo(path, token);
-      response = await this.#options.egress.request({ method: "GET", ...request, signal });
+      response = await this.#getUntil(await this.#requestTo(path, token), signal);
     } catch (error) {
       if (!(error instanceof EgressError)) throw error;
-      return this.#unknown(error.message, REMEDY_FOR_OUTAGE);
+      return this.#unchecked("unavailable", error.message, REMEDY_FOR_OUTAGE);
     }
     const { status } = response;
-    const { kind, reason, metadata } = (jsonOf(response) ?? {}) as {
-      kind?: unknown;
-      reason?: unknown;
-      metadata?: ObjectMetadata;
-    };
-    // A proxy in front of the API can also respond with 404, but not with a Status.
-    if (status === 404 && kind === "Status" && reason === "NotFound") return "deleted";
+    const json = jsonOf(response) ?? {};
+    if (status === 404 && saysNotFound(json, path)) return "deleted";
+    const { metadata } = json as { metadata?: ObjectMetadata };
     if (status === 200 && metadata?.uid) return metadata.deletionTimestamp ? "deleted" : metadata;
     const remedy = { 401: REMEDIES_FOR_401[source], 403: REMEDY_FOR_RENEWALS }[status];
-    return this.#unknown(`the API responded with ${status}`, remedy ?? REMEDY_FOR_OUTAGE);
+    const cause = `the API responded with ${status}`;
+    return this.#unchecked(remedy ? "denied" : "unavailable", cause, remedy ?? REMEDY_FOR_OUTAGE);
   }
 
-  #unknown(reason: string, remedy: string): "unknown" {
+  /**
+   * A late request is not aborted, because that would close its connection. A busy node would then spend its
+   * time on TLS handshakes that are late as well. @throws EgressError
+   */
+  #getUntil(request: Omit<EgressRequest, "method">, signal: AbortSignal): Promise<EgressResponse> {
+    return new Promise((resolve, reject) => {
+      const giveUp = (): void => reject(new EgressError("given up", "the API did not respond in time"));
+      if (signal.aborted) return giveUp();
+      signal.addEventListener("abort", giveUp, { once: true });
+      this.#options.egress.request({ method: "GET", ...request, waitSignal: signal }).then(resolve, reject);
+    });
+  }
+
+  #unchecked(reason: UncheckedReason, cause: string, remedy: string): UncheckedReason {
     const { rejections, role } = this.#options;
-    rejections.sayUnchecked(role, reason, remedy);
-    return "unknown";
+    rejections.sayUnchecked(role, cause, remedy);
+    return reason;
   }
 
   async #requestTo(path: string, token: string, body?: object): Promise<Omit<EgressRequest, "method">> {
@@ -159,6 +170,16 @@ export class ClusterApi {
       "the Kubernetes API returned no usable response; see the server's log for the reason",
     );
   }
+}
+
+/** A proxy can also respond with 404, and so does an API server for a route that it does not serve. */
+function saysNotFound(json: unknown, path: string): boolean {
+  const { kind, reason, details } = json as {
+    kind?: unknown;
+    reason?: unknown;
+    details?: { name?: unknown };
+  };
+  return kind === "Status" && reason === "NotFound" && (!details || path.endsWith(`/${details.name}`));
 }
 
 function rejectionIn(

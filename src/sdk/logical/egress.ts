@@ -26,8 +26,11 @@ export interface EgressRequest {
   readonly certifiedName?: string | undefined;
   /** Skips certificate verification. */
   readonly isUnverified?: boolean | undefined;
-  /** Aborts the request. The server may already have received it. */
-  readonly signal?: AbortSignal | undefined;
+  /**
+   * Marks a request that its caller can do without, of which only a few run concurrently. The signal ends
+   * only the wait for a turn: a request that has started continues, and keeps its connection.
+   */
+  readonly waitSignal?: AbortSignal | undefined;
 }
 
 export interface ClientIdentity {
@@ -52,6 +55,8 @@ export interface EgressExchangeRequest extends Omit<EgressRequest, "method" | "b
   readonly maxResponseBytes?: number;
   /** Default 10 s, or 1 s with `isNearby`. */
   readonly timeoutMs?: number;
+  /** Aborts the request. The server may already have received it. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface EgressExchangeResponse {

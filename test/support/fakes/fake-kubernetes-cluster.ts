@@ -42,6 +42,9 @@ export class FakeKubernetesCluster implements AsyncDisposable {
   allowsReads = true;
   /** While set, requests get this text instead of a response; `hang`: nothing at all. */
   fault: "hang" | { readonly text: string; readonly status?: number } | undefined;
+  /** Called with each response that `hang` withholds. */
+  onHang: (withheld: ServerResponse) => void = () => {};
+  connections = 0;
   /** Calls by path. */
   readonly calls: string[] = [];
   readonly #accounts = new Map<string, Account>();
@@ -53,6 +56,7 @@ export class FakeKubernetesCluster implements AsyncDisposable {
     this.#server = server;
     this.caPem = caPem;
     this.#keys = keys;
+    server.on("connection", () => this.connections++);
     server.on("request", (incoming, outgoing) => void this.#serve(incoming, outgoing));
   }
 
@@ -121,7 +125,7 @@ export class FakeKubernetesCluster implements AsyncDisposable {
     const chunks: Buffer[] = [];
     for await (const chunk of incoming) chunks.push(chunk as Buffer);
     this.calls.push(`${incoming.method} ${incoming.url}`);
-    if (this.fault === "hang") return;
+    if (this.fault === "hang") return this.onHang(outgoing);
     if (this.fault) return void outgoing.writeHead(this.fault.status ?? 200).end(this.fault.text);
     const { status, json } = await this.#respond(incoming, Buffer.concat(chunks).toString());
     outgoing.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(json));
@@ -149,7 +153,7 @@ export class FakeKubernetesCluster implements AsyncDisposable {
       return { status: 200, json: { kind: "ServiceAccount", metadata: { uid, annotations } } };
     }
     if (method !== "POST" || url !== "/apis/authentication.k8s.io/v1/tokenreviews") {
-      return failure(404, `nothing at ${url}`);
+      return failure(404, `nothing at ${url}`, method === "GET" ? { name: url.split("/").at(-1) } : {});
     }
     const { kind = "TokenReview", apiVersion = "authentication.k8s.io/v1", spec } = JSON.parse(body);
     if (kind !== "TokenReview" || apiVersion !== "authentication.k8s.io/v1")
@@ -201,7 +205,7 @@ export class FakeKubernetesCluster implements AsyncDisposable {
   }
 }
 
-function failure(code: number, message: string): FakeResponse {
+function failure(code: number, message: string, details?: object): FakeResponse {
   const reason = { 401: "Unauthorized", 403: "Forbidden", 404: "NotFound" }[code];
-  return { status: code, json: { kind: "Status", status: "Failure", code, reason, message } };
+  return { status: code, json: { kind: "Status", status: "Failure", code, reason, message, details } };
 }
