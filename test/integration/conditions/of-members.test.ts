@@ -1,5 +1,5 @@
-import { OF_JOINING, OF_MEMBERS, startMembers } from "#test/conditions/of-members.ts";
+import { OF_MEMBERS, OF_MEMBERSHIP, startMembers, startWithStaleReads } from "#test/conditions/of-members.ts";
 import { runTrials } from "#test/conditions/trial.ts";
 
 runTrials(startMembers, OF_MEMBERS);
-runTrials(startMembers, OF_JOINING);
+runTrials(startWithStaleReads, OF_MEMBERSHIP);

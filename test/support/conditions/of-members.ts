@@ -20,7 +20,6 @@ export function startMembers(): Promise<HealthyWorld> {
   writeFileSync(key, "a key that signs the saved configuration");
   return world.start({
     nodes: 3,
-    storageOf: () => 'stale_reads = "1h"',
     envOf: (name) => ({
       COFFER_SAVED_CONFIG: join(world.folder, `${name}.saved`),
       COFFER_SAVED_CONFIG_KEY_FILE: key,
@@ -67,7 +66,6 @@ export const OF_MEMBERS: Trials<HealthyWorld> = {
     return { through, expected: { node: node.name }, remedy: () => node.restart() };
   },
   "no-leader": loseQuorum,
-  "stale-reads": loseQuorum,
   async "saved-configuration"(world) {
     const { node, through } = await aStandby(world);
     node.configure(`${SEAL}${world.audit(node.name)}default_lease_ttl = "1 day"`);
@@ -77,7 +75,10 @@ export const OF_MEMBERS: Trials<HealthyWorld> = {
   },
   async "configuration-not-applied"(world) {
     const { node, through } = await aStandby(world);
+    // A pod that restarted during an upgrade, which was then rolled back.
     node.configure(`${SEAL}${world.audit(node.name)}default_lease_ttl = "2h"`);
+    await node.restart();
+    node.configure(SEAL + world.audit(node.name));
     return { through, expected: { node: node.name }, detectedMs: TURN_MS, remedy: () => node.restart() };
   },
   async "audit-blocked"(world) {
@@ -175,7 +176,12 @@ export const OF_MEMBERS: Trials<HealthyWorld> = {
   },
 };
 
-export const OF_JOINING: Trials<HealthyWorld> = {
+export function startWithStaleReads(): Promise<HealthyWorld> {
+  return new HealthyWorld().start({ nodes: 3, config: 'stale_reads = "1h"' });
+}
+
+export const OF_MEMBERSHIP: Trials<HealthyWorld> = {
+  "stale-reads": loseQuorum,
   async removed({ cluster }) {
     const [node = cluster.node(2)] = await cluster.followers();
     const leader = cluster.root(await cluster.leader());
