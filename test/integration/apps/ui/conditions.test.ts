@@ -13,4 +13,15 @@ test("the cluster page and the home page show the live conditions", { skip: with
   await page.getByRole("link", { name: "Home" }).first().click();
   await page.getByRole("heading", { name: "Home" }).waitFor();
   await noAudit.waitFor();
+
+  // Without the cluster's list, the findings of the last check stand in for it.
+  const finding = { status: "warn", concerns: "node9", message: "its disk is small", condition: "disk-low" };
+  await page.route("**/sys/verification", (route) =>
+    route.fulfill({ json: { data: { findings: [finding] } } }),
+  );
+  await page.route("**/sys/conditions", (route) =>
+    route.fulfill({ status: 500, json: { errors: ["failed"] } }),
+  );
+  await page.reload();
+  await page.getByText(finding.message).waitFor();
 });

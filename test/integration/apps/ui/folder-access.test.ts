@@ -64,6 +64,10 @@ test("the chart's login for administrators is not preselected", { skip }, async 
   await press("Close", panel(TITLE));
   await choose(TITLE);
   assert.equal(await panel(TITLE).getByLabel("Method").inputValue(), "auth/kubernetes/");
+  (await root.delete("/v1/sys/auth/kubernetes")).expect(204);
+  await press("Close", panel(TITLE));
+  await choose(TITLE);
+  await shown("Enable the Kubernetes or AppRole auth method first.", panel(TITLE));
 });
 
 test("a folder whose name is a wildcard gets no policy", { skip }, async () => {

@@ -16,22 +16,28 @@ const ANY_STATE = Object.fromEntries(
   ["standby", "drsecondary", "sealed", "uninit", "haunhealthy", "removed"].map((of) => [`${of}code`, "200"]),
 );
 
+interface ConditionList {
+  /** `node`: only what keeps one node from serving. */
+  readonly scope: "cluster" | "node";
+  readonly conditions: readonly JsonObject[];
+}
+
 /** @returns `undefined` if the user may not read them */
-export async function readConditions(): Promise<readonly JsonObject[] | undefined> {
+export async function readConditions(): Promise<ConditionList | undefined> {
   if (!(await isAllowed(PATH, ["read"]))) return undefined;
+  const whole = await send({ ...MANNER, path: PATH }).catch(() => undefined);
   // A node that cannot check a token or audit still tells why.
-  const { data } = await send({ ...MANNER, path: PATH }).catch(() =>
-    send({ ...MANNER, path: "sys/health", query: { ...ANY_STATE, conditions: "true" } }),
-  );
-  return listOf(data.conditions).map(objectOf);
+  const { data } =
+    whole ?? (await send({ ...MANNER, path: "sys/health", query: { ...ANY_STATE, conditions: "true" } }));
+  return { scope: whole ? "cluster" : "node", conditions: listOf(data.conditions).map(objectOf) };
 }
 
 export function LiveConditions() {
   const [conditions, setConditions] = useState<readonly JsonObject[] | undefined>(undefined);
   useEvery(POLL_MS, async () => {
     // The rest of the page reports a lost connection.
-    const found = await readConditions().catch(() => []);
-    setConditions(found);
+    const found = await readConditions().catch(() => ({ conditions: [] }));
+    setConditions(found?.conditions);
     return found !== undefined;
   });
   return <Conditions conditions={conditions ?? []} />;
@@ -63,7 +69,8 @@ function Condition({ title, condition }: { title: string; condition: JsonObject 
   return (
     <div class={`notice condition ${condition.severity === "warn" ? "warn" : "bad"}`} role="status">
       <p>
-        <strong>{title}</strong>{" "}
+        <strong>{title}</strong>
+        {" · "}
         <time dateTime={start} title={instantText(start)}>
           {agoText(start)}
         </time>

@@ -29,7 +29,7 @@ export interface Watched {
 
 /** Never rejects: a part that cannot be read is left out. */
 export async function readWatched(): Promise<Watched> {
-  const [isApprover, requests = [], approvals = [], findings = [], count, nodes, snapshot, conditions] =
+  const [isApprover, requests = [], approvals = [], findings = [], count, nodes, snapshot, live] =
     await Promise.all([
       isAllowed(`${ALL_REQUESTS}/`, ["write"]),
       orNothing(waitingRequests()),
@@ -44,9 +44,9 @@ export async function readWatched(): Promise<Watched> {
   const more = fill(t.overdue, { count: count ?? 0 });
   const old = count ? [{ name: t.ending, more, to: "cluster/ending/", icon: "certificate" } as const] : [];
   // The live list is more recent than the findings that repeat it.
-  const others = findings.filter(({ condition }) => !(conditions && condition));
+  const others = findings.filter(({ condition }) => !(live?.scope === "cluster" && condition));
   return {
-    conditions: conditions ?? [],
+    conditions: live?.conditions ?? [],
     attention: [...others.flatMap(itemOfFinding), ...pending, ...old],
     waiting: isApprover || pending.length > 0 ? pending.length : undefined,
     overdueCredentials: count,

@@ -52,7 +52,7 @@ export function AccessPanel({ mount, folder, onClose }: AccessPanelProps) {
     setCreated(access);
   };
   if (!methods) return <LoadingOrFailure error={error} />;
-  const first = methods.find(({ path }) => path !== ADMINISTRATORS) ?? methods[0];
+  const first = methods.find(({ path }) => path !== ADMINISTRATORS);
   return (
     <Panel title={t.giveAccess} actions={<Button text={t.close} onClick={onClose} />}>
       {!policy && <Notice kind="bad">{t.giveAccessPattern}</Notice>}
