@@ -166,7 +166,6 @@ class RunningListener {
     if (config.tls && tls) this.tls = new ListenerTls(config.tls, tls, { listener: this.#listener, logger });
   }
 
-  /** `undefined`: it has none. */
   async listen(): Promise<number> {
     const port = await this.#listener.listen();
     if (this.#config.socket) giveAccess(this.#config.socket);

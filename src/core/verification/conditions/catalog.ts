@@ -75,7 +75,7 @@ export const CONDITIONS = {
   "node-unchecked": {
     severity: "warn",
     meaning: "a member did not report its conditions in time, or its version cannot",
-    remedy: "Finish any upgrade, and run the command again with the node's own address.",
+    remedy: "Ask the node at its own address, and restart it if it hangs, or finish its upgrade.",
   },
   "versions-differ": {
     severity: "warn",

@@ -28,7 +28,7 @@ export function conditionsPath(source: ConditionSource): AnyPath<unknown> {
       read: systemReads(async ({ requests }) => {
         const report = await source.everywhere();
         const shown = report.conditions.map((one) =>
-          one.mount === undefined || requests.reaches(one.mount) ? one : withoutDetails(one),
+          one.mount === undefined || requests.reaches(one.mount) ? one : withoutMount(one),
         );
         return {
           data: { status: statusOf(shown), nodes: [...report.nodes], conditions: describeConditions(shown) },
@@ -42,6 +42,11 @@ export function conditionsPath(source: ConditionSource): AnyPath<unknown> {
 export async function publicConditions(source: ConditionSource): Promise<JsonObject[]> {
   const own = await source.ofThisNode();
   return describeConditions(own.filter(({ name }) => isPublic(name)).map(withoutDetails));
+}
+
+function withoutMount(condition: Condition): Condition {
+  const remedy = `${condition.remedy} Only a token with access to the mount shows its name.`;
+  return { ...withoutDetails(condition), remedy };
 }
 
 function statusOf(conditions: readonly Condition[]): "ok" | "warn" | "fail" {

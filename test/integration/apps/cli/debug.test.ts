@@ -47,6 +47,17 @@ test("the state of a server lies in one archive, which names what could not be h
   assert.equal(JSON.parse(files["vault-debug/index.json"] ?? "").errors[0].target, "host");
 });
 
+test("unreadable conditions are a failure only if they were asked for", async () => {
+  await using vault = await FakeVault.start(({ url }) =>
+    url.startsWith("/v1/sys/conditions") ? { status: 403, json: { errors: ["denied"] } } : { json: {} },
+  );
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
+  const codeOf = async (name: string, ...flags: string[]) =>
+    (await runCommand(["debug", "-duration=0s", `-output=${join(folder, name)}`, ...flags], { environment }))
+      .code;
+  assert.deepEqual([await codeOf("all"), await codeOf("named", "-target=conditions")], [0, 2]);
+});
+
 test("the log is followed until the server closes the stream", async () => {
   await using vault = await FakeVault.start(({ url }, response) => {
     if (!url.startsWith("/v1/sys/monitor")) return { json: {} };

@@ -120,6 +120,7 @@ const richResponse = {
   data: {
     ...{ path: "secret/", options: { version: "2" }, "staff/": { type: "userpass" } },
     ...{ keys: ["app"], policy: "path {}", capabilities: ["read"], current_version: 3, unlock_key: "key" },
+    ...{ nodes: ["node1"], conditions: [] },
     public_key: rsaKey.publicPem(),
     ...{ data: { password: "x", user: "y" }, metadata: { version: 3 }, password: "x" },
   },

@@ -13,7 +13,7 @@ interface Target {
   /** One path whose response is the sample, or several paths keyed by their field in the sample. */
   readonly paths: string | Readonly<Record<string, string>>;
   readonly query?: Query;
-  /** Earlier releases and the policies written for them lack its path, which is no failure. */
+  /** Earlier releases and their policies lack its path, which is a failure only if the user has named it. */
   readonly isOptional?: true;
 }
 
@@ -54,6 +54,8 @@ interface Intervals {
 export interface CaptureOptions {
   readonly client: VaultClient;
   readonly intervalsMs: Intervals;
+  /** The user has chosen the targets. */
+  readonly isNamed: boolean;
   /** Aborts when the collection is over. */
   readonly over: AbortSignal;
   readonly failed: (target: string, error: Error) => void;
@@ -71,7 +73,8 @@ export async function capture(name: string, options: CaptureOptions): Promise<Js
     try {
       samples.push({ timestamp: new Date().toISOString(), ...(await sampleOf(target, options.client)) });
     } catch (error) {
-      if (target.isOptional && error instanceof ApiError && [403, 404].includes(error.status)) break;
+      const isAbsent = error instanceof ApiError && [403, 404].includes(error.status);
+      if (isAbsent && target.isOptional && !options.isNamed) break;
       options.failed(name, error as Error);
     }
   } while (target.often !== "once" && (await hasWaited(options.intervalsMs[target.often], options.over)));

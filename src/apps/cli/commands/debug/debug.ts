@@ -99,7 +99,8 @@ async function gather(call: DebugCall, targets: readonly string[], folder: strin
       if (target === "log")
         return await followLog(client, log).catch((error: Error) => failed(target, error));
       if (target === "pprof") return await saveProfiles(client, folder, intervalsMs.interval, failed);
-      const samples = await capture(target, { client, intervalsMs, over, failed });
+      const isNamed = call.flags.target.length > 0;
+      const samples = await capture(target, { client, intervalsMs, isNamed, over, failed });
       if (samples.length > 0) await writeJson(folder, TARGETS[target]?.file ?? target, samples);
     }),
   );

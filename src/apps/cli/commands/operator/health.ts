@@ -4,6 +4,7 @@ import { parseDurationMs } from "#lib/base/duration.ts";
 import { durationFlag } from "#lib/base/flags/flag.ts";
 import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
+import { TransportError } from "#lib/client/transport.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
@@ -81,11 +82,17 @@ async function readReport(client: VaultClient): Promise<Report> {
   } catch (error) {
     if (!isFailure(error)) throw error;
     const node = await own.catch(() => undefined);
-    if (!isJsonObject(node) || typeof node.sealed !== "boolean") throw error;
+    if (!isJsonObject(node) || typeof node.sealed !== "boolean") throw withOwnAdvice(error);
     if (!Array.isArray(node.conditions))
       throw new CliError("This node's version has no list of conditions. Run `operator verify` instead.", 2);
     return { nodes: [], conditions: conditionsIn(node.conditions), incomplete: whyIncomplete(error) };
   }
+}
+
+/** The usual advice names VAULT_CLIENT_TIMEOUT, which this command's limit replaces. */
+function withOwnAdvice(error: Error): Error {
+  if (!(error instanceof TransportError) || error.code !== "TIMEOUT") return error;
+  return new CliError(`${error.url}: ${error.reason}. Try another node, or a longer -timeout.`, 2);
 }
 
 function whyIncomplete(error: Error): string {

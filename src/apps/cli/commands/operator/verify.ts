@@ -14,6 +14,8 @@ import { timeoutFlag, waitLimit } from "./wait-limit.ts";
 
 const PATH = "sys/verification";
 const POLL_MS = 500;
+/** The check itself reports damage, and the nodes that it could not reach. */
+const OF_THE_CHECK: ReadonlySet<unknown> = new Set(["integrity-check-failed", "node-unchecked"]);
 
 export const verify = defineCommand({
   summary: "Run an integrity check on a running cluster",
@@ -74,7 +76,7 @@ async function show(call: Call<FlagSet>, result: JsonObject): Promise<number> {
   }
   const findings = listOf(result.findings).filter(isJsonObject);
   const others = conditions.filter(
-    ({ name }) => name !== "integrity-check-failed" && !findings.some(({ condition }) => condition === name),
+    ({ name }) => !OF_THE_CHECK.has(name) && !findings.some(({ condition }) => condition === name),
   );
   const checks = [...findings.map(checkOf), ...others.map(checkOfCondition)];
   if (checks.every((check) => check.status === "ok")) call.say("No problems found.");
