@@ -92,6 +92,7 @@ test("an interval of nothing does not flood the server with questions", async ()
   using client = new VaultClient({ address: vault.address });
   const samples = await capture("host", {
     client,
+    isNamed: true,
     intervalsMs: { interval: 0, "metrics-interval": 0 },
     over: AbortSignal.timeout(50),
     failed: (_target, error) => assert.fail(error),

@@ -23,5 +23,6 @@ test("the cluster page and the home page show the live conditions", { skip: with
     route.fulfill({ status: 500, json: { errors: ["failed"] } }),
   );
   await page.reload();
+  await handsOn(server.page).logIn(page, "root");
   await page.getByText(finding.message).waitFor();
 });

@@ -64,10 +64,6 @@ test("the chart's login for administrators is not preselected", { skip }, async 
   await press("Close", panel(TITLE));
   await choose(TITLE);
   assert.equal(await panel(TITLE).getByLabel("Method").inputValue(), "auth/kubernetes/");
-  (await root.delete("/v1/sys/auth/kubernetes")).expect(204);
-  await press("Close", panel(TITLE));
-  await choose(TITLE);
-  await shown("Enable the Kubernetes or AppRole auth method first.", panel(TITLE));
 });
 
 test("a folder whose name is a wildcard gets no policy", { skip }, async () => {
@@ -99,4 +95,11 @@ test("a saved secret's former values are gone before the new ones load", { skip 
   checked.resolve();
   assert.equal(count, 0);
   await panel("Values").waitFor();
+});
+
+test("the login for administrators is not preselected if it is the only one", { skip }, async () => {
+  (await root.delete("/v1/sys/auth/kubernetes")).expect(204);
+  await open("secrets/secret/shop/");
+  await choose(TITLE);
+  await shown("Enable the Kubernetes or AppRole auth method first.", panel(TITLE));
 });
