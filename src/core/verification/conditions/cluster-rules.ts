@@ -42,7 +42,7 @@ export interface ReplacedSealKey {
   readonly atMs: number;
 }
 
-export interface TroubledRotation {
+interface TroubledRotation {
   readonly mount: string;
   readonly name: string;
   readonly isRejected: boolean;

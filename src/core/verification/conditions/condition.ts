@@ -29,7 +29,7 @@ export function finding(name: ConditionName, details: Partial<Omit<Finding, "nam
   return { name, severity, remedy, cause: meaning, ...details };
 }
 
-export function keyOf({ name, node, mount, subject }: Finding): string {
+function keyOf({ name, node, mount, subject }: Finding): string {
   return JSON.stringify([name, node, mount, subject]);
 }
 
