@@ -12,7 +12,7 @@ import type { QuorumMethods } from "#core/sealing/quorum/quorum-methods.ts";
 import type { KeyUse, UnsealProgress } from "#core/sealing/seal-manager.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import type { SiteRootKey } from "#core/sealing/site-root-key.ts";
-import type { Condition } from "#core/verification/conditions/condition.ts";
+import type { Condition, ConditionScope } from "#core/verification/conditions/condition.ts";
 import type { HsmRequest, OperationName, ResponseOf } from "#integrations/pkcs11/token-work.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { LogLevel } from "#lib/base/logger.ts";
@@ -25,7 +25,6 @@ import type { AuditSettings } from "../main/node-settings.ts";
 import type { NamedProfile } from "../observability/profiling/pprof.ts";
 import type { ProfileRequest, ThreadProfile } from "../observability/profiling/take-profile.ts";
 import type { CollectedReadings } from "../observability/threads/meter-collector.ts";
-import type { ConditionScope } from "../request/conditions/node-conditions.ts";
 import type { ConfirmationHistory } from "../request/forwarding/confirmed-state.ts";
 
 /** Handled by the main thread, which owns the node's own state: sealing, lockouts, metrics. */

@@ -30,8 +30,8 @@ import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts"
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
+import { clusterFacts } from "./conditions/cluster-facts.ts";
 import { repairedAtMs, sealFacts } from "./conditions/node-facts.ts";
-import { clusterFacts } from "./conditions/stored-facts.ts";
 import type { RemoteNode } from "./remote-node.ts";
 import type { ServerServices } from "./server-services.ts";
 

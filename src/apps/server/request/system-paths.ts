@@ -70,7 +70,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { ENGINES } from "../engines/engine-list.ts";
 import { AccessLookup } from "./access-lookup.ts";
-import { allClusterFacts } from "./conditions/stored-facts.ts";
+import { allClusterFacts } from "./conditions/cluster-facts.ts";
 import { rotatedSecrets } from "./rotated-secrets.ts";
 import type { AssembleOptions, SystemPathServices } from "./server-services.ts";
 

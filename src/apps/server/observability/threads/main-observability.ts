@@ -1,12 +1,11 @@
 // The main thread's metrics: it reads the meters of all threads and adds figures of the node as a whole.
-import type { Condition } from "#core/verification/conditions/condition.ts";
+import type { Condition, ConditionScope } from "#core/verification/conditions/condition.ts";
 import { assert } from "#lib/base/assert.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { gauge, type Reading } from "#lib/metrics/reading.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
-import type { ConditionScope } from "../../request/conditions/node-conditions.ts";
 import type { SharedMemory } from "../../threads/shared-memory.ts";
 import { nodeGauges } from "../metrics/node.ts";
 import { meterProcess } from "../metrics/process.ts";

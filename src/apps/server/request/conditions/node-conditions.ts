@@ -1,6 +1,12 @@
 // This node's list of conditions, on the first request thread (docs/decisions/conditions.md).
 import { memberFindings, storedFindings } from "#core/verification/conditions/cluster-rules.ts";
-import { type Condition, distinct, finding, Starts } from "#core/verification/conditions/condition.ts";
+import {
+  type Condition,
+  type ConditionScope,
+  distinct,
+  finding,
+  Starts,
+} from "#core/verification/conditions/condition.ts";
 import { nodeFindings } from "#core/verification/conditions/node-rules.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
@@ -11,9 +17,6 @@ import type { ThreadCore } from "../thread-core.ts";
 import { NodeFactReader } from "./node-facts.ts";
 import { storedFacts } from "./stored-facts.ts";
 import { ThrottledScan } from "./throttled-scan.ts";
-
-/** `live` reads no mount's data. */
-export type ConditionScope = "live" | "all";
 
 /** Only to learn when a condition began: every reader gets current facts. */
 const POLL_MS = 10_000;
