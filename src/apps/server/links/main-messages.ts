@@ -12,6 +12,7 @@ import type { QuorumMethods } from "#core/sealing/quorum/quorum-methods.ts";
 import type { KeyUse, UnsealProgress } from "#core/sealing/seal-manager.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import type { SiteRootKey } from "#core/sealing/site-root-key.ts";
+import type { Condition, ConditionScope } from "#core/verification/conditions/condition.ts";
 import type { HsmRequest, OperationName, ResponseOf } from "#integrations/pkcs11/token-work.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { LogLevel } from "#lib/base/logger.ts";
@@ -60,6 +61,8 @@ export type MainMethods = QuorumMethods & {
   lockedLogins(): LockedNames[];
   /** The metrics of all threads. */
   collectReadings(): Promise<CollectedReadings>;
+  /** The list of the first request thread. */
+  readConditions(scope: ConditionScope): Promise<readonly Condition[]>;
   /** The requests that all threads are serving, by id. */
   collectInFlight(): Promise<JsonObject>;
   /** Worker threads cannot read it. */
@@ -107,6 +110,7 @@ export type RequestMethods = {
   /** Reads the node's credentials again. */
   credentialsChanged(): Promise<void>;
   readMeter(): Promise<Reading>;
+  readConditions(scope: ConditionScope): Promise<readonly Condition[]>;
   describeInFlight(): JsonObject;
   takeProfile(request: ProfileRequest): Promise<ThreadProfile>;
   /** See core/pipeline/handover-gate.ts. */

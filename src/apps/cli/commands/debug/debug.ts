@@ -39,7 +39,7 @@ type DebugCall = Call<typeof flags>;
 export const debug = defineCommand({
   summary: "Collect debug information about a server",
   description:
-    "Collects a server's configuration, metrics, status and log for a period and packs them into an " +
+    "Collects a server's configuration, conditions, metrics, status and log for a period and packs them into an " +
     "archive. Press Ctrl-C to stop early. The archive contains no secrets, but it does contain path, " +
     "host and node names.",
   examples: [
@@ -99,7 +99,8 @@ async function gather(call: DebugCall, targets: readonly string[], folder: strin
       if (target === "log")
         return await followLog(client, log).catch((error: Error) => failed(target, error));
       if (target === "pprof") return await saveProfiles(client, folder, intervalsMs.interval, failed);
-      const samples = await capture(target, { client, intervalsMs, over, failed });
+      const isNamed = call.flags.target.length > 0;
+      const samples = await capture(target, { client, intervalsMs, isNamed, over, failed });
       if (samples.length > 0) await writeJson(folder, TARGETS[target]?.file ?? target, samples);
     }),
   );

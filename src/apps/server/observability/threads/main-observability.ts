@@ -1,4 +1,6 @@
 // The main thread's metrics: it reads the meters of all threads and adds figures of the node as a whole.
+import type { Condition, ConditionScope } from "#core/verification/conditions/condition.ts";
+import { assert } from "#lib/base/assert.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -32,6 +34,7 @@ export interface MainObservabilityOptions {
 
 /** The calls that a request thread handles for metrics. */
 export interface ObservedRequestThread extends MeteredThread {
+  readConditions(scope: ConditionScope): Promise<readonly Condition[]>;
   describeInFlight(): Promise<JsonObject>;
   takeProfile(request: ProfileRequest): Promise<ThreadProfile>;
 }
@@ -69,6 +72,12 @@ export class MainObservability {
       this.#refreshStorage(),
     ]);
     return { readings: [...readings, this.#read(lateThreads)], lateThreads };
+  }
+
+  async readConditions(scope: ConditionScope): Promise<readonly Condition[]> {
+    const first = this.#requestThreads.find(({ name }) => name === "request-0");
+    assert(first !== undefined, "the first request thread runs before any request is served");
+    return await first.readConditions(scope);
   }
 
   /** The in-flight requests of all threads that respond in time, by ID. */

@@ -1,0 +1,28 @@
+import { test } from "node:test";
+import { withoutBrowser } from "#test/browser/browser.ts";
+import { handsOn } from "#test/browser/hands.ts";
+import { startServerWithPage } from "#test/browser/server-with-page.ts";
+
+test("the cluster page and the home page show the live conditions", { skip: withoutBrowser }, async () => {
+  await using server = await startServerWithPage();
+  const page = server.page();
+  const noAudit = page.locator(".condition", { hasText: "No audit device is enabled." });
+  await page.goto(server.at("cluster/"));
+  await handsOn(server.page).logIn(page, "root");
+  await noAudit.locator("code", { hasText: "vault audit enable" }).waitFor();
+  await page.getByRole("link", { name: "Home" }).first().click();
+  await page.getByRole("heading", { name: "Home" }).waitFor();
+  await noAudit.waitFor();
+
+  // Without the cluster's list, the findings of the last check stand in for it.
+  const finding = { status: "warn", concerns: "node9", message: "its disk is small", condition: "disk-low" };
+  await page.route("**/sys/verification", (route) =>
+    route.fulfill({ json: { data: { findings: [finding] } } }),
+  );
+  await page.route("**/sys/conditions", (route) =>
+    route.fulfill({ status: 500, json: { errors: ["failed"] } }),
+  );
+  await page.reload();
+  await handsOn(server.page).logIn(page, "root");
+  await page.getByText(finding.message).waitFor();
+});

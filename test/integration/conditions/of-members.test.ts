@@ -1,0 +1,5 @@
+import { OF_MEMBERS, OF_MEMBERSHIP, startMembers, startWithStaleReads } from "#test/conditions/of-members.ts";
+import { runTrials } from "#test/conditions/trial.ts";
+
+runTrials(startMembers, OF_MEMBERS);
+runTrials(startWithStaleReads, OF_MEMBERSHIP);
