@@ -10,6 +10,7 @@ const NODE_TEST = [
 const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
   test: {
     "": ["scripts/test/test.ts"],
+    "--watch": ["scripts/test/watch.ts"],
     "--slowest": ["scripts/test/slowest-files.ts"],
     "--mutants": ["scripts/test/mutants.ts"],
     "--containers": ["scripts/test/test-containers.ts"],

@@ -1,11 +1,12 @@
 // `npm test`: the everyday suite, or the suites that flags such as `--cluster` name (suites.ts).
-// `npm test -- filter ...`: every test file whose path contains a filter. Other flags go to Node's test runner.
+// `npm test -- filter ...`: the test files of each filter (select-files.ts). Other flags go to Node's runner.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, globSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { appendResults, REPORTER, readResults, summarize } from "./results.ts";
+import { selectFiles } from "./select-files.ts";
 import { shareProcesses } from "./shared-processes.ts";
 import { type Part, partOf, SUITES, suiteOf } from "./suites.ts";
 
@@ -31,8 +32,9 @@ const flags = words.filter((word) => word.startsWith("--") && !OWN_FLAGS.include
 const suites = SUITES.filter((name) => words.includes(`--${name}`));
 if (suites.length === 0) suites.push("everyday");
 const all = globSync("test/**/*.test.ts").sort();
+const selected = new Set(filters.flatMap((filter) => selectFiles(all, filter)));
 const files = all.filter((file) =>
-  filters.length > 0 ? filters.some((word) => file.includes(word)) : suites.includes(suiteOf(file)),
+  filters.length > 0 ? selected.has(file) : suites.includes(suiteOf(file)),
 );
 
 if (files.length === 0) {

@@ -1,4 +1,5 @@
-// Other projects' test data stays out of the repository. CONTRIBUTING.md describes the directory.
+// Other projects' test data stays out of the repository.
+// docs/internals/test-programs.md describes the directory.
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 

@@ -1,10 +1,12 @@
-// Seeded mutation of valid inputs. FUZZ_RUNS and FUZZ_SEED select a longer or a different run.
+// Seeded mutation of valid inputs.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "#test/seeded-random.ts";
+import { firstSeed, seedCount } from "#test/seeds.ts";
 
-const RUNS = Number(process.env.FUZZ_RUNS ?? 400);
-const SEED = Number(process.env.FUZZ_SEED ?? 1);
+const RUNS = seedCount(400, "FUZZ_RUNS");
+const SEED = firstSeed("FUZZ_SEED");
 /** CPU time, so that a busy machine does not fail the test. Inputs stay below about 100 KB. */
 const MAX_CPU_MS = 5000;
 const MEASURABLE_MS = 150;

@@ -1,5 +1,6 @@
-// Starts three empty nodes together and kills them at seeded random times. COFFER_SEEDS sets the count.
+// Starts three empty nodes together and kills them at seeded random times.
 // Every fifth seed uses PostgreSQL as shared storage.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
@@ -13,6 +14,7 @@ import {
 import { startNodes } from "#test/cluster/start-cluster.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
 import { seededRandom } from "#test/seeded-random.ts";
+import { seedsToTry } from "#test/seeds.ts";
 import { until } from "#test/until.ts";
 
 const MOUNTS = 40;
@@ -29,7 +31,7 @@ const mounts = Array.from({ length: MOUNTS }, (_, at) =>
 );
 const config = selfInitConfig(mounts.join(""));
 
-for (let seed = 1; seed <= Number(process.env.COFFER_SEEDS ?? 5); seed++) {
+for (const seed of seedsToTry(5)) {
   test(`seed ${seed}: random kills during the first start leave one fully configured cluster`, async () => {
     const random = seededRandom(seed);
     await using database = seed % 5 === 0 && !postgresqlMissing() ? await Postgresql.start() : undefined;

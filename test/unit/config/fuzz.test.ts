@@ -1,13 +1,16 @@
 // Every file, however damaged, leads to a decision: no exception, every problem in one line.
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { ALL_STANZAS } from "#config/all-stanzas.ts";
+import { seedsToTry } from "#test/seeds.ts";
 import { Dice } from "../lib/base/hcl/generated-document.ts";
 import { decide, lines } from "./decide.ts";
 
-const RUNS = Number(process.env.CONFIG_FUZZ_RUNS ?? 1500);
+const SEEDS = seedsToTry(1500, "CONFIG_FUZZ_RUNS");
+const RUNS = SEEDS.length;
 const SAMPLES = ["cluster-node.hcl", "cluster-node.json", "sanitized.hcl"].map((name) =>
   readFileSync(join(import.meta.dirname, "testdata", name), "utf8"),
 );
@@ -60,7 +63,7 @@ function check(text: string, seed: number): boolean {
 
 test(`${RUNS} samples with a few characters changed`, () => {
   let readable = 0;
-  for (let seed = 1; seed <= RUNS; seed++) {
+  for (const seed of SEEDS) {
     const dice = new Dice(seed);
     let text = SAMPLES[dice.roll(SAMPLES.length)] ?? "";
     for (let edits = 1 + dice.roll(3); edits > 0; edits--) {
@@ -75,7 +78,7 @@ test(`${RUNS} samples with a few characters changed`, () => {
 
 test(`${RUNS} files of known keys with values of any kind, in any block`, () => {
   let readable = 0;
-  for (let seed = 1; seed <= RUNS; seed++) {
+  for (const seed of SEEDS) {
     const dice = new Dice(seed);
     const text = Array.from({ length: 1 + dice.roll(4) }, () => {
       const body = Array.from({ length: dice.roll(6) }, (_, index) => {

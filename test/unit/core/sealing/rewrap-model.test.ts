@@ -1,5 +1,6 @@
 // Seeded histories of three nodes and up to two KMSs, in which events also interrupt calls to a seal. A key that
 // could unseal the cluster still can until it is retired, and a leader gives each reachable key a copy.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
@@ -15,9 +16,10 @@ import type { SealMember, SealPurpose, UnwrapOutcome, WrapOutcome } from "#seals
 import { SealSet } from "#seals/seal-set.ts";
 import { GuardedNode } from "#test/core-harness/guarded-node.ts";
 import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
+import { seedsToTry } from "#test/seeds.ts";
 import { untilAborted, WatchedNode } from "./watched-node.ts";
 
-const SEEDS = Number(process.env.REWRAP_SEEDS ?? 20);
+const SEEDS = seedsToTry(20, "REWRAP_SEEDS");
 const STEPS = 40;
 
 /** A KMS, and a backup of each key that it ever had. A key includes its versions. */
@@ -232,7 +234,7 @@ class History {
 }
 
 test("every unretired key unseals, whatever happens to the KMSs and the nodes", async () => {
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const history = new History(await GuardedNode.initialised(), seed);
     await history.run().catch((cause: Error) => {
       throw new Error(`seed ${seed}: ${cause.message}, after:\n${history.steps.join("\n")}`, { cause });

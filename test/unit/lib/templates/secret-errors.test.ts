@@ -1,4 +1,5 @@
 // Once a template has read a secret, its errors contain only constants and text of its source.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { renderData } from "#lib/templates/data-template.ts";
@@ -9,6 +10,7 @@ import { SPRIG_RANDOM } from "#lib/templates/functions/sprig/random.ts";
 import type { TemplatePorts } from "#lib/templates/ports.ts";
 import { Template } from "#lib/templates/template.ts";
 import { seededRandom } from "#test/seeded-random.ts";
+import { firstSeed } from "#test/seeds.ts";
 import { secretResponse } from "#test/templates/fake-responses.ts";
 
 const OMITTED = " (details are omitted because they could contain a secret)";
@@ -44,7 +46,7 @@ const operatorError = (action: string, secret: string): string =>
     renderData(`{{ $s := .value }}{{ ${action} }}`, JSON.stringify({ value: secret }), { name: "a" }),
   );
 
-const random = seededRandom(Number(process.env.FUZZ_SEED ?? 1));
+const random = seededRandom(firstSeed("FUZZ_SEED"));
 const pick = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
 /** No message or template contains three of these letters or digits in a row. */
 const drawn = (alphabet: string, length: number): string =>

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { ChaosCluster } from "#test/raft-core/chaos-cluster.ts";
+import { firstSeed, seedCount } from "#test/seeds.ts";
 
-const seeds = Number(process.env.RAFT_CHAOS_SEEDS ?? 40);
-const first = Number(process.env.RAFT_CHAOS_FIRST ?? 1);
+const USUAL_SEEDS = 40;
+const seeds = seedCount(USUAL_SEEDS, "RAFT_CHAOS_SEEDS");
+const first = firstSeed("RAFT_CHAOS_FIRST");
 
 describe("a cluster to which everything happens", () => {
   for (const reconfigure of [false, true]) {
@@ -25,7 +27,7 @@ describe("a cluster to which everything happens", () => {
       );
       assert.ok(totals.crashes > seeds && totals.snapshots > 0, JSON.stringify(totals));
       assert.equal(totals.changes > seeds, reconfigure, JSON.stringify(totals));
-      if (process.env.RAFT_CHAOS_SEEDS !== undefined) console.log(totals);
+      if (seeds !== USUAL_SEEDS) console.log(totals);
     });
   }
 });

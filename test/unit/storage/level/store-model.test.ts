@@ -9,8 +9,9 @@ import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { LevelStore, type LevelStoreOptions } from "#storage/level/level-store.ts";
 import { findSplitKeys } from "#storage/level/split-keys.ts";
 import { StoreModel } from "#test/level/store-model.ts";
+import { firstSeed } from "#test/seeds.ts";
 
-const SEED = Number(process.env.STORE_SEED ?? 1);
+const SEED = firstSeed("STORE_SEED");
 const ROUNDS = 3;
 const BATCHES = 300;
 const READER = new URL("../../../support/level/model-reader.ts", import.meta.url);

@@ -1,13 +1,15 @@
 // Seeded histories of rekeys and root generations on three nodes, with leader changes, seals, restores and failed
 // commits. Exactly one set of keys works, and only that set authorizes the next one or a root token.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Write } from "#storage/kv-store.ts";
+import { seedsToTry } from "#test/seeds.ts";
 import { CustodyCluster, enter, type Keys, rekeyTo, SEAL_KINDS, type SealKind } from "./custody-cluster.ts";
 
-const SEEDS = Number(process.env.COFFER_SEEDS ?? 10);
+const SEEDS = seedsToTry(10);
 const STEPS = 60;
 
 /** What the operators know of a rekey. They keep it after the cluster has dropped the rekey. */
@@ -194,7 +196,7 @@ class History {
 
 for (const kind of SEAL_KINDS) {
   test(`${kind} seal: exactly one set of keys works, and only it authorizes`, async () => {
-    for (let seed = 1; seed <= SEEDS; seed++) {
+    for (const seed of SEEDS) {
       const history = new History(await CustodyCluster.start(kind), kind, seed);
       await history.run().catch((cause: Error) => {
         throw new Error(`seed ${seed}: ${cause.message}, after:\n${history.steps.join("\n")}`, { cause });

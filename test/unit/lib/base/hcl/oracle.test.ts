@@ -1,15 +1,18 @@
 // Our parser against Go's HCL 1 (js-hcl-parser), by the JSON that each makes of a text.
+
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test } from "node:test";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
+import { seedsToTry } from "#test/seeds.ts";
 import { generateHcl, generateJson } from "./generated-document.ts";
 import { flattenJson, jsonShape } from "./json-shape.ts";
 import { oracleRejectsSyntax, oracleShape } from "./oracle.ts";
 
 const CORPUS = join(import.meta.dirname, "testdata");
-const RUNS = Number(process.env.HCL_ORACLE_RUNS ?? 400);
+const SEEDS = seedsToTry(400, "HCL_ORACLE_RUNS");
+const RUNS = SEEDS.length;
 
 /** Through JSON, so that -0, prototypes and key order do not count. */
 function ours(text: string): unknown {
@@ -35,7 +38,7 @@ describe("agreement with Go's HCL 1", () => {
   ] as const) {
     test(`on ${RUNS} generated ${language} documents`, () => {
       let compared = 0;
-      for (let seed = 1; seed <= RUNS; seed++) {
+      for (const seed of SEEDS) {
         const text = generate(seed);
         const actual = ours(text);
         const expected = oracleShape(text);
@@ -51,7 +54,7 @@ describe("agreement with Go's HCL 1", () => {
 
   test("a text that Go's parser rejects is rejected, when one character of a good one is lost", () => {
     let rejectedByBoth = 0;
-    for (let seed = 1; seed <= RUNS; seed++) {
+    for (const seed of SEEDS) {
       const whole = generateHcl(seed);
       if (whole === "") continue;
       const at = (seed * 7919) % whole.length;
