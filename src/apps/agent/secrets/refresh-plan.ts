@@ -1,5 +1,6 @@
 // Decides when a secret is renewed or read again.
 import { RENEWAL_FRACTION } from "#lib/client/renewal.ts";
+import { untilKeyRotationMs } from "#lib/client/rotated-key.ts";
 import { Dict } from "#lib/templates/values/value.ts";
 import type { VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
 import { numberAt } from "#lib/templates/vault/response.ts";
@@ -45,6 +46,10 @@ export function refreshPlan(
   if (response.kind === "secret" && response.isStatic) return withinInterval(lifeMs);
   const rotationMs = untilRotationMs(secret);
   if (rotationMs !== undefined) return { action: "read again", afterMs: rotationMs };
+  const keyMs = untilKeyRotationMs((name) => secret.data?.entries.get(name), nowMs);
+  // The role's schedule may change before then.
+  if (keyMs !== undefined && lifeMs === 0)
+    return { action: "read again", afterMs: Math.min(keyMs, rules.staticSecretIntervalMs) };
   const endingMs = secret.leaseId === "" ? untilEndMs(secret, nowMs) : lifeMs;
   if (endingMs <= 0) return withinInterval(unleasedTokenMs(secret) || lifeMs);
   return { action: "read again", afterMs: endingMs * dueFraction(rules, random) };

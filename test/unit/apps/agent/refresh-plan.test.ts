@@ -41,6 +41,18 @@ test("a password that the server rotates is read again right after that", () => 
   assert.deepEqual(refreshPlan(rotated, RULES, NOW), { action: "read again", afterMs: 60_000 });
 });
 
+const accessKey = (inMs: number, more = {}) =>
+  respond(JSON.stringify({ access_key: "…", expiration: new Date(NOW.nowMs + inMs).toISOString(), ...more }));
+
+test("a static role's access key is read again after its rotation, or after the interval", () => {
+  const waits = [60_000, 86_400_000, -60_000].map((inMs) => refreshPlan(accessKey(inMs), RULES, NOW).afterMs);
+  assert.deepEqual(waits, [65_000, 300_000, 5000]);
+});
+
+test("a cloud session is not mistaken for a rotated key", () => {
+  assert.equal(refreshPlan(accessKey(-1, { security_token: "…" }), RULES, NOW).afterMs, 300_000);
+});
+
 test("an AppRole secret ID is replaced before it expires", () => {
   assert.equal(refreshPlan(respond('{"secret_id": "…", "secret_id_ttl": 60}'), RULES, NOW).afterMs, 54_000);
 });

@@ -1,5 +1,6 @@
 // VaultDynamicSecret: dynamic credentials, or a static role's rotated password.
 import { type JsonObject, numberOf } from "#lib/client/json-text.ts";
+import { untilKeyRotationMs } from "#lib/client/rotated-key.ts";
 import { intervalMs, type SourceCall, type SourceResponse } from "./source.ts";
 import { transformed } from "./transformation.ts";
 
@@ -23,7 +24,8 @@ export async function readDynamicSecret(call: SourceCall): Promise<SourceRespons
   const data = envelope.data ?? {};
   const { leaseId: id, leaseDurationSeconds: duration, renewable, requestId: requestID } = envelope;
   const refreshMs = intervalMs(refreshAfter, "refreshAfter", undefined) || Number.POSITIVE_INFINITY;
-  const untilReadMs = Math.min(refreshMs, untilRotationMs(data) ?? Number.POSITIVE_INFINITY);
+  const keyMs = duration > 0 ? undefined : untilKeyRotationMs((name) => data[name], Date.now());
+  const untilReadMs = Math.min(refreshMs, untilRotationMs(data) ?? keyMs ?? Number.POSITIVE_INFINITY);
   const resyncAfterMs = dueAtMs === undefined ? untilReadMs : dueAtMs - Date.now();
   return {
     data: transformed(call, { fields: data, whole: data }),

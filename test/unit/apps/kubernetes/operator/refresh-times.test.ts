@@ -45,6 +45,12 @@ test("a rotated password is read again when it is due, or after refreshAfter if 
   assert.equal(await resyncAfterMs(readDynamicSecret, { refreshAfter: "48h" }, account), HOUR_MS);
 });
 
+test("a static role's access key is read again after its rotation", async (t) => {
+  t.mock.method(Date, "now", () => 0);
+  const key = { access_key: "id", secret_key: "s", expiration: new Date(HOUR_MS).toISOString() };
+  assert.equal(await resyncAfterMs(readDynamicSecret, {}, key), HOUR_MS + 5000);
+});
+
 test("an expiryOffset that is longer than the validity does not replace the certificate forever", async () => {
   const expiration = Math.floor(Date.now() / 1000) + 3600;
   const dueMs = (expiryOffset: string) => resyncAfterMs(readCertificate, { expiryOffset }, { expiration });
