@@ -4,6 +4,8 @@
 //   --stages=a,b    runs only these stages of test/support/kubernetes/node/chart-operations.ts
 //   --released=REV  the commit of the previous version, for the stages upgrade and earlier-rollback
 //   --overview      runs docs/kubernetes/overview.md instead: a secret changes, and logins break
+//   --article       runs docs/kubernetes/eks.md instead, with MySQL and mocks of the clouds, and injects faults
+//   --checkout=DIR  with --article, tests the image, chart and programs of another checkout
 //   --pods=200      like --overview, and then starts so many pods concurrently
 //   --starts=50     instead self-initializes a cluster so many times, with random kills
 //   --stay          only starts the cluster with Coffer's images, until it is interrupted
@@ -14,7 +16,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve as resolvePath } from "node:path";
 import { parseArgs } from "node:util";
 import { COFFER_VERSION } from "#lib/base/version.ts";
 import { ContainerEngine } from "#test/containers/container-engine.ts";
@@ -43,7 +45,7 @@ function extractReleased(folder: string): void {
 
 async function importImages(shell: ClusterShell, folder: string): Promise<void> {
   const { IMAGE: current, RELEASED_IMAGE: released } = process.env;
-  const sources = new Map<string, string>(current === undefined ? [[IMAGE, "."]] : []);
+  const sources = new Map<string, string>(current === undefined ? [[IMAGE, values.checkout]] : []);
   if (needsReleased && released === undefined) {
     execFileSync("npm", ["ci"], { cwd: join(folder, "released") });
     sources.set("coffer:released", join(folder, "released"));
@@ -78,13 +80,13 @@ async function tryAll(shell: ClusterShell, folder: string, pods: number): Promis
 }
 
 /** In a separate process, because its clients need the cluster's network. */
-async function operateChart(shell: ClusterShell, folder: string): Promise<void> {
-  const program = join(import.meta.dirname, "../../test/support/kubernetes/node/chart-operations.ts");
-  const child = spawn(shell.entrance, [process.execPath, "--no-warnings", program, folder, ...stages], {
+async function runInside(shell: ClusterShell, file: string, ...words: readonly string[]): Promise<void> {
+  const program = join(import.meta.dirname, "../../test/support", file);
+  const child = spawn(shell.entrance, [process.execPath, "--no-warnings", program, ...words], {
     stdio: "inherit",
   });
   const [code] = await once(child, "exit");
-  if (code !== 0) throw new Error(`chart-operations.ts exited with ${code}`);
+  if (code !== 0) throw new Error(`${file} exited with ${code}`);
 }
 
 async function repeatStarts(shell: ClusterShell, rounds: number): Promise<void> {
@@ -106,6 +108,8 @@ const { values } = parseArgs({
   options: {
     stages: { type: "string" },
     overview: { type: "boolean" },
+    article: { type: "boolean" },
+    checkout: { type: "string", default: "." },
     starts: { type: "string" },
     released: { type: "string", default: RELEASED },
     stay: { type: "boolean" },
@@ -113,7 +117,8 @@ const { values } = parseArgs({
   },
 });
 const stages = values.stages?.split(",") ?? [];
-const isChart = !values.overview && values.pods === undefined && values.starts === undefined;
+const isChart =
+  !values.overview && !values.article && values.pods === undefined && values.starts === undefined;
 const needsReleased =
   isChart && (stages.length === 0 || stages.some((stage) => ["upgrade", "earlier-rollback"].includes(stage)));
 const folder = mkdtempSync(join(tmpdir(), "coffer-pasted-"));
@@ -129,7 +134,10 @@ const work = async (shell: ClusterShell): Promise<void> => {
   if (values.stay) say(`kubectl, helm and ctr work behind ${shell.entrance}, until you press Ctrl+C`);
   const run = (): Promise<void> => {
     if (values.starts !== undefined) return repeatStarts(shell, Number(values.starts));
-    return isChart ? operateChart(shell, folder) : tryAll(shell, folder, Number(values.pods ?? 0));
+    if (values.article)
+      return runInside(shell, "article/run-article.ts", folder, resolvePath(values.checkout));
+    if (isChart) return runInside(shell, "kubernetes/node/chart-operations.ts", folder, ...stages);
+    return tryAll(shell, folder, Number(values.pods ?? 0));
   };
   await Promise.race([interrupted, ...(values.stay ? [] : [run()])]);
 };

@@ -39,6 +39,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   "kubernetes/overview.md": "a cluster of Kubernetes",
   "kubernetes/tutorial.md": "npm test -- --kubernetes",
   "kubernetes/storage.md": "npm test -- --kubernetes",
+  "kubernetes/eks.md": "npm test -- --kubernetes --article",
   "kubernetes/csi.md": "a cluster of Kubernetes",
   "kubernetes/manifests.md": "a cluster of Kubernetes",
   "kubernetes/helm.md": "a cluster of Kubernetes",

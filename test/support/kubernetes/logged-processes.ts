@@ -12,6 +12,7 @@ const ENVIRONMENT = { KUBE_FEATURE_WatchListClient: "false" };
 
 interface Logged {
   readonly name: string;
+  readonly flags: Readonly<Record<string, string>>;
   readonly child: ChildProcess;
   readonly ended: Promise<void>;
   readonly log: string;
@@ -40,7 +41,16 @@ export class LoggedProcesses {
       child.once("exit", () => resolve());
       child.once("error", () => resolve());
     });
-    this.#all.push({ name: program, child, ended, log });
+    this.#all.push({ name: program, flags, child, ended, log });
+  }
+
+  async restart(program: string): Promise<void> {
+    for (const old of this.#all.filter(({ name }) => name === program)) {
+      this.#all.splice(this.#all.indexOf(old), 1);
+      old.child.kill("SIGKILL");
+      await old.ended;
+      this.run(program, old.flags);
+    }
   }
 
   /** Waits until `look` gives something. @throws Error with the end of its log when a program has ended */

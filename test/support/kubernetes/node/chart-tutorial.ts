@@ -19,19 +19,38 @@ kubectl label namespace vault pod-security.kubernetes.io/enforce=restricted`);
 
 /** @param title of one section; by default, all are run */
 export async function runSections(page: string, directory: string, title = ""): Promise<void> {
-  const sections = readFileSync(join(ROOT, "docs/kubernetes", page), "utf8")
+  const sections = textOf(page)
     .split(/^## /m)
     .slice(1)
     .filter((section) => section.startsWith(title));
   assert.ok(sections.length > 0, `${page} has no section ${title}`);
   for (const section of sections) {
-    for (const [, block = ""] of section.matchAll(/^```sh\n(.*?)^```$/gms)) {
-      const printed = await runBlock(block, directory);
-      for (const [, expected = ""] of block.matchAll(/# => (.*)/g))
-        assert.ok(printed.includes(expected), printed);
-    }
+    for (const block of blocksIn(section)) await block.run(directory);
     console.log(section.slice(0, section.indexOf("\n")));
   }
+}
+
+export interface PageBlock {
+  /** Runs the commands, and checks the output that the page shows. */
+  run(directory: string, adapt?: (script: string) => string): Promise<void>;
+}
+
+export function blocksOf(page: string): PageBlock[] {
+  return blocksIn(textOf(page));
+}
+
+function textOf(page: string): string {
+  return readFileSync(join(ROOT, "docs/kubernetes", page), "utf8");
+}
+
+function blocksIn(text: string): PageBlock[] {
+  return Array.from(text.matchAll(/^```sh\n(.*?)^```$/gms), ([, block = ""]) => ({
+    async run(directory, adapt = (script) => script) {
+      const printed = await runBlock(adapt(block), directory);
+      for (const [, expected = ""] of block.matchAll(/# => (.*)/g))
+        assert.ok(printed.includes(expected), printed);
+    },
+  }));
 }
 
 export function runBlock(block: string, directory: string): Promise<string> {

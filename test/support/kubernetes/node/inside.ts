@@ -7,6 +7,7 @@ import { ControlPlane, SERVICE_ADDRESSES } from "../control-plane.ts";
 import { LoggedProcesses } from "../logged-processes.ts";
 import { BUSYBOX_IMAGE, busyboxImage } from "./busybox-image.ts";
 import { cgroupFolders, cgroupName } from "./cgroups.ts";
+import { offerKubeletRestart } from "./kubelet-restart.ts";
 import { ServiceNames } from "./service-names.ts";
 
 const ADDRESS = "10.86.0.1";
@@ -160,6 +161,7 @@ prepareNetwork();
 run("mount --make-rshared /");
 const [plane] = await Promise.all([ControlPlane.start({ folder, address: ADDRESS }), startContainerd()]);
 startKubelet(plane.kubeconfig);
+offerKubeletRestart(folder, processes);
 using _names = startNames(plane);
 await plane.apply(volumes());
 await processes.soon("the node", () => plane.kubectl("wait --for condition=Ready node/node --timeout 1s"));

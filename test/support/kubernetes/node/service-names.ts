@@ -8,6 +8,10 @@ import {
 } from "#integrations/kubernetes/call-kubernetes.ts";
 
 const NAME = /^(?:([^.]+)\.)?([^.]+)\.([^.]+)\.svc\.cluster\.local$/;
+const OTHER_NAME = /^[a-z0-9.-]+\.com$/;
+/** The Services in this namespace also stand for names outside of the cluster. */
+export const OUTSIDE = "outside";
+export const outsideService = (host: string): string => host.replaceAll(".", "-");
 const [OK, FAILED, NO_SUCH_NAME] = [0, 2, 3];
 const ADDRESS_TYPE = 1;
 /** Also how long clients may keep a response. Hundreds of pods that start ask for the same name. */
@@ -90,7 +94,8 @@ export class ServiceNames implements Disposable {
   }
 
   async #addressesOf(name: string): Promise<readonly string[] | undefined> {
-    const [, pod, service = "", namespace = ""] = NAME.exec(name) ?? [];
+    const inCluster = OTHER_NAME.test(name) ? `${outsideService(name)}.${OUTSIDE}.svc.cluster.local` : name;
+    const [, pod, service = "", namespace = ""] = NAME.exec(inCluster) ?? [];
     if (service === "") return undefined;
     const found = await this.#read<Service>(`/api/v1/namespaces/${namespace}/services/${service}`);
     if (found === undefined) return undefined;
