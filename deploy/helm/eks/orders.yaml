@@ -7,7 +7,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata: { name: orders-agent, namespace: default }
 data:
-  # The last entry ends with a comma, so read the file as YAML.
+  # These delimiters do not conflict with Helm's. The last entry ends with a comma, so read the file as YAML.
   secrets.tmpl: |
     {
     [[ range secrets "shop/metadata/orders/" ]]
@@ -20,6 +20,7 @@ data:
     aws_access_key_id = {{ .Data.access_key }}
     aws_secret_access_key = {{ .Data.secret_key }}
     {{- end }}
+  # The init container must exit after it has written the files.
   config-init.hcl: |
     exit_after_auth = true
     auto_auth {

@@ -1,4 +1,10 @@
-# The cluster of docs/kubernetes/eks.md. Change the role, the database's address, the region and the key.
+# The cluster of docs/kubernetes/eks.md. Change the role, the database's address, the region and the key. You need:
+#
+# - An IAM role that trusts the service account vault/vault (IRSA). It needs kms:Encrypt and kms:Decrypt on the key,
+#   and the permissions for static roles in docs/secrets/aws.md on the application's IAM user, `orders`.
+# - A MySQL account with CREATE, SELECT, INSERT, UPDATE and DELETE on vault.*.
+# - The files mysql-ca.pem, mysql-password and pipeline-password. The passwords must not end with a line break.
+# - A default storage class.
 server:
   serviceAccount:
     annotations: { eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/coffer" }

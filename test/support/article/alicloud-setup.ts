@@ -74,7 +74,7 @@ export async function runOnAliCloud(checkout: string, say: (line: string) => voi
     await application.finish();
     assert.ok(!ram.keys.has(FIRST_ROOT_KEY), "the first root key was not deleted");
   } catch (error) {
-    say(`${cluster.output}\n=== agent\n${agent.output.slice(-4000)}`);
+    say(`${cluster.output}\n=== agent\n${agent.output.replace(/^.*wrote: .*secrets.yaml\n/gm, "")}`);
     throw error;
   } finally {
     await agent.end("SIGTERM");

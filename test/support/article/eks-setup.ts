@@ -49,7 +49,7 @@ export async function runOnEks(options: EksOptions): Promise<void> {
 const DIAGNOSIS = `set +e; exec 2>&1
 kubectl get pods -A
 for pod in ${PODS.join(" ")}; do echo "=== $pod"; kubectl -n vault logs $pod | grep -v '^{' | tail -40; done
-echo "=== agent"; kubectl -n default logs deploy/orders --all-containers --tail=40; true`;
+echo "=== agent"; kubectl -n default logs deploy/orders --all-containers | grep -v 'wrote: .*secrets.yaml' | tail -40`;
 
 async function followGuide({ directory, checkout, mysql, say }: EksOptions, aws: MockAws): Promise<void> {
   mkdirSync(join(directory, "deploy/helm"), { recursive: true });
@@ -91,7 +91,7 @@ async function breakThings({ mysql, say }: EksOptions, aws: MockAws): Promise<vo
     writer: pipeline,
     say,
   });
-  const containers = () => run(`kubectl -n default get pod ${first} -o jsonpath='{..containerID}'`);
+  const containers = () => run(`kubectl -n default get pod ${first} -o jsonpath='{.status.containerStatuses[*].containerID}'`);
   const before = await containers();
 
   await application.survives("delete the leader", async () => {
@@ -180,6 +180,8 @@ async function interruptKms(aws: MockAws, application: WatchedApplication): Prom
   const pod = await eventually("a leader", () => release.leader());
   await release.kubectl(`delete pod ${pod} --grace-period=1`);
   await release.started(pod);
+  const hasTried = async () => (await release.kubectl(`logs ${pod}`)).includes("cannot unseal automatically");
+  await eventually(`${pod} to call the KMS`, hasTried);
   await application.receivesSecret();
   const status = await release.kubectl(`exec ${pod} -- vault status -format=json || [ $? -eq 2 ]`);
   assert.equal(JSON.parse(status).sealed, true, `${pod} unsealed without the KMS`);

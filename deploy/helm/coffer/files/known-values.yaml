@@ -141,7 +141,8 @@ server:
     # Route only to the active node. Otherwise standbys serve or forward requests.
     activeService: true
   serviceAccount:
-    # An account that the servers use instead of the chart's own. The chart still grants its permissions.
+    # An account that the servers use instead of the chart's own, such as one that has a cloud role. The chart still grants its permissions.
+    # If you change it in a running release, each pod loses access to the Kubernetes API until the rollout replaces it.
     existingName: ""
     annotations: {}
   # Allow the server to use the TokenReview API, for the Kubernetes auth method.

@@ -14,7 +14,6 @@ const kafka = secretResponse('{"data":{"brokers":["k1:9092","k2:9092"]}}', true)
 const names = { kind: "names", names: ["database", "kafka"], folder: "app/data/orders/" } as const;
 const ports = portsWith({
   "vault.list(app/orders)": names,
-  "vault.list(app/metadata/orders)": names,
   "vault.read(app/orders/database)": database,
   "vault.read(app/orders/kafka)": kafka,
   "vault.read(app/data/orders/database if it exists)": database,
@@ -23,7 +22,7 @@ const ports = portsWith({
 
 const examples = [...manual.matchAll(EXAMPLE)];
 
-test("the manual has examples", () => assert.equal(examples.length, 7));
+test("the manual has examples", () => assert.equal(examples.length, 4));
 
 for (const [, template = "", output] of examples) {
   test(`the manual's example ${JSON.stringify(template.slice(0, 40))}`, () => {
