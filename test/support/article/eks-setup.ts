@@ -91,7 +91,8 @@ async function breakThings({ mysql, say }: EksOptions, aws: MockAws): Promise<vo
     writer: pipeline,
     say,
   });
-  const containers = () => run(`kubectl -n default get pod ${first} -o jsonpath='{.status.containerStatuses[*].containerID}'`);
+  const containers = () =>
+    run(`kubectl -n default get pod ${first} -o jsonpath='{.status.containerStatuses[*].containerID}'`);
   const before = await containers();
 
   await application.survives("delete the leader", async () => {

@@ -110,7 +110,11 @@ export class MysqlPair implements AsyncDisposable {
     assert.equal(Number(waited?.timedOut), 0, "the replica does not follow its source");
     await replica.query("STOP REPLICA");
     await delay(LAG_MS);
-    assert.notEqual(await executed(this.#source.mysql), await executed(replica), "the replica misses nothing");
+    assert.notEqual(
+      await executed(this.#source.mysql),
+      await executed(replica),
+      "the replica misses nothing",
+    );
     await this.#source.vanish();
     await delay(SILENCE_MS);
     await replica.query("RESET REPLICA ALL");
