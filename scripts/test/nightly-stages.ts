@@ -1,5 +1,6 @@
 // The stages of `npm run nightly`. The release profile has every kind, with fewer seeds, rounds or minutes.
 import { spawnSync } from "node:child_process";
+import { MYSQLD } from "#test/databases/mysql.ts";
 import { missingExternalData } from "#test/external-data.ts";
 import { missingForCluster } from "#test/kubernetes/node/whole-cluster.ts";
 import type { Stage } from "./stages.ts";
@@ -29,6 +30,7 @@ export function stagesOf(profile: Profile): Stage[] {
     stage("released-tests", "npm test -- --released", noData),
     stage("kubernetes", `npm test -- --kubernetes${forRelease(`--stages=${CHART_STAGES}`)}`, noCluster),
     stage("kubernetes-overview", "npm test -- --kubernetes --overview", noCluster),
+    stage("kubernetes-article", "npm test -- --kubernetes --article", noCluster ?? missing(MYSQLD)),
     stage("kubernetes-starts", `npm test -- --kubernetes --starts=${size(10, 1)}`, noCluster),
     // Rollouts spend much of their time waiting.
     ...beside("kubernetes", [

@@ -5,7 +5,7 @@ import { missing } from "./database-process.ts";
 import { type Flavor, MysqlFamily } from "./mysql-family.ts";
 
 /** Never the one on the path, which is MariaDB on Debian. */
-const MYSQLD = join(homedir(), ".cache/coffer-tests/mysql/bin/mysqld");
+export const MYSQLD = join(homedir(), ".cache/coffer-tests/mysql/bin/mysqld");
 
 export const mysqlMissing = (): string | false => missing(MYSQLD);
 
