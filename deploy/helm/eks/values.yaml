@@ -9,6 +9,8 @@ server:
   serviceAccount:
     annotations: { eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/coffer" }
   ha:
+    # Lets clients in other namespaces follow redirects.
+    apiAddr: "https://$(VAULT_K8S_POD_NAME).vault-internal.vault.svc:8200"
     raft:
       # Despite its name, this value can select any storage backend.
       config: |

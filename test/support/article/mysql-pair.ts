@@ -11,12 +11,7 @@ import { addAddress, publish } from "./outside-names.ts";
 
 export const MYSQL_PASSWORD = "password-of-coffer";
 const HOST = "db.example.com";
-const OPTIONS = [
-  "--gtid-mode=ON",
-  "--enforce-gtid-consistency=ON",
-  "--innodb-flush-log-at-trx-commit=1",
-  "--sync-binlog=1",
-];
+const OPTIONS = ["--gtid-mode=ON", "--enforce-gtid-consistency=ON"];
 /** The replica misses the writes of this time. */
 const LAG_MS = 4000;
 /** Longer than the deadline of Coffer's statements. */
