@@ -23,8 +23,10 @@ export async function readDynamicSecret(call: SourceCall): Promise<SourceRespons
   });
   const data = envelope.data ?? {};
   const { leaseId: id, leaseDurationSeconds: duration, renewable, requestId: requestID } = envelope;
-  const refreshMs = intervalMs(refreshAfter, "refreshAfter", undefined) || Number.POSITIVE_INFINITY;
-  const keyMs = duration > 0 ? undefined : untilKeyRotationMs((name) => data[name], Date.now());
+  const keyMs = writes || duration > 0 ? undefined : untilKeyRotationMs((name) => data[name], Date.now());
+  // No event reports that a role's period was shortened, after which its key is disabled early.
+  const defaultMs = keyMs === undefined ? Number.POSITIVE_INFINITY : call.kvRefreshMs;
+  const refreshMs = intervalMs(refreshAfter, "refreshAfter", undefined) || defaultMs;
   const untilReadMs = Math.min(refreshMs, untilRotationMs(data) ?? keyMs ?? Number.POSITIVE_INFINITY);
   const resyncAfterMs = dueAtMs === undefined ? untilReadMs : dueAtMs - Date.now();
   return {

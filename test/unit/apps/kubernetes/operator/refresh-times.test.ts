@@ -45,10 +45,20 @@ test("a rotated password is read again when it is due, or after refreshAfter if 
   assert.equal(await resyncAfterMs(readDynamicSecret, { refreshAfter: "48h" }, account), HOUR_MS);
 });
 
+const KEY = { access_key: "id", secret_key: "s", expiration: new Date(HOUR_MS).toISOString() };
+
 test("a static role's access key is read again after its rotation", async (t) => {
   t.mock.method(Date, "now", () => 0);
-  const key = { access_key: "id", secret_key: "s", expiration: new Date(HOUR_MS).toISOString() };
-  assert.equal(await resyncAfterMs(readDynamicSecret, {}, key), HOUR_MS + 5000);
+  assert.equal(await resyncAfterMs(readDynamicSecret, { refreshAfter: "48h" }, KEY), HOUR_MS + 5000);
+});
+
+test("a static role's access key is also read meanwhile, because its period may be shortened", async (t) => {
+  t.mock.method(Date, "now", () => 0);
+  assert.equal(await resyncAfterMs(readDynamicSecret, {}, KEY), 60_000);
+});
+
+test("a write that creates an access key is not repeated", async () => {
+  assert.equal(await resyncAfterMs(readDynamicSecret, { requestHTTPMethod: "POST" }, KEY), undefined);
 });
 
 test("an expiryOffset that is longer than the validity does not replace the certificate forever", async () => {
