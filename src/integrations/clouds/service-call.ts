@@ -1,6 +1,7 @@
 // Calls a cloud service, and retries transient failures as the vendors' clients do: three attempts, each
 // signed again, with randomized exponential backoff that honors throttling and Retry-After.
 import type { Pause } from "#lib/base/clock.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
 import {
   EgressError,
@@ -15,6 +16,8 @@ export interface CloudContext {
   readonly pause: Pause;
   /** For the date of signatures; may differ from the service's. */
   readonly wallMs: () => number;
+  /** Reports fallbacks. */
+  readonly logger?: Logger;
 }
 
 /** An error response of the service. */

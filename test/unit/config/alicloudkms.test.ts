@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { aliCloudCredentialSource } from "#integrations/clouds/alicloud/alicloud-credentials.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { EgressError, type EgressExchange } from "#sdk/logical/egress.ts";
+import { recordingLogger } from "#test/recording-logger.ts";
 import { accept, decide, lines, MINIMAL } from "./decide.ts";
 
 const KEY = { ALICLOUD_ACCESS_KEY: "LTAIFIRST", ALICLOUD_SECRET_KEY: "first-secret" };
@@ -35,7 +36,7 @@ const VPC_HOST = "sts-vpc.cn-hangzhou.aliyuncs.com";
 const PUBLIC_HOST = "sts.cn-hangzhou.aliyuncs.com";
 
 /** @returns the host that issued the credentials of a pod with RRSA */
-async function issuer(reachable: readonly string[], block = ""): Promise<string> {
+async function issuer(reachable: readonly string[], block = "", logger = recordingLogger()): Promise<string> {
   const environment = {
     ALIBABA_CLOUD_ROLE_ARN: "acs:ram::1:role/pod",
     ALIBABA_CLOUD_OIDC_PROVIDER_ARN: "acs:ram::1:oidc-provider/ack",
@@ -51,7 +52,7 @@ async function issuer(reachable: readonly string[], block = ""): Promise<string>
     },
     close() {},
   };
-  const context = { egress, pause: async () => {}, wallMs: Date.now };
+  const context = { egress, pause: async () => {}, wallMs: Date.now, logger };
   return (await aliCloudCredentialSource(read(environment, block), context).obtain()).value.accessKeyId;
 }
 
@@ -59,6 +60,16 @@ test("a pod that cannot reach the VPC endpoint that ACK names keeps the public o
   assert.equal(await issuer([VPC_HOST, PUBLIC_HOST]), VPC_HOST);
   assert.equal(await issuer([PUBLIC_HOST]), PUBLIC_HOST);
   await assert.rejects(issuer([]), /sts-vpc.* is unreachable/);
+});
+
+test("the fallback to the public endpoint is logged", async () => {
+  const logger = recordingLogger();
+  await issuer([VPC_HOST], "", logger);
+  await issuer([PUBLIC_HOST], "", logger);
+  assert.deepEqual(
+    logger.lines.map(({ level, fields }) => [level, fields.reason]),
+    [["warn", `${VPC_HOST} is unreachable`]],
+  );
 });
 
 test("a VPC endpoint in the block is the only one that is used", async () => {

@@ -43,8 +43,11 @@ export class CredentialReader {
     const { credentials, config } = this.#settings;
     if (credentials) {
       // Loaded only if needed.
-      const { logInByCloud } = await import("./cloud-login.ts");
-      return { kind: "login", path, body: await logInByCloud(credentials, config) };
+      const { logInByCloud, withCloud } = await import("./cloud-login.ts");
+      const body = await logInByCloud(credentials, config, (task) =>
+        withCloud((context) => task({ ...context, logger: this.#logger })),
+      );
+      return { kind: "login", path, body };
     }
     const body: Record<string, string> = {};
     for (const field of AGENT_METHODS.get(type)?.fields ?? []) {

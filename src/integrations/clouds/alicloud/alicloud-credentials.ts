@@ -32,6 +32,10 @@ async function findCredentials(
   if (oidc) {
     return await assumeRole(oidc, stsEndpoint, context).catch(async (error: unknown) => {
       if (publicStsEndpoint === undefined || !(error instanceof EgressError)) throw error;
+      context.logger?.warn("the VPC endpoint of STS is unreachable; trying the public one", {
+        endpoint: publicStsEndpoint,
+        reason: error.message,
+      });
       return await assumeRole(oidc, publicStsEndpoint, context).catch((other: unknown) => {
         throw other instanceof EgressError ? error : other;
       });
