@@ -22,7 +22,7 @@ const ports = portsWith({
 
 const examples = [...manual.matchAll(EXAMPLE)];
 
-test("the manual has examples", () => assert.equal(examples.length, 4));
+test("the manual has examples", () => assert.equal(examples.length, 5));
 
 for (const [, template = "", output] of examples) {
   test(`the manual's example ${JSON.stringify(template.slice(0, 40))}`, () => {
