@@ -1,11 +1,18 @@
-# The cluster of docs/kubernetes/eks.md. Change the role, the database's address, the region and the key. You need:
+# The cluster of docs/kubernetes/eks.md. Change the image, the role, the database's address, the region and the key. You need:
 #
 # - An IAM role that trusts the service account vault/vault (IRSA). It needs kms:Encrypt and kms:Decrypt on the key,
 #   and the permissions for static roles in docs/secrets/aws.md on the application's IAM user, `orders`.
+# - That IAM user. Rotations delete the access keys that it already has.
 # - A MySQL account with CREATE, SELECT, INSERT, UPDATE and DELETE on vault.*.
 # - The files mysql-ca.pem, mysql-password and pipeline-password. The passwords must not end with a line break.
-# - A default storage class.
+#   For RDS, use the region's certificate bundle, and the endpoint's own name as the address.
+# - A default storage class, such as one of the EBS CSI driver.
+# - Security groups that let the control plane reach port 8080 of the injector's pods. Otherwise, pods start without an agent.
+image:
+  repository: coffer # such as 123456789012.dkr.ecr.eu-central-1.amazonaws.com/coffer
 server:
+  # Ends the renewals of deleted service accounts.
+  authDelegator: { readServiceAccounts: true }
   serviceAccount:
     annotations: { eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/coffer" }
   ha:
