@@ -4,8 +4,9 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { SealSettingError } from "#seals/seal.ts";
 import type { KeySources } from "#seals/static-key.ts";
-import { openStaticSeal, STATIC, type StaticSealSettings } from "#seals/static-seal.ts";
+import { openConfigured, openStaticSeal, STATIC, type StaticSealSettings } from "#seals/static-seal.ts";
 import { assertNoLeak } from "#test/assert-no-leak.ts";
+import { RecordingLogger } from "#test/core-harness/recording-logger.ts";
 import { nonceOfLocalBlob } from "#test/nonce-of-local-blob.ts";
 import { runSealContract } from "../../conformance/seal-contract.ts";
 
@@ -127,4 +128,12 @@ test("a rotation runs to its end: the blob wrapped again opens without the old k
   const alone = await open(next).unwrap(after.blob, "root-key");
   assert.ok(alone.kind === "unwrapped" && !alone.needsRewrap);
   assert.deepEqual(new Uint8Array(alone.secret.reveal()), utf8("root"));
+});
+
+test("a configured seal unwraps with its previous key", async () => {
+  const keyOf = (id: string, key: Uint8Array) => ({ id, key: { kind: "value", secret: Secret.ofText(key.toHex()) } as const });
+  const made = await open(current).wrap(Secret.ofText("secret"), "root-key");
+  const settings = { current: keyOf("2", NEWER_KEY), previous: keyOf("1", KEY) };
+  const seal = openConfigured(settings as Parameters<typeof openConfigured>[0], new RecordingLogger());
+  assert.equal(made.kind === "wrapped" && (await seal.unwrap(made.blob, "root-key")).kind, "unwrapped");
 });

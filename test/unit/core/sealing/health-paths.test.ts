@@ -169,3 +169,49 @@ test("a node of a site that follows passes the probes of a standby, and tells th
   const responding = aNode({ ...cut, respondsWithoutLeader: () => true });
   assert.equal((await read(responding, "health", "standbyok=true")).status, 200);
 });
+
+test("a node that is removed, replaced or not ready says so in its status and body", async () => {
+  const healthOf = async (state: Partial<NodePort>) => {
+    const { status, data = {} } = await read(aNode(state), "health", "standbyok=true");
+    return [status, data.removed_from_cluster, data.replication_dr_mode, data.not_ready];
+  };
+  assert.deepEqual(await healthOf({}), [200, undefined, "disabled", undefined]);
+  const removed = { removedFromCluster: () => true, isSealed: () => true };
+  assert.deepEqual(await healthOf(removed), [530, true, "unknown", undefined]);
+  assert.deepEqual(await healthOf({ isReplaced: () => true }), [472, undefined, "secondary", undefined]);
+  assert.deepEqual(await healthOf({ whyNotReady: () => "audit" }), [474, undefined, "disabled", "audit"]);
+});
+
+test("the health of the active node has Vault's fields, after a first try of the audit devices", async (t) => {
+  const tryFirstAudit = t.mock.fn(async () => {});
+  const leader = () => ({ ...STANDBY, isSelf: true });
+  const node = aNode({ facts: { vaultVersion: "1.2.3" } as NodePort["facts"], leader, tryFirstAudit });
+  const data = {
+    ...{ initialized: true, sealed: false, standby: false, performance_standby: false, enterprise: false },
+    ...{ replication_performance_mode: "disabled", replication_dr_mode: "disabled", version: "1.2.3" },
+    ...{ cluster_name: "c", cluster_id: "i", server_time_utc: 0, echo_duration_ms: 0, clock_skew_ms: 0 },
+    replication_primary_canary_age_ms: 0,
+  };
+  assert.deepEqual(await read(node, "health"), { status: 200, bare: true, data });
+  assert.equal(tryFirstAudit.mock.callCount(), 1);
+  for (const state of [{ isSealed: () => true }, { sealConfig: () => undefined }]) {
+    const { data: body = {} } = await read({ ...node, ...state, siteRole: () => "main" }, "health");
+    const shown = [body.sealed, body.standby, body.replication_performance_mode, body.last_wal];
+    assert.deepEqual(shown, [true, true, "unknown", undefined]);
+  }
+});
+
+test("only an unsealed node names the leader, and only the leader has an active time", async () => {
+  await assert.rejects(read(aNode({ isSealed: () => true }), "leader"), { code: "sealed" });
+  const { data = {}, bare } = await read(aNode({}), "leader");
+  assert.deepEqual([data.active_time, data.performance_standby, bare], ["0001-01-01T00:00:00Z", false, true]);
+  const leader = () => ({ ...STANDBY, isSelf: true });
+  assert.equal((await read(aNode({ leader }), "leader")).data?.active_time, "1970-01-01T00:00:00Z");
+});
+
+test("a disabled seal that fails does not make the node unhealthy", async () => {
+  const backends = [{ name: "old", failingForMs: 5, isDisabled: true }];
+  const node = aNode({ sealCondition: async () => ({ backends, hasWrappedAll: true }) });
+  const { data, bare } = await read(node, "seal-backend-status");
+  assert.deepEqual([data?.healthy, bare], [true, true]);
+});
