@@ -30,11 +30,13 @@ import { inItsNamespace, requireUnlocked } from "#core/mounts/namespaces/locate.
 import { NamespaceRemoval } from "#core/mounts/namespaces/namespace-removal.ts";
 import { LoginRenewals } from "#core/pipeline/login-renewals.ts";
 import { Pipeline } from "#core/pipeline/pipeline.ts";
+import type { SpaceForWrites } from "#core/pipeline/space-for-writes.ts";
 import { PasswordPolicies } from "#core/policies/passwords/password-policies.ts";
 import { Policies } from "#core/policies/policies.ts";
 import { quotasOfMounts } from "#core/quotas/mount-quotas.ts";
 import { RateLimits } from "#core/quotas/rate-limits.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
+import type { NodeRoutes } from "#core/router/node-routes.ts";
 import { Router } from "#core/router/router.ts";
 import { applyProgressOf } from "#core/state/consistent-reads.ts";
 import type { JobKind } from "#core/state/job-record.ts";
@@ -110,6 +112,9 @@ export class TestThread {
   readonly egressTask: LeaderTask;
   /** Tests add the names of members that run an earlier version. */
   readonly outdatedMembers: string[] = [];
+  /** The paths that this node serves while it is sealed, or for an unknown namespace. */
+  nodeRoutes: NodeRoutes | undefined;
+  space: SpaceForWrites = { level: "ample", fullDisk: "" };
   readonly #node: TestNode;
   readonly #options: ThreadOptions;
   readonly #proposer: Proposer;
@@ -332,7 +337,8 @@ export class TestThread {
         tokens: this.tokens,
       }),
       proposer: this.#proposer,
-      findNodeRoute: () => undefined,
+      findNodeRoute: (path) => this.nodeRoutes?.find(path),
+      spaceForWrites: () => this.space,
       isSealed: () => this.barrier.isSealed,
       ...applyProgressOf(status),
       hasDrSecondary: () => false,
