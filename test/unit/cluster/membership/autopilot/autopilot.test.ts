@@ -1,0 +1,117 @@
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { Autopilot, type AutopilotOptions } from "#cluster/membership/autopilot/autopilot.ts";
+import { changeAutopilot } from "#cluster/membership/autopilot/autopilot-config.ts";
+import { FAILOVER_KEYS_KEY } from "#cluster/membership/lineage/failover-signature.ts";
+import { MAIN_SITE_KEY, mainSiteRecord, SITE_MOVE_KEY, siteMoveRecord } from "#cluster/membership/main-site.ts";
+import { transact } from "../../../core/tokens/stage/token-state.ts";
+import { aLeader, type Described, PIN } from "../stage/a-leader.ts";
+
+const LEARNER = { isVoter: false };
+const [ZURICH, BERN] = [{ site: "zurich" }, { site: "bern", ...LEARNER }];
+
+async function aPilot(t: TestContext, described: Described[], readSize?: AutopilotOptions["readSize"]) {
+  const leader = await aLeader(...described);
+  const handOver = async (id: number) => void leader.changed.push(`hand over to ${id}`);
+  const autopilot = new Autopilot({ ...leader.parts, handOver, intervalMs: 2000, readSize });
+  /** Runs one round. @returns its changes, and the wait for the next one */
+  const round = async () => {
+    const scheduled = Promise.withResolvers<number>();
+    const timers = t.mock.method(globalThis, "setTimeout", (run: () => void, ms: number) => {
+      if (timers.mock.callCount() === 0) queueMicrotask(run);
+      else scheduled.resolve(ms);
+    });
+    autopilot.start();
+    const waitMs = await scheduled.promise;
+    timers.mock.restore();
+    await autopilot.stop();
+    return [...leader.changed.splice(0), waitMs];
+  };
+  return { ...leader, round, warnings: () => leader.core.logger.messages("warn") };
+}
+
+test("a healthy cluster is left alone, and a new member is promoted in short rounds", async (t) => {
+  const { round, members, warnings } = await aPilot(t, [{}, {}, { ...LEARNER, wantsVote: false }]);
+  assert.deepEqual(await round(), [2000]);
+  Object.assign(members[2] ?? {}, { wantsVote: true });
+  assert.deepEqual([await round(), warnings()], [["add-voter 3", 100], []]);
+});
+
+test("a standby and a sealed node change nothing", async (t) => {
+  for (const stop of ["stepDown", "seal"] as const) {
+    const reported = { nodeId: "", site: "zurich", clusterAddr: "a:1", forwardingAddr: "a:1", pins: [PIN] };
+    const { core, round, warnings } = await aPilot(t, [ZURICH, { ...ZURICH, ...LEARNER, reported }]);
+    if (stop === "seal") core.node.seal();
+    else core.consensus.stepDown();
+    assert.deepEqual([(await round()).length, warnings()], [1, []]);
+  }
+});
+
+test("a dead member is removed only once the cleanup is enabled", async (t) => {
+  const { core, round, stored } = await aPilot(t, [{}, {}, {}, { heardMsAgo: 86_400_000 }]);
+  assert.deepEqual(await round(), [2000]);
+  await transact(core, (transaction) => changeAutopilot(transaction, { cleansUpDeadServers: true, minQuorum: 3 }));
+  assert.deepEqual([await round(), stored(4)?.removedAtMs], [["remove 4", 2000], core.clock.logTimeMs()]);
+});
+
+test("the leader's site is recorded once, with the failover key, and other sites get no vote", async (t) => {
+  const { core, round } = await aPilot(t, [ZURICH, BERN]);
+  assert.deepEqual([await round(), await round()], [["update 1", "update 1", 2000], [2000]]);
+  assert.equal(core.thread.cache.read(mainSiteRecord, MAIN_SITE_KEY).value?.site, "zurich");
+  assert.ok(core.store.get(FAILOVER_KEYS_KEY));
+});
+
+test("a site record that a restore has made unreadable is deleted", async (t) => {
+  const { core, round } = await aPilot(t, [ZURICH]);
+  await round();
+  const writes = [{ key: SITE_MOVE_KEY, value: core.thread.barrier.encrypt("other", Uint8Array.of(1)) }];
+  await core.consensus.propose({ id: core.node.nextId(), epoch: core.thread.barrier.epoch, checks: [], writes });
+  assert.deepEqual([await round(), core.store.get(SITE_MOVE_KEY)], [["update 1", 2000], undefined]);
+  assert.ok(core.store.get(MAIN_SITE_KEY));
+});
+
+test("a move waits for the site, promotes a node, hands over, and then moves the other votes", async (t) => {
+  for (const [described, expected] of [
+    [[ZURICH, { ...BERN, isSealed: true }], [100]],
+    [[ZURICH, BERN], ["add-voter 2", "update 1", 2000]],
+    [[ZURICH, { ...BERN, isVoter: true }], ["hand over to 2", 100]],
+    [[{ ...BERN, isVoter: true }, ZURICH], ["add-learner 2", "update 1", 2000]],
+    [[{ ...BERN, isVoter: true }], ["update 1", "update 1", 2000]],
+  ] as const) {
+    const { core, round, warnings } = await aPilot(t, [...described]);
+    await transact(core, (transaction) => transaction.write(siteMoveRecord, SITE_MOVE_KEY, { to: "bern", sinceMs: 0 }));
+    assert.deepEqual([await round(), warnings()], [expected, []]);
+    const isSettled = described[0].site === "bern";
+    assert.deepEqual([MAIN_SITE_KEY, SITE_MOVE_KEY].map((key) => core.store.get(key) !== undefined), [isSettled, !isSettled]);
+  }
+});
+
+test("a member's record follows its report, except to the name of another member", async (t) => {
+  const reportOf = (nodeId: string) => ({ reported: { nodeId, site: undefined, clusterAddr: "a:1", forwardingAddr: "a:1", pins: [PIN] } });
+  const { round, stored, warnings } = await aPilot(t, [{}, reportOf("coffer-0"), reportOf("renamed")]);
+  assert.deepEqual([await round(), await round(), await round()], [["update 2", 2000], ["update 3", 2000], [2000]]);
+  assert.deepEqual([stored(2)?.nodeId, stored(2)?.clusterAddr, stored(3)?.nodeId, warnings().length], ["coffer-1", "a:1", "renamed", 1]);
+});
+
+test("scaling down demotes a departing member, and removes it after its drain if the count is current", async (t) => {
+  let replicas: number | undefined = 2;
+  const readSize = async () => ({ name: "coffer", replicas: replicas ?? assert.fail("denied") });
+  const { core, round, members, stored, warnings } = await aPilot(t, [{}, {}, {}], readSize);
+  const after = (ms: number) => {
+    core.clock.tick(ms);
+    return round();
+  };
+  assert.deepEqual(await round(), ["add-learner 3", 2000]);
+  Object.assign(members[2] ?? {}, LEARNER);
+  assert.deepEqual(await after(7000), [2000]);
+  replicas = undefined;
+  assert.deepEqual([await after(1000), await after(1000), warnings().length], [[2000], [2000], 1]);
+  replicas = 2;
+  assert.deepEqual([await after(999), await after(1)], [[2000], ["remove 3", 100]]);
+  assert.ok(stored(3)?.removedAtMs);
+});
+
+test("a departing leader hands over before it is demoted", async (t) => {
+  const { round } = await aPilot(t, [{ nodeId: "coffer-2" }, { nodeId: "coffer-0" }], async () => ({ name: "coffer", replicas: 1 }));
+  assert.deepEqual(await round(), ["hand over to 2", 2000]);
+});
