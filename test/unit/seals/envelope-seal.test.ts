@@ -34,7 +34,10 @@ test("a KMS that decrypts to other bytes wraps nothing, and unwraps nothing", as
   for (const length of [32, 31]) {
     const { kms, wrap, unwrap } = await aSeal();
     kms.decrypt = async () => new Uint8Array(length).fill(1);
-    assert.deepEqual(await wrap(), { kind: "unreachable", reason: "the KMS failed an encrypt-decrypt round trip" });
+    assert.deepEqual(await wrap(), {
+      kind: "unreachable",
+      reason: "the KMS failed an encrypt-decrypt round trip",
+    });
     assert.equal((await unwrap()).kind, "wrong-key");
   }
 });

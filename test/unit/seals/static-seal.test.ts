@@ -131,7 +131,10 @@ test("a rotation runs to its end: the blob wrapped again opens without the old k
 });
 
 test("a configured seal unwraps with its previous key", async () => {
-  const keyOf = (id: string, key: Uint8Array) => ({ id, key: { kind: "value", secret: Secret.ofText(key.toHex()) } as const });
+  const keyOf = (id: string, key: Uint8Array) => ({
+    id,
+    key: { kind: "value", secret: Secret.ofText(key.toHex()) } as const,
+  });
   const made = await open(current).wrap(Secret.ofText("secret"), "root-key");
   const settings = { current: keyOf("2", NEWER_KEY), previous: keyOf("1", KEY) };
   const seal = openConfigured(settings as Parameters<typeof openConfigured>[0], new RecordingLogger());

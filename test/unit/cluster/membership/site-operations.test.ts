@@ -18,7 +18,10 @@ async function aCluster(...others: Described[]) {
 }
 
 test("each site is listed with its votes, its health and its best node", async () => {
-  const { read } = await aCluster({ ...BERN, match: 490, roundTripMs: 12.34 }, { ...BERN, match: 400, isFailoverPending: true });
+  const { read } = await aCluster(
+    { ...BERN, match: 490, roundTripMs: 12.34 },
+    { ...BERN, match: 400, isFailoverPending: true },
+  );
   const bern = { name: "bern", main: false, nodes: ["coffer-1", "coffer-2"], voters: 0, healthy: false };
   const zurich = { name: "zurich", main: true, nodes: ["coffer-0"], voters: 1, healthy: true };
   assert.deepEqual(await read(), {
@@ -50,9 +53,17 @@ test("a move reports its progress, and a move to the primary site only cancels a
   await move("zurich");
   assert.equal((await read()).move, null);
   await move("bern");
-  assert.deepEqual((await read()).move, { to: "bern", progress: "promotes the first node of the site to voter", waits_for: [] });
+  assert.deepEqual((await read()).move, {
+    to: "bern",
+    progress: "promotes the first node of the site to voter",
+    waits_for: [],
+  });
   Object.assign(members[1] ?? {}, { isSealed: true });
-  assert.deepEqual((await read()).move, { to: "bern", progress: "waits until the nodes of the site are ready", waits_for: ["coffer-1"] });
+  assert.deepEqual((await read()).move, {
+    to: "bern",
+    progress: "waits until the nodes of the site are ready",
+    waits_for: ["coffer-1"],
+  });
   await move("zurich");
   assert.deepEqual((await read()).move, { to: "zurich", progress: "moves the other votes", waits_for: [] });
 });

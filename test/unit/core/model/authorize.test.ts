@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isAuthorized, rejectionOf } from "#core/model/authorize.ts";
+import { DelegatedAcl } from "#core/model/delegation.ts";
 import { Principal } from "#core/model/principal.ts";
 import { isOpened } from "#core/model/tokenless-access.ts";
 import { ROOT_ACL } from "#core/policies/matching/compiled-acl.ts";
@@ -10,7 +11,7 @@ import { seconds } from "#sdk/logical/fields/scalars.ts";
 import { reads } from "#sdk/logical/path.ts";
 import { aSystem } from "#test/core-harness/a-system.ts";
 import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts";
-import { CONTROL_GROUP, policyText, ruleText } from "#test/policies/acl-of.ts";
+import { aclOf, CONTROL_GROUP, policyText, ruleText } from "#test/policies/acl-of.ts";
 import { probeEngine, probePaths, SERVED } from "../pipeline/stage/probe-paths.ts";
 import { childOf } from "../tokens/stage/child-of.ts";
 import { principalOf } from "../tokens/stage/token-state.ts";
@@ -134,7 +135,13 @@ test("a deny rule covers every spelling of its path, except that a folder of sec
 
 test("delegated permissions do not reach mounts whose data depends on the caller", async () => {
   const { core, token, allows } = await aCaller();
-  const delegated = principalOf(core, token).delegatedBy({ acl: ROOT_ACL, authPreconditions: [] });
+  const acl = new DelegatedAcl({
+    scope: aclOf(policyText({ "*": "read" })),
+    delegator: ROOT_ACL,
+    recipient: aclOf(),
+    within: "",
+  });
+  const delegated = principalOf(core, token).delegatedBy({ acl, authPreconditions: [] });
   for (const path of ["sys/plain", "sys/open", "auth/token/lookup-self", "cubbyhole/a"])
     assert.equal(allows("GET", path, delegated), false, path);
   for (const path of ["kv/a", "unmounted/a"]) assert.equal(allows("GET", path, delegated), true, path);

@@ -11,6 +11,7 @@ import { SiteRootKeyTask } from "#core/sealing/site-root-key-task.ts";
 import { SealSet } from "#seals/seal-set.ts";
 import { GuardedNode } from "#test/core-harness/guarded-node.ts";
 import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
+import { aSealedCluster } from "./stage/sealed-cluster.ts";
 
 /** Zurich, whose nodes share one store here. The cluster's copy belongs to another seal. */
 async function zurich() {
@@ -191,4 +192,64 @@ test("a site keeps its copy under a replaced key, also when the cluster's copy c
   await site.start([peer]);
   peer.keys[0] = original;
   assert.equal(await site.unsealAgain(), undefined);
+});
+
+test("a site stores no copy while the node is sealed, knows no leader, or has an outdated root key", async () => {
+  const changes: ((node: GuardedNode["node"]) => void)[] = [
+    ({ status }) => status.set("unsealed", 0),
+    ({ status }) => status.set("leader", 0),
+    ({ keys }) => keys.rootKey.fill(1),
+  ];
+  for (const change of changes) {
+    await using site = await zurich();
+    change(site.guarded.node);
+    const { task } = await site.start([new FakePeer()]);
+    await task.recheck();
+    assert.deepEqual(
+      [site.writeCount(), task.isFullyWrapped, site.guarded.node.logger.messages("warn")],
+      [0, false, []],
+    );
+  }
+});
+
+test("no KMS gets the root key of a cluster that still has a Shamir seal", async () => {
+  await using cluster = await aSealedCluster("shamir");
+  await cluster.unsealed();
+  const { guarded, parts } = cluster;
+  parts.status.set("leader", 1);
+  const seal = new SealSet([{ name: "a", seal: guarded.seal }], parts.pause);
+  const written: SiteRootKey[] = [];
+  const write = async (made: SiteRootKey) => void written.push(made);
+  const task = new SiteRootKeyTask({ ...parts, seal, site: "zurich", hasDisabledSeal: false, write });
+  task.start();
+  await guarded.pass(2000);
+  await task.stop();
+  assert.deepEqual(written, []);
+});
+
+test("an outage of the site's seal is logged once, and retried every ten seconds", async () => {
+  const peer = new FakePeer();
+  peer.isDown = true;
+  await using site = await siteWithOwnSeals(peer);
+  await site.guarded.pass(10_000);
+  peer.isDown = false;
+  await site.guarded.pass(2000);
+  assert.deepEqual([site.guarded.said(/could not be stored/), site.writeCount()], [1, 0]);
+  await site.stored(1);
+});
+
+test("a site is fully wrapped only while each of its seals has decrypted the current copy", async () => {
+  const [first, second] = [new FakePeer(), new FakePeer()];
+  await using site = await siteWithOwnSeals(first, second);
+  assert.equal(site.task.isFullyWrapped, true);
+  second.isDown = true;
+  await site.guarded.node.turns.during(site.task.recheck());
+  assert.equal(site.task.isFullyWrapped, false);
+  second.isDown = false;
+  await site.task.recheck();
+  await site.task.stop();
+  assert.equal(site.task.isFullyWrapped, true);
+  const writes = [{ key: `${SITE_ROOT_KEYS}zurich`, value: undefined }];
+  await site.guarded.commit({ epoch: site.options.status.get("sealEpoch"), checks: [], writes });
+  assert.equal(site.task.isFullyWrapped, false);
 });

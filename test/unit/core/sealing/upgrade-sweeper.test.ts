@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { encodeUpgrade, ROOT_KEY_UPGRADE_KEY, upgradesOf } from "#core/barrier/root-key-upgrade.ts";
+import { SITE_ROOT_KEYS } from "#core/sealing/site-root-key.ts";
 import { UPGRADE_LIFE_MS, UpgradeSweeper } from "#core/sealing/upgrade-sweeper.ts";
 import { concatBytes } from "#lib/base/bytes.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
@@ -26,6 +27,12 @@ async function sweeping() {
   return {
     clock,
     proved,
+    storeSiteCopy: () =>
+      node.turns.during(
+        thread.transactor.run((transaction) =>
+          transaction.putPlain(`${SITE_ROOT_KEYS}zurich`, randomBytes(32)),
+        ),
+      ),
     look: () => node.turns.during(sweeper.check()),
     /** How many changes can still be followed. */
     left: () => upgradesOf(node.disk.store.get(ROOT_KEY_UPGRADE_KEY)?.value).length,
@@ -82,4 +89,17 @@ test("a root key that is changed while an older change is forgotten leaves its o
   assert.ok(left() > 0);
   await look();
   assert.equal(left(), 1);
+});
+
+test("an upgrade record stays while a site's copy holds the former root key", async () => {
+  const { proved, look, left, change, storeSiteCopy } = await sweeping();
+  proved.atMs = Number.POSITIVE_INFINITY;
+  await look();
+  await storeSiteCopy();
+  await change();
+  await look();
+  assert.equal(left(), 1);
+  await storeSiteCopy();
+  await look();
+  assert.equal(left(), 0);
 });

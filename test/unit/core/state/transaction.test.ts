@@ -15,7 +15,8 @@ async function aStore() {
   const core = await aCore();
   const set = (value: number) => transact(core, (transaction) => transaction.write(record, A, value));
   await set(1);
-  const begin = () => new Transaction({ store: core.store, barrier: core.thread.barrier, nowMs: 0, clockOffsetMs: () => 5 });
+  const begin = () =>
+    new Transaction({ store: core.store, barrier: core.thread.barrier, nowMs: 0, clockOffsetMs: () => 5 });
   const commit = async (transaction: Transaction) => {
     transaction.write(record, B, 1);
     return (await core.consensus.propose(transaction.proposal(core.node.nextId()))).kind;
@@ -31,7 +32,11 @@ test("every read but a peek makes a later change a conflict", async () => {
     else transaction[read](A);
     assert.equal(transaction.confirmsReads(), true);
     await set(2);
-    assert.deepEqual([transaction.confirmsReads(), await commit(transaction)], read === "peek" ? [true, "committed"] : [false, "conflict"], read);
+    assert.deepEqual(
+      [transaction.confirmsReads(), await commit(transaction)],
+      read === "peek" ? [true, "committed"] : [false, "conflict"],
+      read,
+    );
   }
 });
 
@@ -47,7 +52,10 @@ test("a record that was read in two versions is a conflict, even if the later on
 test("reads see the transaction's own writes, and a touched record does not count as written", async () => {
   const transaction = (await aStore()).begin();
   for (const key of [A, B]) transaction.touch(key);
-  assert.deepEqual([transaction.hasWrites, transaction.writtenKeys, transaction.readOnce(record, B)], [true, [], undefined]);
+  assert.deepEqual(
+    [transaction.hasWrites, transaction.writtenKeys, transaction.readOnce(record, B)],
+    [true, [], undefined],
+  );
   transaction.delete(A);
   transaction.write(record, B, 2);
   assert.deepEqual([transaction.has(A), transaction.has(B), transaction.read(record, B)], [false, true, 2]);
@@ -66,13 +74,23 @@ test("a step is full by the size of its latest writes", async () => {
 test("the cache drops its records after a restore, or when it is shrunk below their size", async () => {
   const { core } = await aStore();
   const { status, ring } = core.node;
-  const cache = new StateCache({ store: core.store, barrier: core.thread.barrier, status, ring: new ChangeRingReader(ring) });
+  const cache = new StateCache({
+    store: core.store,
+    barrier: core.thread.barrier,
+    status,
+    ring: new ChangeRingReader(ring),
+  });
   const missesAfter = (change: () => unknown) => {
     change();
     cache.refresh();
     cache.read(record, A);
     return cache.tally.misses;
   };
-  const changes = [() => {}, () => status.add("generation", 1), () => cache.resize(10_000), () => cache.resize(1)];
+  const changes = [
+    () => {},
+    () => status.add("generation", 1),
+    () => cache.resize(10_000),
+    () => cache.resize(1),
+  ];
   assert.deepEqual([...changes.map(missesAfter), cache.tally.overflows], [1, 2, 2, 3, 0]);
 });

@@ -6,8 +6,17 @@ import { dueStep, lifeOf, logIn, nextLook, type PeerToken } from "#seals/transit
 const DAY_MS = 86_400_000;
 
 test("a token is checked at half its lifetime, between a second and a day from now", () => {
-  const waits = [undefined, lifeOf(60, true, 5), lifeOf(1, true, 5), lifeOf(0, true, 5), lifeOf(10 ** 6, true, 5)];
-  assert.deepEqual(waits.map((life) => nextLook(life, 5) - 5), [30_000, 30_000, 1000, DAY_MS, DAY_MS]);
+  const waits = [
+    undefined,
+    lifeOf(60, true, 5),
+    lifeOf(1, true, 5),
+    lifeOf(0, true, 5),
+    lifeOf(10 ** 6, true, 5),
+  ];
+  assert.deepEqual(
+    waits.map((life) => nextLook(life, 5) - 5),
+    [30_000, 30_000, 1000, DAY_MS, DAY_MS],
+  );
 });
 
 test("a due token is renewed if that helps, and otherwise replaced or reported", () => {
@@ -19,7 +28,8 @@ test("a due token is renewed if that helps, and otherwise replaced or reported",
     [lifeOf(60, false, 0), true, "replace", "warn"],
     [lifeOf(60, true, 0), false, "replace", "look up"],
   ] as const) {
-    const stepOf = (isFromLogin: boolean) => dueStep({ life, isFromLogin, firstGrantMs: 60_000 } as PeerToken, mayRenew);
+    const stepOf = (isFromLogin: boolean) =>
+      dueStep({ life, isFromLogin, firstGrantMs: 60_000 } as PeerToken, mayRenew);
     assert.deepEqual([stepOf(true), stepOf(false)], [ofLogin, configured]);
   }
 });

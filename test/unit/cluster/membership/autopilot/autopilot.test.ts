@@ -3,7 +3,12 @@ import { type TestContext, test } from "node:test";
 import { Autopilot, type AutopilotOptions } from "#cluster/membership/autopilot/autopilot.ts";
 import { changeAutopilot } from "#cluster/membership/autopilot/autopilot-config.ts";
 import { FAILOVER_KEYS_KEY } from "#cluster/membership/lineage/failover-signature.ts";
-import { MAIN_SITE_KEY, mainSiteRecord, SITE_MOVE_KEY, siteMoveRecord } from "#cluster/membership/main-site.ts";
+import {
+  MAIN_SITE_KEY,
+  mainSiteRecord,
+  SITE_MOVE_KEY,
+  siteMoveRecord,
+} from "#cluster/membership/main-site.ts";
 import { transact } from "../../../core/tokens/stage/token-state.ts";
 import { aLeader, type Described, PIN } from "../stage/a-leader.ts";
 
@@ -50,7 +55,9 @@ test("a standby and a sealed node change nothing", async (t) => {
 test("a dead member is removed only once the cleanup is enabled", async (t) => {
   const { core, round, stored } = await aPilot(t, [{}, {}, {}, { heardMsAgo: 86_400_000 }]);
   assert.deepEqual(await round(), [2000]);
-  await transact(core, (transaction) => changeAutopilot(transaction, { cleansUpDeadServers: true, minQuorum: 3 }));
+  await transact(core, (transaction) =>
+    changeAutopilot(transaction, { cleansUpDeadServers: true, minQuorum: 3 }),
+  );
   assert.deepEqual([await round(), stored(4)?.removedAtMs], [["remove 4", 2000], core.clock.logTimeMs()]);
 });
 
@@ -65,7 +72,12 @@ test("a site record that a restore has made unreadable is deleted", async (t) =>
   const { core, round } = await aPilot(t, [ZURICH]);
   await round();
   const writes = [{ key: SITE_MOVE_KEY, value: core.thread.barrier.encrypt("other", Uint8Array.of(1)) }];
-  await core.consensus.propose({ id: core.node.nextId(), epoch: core.thread.barrier.epoch, checks: [], writes });
+  await core.consensus.propose({
+    id: core.node.nextId(),
+    epoch: core.thread.barrier.epoch,
+    checks: [],
+    writes,
+  });
   assert.deepEqual([await round(), core.store.get(SITE_MOVE_KEY)], [["update 1", 2000], undefined]);
   assert.ok(core.store.get(MAIN_SITE_KEY));
 });
@@ -73,24 +85,46 @@ test("a site record that a restore has made unreadable is deleted", async (t) =>
 test("a move waits for the site, promotes a node, hands over, and then moves the other votes", async (t) => {
   for (const [described, expected] of [
     [[ZURICH, { ...BERN, isSealed: true }], [100]],
-    [[ZURICH, BERN], ["add-voter 2", "update 1", 2000]],
-    [[ZURICH, { ...BERN, isVoter: true }], ["hand over to 2", 100]],
-    [[{ ...BERN, isVoter: true }, ZURICH], ["add-learner 2", "update 1", 2000]],
+    [
+      [ZURICH, BERN],
+      ["add-voter 2", "update 1", 2000],
+    ],
+    [
+      [ZURICH, { ...BERN, isVoter: true }],
+      ["hand over to 2", 100],
+    ],
+    [
+      [{ ...BERN, isVoter: true }, ZURICH],
+      ["add-learner 2", "update 1", 2000],
+    ],
     [[{ ...BERN, isVoter: true }], ["update 1", "update 1", 2000]],
   ] as const) {
     const { core, round, warnings } = await aPilot(t, [...described]);
-    await transact(core, (transaction) => transaction.write(siteMoveRecord, SITE_MOVE_KEY, { to: "bern", sinceMs: 0 }));
+    await transact(core, (transaction) =>
+      transaction.write(siteMoveRecord, SITE_MOVE_KEY, { to: "bern", sinceMs: 0 }),
+    );
     assert.deepEqual([await round(), warnings()], [expected, []]);
     const isSettled = described[0].site === "bern";
-    assert.deepEqual([MAIN_SITE_KEY, SITE_MOVE_KEY].map((key) => core.store.get(key) !== undefined), [isSettled, !isSettled]);
+    assert.deepEqual(
+      [MAIN_SITE_KEY, SITE_MOVE_KEY].map((key) => core.store.get(key) !== undefined),
+      [isSettled, !isSettled],
+    );
   }
 });
 
 test("a member's record follows its report, except to the name of another member", async (t) => {
-  const reportOf = (nodeId: string) => ({ reported: { nodeId, site: undefined, clusterAddr: "a:1", forwardingAddr: "a:1", pins: [PIN] } });
+  const reportOf = (nodeId: string) => ({
+    reported: { nodeId, site: undefined, clusterAddr: "a:1", forwardingAddr: "a:1", pins: [PIN] },
+  });
   const { round, stored, warnings } = await aPilot(t, [{}, reportOf("coffer-0"), reportOf("renamed")]);
-  assert.deepEqual([await round(), await round(), await round()], [["update 2", 2000], ["update 3", 2000], [2000]]);
-  assert.deepEqual([stored(2)?.nodeId, stored(2)?.clusterAddr, stored(3)?.nodeId, warnings().length], ["coffer-1", "a:1", "renamed", 1]);
+  assert.deepEqual(
+    [await round(), await round(), await round()],
+    [["update 2", 2000], ["update 3", 2000], [2000]],
+  );
+  assert.deepEqual(
+    [stored(2)?.nodeId, stored(2)?.clusterAddr, stored(3)?.nodeId, warnings().length],
+    ["coffer-1", "a:1", "renamed", 1],
+  );
 });
 
 test("scaling down demotes a departing member, and removes it after its drain if the count is current", async (t) => {
@@ -112,6 +146,9 @@ test("scaling down demotes a departing member, and removes it after its drain if
 });
 
 test("a departing leader hands over before it is demoted", async (t) => {
-  const { round } = await aPilot(t, [{ nodeId: "coffer-2" }, { nodeId: "coffer-0" }], async () => ({ name: "coffer", replicas: 1 }));
+  const { round } = await aPilot(t, [{ nodeId: "coffer-2" }, { nodeId: "coffer-0" }], async () => ({
+    name: "coffer",
+    replicas: 1,
+  }));
   assert.deepEqual(await round(), ["hand over to 2", 2000]);
 });

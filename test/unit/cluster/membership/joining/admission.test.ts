@@ -1,25 +1,54 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Admission } from "#cluster/membership/joining/admission.ts";
-import { type JoinResponse, joinKey, proveAcceptance, proveJoin } from "#cluster/membership/joining/join-protocol.ts";
+import {
+  type JoinResponse,
+  joinKey,
+  proveAcceptance,
+  proveJoin,
+} from "#cluster/membership/joining/join-protocol.ts";
 import { aLeader, type Described, PIN } from "../stage/a-leader.ts";
 
 const SECRET = new Uint8Array(32).fill(1);
 const GONE = { isConnected: false, heardMsAgo: 5000 };
-const NEW_NODE = { serverId: "new", pin: PIN, incarnation: "9", clusterAddr: "new:8201", forwardingAddr: "new:8202", site: "", isNonVoter: false };
+const NEW_NODE = {
+  serverId: "new",
+  pin: PIN,
+  incarnation: "9",
+  clusterAddr: "new:8201",
+  forwardingAddr: "new:8202",
+  site: "",
+  isNonVoter: false,
+};
 
 /** @param second the member besides the leader, named `coffer-1` */
 async function aCluster(second: Described = {}) {
   const leader = await aLeader({}, second);
   const seal = { type: "shamir", shares: 3, threshold: 2 };
-  const admission = new Admission({ ...leader.parts, makeJoinSecret: async () => ({ secret: SECRET, blob: Uint8Array.of(1), seal }) });
+  const admission = new Admission({
+    ...leader.parts,
+    makeJoinSecret: async () => ({ secret: SECRET, blob: Uint8Array.of(1), seal }),
+  });
   /** @param tampered changed after the proof */
-  const join = async (changes: Partial<JoinResponse> = {}, tampered: Partial<JoinResponse> = {}, secret = SECRET) => {
+  const join = async (
+    changes: Partial<JoinResponse> = {},
+    tampered: Partial<JoinResponse> = {},
+    secret = SECRET,
+  ) => {
     const node = { ...NEW_NODE, ...changes };
     const challenge = String((await admission.challenge(node)).challenge);
-    const request = { ...node, incarnation: Number(node.incarnation), nodeId: node.serverId, pins: [node.pin], site: node.site || undefined };
+    const request = {
+      ...node,
+      incarnation: Number(node.incarnation),
+      nodeId: node.serverId,
+      pins: [node.pin],
+      site: node.site || undefined,
+    };
     const answer = proveJoin(joinKey(secret), challenge, request).toBase64();
-    return { asked: { challenge, request }, body: await admission.answer({ ...node, challenge, answer, ...tampered }) };
+    return {
+      asked: { challenge, request },
+      body: await admission.answer({ ...node, challenge, answer, ...tampered }),
+    };
   };
   return { ...leader, admission, join };
 }
@@ -28,23 +57,40 @@ test("a node that opens the challenge joins as a non-voter, and gets the members
   const { join, changed, stored, members } = await aCluster();
   const { asked, body } = await join({ site: "zurich" });
   assert.deepEqual([changed, stored(9)?.site, stored(9)?.wantsVote], [["add-learner 9"], "zurich", true]);
-  const proof = proveAcceptance(joinKey(SECRET), asked, { clusterId: "c", lineageId: "l", index: 7, members });
+  const proof = proveAcceptance(joinKey(SECRET), asked, {
+    clusterId: "c",
+    lineageId: "l",
+    index: 7,
+    members,
+  });
   assert.deepEqual([body.proof, body.recovery_proof], [proof.toBase64(), undefined]);
 });
 
 test("a wrong secret, or any change after the proof, admits no node", async () => {
   const { join, changed } = await aCluster();
   await assert.rejects(join({}, {}, new Uint8Array(32)), /invalid answer given/);
-  for (const tampered of [{ answer: "!" }, { challenge: "AAAA" }, { serverId: "other" }, { pin: "cd".repeat(32) }, { clusterAddr: "other:1" }, { site: "a" }, { isNonVoter: true }])
+  for (const tampered of [
+    { answer: "!" },
+    { challenge: "AAAA" },
+    { serverId: "other" },
+    { pin: "cd".repeat(32) },
+    { clusterAddr: "other:1" },
+    { site: "a" },
+    { isNonVoter: true },
+  ])
     await assert.rejects(join({}, tampered), /invalid answer given/);
   assert.deepEqual(changed, []);
 });
 
 test("a malformed field is rejected by name", async () => {
   const { join, admission } = await aCluster();
-  for (const incarnation of ["0", "1e3", "9".repeat(16)]) await assert.rejects(join({ incarnation }), /incarnation: expected/);
+  for (const incarnation of ["0", "1e3", "9".repeat(16)])
+    await assert.rejects(join({ incarnation }), /incarnation: expected/);
   await assert.rejects(join({ clusterAddr: "no port" }), /cluster_addr: expected host:port/);
-  await assert.rejects(join({ forwardingAddr: `${"a.".repeat(150)}a:1` }), /forwarding_addr: expected host:port/);
+  await assert.rejects(
+    join({ forwardingAddr: `${"a.".repeat(150)}a:1` }),
+    /forwarding_addr: expected host:port/,
+  );
   await assert.rejects(join({}, { pin: "ab" }), /expected 64 hexadecimal digits$/);
   await assert.rejects(admission.challenge({ serverId: "new", pin: "" }), /of an older version/);
 });
@@ -58,7 +104,8 @@ test("a repeated join changes nothing, and a member that has moved updates its r
 test("neither the name nor the data of a member that may be running is accepted", async () => {
   for (const second of [{ heardMsAgo: 5000 }, { ...GONE, heardMsAgo: 4999 }]) {
     const { join } = await aCluster(second);
-    for (const serverId of ["coffer-0", "coffer-1"]) await assert.rejects(join({ serverId }), /is a member, and can be reached/);
+    for (const serverId of ["coffer-0", "coffer-1"])
+      await assert.rejects(join({ serverId }), /is a member, and can be reached/);
     await assert.rejects(join({ incarnation: "2" }), /was copied from the member "coffer-1"/);
     await join({ incarnation: "2", clusterAddr: "coffer-1:8201" });
   }

@@ -12,9 +12,23 @@ export type Described = Partial<MemberView & MemberProgress>;
 export const PIN = "ab".repeat(32);
 
 function recordOf(incarnation: number, described: Described) {
-  const { nodeId = `coffer-${incarnation - 1}`, clusterAddr = `${nodeId}:8201`, wantsVote = true } = described;
+  const {
+    nodeId = `coffer-${incarnation - 1}`,
+    clusterAddr = `${nodeId}:8201`,
+    wantsVote = true,
+  } = described;
   const { site, redirectAddr, joinedAtMs = 0 } = described;
-  return { incarnation, nodeId, clusterAddr, forwardingAddr: clusterAddr, pins: [PIN], site, redirectAddr, wantsVote, joinedAtMs };
+  return {
+    incarnation,
+    nodeId,
+    clusterAddr,
+    forwardingAddr: clusterAddr,
+    pins: [PIN],
+    site,
+    redirectAddr,
+    wantsVote,
+    joinedAtMs,
+  };
 }
 
 /** @param described healthy voters by default. Their IDs count from 1, and the first one leads. */
@@ -25,8 +39,17 @@ export async function aLeader(...described: Described[]) {
   await transact(core, (transaction) => {
     for (const [at, one] of described.entries()) writeMember(transaction, recordOf(at + 1, one));
   });
-  const healthy = { isVoter: true, isSealed: false, isConnected: true, match: 500, connectedMs: 60_000, heardMsAgo: 0 };
-  const members = described.map((one, at) => ({ ...healthy, ...recordOf(at + 1, one), ...one }) as MemberView & MemberProgress);
+  const healthy = {
+    isVoter: true,
+    isSealed: false,
+    isConnected: true,
+    match: 500,
+    connectedMs: 60_000,
+    heardMsAgo: 0,
+  };
+  const members = described.map(
+    (one, at) => ({ ...healthy, ...recordOf(at + 1, one), ...one }) as MemberView & MemberProgress,
+  );
   /** Each change of the membership, as text. */
   const changed: string[] = [];
   /** The outcomes of the next changes, instead of a commit. */
@@ -41,9 +64,21 @@ export async function aLeader(...described: Described[]) {
         progress: members.slice(1),
         membership: { voters: members.flatMap((one) => (one.isVoter ? one.incarnation : [])) },
       }) as unknown as ClusterStatus,
-    async changeMembership({ steps, payload, ...rest }: { steps: MembershipSteps; payload: Uint8Array; checks: Check[]; epoch: number }) {
-      const outcome = faults.shift() ?? (await core.consensus.propose({ ...rest, id: node.nextId(), writes: decodePayload(payload).writes }));
-      if (outcome.kind === "committed") changed.push(steps.map(({ action, nodeId }) => `${action} ${nodeId}`).join(", "));
+    async changeMembership({
+      steps,
+      payload,
+      ...rest
+    }: {
+      steps: MembershipSteps;
+      payload: Uint8Array;
+      checks: Check[];
+      epoch: number;
+    }) {
+      const outcome =
+        faults.shift() ??
+        (await core.consensus.propose({ ...rest, id: node.nextId(), writes: decodePayload(payload).writes }));
+      if (outcome.kind === "committed")
+        changed.push(steps.map(({ action, nodeId }) => `${action} ${nodeId}`).join(", "));
       return outcome;
     },
   };

@@ -4,7 +4,7 @@ import type { DataSource } from "#core/model/route.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
-import type { JsonObject } from "#lib/base/json/json-value.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
