@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { givenPolicies, policyNames } from "#sdk/logical/fields/collections.ts";
+import { text } from "#sdk/logical/fields/scalars.ts";
 import { writes } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { policyText } from "#test/policies/acl-of.ts";
@@ -15,6 +16,7 @@ const ENGINES = [
       operations,
       storedPolicies: () => ["other"],
     },
+    share: { fields: { source: { ...text("A path."), grantsAccess: "path" } }, operations, storedSource: () => "other/a" },
     client: { fields: { policies: givenPolicies("data/", "Policies.") }, operations },
   }),
   probeEngine("unrelated", {}),
@@ -32,7 +34,7 @@ async function aCaller(denied = "", capabilities = "update delete") {
     namespaces: ["team/"],
     policyTexts: {
       writer: policyText(
-        Object.fromEntries(["a/role", "a/client", "team/a/role"].map((path) => [path, capabilities])),
+        Object.fromEntries(["a/role", "a/client", "a/share", "team/a/role"].map((path) => [path, capabilities])),
       ),
       reader: policyText({ "a/data/*": "read", "secret/*": "read" }),
       restriction: denied && policyText({ [denied]: "deny" }),
@@ -81,3 +83,9 @@ for (const [denied, restricts] of Object.entries({
     assert.equal((await assign("a/client", ["reader"])).includes('"restriction"'), restricts);
     assert.equal(await assign("a/role", ["reader"]), "");
   });
+
+test("a caller delegates only a source that it may read, also if the source is already stored", async () => {
+  const { core, token } = await aCaller();
+  const statusWith = async (source?: string) => (await core.post("a/share", { source }, token)).status;
+  assert.deepEqual([await statusWith("secret/a"), await statusWith("other/a"), await statusWith()], [204, 403, 403]);
+});

@@ -19,6 +19,7 @@ test("only what both ACLs allow is readable, visible and open to subscriptions",
       acl.maySubscribe(path, "a") === true,
     ];
     assert.deepEqual(answers, Array(3).fill(name === "both"), name);
+    assert.equal(acl.capabilities(path).includes("deny"), name !== "both");
   }
 });
 

@@ -4,12 +4,14 @@ import { test } from "node:test";
 import type { AuditLog } from "#core/model/audit-log.ts";
 import { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import { inSameTerm } from "#core/pipeline/proof-of-leadership.ts";
+import { isLocked } from "#core/pipeline/resolve-namespace.ts";
 import { NodeRoutes, systemEngine } from "#core/router/node-routes.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { kvV1 } from "#engines/kv/v1/kv-v1.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { reads, writes } from "#sdk/logical/path.ts";
 import { aSystem } from "#test/core-harness/a-system.ts";
+import { overlapping } from "#test/core-harness/overlapping.ts";
 import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts";
 import { childOf } from "../tokens/stage/child-of.ts";
 import { loginEngine } from "../tokens/stage/login-engine.ts";
@@ -203,4 +205,37 @@ test("work that waited runs only in the term in which it began", () => {
     assert.throws(work, { code: "no_leader" });
   }
   assert.equal(inSameTerm({ openTerm: () => 1, readGate: () => true }, () => "done")(), "done");
+});
+
+test("a wrapped write does not commit after its token is revoked", async () => {
+  const { core } = await aNode();
+  const token = await childOf(core, { policies: ["app"] });
+  const [, written] = await overlapping(
+    core,
+    () => core.post("auth/token/revoke", { token }),
+    () => core.request({ method: "POST", path: "probe/new", token, wrapTtlSeconds: 60 }),
+  );
+  assert.equal(written.status, 403);
+});
+
+test("a request is audited once before its error, with the uses that its token has left", async (t) => {
+  const { core, audit } = await aNode();
+  const token = await childOf(core, { num_uses: 3 });
+  const { mock } = t.mock.method(audit, "request");
+  assert.equal((await core.post("auth/open/login/nobody", {}, null)).status, 400);
+  await core.get("kv/a", token);
+  assert.deepEqual(mock.calls.map((call) => call.arguments[0].remainingUses), [undefined, 2]);
+});
+
+test("a request whose client no longer waits is not served", async () => {
+  const { pipeline, requestOf } = await aNode();
+  const request = { ...requestOf("GET", "kv/a"), remainingMs: () => 0 };
+  await assert.rejects(async () => pipeline.handle(request), { code: "not_executed" });
+});
+
+test("a locked namespace is out of reach of checks, and other errors are not taken for a lock", () => {
+  const isLockedBy = (error: Error) =>
+    isLocked({ requireUnlocked: () => assert.fail(error) } as never, { namespacePath: "team/" } as never);
+  assert.equal(isLockedBy(new VaultError("namespace_locked", "locked")), true);
+  assert.throws(() => isLockedBy(new TypeError("bug")), TypeError);
 });

@@ -244,3 +244,18 @@ test("after a root key rotation and a rekey, the current recovery keys replace t
   await recover(step.kind === "done" ? step.result.keys.base64 : []);
   assert.equal(cluster.parts.barrier.isSealed, false);
 });
+
+test("no keys are accepted as recovery keys if none is stored", async () => {
+  await using cluster = await aSealedCluster("auto");
+  await cluster.put(RECOVERY_KEY_KEY, undefined);
+  await assert.rejects(cluster.start(cluster.parts.seal).enter(FOREIGN_KEYS), INVALID_KEY);
+});
+
+test("a seal discards a pending migration", async () => {
+  await using cluster = await aSealedCluster("auto");
+  cluster.parts.status.setRole("follower");
+  const { manager, migration, enter } = cluster.start(undefined, cluster.guarded.seal);
+  await enter(cluster.keys, "migrate");
+  await manager.seal();
+  assert.equal(migration.isInProgress, false);
+});

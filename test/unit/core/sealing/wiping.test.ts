@@ -6,6 +6,8 @@ import { KeyMemory } from "#core/barrier/key-memory.ts";
 import { Keyring } from "#core/barrier/keyring.ts";
 import { keptSeal } from "#core/sealing/kept-seal.ts";
 import type { Rekey } from "#core/sealing/quorum/rekey.ts";
+import { rotateAtWill } from "#core/sealing/rotation.ts";
+import { Transaction } from "#core/state/transaction.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY } from "#core/sealing/seal-records.ts";
 import { SealWatch } from "#core/sealing/seal-watch.ts";
 import { Secret } from "#lib/base/secret.ts";
@@ -22,7 +24,8 @@ function watchPlaintext(t: TestContext): (cluster: SealedCluster) => string[] {
   return ({ parts }) =>
     Object.entries({
       secret: revealed.calls.map(({ result }) => result),
-      "decrypted record": decrypted.calls.map(({ result }) => result),
+      // A keyring's keys are wiped one by one, so its terms and times remain.
+      "decrypted record": decrypted.calls.map(({ result }) => result?.subarray(-32)),
       "encoded keyring": encoded.calls.map(({ result }) => result),
       keyring: encoded.calls.map((call) => (call.this as Keyring).active.key),
       "key memory": loaded.calls.map((call) =>
@@ -86,6 +89,8 @@ const OPERATIONS: Record<string, Operation> = {
 };
 
 const WITH_AUTO_UNSEAL: Record<string, Operation> = {
+  "a rotation of the barrier's key": async ({ parts }) =>
+    rotateAtWill(new Transaction({ ...parts, nowMs: 0 })),
   "a root key rotation": async ({ quorum }) => {
     await quorum.rotateRootKey();
   },
