@@ -16,7 +16,11 @@ const ENGINES = [
       operations,
       storedPolicies: () => ["other"],
     },
-    share: { fields: { source: { ...text("A path."), grantsAccess: "path" } }, operations, storedSource: () => "other/a" },
+    share: {
+      fields: { source: { ...text("A path."), grantsAccess: "path" } },
+      operations,
+      storedSource: () => "other/a",
+    },
     client: { fields: { policies: givenPolicies("data/", "Policies.") }, operations },
   }),
   probeEngine("unrelated", {}),
@@ -34,7 +38,9 @@ async function aCaller(denied = "", capabilities = "update delete") {
     namespaces: ["team/"],
     policyTexts: {
       writer: policyText(
-        Object.fromEntries(["a/role", "a/client", "a/share", "team/a/role"].map((path) => [path, capabilities])),
+        Object.fromEntries(
+          ["a/role", "a/client", "a/share", "team/a/role"].map((path) => [path, capabilities]),
+        ),
       ),
       reader: policyText({ "a/data/*": "read", "secret/*": "read" }),
       restriction: denied && policyText({ [denied]: "deny" }),
@@ -87,5 +93,8 @@ for (const [denied, restricts] of Object.entries({
 test("a caller delegates only a source that it may read, also if the source is already stored", async () => {
   const { core, token } = await aCaller();
   const statusWith = async (source?: string) => (await core.post("a/share", { source }, token)).status;
-  assert.deepEqual([await statusWith("secret/a"), await statusWith("other/a"), await statusWith()], [204, 403, 403]);
+  assert.deepEqual(
+    [await statusWith("secret/a"), await statusWith("other/a"), await statusWith()],
+    [204, 403, 403],
+  );
 });

@@ -224,7 +224,10 @@ test("a request is audited once before its error, with the uses that its token h
   const { mock } = t.mock.method(audit, "request");
   assert.equal((await core.post("auth/open/login/nobody", {}, null)).status, 400);
   await core.get("kv/a", token);
-  assert.deepEqual(mock.calls.map((call) => call.arguments[0].remainingUses), [undefined, 2]);
+  assert.deepEqual(
+    mock.calls.map((call) => call.arguments[0].remainingUses),
+    [undefined, 2],
+  );
 });
 
 test("a request whose client no longer waits is not served", async () => {

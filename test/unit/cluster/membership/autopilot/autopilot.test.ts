@@ -17,7 +17,7 @@ const [ZURICH, BERN] = [{ site: "zurich" }, { site: "bern", ...LEARNER }];
 
 async function aPilot(t: TestContext, described: Described[], readSize?: AutopilotOptions["readSize"]) {
   const leader = await aLeader(...described);
-  const handOver = async (id: number) => void leader.changed.push(`hand over to ${id}`);
+  const handOver = async (id?: number) => void leader.changed.push(`hand over to ${id}`);
   const autopilot = new Autopilot({ ...leader.parts, handOver, intervalMs: 2000, readSize });
   /** Runs one round. @returns its changes, and the wait for the next one */
   const round = async () => {
