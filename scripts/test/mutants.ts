@@ -1,21 +1,24 @@
-// `npm test -- --mutants [--seed 1] [--count 300] [--minimum 0] [--seconds 20] [--workers 2] [filter ...]`:
+// `npm test -- --mutants [--seed 1] [--count 300] [--minimum 0] [--seconds 5] [--workers 2] [filter ...]`:
 // measures how many generated bugs the in-process tests detect, in the core's source files whose path contains a
 // filter. Each folder gets at least --minimum mutants. Each mutant gets the test files that it affects, nearest
-// first, for --seconds of CPU time. An interrupted run resumes.
+// first, for --seconds of CPU time. An interrupted run resumes. A run without a filter fails if a score is clearly
+// below the published one.
 import { spawnSync } from "node:child_process";
 import { globSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { readOptions } from "#test/command/read-options.ts";
-import { CORE_FOLDERS } from "#test/mutants/generated/core-folders.ts";
+import { CORE_FOLDERS, SLOW_TESTS } from "#test/mutants/generated/core-folders.ts";
+import { detection } from "#test/mutants/generated/detection.ts";
+import { clearDrops, PUBLISHED_SCORES, scoresIn } from "#test/mutants/generated/floor.ts";
 import { instrument, type Mutant, mutantsOf } from "#test/mutants/generated/mutant.ts";
-import { sampleOf, scoreTable, type Verdict } from "#test/mutants/generated/score.ts";
+import { ReusedProcess } from "#test/mutants/generated/reused-process.ts";
+import { sampleOf, scoresOf, scoreTable, type Verdict } from "#test/mutants/generated/score.ts";
 import { REACHED } from "#test/mutants/generated/switch.ts";
 import { inParallel } from "#test/mutants/in-parallel.ts";
 import { KeptResults } from "#test/mutants/kept-results.ts";
-import { runProgram } from "#test/mutants/run-program.ts";
 import { SourceCopy } from "#test/mutants/source-copy.ts";
-import { REPORTER, readResults } from "./results.ts";
-import { shareProcesses } from "./shared-processes.ts";
+import { readResults } from "./results.ts";
+import { suiteOf } from "./suites.ts";
 
 interface Baseline {
   /** CPU time by test file. */
@@ -27,7 +30,7 @@ interface Baseline {
 }
 
 const filters: string[] = [];
-const options = readOptions({ seed: 1, count: 300, minimum: 0, seconds: 20, workers: 2 }, filters);
+const options = readOptions({ seed: 1, count: 300, minimum: 0, seconds: 5, workers: 2 }, filters);
 const population = globSync(Object.keys(CORE_FOLDERS).map((folder) => `${folder}**/*.ts`))
   .filter((file) => filters.length === 0 || filters.some((word) => file.includes(word)))
   .flatMap((file) => mutantsOf(file, readFileSync(file, "utf8")));
@@ -52,36 +55,37 @@ for (const source of new Set(sample.map(({ node }) => node.getSourceFile())))
 
 const baseline = await kept.once(sample.map(({ id }) => id).join(), async () => runBaseline());
 const verdicts = await inParallel({
-  tasks: sample,
+  // Neighbors use the same code, which V8 has then optimized.
+  tasks: sample.toSorted((a, b) => a.id.localeCompare(b.id)),
   width: options.workers,
-  open: () => ({
-    run: (mutant) => kept.once(`${options.seconds} ${mutant.id}`, () => judge(mutant)),
-    close() {},
-  }),
+  open() {
+    const worker = new ReusedProcess(copy.root);
+    return {
+      run: (mutant) => kept.once(`${options.seconds} ${mutant.id}`, () => judge(mutant, worker)),
+      close: () => worker.close(),
+    };
+  },
   onDone: ({ id, outcome, by }) => console.log(`${outcome}: ${id}${by ? `\n  ${by}` : ""}`),
 });
 const evenDraw = new Set(sample.slice(0, options.count).map(({ id }) => id));
 const overall = verdicts.filter(({ id }) => evenDraw.has(id));
-console.log(scoreTable(population, verdicts, overall));
+const scores = scoresOf(population, verdicts, overall);
+console.log(scoreTable(scores));
+// A filter selects other mutants and fewer tests, so its scores are not comparable.
+const drops = filters.length > 0 ? [] : clearDrops(scoresIn(readFileSync(PUBLISHED_SCORES, "utf8")), scores);
+for (const drop of drops) console.error(drop);
+if (drops.length > 0) process.exitCode = 1;
 
 function runBaseline(): Baseline {
-  const [hits, results] = [join(copy.root, "hits"), join(copy.root, "results")];
+  const hits = join(copy.root, "hits");
   writeFileSync(hits, "");
-  const words = [
-    ...folders.flatMap((folder) => CORE_FOLDERS[folder] ?? []),
-    `--test-concurrency=${options.workers}`,
-  ];
-  spawnSync(process.execPath, ["--no-warnings", "scripts/test/test.ts", ...words], {
-    stdio: "inherit",
-    env: { ...process.env, COFFER_MUTANT_HITS: hits, COFFER_TEST_RESULTS: results },
-  });
-  // A file that fails without a mutant would appear to kill them all.
-  const { failed } = readResults(results);
-  if (failed.some((title) => !title.includes("(test/")))
-    throw new Error("the tests do not run without mutants");
-  const seconds: Baseline["seconds"] = {};
-  for (const [cpu, , file = ""] of rowsOf(".cache/test-times/filtered.tsv"))
-    if (file.startsWith("test/") && !failed.join().includes(file)) seconds[file] = Number(cpu);
+  const words = folders.flatMap((folder) => CORE_FOLDERS[folder] ?? []);
+  const tests = globSync("test/**/*.test.ts").filter(
+    (file) => words.some((word) => file.includes(word)) && !SLOW_TESTS.some((word) => file.includes(word)),
+  );
+  // The runner puts many more files into a process if all of them are everyday tests.
+  const groups = Map.groupBy(tests, (file) => suiteOf(file) === "everyday").values();
+  const seconds = Object.fromEntries(groups.flatMap((files) => timesOf(files, hits)));
   const affected = sample.map(() => new Set<string>());
   const reached = new Set<number>();
   for (const [number, path = ""] of rowsOf(hits)) {
@@ -95,6 +99,24 @@ function runBaseline(): Baseline {
   return { seconds, affected: affected.map((files) => [...files]), reached: [...reached] };
 }
 
+/** Runs test files without a mutant. @returns the CPU time of each one that passes */
+function timesOf(files: readonly string[], hits: string): [string, number][] {
+  using folder = mkdtempDisposableSync(join(copy.root, "baseline-"));
+  const results = join(folder.path, "results");
+  const args = ["--no-warnings", "scripts/test/test.ts", `--test-concurrency=${options.workers}`, ...files];
+  spawnSync(process.execPath, args, {
+    stdio: "inherit",
+    env: { ...process.env, COFFER_MUTANT_HITS: hits, COFFER_TEST_RESULTS: results },
+  });
+  // A file that fails without a mutant would appear to kill them all.
+  const { failed } = readResults(results);
+  if (failed.some((title) => !title.includes("(test/")))
+    throw new Error("the tests do not run without mutants");
+  return rowsOf(".cache/test-times/filtered.tsv").flatMap(([cpu, , file = ""]): [string, number][] =>
+    file.startsWith("test/") && !failed.join().includes(file) ? [[file, Number(cpu)]] : [],
+  );
+}
+
 function rowsOf(file: string): string[][] {
   return readFileSync(file, "utf8")
     .split("\n")
@@ -102,21 +124,13 @@ function rowsOf(file: string): string[][] {
     .map((line) => line.split("\t"));
 }
 
-async function judge(mutant: Mutant): Promise<Verdict> {
+async function judge(mutant: Mutant, worker: ReusedProcess): Promise<Verdict> {
   const { id } = mutant;
-  if (!baseline.reached.includes(sample.indexOf(mutant))) return { id, outcome: "not reached" };
-  const files = testsFor(mutant);
-  if (files.length === 0) return { id, outcome: "survived" };
-  using folder = mkdtempDisposableSync(join(copy.root, "run-"));
-  // The first files kill most mutants, so the others are not loaded with them.
-  for (const batch of [files.slice(0, 4), files.slice(4)]) {
-    const limit = Math.ceil(15 + 3 * batch.reduce((sum, file) => sum + secondsOf(file), 0));
-    for (const entry of shareProcesses(batch, folder.path)) {
-      const args = ["--disable-proto=delete", `--test-reporter=${REPORTER}`, entry];
-      const env = { COFFER_MUTANT: String(sample.indexOf(mutant)), COFFER_TEST_RESULTS: "" };
-      const { status, output } = await runProgram(copy.root, args, limit, env);
-      if (status !== 0) return { id, outcome: "killed", by: /^✖ (.*)/m.exec(output)?.[1] ?? "crash or hang" };
-    }
+  const number = sample.indexOf(mutant);
+  if (!baseline.reached.includes(number)) return { id, outcome: "not reached" };
+  for (const file of testsFor(mutant)) {
+    const test = await detection((job) => worker.run(job, 4 + 3 * secondsOf(file)), { file, mutant: number });
+    if (test !== undefined) return { id, outcome: "killed", by: `${test} (${file})` };
   }
   return { id, outcome: "survived" };
 }

@@ -1,27 +1,33 @@
 // The folders of "The core" in ARCHITECTURE.md, each with the in-process tests that can detect its mutants.
 
-const SIMULATIONS = ["three-nodes", "lost-appends", "removed-leader", "operator"].map(
-  (name) => `simulation/${name}`,
-);
+const SIMULATION = "simulation/operator";
 const AUTHORIZATION = ["pipeline", "identity", "control-groups"].map((name) => `unit/core/${name}`);
 /** Nearly every test of the core sends requests through these folders. */
-const REQUESTS = ["unit/core/"];
+const REQUESTS = [
+  "unit/core/",
+  "unit/auth/approle/",
+  "unit/auth/userpass/",
+  "unit/engines/kv/",
+  "conformance/renewal-contract",
+];
 const HTTP = ["unit/lib/http/", "unit/http-api/", "unit/apps/server/request/"];
 
 /** The tests are filters of `npm test`. */
 export const CORE_FOLDERS: Readonly<Record<string, readonly string[]>> = {
-  "src/raft/core/": ["unit/raft/core", "unit/raft/node", ...SIMULATIONS],
-  "src/raft/node/": ["unit/raft/node", "unit/storage/", ...SIMULATIONS],
+  "src/raft/core/": ["unit/raft/core", "unit/raft/node", SIMULATION],
+  "src/raft/node/": ["unit/raft/node", "unit/storage/", SIMULATION],
   "src/raft/grpc/": ["unit/raft/grpc", "unit/cluster/membership/network"],
   "src/storage/": [
     "unit/storage/",
     "unit/apps/server/",
+    "unit/backup/archive",
+    "unit/backup/snapshot-reader",
     "unit/cluster/state-transfer",
     "unit/cluster/membership/lineage",
-    ...SIMULATIONS,
+    SIMULATION,
   ],
-  "src/cluster/": ["unit/cluster/", "unit/apps/server/", ...SIMULATIONS],
-  "src/seals/": ["unit/seals/", "unit/core/sealing", "conformance/seal-contract"],
+  "src/cluster/": ["unit/cluster/", "unit/apps/server/", SIMULATION],
+  "src/seals/": ["unit/seals/", "unit/core/sealing", "unit/config/", "conformance/seal-contract"],
   "src/core/barrier/": ["unit/core/barrier", "unit/core/sealing", "unit/core/state"],
   "src/core/sealing/": ["unit/core/sealing"],
   "src/core/state/": REQUESTS,
@@ -33,3 +39,23 @@ export const CORE_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   "src/lib/http/": HTTP,
   "src/http-api/": HTTP,
 };
+
+/** Each of these would use up a mutant's budget of CPU time. */
+export const SLOW_TESTS = [
+  ...["chaos", "determinism"].map((name) => `unit/raft/core/${name}.test`),
+  ...["level/store-model", "log/crash-matrix", "log/log-bit-flips"].map(
+    (name) => `unit/storage/${name}.test`,
+  ),
+  ...[
+    "activity/search-log",
+    "audit/shared-file",
+    "identity/bulk-changes",
+    "jobs/expiry-sweeper",
+    "leases/large-revocations",
+    "pipeline/list-pages",
+    "policies/hostile",
+    "policies/large-policies",
+    "policies/oracle",
+    "tokens/token-forest",
+  ].map((name) => `unit/core/${name}.test`),
+];

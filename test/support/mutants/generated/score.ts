@@ -33,28 +33,55 @@ export function sampleOf<T extends Identified>(
   return [...new Set([...shuffled.slice(0, count), ...filling])];
 }
 
+export interface Row {
+  /** A folder below `src/`, or "overall". */
+  readonly name: string;
+  readonly mutants: number;
+  readonly sample: number;
+  readonly killed: number;
+  readonly survived: number;
+  readonly notReached: number;
+}
+
 /** @param overall the verdicts of the even draw: the others would give small folders too much weight */
-export function scoreTable(
+export function scoresOf(
   population: readonly Identified[],
   verdicts: readonly Verdict[],
   overall: readonly Verdict[],
-): string {
+): Row[] {
   const folders = Object.keys(CORE_FOLDERS).filter((folder) => within(folder, population).length > 0);
   return [
-    ["folder", "mutants", "sample", "killed", "survived", "not reached", "score"],
-    ...folders.map((folder) => rowOf(folder, within(folder, population), within(folder, verdicts))),
+    ...folders.map((folder) =>
+      rowOf(folder.slice("src/".length, -1), within(folder, population), within(folder, verdicts)),
+    ),
     rowOf("overall", population, overall),
+  ];
+}
+
+export function scoreTable(rows: readonly Row[]): string {
+  return [
+    ["folder", "mutants", "sample", "killed", "survived", "not reached", "score"],
+    ...rows.map(({ name, mutants, sample, killed, survived, notReached }) => [
+      name,
+      ...[mutants, sample, killed, survived, notReached].map(String),
+      sample === 0 ? "-" : `${Math.floor((100 * killed) / sample)}%`,
+    ]),
   ]
     .map(([name = "", ...cells]) => name.padEnd(20) + cells.map((cell) => cell.padStart(13)).join(""))
     .join("\n");
 }
 
-function rowOf(name: string, population: readonly Identified[], sample: readonly Verdict[]): string[] {
+function rowOf(name: string, population: readonly Identified[], sample: readonly Verdict[]): Row {
   const count = (wanted: Verdict["outcome"]): number =>
     sample.filter(({ outcome }) => outcome === wanted).length;
-  const counts = [population.length, sample.length, count("killed"), count("survived"), count("not reached")];
-  const score = sample.length === 0 ? "-" : `${Math.floor((100 * count("killed")) / sample.length)}%`;
-  return [name, ...counts.map(String), score];
+  return {
+    name,
+    mutants: population.length,
+    sample: sample.length,
+    killed: count("killed"),
+    survived: count("survived"),
+    notReached: count("not reached"),
+  };
 }
 
 function within<T extends Identified>(folder: string, all: readonly T[]): T[] {

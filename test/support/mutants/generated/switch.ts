@@ -21,12 +21,12 @@ export const REACHED = "reached";
 
 /** @param onRun is told whether the mutant would change the value */
 export function mutantSwitch(
-  enabled: number,
+  enabled: () => number,
   onRun: (mutant: number, changes: boolean) => void = () => {},
 ): object {
   const choose = (mutant: number, original: unknown, mutated: unknown): unknown => {
     onRun(mutant, !Object.is(original, mutated));
-    return mutant === enabled ? mutated : original;
+    return mutant === enabled() ? mutated : original;
   };
   return {
     choose,
@@ -40,10 +40,21 @@ export function mutantSwitch(
 const hits = process.env.COFFER_MUTANT_HITS;
 const lastRecorded = new Map<number, unknown>();
 
-export const $mutant = mutantSwitch(Number(process.env.COFFER_MUTANT), (mutant, changes) => {
-  if (hits === undefined || (!changes && lastRecorded.has(mutant))) return;
-  const file = changes ? getEnvironmentData("test file") : REACHED;
-  if (lastRecorded.has(mutant) && lastRecorded.get(mutant) === file) return;
-  appendFileSync(hits, `${mutant}\t${file}\n`);
-  lastRecorded.set(mutant, file);
-});
+let current = Number(process.env.COFFER_MUTANT);
+
+/** Also for the threads and processes that start from now on. */
+export function enableMutant(mutant: number | undefined): void {
+  current = mutant ?? -1;
+  process.env.COFFER_MUTANT = String(current);
+}
+
+export const $mutant = mutantSwitch(
+  () => current,
+  (mutant, changes) => {
+    if (hits === undefined || (!changes && lastRecorded.has(mutant))) return;
+    const file = changes ? getEnvironmentData("test file") : REACHED;
+    if (lastRecorded.has(mutant) && lastRecorded.get(mutant) === file) return;
+    appendFileSync(hits, `${mutant}\t${file}\n`);
+    lastRecorded.set(mutant, file);
+  },
+);
