@@ -51,7 +51,10 @@ export function stagesOf(profile: Profile): Stage[] {
       ...(profile === "long"
         ? [stage("aws-crashes", "COFFER_ALL_CRASHES=1 npm test -- cluster/aws.test")]
         : []),
-      stage("mutants", `npm test -- --mutants --count ${size(300, 5)}${forRelease("raft/core")}`),
+      stage(
+        "mutants",
+        `npm test -- --mutants ${profile === "long" ? "--minimum 50" : "--count 5 raft/core"}`,
+      ),
       stage("guard", `npm run guard -- --minutes ${size(10, 1)}`),
       stage("openbao", "npm test -- --openbao", missing(process.env.COFFER_OPENBAO ?? "bao")),
     ]),
