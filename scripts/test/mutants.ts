@@ -1,4 +1,4 @@
-// `npm test -- --mutants [--seed 1] [--count 300] [--minimum 0] [--seconds 5] [--workers 2] [filter ...]`:
+// `npm test -- --mutants [--seed 1] [--count 300] [--minimum 0] [--seconds 15] [--workers 2] [filter ...]`:
 // measures how many generated bugs the in-process tests detect, in the core's source files whose path contains a
 // filter. Each folder gets at least --minimum mutants. Each mutant gets the test files that it affects, nearest
 // first, for --seconds of CPU time. An interrupted run resumes. A run without a filter fails if a score is clearly
@@ -30,7 +30,7 @@ interface Baseline {
 }
 
 const filters: string[] = [];
-const options = readOptions({ seed: 1, count: 300, minimum: 0, seconds: 5, workers: 2 }, filters);
+const options = readOptions({ seed: 1, count: 300, minimum: 0, seconds: 15, workers: 2 }, filters);
 const population = globSync(Object.keys(CORE_FOLDERS).map((folder) => `${folder}**/*.ts`))
   .filter((file) => filters.length === 0 || filters.some((word) => file.includes(word)))
   .flatMap((file) => mutantsOf(file, readFileSync(file, "utf8")));
