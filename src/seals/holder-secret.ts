@@ -27,7 +27,6 @@ export function sealForHolders(
 /** The caller must wipe it; `undefined` when it was sealed for the holders of another unseal key. */
 export function openAsHolder(unsealKey: Secret, sealed: Uint8Array): Secret | undefined {
   const nonce = sealed.subarray(0, NONCE_BYTES);
-  if (nonce.length < NONCE_BYTES) return undefined;
   const opened = withKeyOf(gcmKeyStream(unsealKey.reveal(), nonce, KEY_BYTES), (key) =>
     openKeys(key, sealed.subarray(NONCE_BYTES), INFO),
   );

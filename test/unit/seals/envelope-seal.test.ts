@@ -62,3 +62,9 @@ test("a ciphertext is canonical base64 of at most 8,192 characters", () => {
   assert.deepEqual(["AA==", "A".repeat(8192)].map(isBase64Ciphertext), [true, true]);
   for (const text of ["", "!", "AB==", "A".repeat(8196)]) assert.equal(isBase64Ciphertext(text), false);
 });
+
+test("a KMS client that rejects with a string counts as unreachable", async () => {
+  const { kms, wrap } = await aSeal();
+  kms.encrypt = () => Promise.reject("down");
+  assert.deepEqual(await wrap(), { kind: "unreachable", reason: "down" });
+});

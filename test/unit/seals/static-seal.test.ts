@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { readSealsOfText } from "#config/seal-text.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { SealSettingError } from "#seals/seal.ts";
@@ -139,4 +140,11 @@ test("a configured seal unwraps with its previous key", async () => {
   const settings = { current: keyOf("2", NEWER_KEY), previous: keyOf("1", KEY) };
   const seal = openConfigured(settings as Parameters<typeof openConfigured>[0], new RecordingLogger());
   assert.equal(made.kind === "wrapped" && (await seal.unwrap(made.blob, "root-key")).kind, "unwrapped");
+});
+
+test("a malformed current key is named, also next to a valid previous key", () => {
+  const current = 'current_key_id = "2"\ncurrent_key = "short"';
+  const previous = `previous_key_id = "1"\nprevious_key = "${KEY.toHex()}"`;
+  const { problem } = readSealsOfText(`seal "static" {\n${current}\n${previous}\n}`, {});
+  assert.match(problem ?? "", /current_key: must be 32 bytes/);
 });

@@ -58,6 +58,12 @@ const WRONG: [name: string, options: Record<string, string>, type: string, messa
     "socket",
     /"write_timeout" must be between/,
   ],
+  [
+    "a timeout that is no duration",
+    { address: "a:1", write_timeout: "soon" },
+    "socket",
+    /"write_timeout" must be a duration/,
+  ],
   ["a facility of no syslog", { facility: "LOCAL9" }, "syslog", /"facility" must be one of KERN, /],
   ["a tag that would end the header", { tag: "a: b" }, "syslog", /"tag" must be/],
   ["jsonx", { path: "/x", format: "jsonx" }, "file", /jsonx formatting has been removed/],

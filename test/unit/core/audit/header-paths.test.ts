@@ -76,3 +76,9 @@ test("there is an end to how many, and to how long", async () => {
   assert.deepEqual(oneMore.errors, ["at most 64 headers can be audited"]);
   assert.equal((await core.post(`${PATH}/x-9`, { hmac: true })).status, 204);
 });
+
+test("a header is not hashed by default", async () => {
+  const { core } = await auditedCore();
+  await core.post(`${PATH}/x-a`);
+  assert.deepEqual((await core.get(`${PATH}/x-a`)).data, { "x-a": { hmac: false } });
+});

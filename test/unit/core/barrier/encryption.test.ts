@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { Decipheriv } from "node:crypto";
 import { type TestContext, test } from "node:test";
 import { Barrier, loadKeyring } from "#core/barrier/barrier.ts";
 import { KEY_MEMORY_BYTES, KeyMemory } from "#core/barrier/key-memory.ts";
@@ -192,4 +193,32 @@ test("loading a keyring zeroes its plaintext", () => {
   const bytes = keyringOf(1);
   loadKeyring(aBarrier().keys, keyOf(100), bytes);
   assert.ok(bytes.every((byte) => byte === 0));
+});
+
+test("root keys that a barrier derives while it follows changes are zeroed", (t) => {
+  const { barrier, keys, storeKeyring, storeUpgrades } = aBarrier();
+  storeUpgrades([100, 101]);
+  storeKeyring(101, 1, 2);
+  const { mock } = t.mock.method(keys, "load");
+  barrier.reloadKeyring();
+  assert.deepEqual([keys.rootKey[0], ...mock.calls.map((call) => call.arguments[0])], [101, keyOf(0)]);
+});
+
+test("a record whose key may have been zeroed during the encryption is zeroed too", (t) => {
+  const { barrier, status } = aBarrier();
+  const { length } = barrier.encrypt("a", SECRET);
+  sealAfterCheck(t, status);
+  // The record is never returned, so it is found by the copies into it.
+  const { mock } = t.mock.method(Object.getPrototypeOf(Uint8Array.prototype) as Uint8Array, "set");
+  assert.throws(() => barrier.encrypt("a", SECRET), SEALED);
+  const records = mock.calls.map((call) => call.this as Uint8Array).filter((one) => one.length === length);
+  assert.deepEqual(records.at(-1), new Uint8Array(length));
+});
+
+test("records of the root key bypass Node's decipher, which leaves copies of its output in memory", (t) => {
+  const { barrier } = aBarrier();
+  const records = [barrier.encryptUnderRootKey("a", SECRET), barrier.encrypt("a", SECRET)];
+  const { mock } = t.mock.method(Decipheriv.prototype, "update");
+  const callsAfter = (record: Uint8Array) => barrier.decrypt("a", record) && mock.callCount();
+  assert.deepEqual(records.map(callsAfter), [0, 1]);
 });

@@ -36,6 +36,12 @@ const PATHS = {
   typed: { fields: { ttl: seconds("A TTL.") } },
   untyped: { fields: { ttl: seconds("A TTL.") }, takesAnyParameter: true },
   names: { operations: { list: reads(() => ({ data: { keys: ["a", "b"] } })) } },
+  parameters: {
+    operations: {
+      list: reads((_engine, { request }) => ({ data: { keys: [...request.parameters.keys()] } })),
+    },
+  },
+  exempt: { needsNoApproval: true, operations: { read: SERVED } },
   stream: { opensStream: true },
   upload: { rawBody: {} },
   local: { runsOn: "asked" },
@@ -228,4 +234,15 @@ test("a rule's page limit cuts a list, and a rule for the folder alone allows it
 test("a rule for a mount's own path needs no second spelling", async () => {
   const { allows } = await aCaller(policyText({ "probe/*": "read" }));
   assert.equal(allows("GET", "probe/"), true);
+});
+
+test("an exemption from control groups covers only the operations that its path declares", async () => {
+  const { allows } = await aCaller(ruleText("probe/*", "read delete", CONTROL_GROUP));
+  assert.deepEqual([allows("GET", "probe/exempt"), allows("DELETE", "probe/exempt")], [true, false]);
+});
+
+test("a handler that does not page is not told the limit of a restricted list", async () => {
+  const { ask } = await aCaller(ruleText("probe/parameters/", "list", "pagination_limit = 5"));
+  const { data } = await ask("LIST", "probe/parameters", { query: { limit: "5", name: "a" } });
+  assert.deepEqual([data.keys.includes("name"), data.keys.includes("limit")], [true, false]);
 });

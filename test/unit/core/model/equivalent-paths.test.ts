@@ -1,10 +1,13 @@
 // A deny rule written for Vault also covers the paths that do the same job only in Coffer.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { effectiveCapabilities } from "#core/model/equivalent-paths.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { pkiEngine } from "#engines/pki/pki-engine.ts";
 import { sshEngine } from "#engines/ssh/ssh-engine.ts";
 import { transitEngine } from "#engines/transit/transit-engine.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { aclOf, policyText } from "#test/policies/acl-of.ts";
 import { identityCore, login, MOUNTS } from "../identity/stage/identity-core.ts";
 import { loginEngine } from "../tokens/stage/login-engine.ts";
 
@@ -54,4 +57,16 @@ test("a prefix written for Vault's paths does not override the deny rule", async
   assert.equal(await isDenied("POST", "ssh issuers/import", "config/ca", "m/issue*"), true);
   assert.equal(await isDenied("DELETE", "ssh issuer/default", "config/ca", "m/issue*"), true);
   assert.equal(await isDenied("POST", "ssh issuers/import", "config/ca", "m/issuers*"), false);
+});
+
+test("capabilities omit a list that is denied at Vault's path, with or without a trailing slash", async () => {
+  const core = await aCore({
+    engines: [kvEngine],
+    mounts: [{ path: "m/", type: "kv", options: { version: "2" } }],
+  });
+  const acl = aclOf(policyText({ "m/*": "list", "m/metadata/hr/": "deny" }));
+  const capabilities = ["hr", "hr/", "it/"]
+    .map((folder) => `m/detailed-metadata/${folder}`)
+    .map((path) => effectiveCapabilities(acl, core.thread.router.find("root", path), path));
+  assert.deepEqual(capabilities, [["deny"], ["deny"], ["list"]]);
 });

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { requireReadableInSnapshot } from "#core/model/snapshot-reads.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
 import { policyText, ruleText } from "#test/policies/acl-of.ts";
+import { probeEngine } from "../pipeline/stage/probe-paths.ts";
 import { aCoreWithSnapshot } from "../pipeline/stage/snapshot-core.ts";
 
 const SECRET = { "kv/a": { color: "red" } };
@@ -74,4 +77,12 @@ test("a KV mount that was being upgraded cannot be read", async () => {
   alter({ isUpgrading: () => true });
   assert.match((await read("kv/a")).errors.join(), /was being upgraded/);
   assert.equal((await read("probe/computed")).status, 200);
+});
+
+test("an engine's path for cluster members cannot be read in a snapshot", async () => {
+  const engines = [probeEngine("probe", { members: { access: "node" } })];
+  const { thread } = await aCore({ engines, mounts: [{ path: "probe/", type: "probe" }] });
+  const path = "probe/members";
+  const route = thread.router.find("root", path) ?? assert.fail();
+  assert.throws(() => requireReadableInSnapshot(route, { operation: "read", path }), /not a stored value/);
 });

@@ -65,3 +65,7 @@ test("CVE-2021-32923: whatever comes in, what is granted is a whole second at le
     if (ownMaxSeconds > 0) assert.ok(endsMs <= issuedAtMs + ownMaxSeconds * 1000);
   }
 });
+
+test("a TTL that equals the maximum is granted without a warning", () => {
+  assert.deepEqual(decideTtl(PLAIN), { kind: "granted", seconds: LIMITS.maxTtlSeconds, warnings: [] });
+});

@@ -242,3 +242,15 @@ test("a locked namespace is out of reach of checks, and other errors are not tak
   assert.equal(isLockedBy(new VaultError("namespace_locked", "locked")), true);
   assert.throws(() => isLockedBy(new TypeError("bug")), TypeError);
 });
+
+test("a body without a content type is not raw", () => {
+  const paths = new DeclaredPaths({
+    system: [],
+    rawBodies: ["application/ocsp-request"],
+    findRoute: () => undefined,
+  });
+  assert.equal(
+    paths.rawBodyOf(asRequest({ method: "POST", path: "pki/ocsp" }, "token"), undefined),
+    undefined,
+  );
+});

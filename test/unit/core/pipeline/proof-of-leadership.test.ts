@@ -130,3 +130,11 @@ test("after a failed proof, a request that a plugin executed is not resent", asy
     "served, proved, outcome_unknown",
   );
 });
+
+test("a node that does not lead serves no write", async () => {
+  const follower = { openTerm: () => undefined, readGate: () => true };
+  const write = { operation: "update", path: "kv/a" } as Request;
+  await assert.rejects(async () => serveWithProofOfLeadership(follower, write, COMMITTED), {
+    code: "no_leader",
+  });
+});

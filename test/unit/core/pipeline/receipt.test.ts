@@ -1,12 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { CoreResponse } from "#core/model/core-response.ts";
+import { systemPath, systemWrites } from "#core/model/system-path.ts";
 import { receiptOf, receiptOfUse, responseIn, useIn } from "#core/pipeline/receipt.ts";
+import { tokenRecord } from "#core/state/token-entry.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import { aCore } from "#test/core-harness/a-core.ts";
+import { TOKEN_USE_MARK } from "#storage/shared/receipts.ts";
+import { aSystem } from "#test/core-harness/a-system.ts";
 import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts";
 import { responded } from "#test/core-harness/test-response.ts";
 import { childOf } from "../tokens/stage/child-of.ts";
@@ -54,8 +57,14 @@ test("the receipt of a token use is not taken for a response, or the reverse", (
   assert.equal(useIn(receiptOf(TICKET, resultOf({})).bytes.subarray(TICKET.id.length), TICKET), undefined);
 });
 
+const LATER = systemPath({
+  pattern: "later",
+  summary: "Works only after the commit.",
+  operations: { update: systemWrites((call) => void call.afterCommit(async () => undefined)) },
+});
+
 async function aLeader() {
-  const core = await aCore({
+  const core = await aSystem([LATER], {
     engines: [probeEngine("probe", { a: {} })],
     mounts: [{ path: "probe/", type: "probe" }],
   });
@@ -91,4 +100,22 @@ test("the last use of a token commits a receipt of the use, and then the respons
     receipts.map((receipt) => opened(receipt)?.operation),
     [undefined, "read"],
   );
+});
+
+test("the receipt of a token use contains the token as of that use", async () => {
+  const { core, receipts, forward } = await aLeader();
+  await forward({ method: "GET", path: "probe/a", token: await childOf(core, { num_uses: 3 }) });
+  const uses = receipts.flatMap(
+    (receipt) => useIn(receipt.subarray(TICKET.id.length + TOKEN_USE_MARK.length), TICKET) ?? [],
+  );
+  assert.deepEqual(
+    uses.map((use) => tokenRecord.decode(use).usesLeft),
+    [2],
+  );
+});
+
+test("a forwarded request with work after the commit leaves a receipt, even without writes", async () => {
+  const { receipts, forward } = await aLeader();
+  await forward({ method: "POST", path: "sys/later" });
+  assert.deepEqual(receipts, [TICKET.id]);
 });

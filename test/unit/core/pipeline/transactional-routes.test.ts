@@ -82,3 +82,15 @@ for (const [name, expected] of Object.entries({
     const found = ROUTES.find((one) => one.name === name && one.request.operation === "update");
     assert.equal(found && readsDespiteMethod(found.route, found.request), expected);
   });
+
+test("a recovery and a read of a snapshot are not resent", () => {
+  const requests = [
+    aRequest({ operation: "read" }),
+    aRequest({ operation: "recover" }),
+    { ...aRequest({ operation: "read" }), parameters: new Map([["read_snapshot_id", "s"]]) },
+  ];
+  assert.deepEqual(
+    requests.map((request) => isTransactional(undefined, request)),
+    [true, false, false],
+  );
+});

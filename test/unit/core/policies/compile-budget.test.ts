@@ -79,3 +79,15 @@ test("a caller that began to wait before the budget was used up is not overtaken
   await Promise.all([first, ...USERS.map(compile)]);
   assert.deepEqual(order, ["first", ...USERS]);
 });
+
+test("a small policy is compiled without waiting", () => {
+  const { policies } = harnessWith(1, "a");
+  assert.equal(
+    may(
+      withoutBlocking(() => policies.aclFor(ROOT_NAMESPACE, ["team"])),
+      "read",
+      "0/a",
+    ),
+    true,
+  );
+});

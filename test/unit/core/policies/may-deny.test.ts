@@ -96,3 +96,10 @@ test("SELF_SERVICE and CORE_ALIASES account for every file whose routes need no 
     "core/wrapping/wrapping-paths.ts",
   ]);
 });
+
+test("a policy that only allows restricts nobody", async () => {
+  const harness = new PolicyHarness();
+  for (const name of ["group", "own"]) harness.put(name, policyText({ "kv/*": "read" }));
+  harness.cache.refresh();
+  assert.equal(await harness.policies.mayDeny(ROOT_NAMESPACE, ["group"], ["own"], LAYOUT), false);
+});

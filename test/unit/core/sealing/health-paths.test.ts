@@ -217,3 +217,8 @@ test("a disabled seal that fails does not make the node unhealthy", async () => 
   const { data, bare } = await read(node, "seal-backend-status");
   assert.deepEqual([data?.healthy, bare], [true, true]);
 });
+
+test("the health of an unsealed standby says that it is one", async () => {
+  const { status, data } = await read(aNode({}), "health");
+  assert.deepEqual([status, data?.sealed, data?.standby], [429, false, true]);
+});

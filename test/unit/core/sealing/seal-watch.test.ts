@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ROOT_KEY_KEY } from "#core/sealing/seal-records.ts";
 import { SealWatch } from "#core/sealing/seal-watch.ts";
+import { SITE_ROOT_KEYS } from "#core/sealing/site-root-key.ts";
+import { Secret } from "#lib/base/secret.ts";
 import type { SealHealth } from "#seals/seal.ts";
 import { SealSet } from "#seals/seal-set.ts";
 import { copiesIn, encodeCopies } from "#seals/sealed-copies.ts";
@@ -287,4 +289,53 @@ test("an added seal wraps a root key that the lost seal never decrypted on this 
   await stage.looks(1);
   guarded.node.seal();
   assert.equal(await guarded.sealManager(seals).unsealItself(), undefined);
+});
+
+test("a wrapped root key that cannot be read does not end the wait for the next check", async (t) => {
+  await using stage = await watched();
+  await stage.looks(1);
+  t.mock.method(stage.guarded.dependencies.store, "get", () => assert.fail("unreadable"));
+  await stage.guarded.pass(1000);
+  assert.equal(stage.seal.looksAtMs.length, 1);
+});
+
+/** Runs the first check with a seal of this type, whose key is not the cluster's. */
+async function checkWithOtherKey(guarded: GuardedNode, type: string): Promise<void> {
+  const seal = Object.assign(new FakeRemoteSeal(new FakePeer()), { type });
+  const { dependencies } = guarded;
+  const watch = new SealWatch({
+    ...dependencies,
+    site: "bern",
+    seal: new SealSet([{ name: "a", seal }], dependencies.pause),
+  });
+  watch.start();
+  await guarded.pass(3000);
+  await watch.stop();
+}
+
+test("an HSM that cannot decrypt the root key is reported as such", async () => {
+  const guarded = await GuardedNode.initialised();
+  await checkWithOtherKey(guarded, "pkcs11");
+  assert.deepEqual(
+    [guarded.said(/cannot decrypt the root key/), guarded.said(/health check of the seal failed/)],
+    [1, 0],
+  );
+});
+
+test("a site's copy prevents that report only if the configured type of seal has wrapped it", async () => {
+  for (const [type, reports] of [
+    ["other", 1],
+    ["configured", 0],
+  ] as const) {
+    const guarded = await GuardedNode.initialised();
+    const copy = await Object.assign(new FakeRemoteSeal(new FakePeer()), { type }).wrap(
+      Secret.ofText("key"),
+      "root-key",
+    );
+    assert.ok(copy.kind === "wrapped");
+    const writes = [{ key: `${SITE_ROOT_KEYS}bern`, value: copy.blob }];
+    await guarded.commit({ epoch: guarded.node.status.get("sealEpoch"), checks: [], writes });
+    await checkWithOtherKey(guarded, "configured");
+    assert.equal(guarded.said(/cannot decrypt the root key/), reports, type);
+  }
 });

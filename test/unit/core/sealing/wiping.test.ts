@@ -1,10 +1,12 @@
 // Outside the shared key memory, no operation leaves a key, a share or the keyring in plaintext.
 import assert from "node:assert/strict";
+import { Cipheriv } from "node:crypto";
 import { type TestContext, test } from "node:test";
 import { Barrier } from "#core/barrier/barrier.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
 import { Keyring } from "#core/barrier/keyring.ts";
 import { keptSeal } from "#core/sealing/kept-seal.ts";
+import { opensStoredKeyring } from "#core/sealing/private-barrier.ts";
 import type { Rekey } from "#core/sealing/quorum/rekey.ts";
 import { rotateAtWill } from "#core/sealing/rotation.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY } from "#core/sealing/seal-records.ts";
@@ -134,3 +136,14 @@ for (const [kind, operations] of [
       assert.deepEqual(plaintext(cluster), []);
     });
 }
+
+test("checking a root key leaves no plaintext of the keyring", async (t) => {
+  await using cluster = await aSealedCluster("shamir");
+  await cluster.unsealed();
+  const { store, keys } = cluster.parts;
+  // The plaintext is encrypted again to verify its tag.
+  const { mock } = t.mock.method(Cipheriv.prototype, "update");
+  assert.equal(opensStoredKeyring(store, new Secret(Uint8Array.from(keys.rootKey))), true);
+  const input: unknown = mock.calls.at(-1)?.arguments[0];
+  assert.ok(input instanceof Uint8Array && !input.some(Boolean));
+});

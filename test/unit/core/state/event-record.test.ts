@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decodeEvents, type EventRecord, encodeEvents } from "#core/state/event-record.ts";
+import { decodeEvents, type EventRecord, encodeEvents, eventOfRequest } from "#core/state/event-record.ts";
+import type { MountEntry } from "#core/state/mount-entry.ts";
 
 function written(dataPath: string): EventRecord {
   return {
@@ -17,4 +18,13 @@ test("events are read as they were written, whatever their texts hold and howeve
   const names = ["app", "ключ/é/😀", "\ufeffapp", "a".repeat(0xc3), "b".repeat(0xc3a9)];
   for (const name of names) assert.deepEqual(decodeEvents(encodeEvents([written(name)])), [written(name)]);
   assert.deepEqual(decodeEvents(encodeEvents(names.map(written))), names.map(written));
+});
+
+test("the path that decides who receives an event has no trailing slash, except in KV", () => {
+  const dataPathOf = (type: string, path: string) =>
+    eventOfRequest({ path }, { type, path: "m/" } as MountEntry, { type: "a/b" }).dataPath;
+  assert.deepEqual(
+    [dataPathOf("database", "m/ab"), dataPathOf("database", "m/ab/"), dataPathOf("kv", "m/ab/")],
+    ["m/ab", "m/ab", "m/ab/"],
+  );
 });

@@ -1,7 +1,14 @@
 import assert from "node:assert/strict";
+import { getEventListeners } from "node:events";
 import { test } from "node:test";
+import { runConsistently } from "#core/state/consistent-reads.ts";
+import { writeLeaseQuotas } from "#core/state/lease-quotas.ts";
+import { namesUnder } from "#core/state/name-lists.ts";
+import { Proposer } from "#core/state/proposer.ts";
 import { StateCache } from "#core/state/state-cache.ts";
 import { STEP_BYTES, Transaction } from "#core/state/transaction.ts";
+import { Transactor } from "#core/state/transactor.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { ChangeRingReader } from "#storage/shared/change-ring.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
@@ -93,4 +100,103 @@ test("the cache drops its records after a restore, or when it is shrunk below th
     () => cache.resize(1),
   ];
   assert.deepEqual([...changes.map(missesAfter), cache.tally.overflows], [1, 2, 2, 3, 0]);
+});
+
+test("requiring a record to be unchanged does not hide a change since it was read", async () => {
+  const { set, begin, commit } = await aStore();
+  const transaction = begin();
+  transaction.read(record, A);
+  await set(2);
+  transaction.requireUnchanged(A);
+  assert.equal(await commit(transaction), "conflict");
+});
+
+test("a failed external call is repeated only if what it read has changed", async () => {
+  const { core, set, begin } = await aStore();
+  const state = { store: core.store, appliedIndex: () => 1, isApplying: () => false };
+  const reading = () => ({ transaction: begin(), startedAt: 0 });
+  for (const isChanged of [false, true]) {
+    let calls = 0;
+    const work = async ({ transaction }: ReturnType<typeof reading>) => {
+      for (const key of [A, B]) transaction.read(record, key);
+      if (++calls === 1 && isChanged) await set(2);
+      throw new VaultError("upstream_failed", "failed");
+    };
+    await assert.rejects(runConsistently(state, reading(), work, reading), { code: "upstream_failed" });
+    assert.equal(calls, isChanged ? 2 : 1);
+  }
+});
+
+test("the server's own work records its origin only while the cluster has a DR secondary", async () => {
+  const { core } = await aStore();
+  const { barrier, cache } = core.thread;
+  const proposer = new Proposer({
+    consensus: core.consensus,
+    logger: core.logger,
+    nextId: () => core.node.nextId(),
+    monotonicMs: () => 0,
+  });
+  const parts = {
+    store: core.store,
+    barrier,
+    cache,
+    proposer,
+    appliedIndex: () => 0,
+    isApplying: () => false,
+    logTimeMs: () => 0,
+  };
+  for (const hasSecondary of [false, true]) {
+    const transactor = new Transactor({ ...parts, hasDrSecondary: () => hasSecondary });
+    const { result } = await transactor.run(({ note }) => note?.origin.accessor, { accessor: "a" });
+    assert.equal(result, hasSecondary ? "a" : undefined);
+  }
+});
+
+test("a write is retried after conflicts for up to 80 seconds", async () => {
+  const { core, begin } = await aStore();
+  let nowMs = 0;
+  const proposer = new Proposer({
+    consensus: core.consensus,
+    logger: core.logger,
+    nextId: () => core.node.nextId(),
+    monotonicMs: () => nowMs,
+  });
+  core.consensus.intercept(() => ({ kind: "conflict", key: A }));
+  const transaction = begin();
+  transaction.delete(A);
+  const again = async () => {
+    nowMs += 40_000;
+    return { transaction, result: undefined };
+  };
+  await assert.rejects(
+    core.node.turns.during(proposer.commitTries({ transaction, result: undefined }, again)),
+    VaultError,
+  );
+  assert.equal(nowMs, 120_000);
+});
+
+test("a list that spans pages ends at its limit", async () => {
+  const stored = Array.from({ length: 3000 }, (_, at) => `a/${1000 + at}`);
+  const keys = async (_prefix: string, limit: number, after: string) =>
+    stored.filter((key) => key > after).slice(0, limit);
+  assert.equal((await namesUnder({ keys } as never, "a/", { limit: 1001 })).length, 1001);
+});
+
+test("leases are not recounted when only the limits of quotas change", async () => {
+  const { begin } = await aStore();
+  for (const needsRecount of [false, true]) {
+    const transaction = begin();
+    writeLeaseQuotas(transaction, [], needsRecount);
+    assert.equal(
+      transaction.writtenKeys.some((key) => key.startsWith("job/")),
+      needsRecount,
+    );
+  }
+});
+
+test("a wait for changes leaves no listener on its signal", async () => {
+  const { core } = await aStore();
+  const { signal } = new AbortController();
+  await core.thread.cache.changedWithin(1, async () => {}, signal);
+  assert.equal(getEventListeners(signal, "abort").length, 0);
 });

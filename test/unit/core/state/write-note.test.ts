@@ -1,10 +1,13 @@
 // Which parameters of a write the list of lost writes records as its targets.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { tokenKey, tokenRecord } from "#core/state/token-entry.ts";
 import { WriteNote } from "#core/state/write-note.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { principalOf } from "../tokens/stage/token-state.ts";
 
 interface Options {
   readonly declared?: Fields;
@@ -59,4 +62,22 @@ test("an automatic rotation is recorded with its namespace and path", () => {
     operation: "rotate",
     namespace: "team/",
   });
+});
+
+test("of the server's own writes, only the use of a token is recorded", async () => {
+  const core = await aCore();
+  const { entry } = principalOf(core, core.rootToken);
+  const withUses = (usesLeft: number) => tokenRecord.encode({ ...entry, usesLeft });
+  const noteOf = (usesLeft: number) =>
+    new WriteNote({}).of({
+      after: new Map([
+        ["core/a", Uint8Array.of(1)],
+        [tokenKey("a"), withUses(usesLeft)],
+      ]),
+      before: () => withUses(3),
+    });
+  assert.deepEqual(
+    [noteOf(2)?.operation, noteOf(2)?.accessor, noteOf(3)],
+    ["use", entry.accessor, undefined],
+  );
 });

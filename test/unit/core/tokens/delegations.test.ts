@@ -123,3 +123,13 @@ test("a delegator in a child namespace without a token or entity delegates nothi
   const by = { name: "token", policies: POLICIES, entityId: "", namespace: "team", namespacePath: "team/" };
   assert.equal(delegate(company, company.core.rootToken, ["team/secret/finance/a"], { by })(), "none");
 });
+
+test("a token delegates nothing from the millisecond in which its parent expires", async () => {
+  const company = await aCompany();
+  const parent = await company.child({ policies: POLICIES, ttl: "1h" });
+  const reach = delegate(company, await company.child({ ttl: "2h" }, parent), ["secret/finance/a"]);
+  company.core.clock.advanceMs(3_599_999);
+  assert.equal(reach(), "all");
+  company.core.clock.advanceMs(1);
+  assert.equal(reach(), "none");
+});

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { LAST_USES, LastUses, lastUsesPath, writeLastUses } from "#core/tokens/last-uses.ts";
+import { SILENT_LOGGER } from "#lib/base/logger.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 
 const MINUTE_SECONDS = 60;
@@ -89,4 +91,15 @@ test("a standby's report must be an object of at most 200 times", async () => {
     statuses.push((await core.request({ ...request, body: { uses: sent } })).status);
   assert.deepEqual(statuses, [200, 400, 400, 400, 400]);
   uses.close();
+});
+
+test("uses are kept until they can be written", async () => {
+  const uses = new LastUses({ pause: async () => {}, logger: SILENT_LOGGER, logTimeMs: () => 1 });
+  uses.note({ name: "early", type: "service" });
+  await nextTurn();
+  const written = await new Promise((resolve) => {
+    uses.begin(async (some) => resolve(some));
+    uses.note({ name: "late", type: "service" });
+  });
+  assert.deepEqual(written, { early: 1, late: 1 });
 });

@@ -151,3 +151,8 @@ test("a token cannot be renewed if its auth method does not allow it", async () 
   const { status, errors } = await core.post("auth/token/renew-self", {}, auth.client_token);
   assert.match(`${status} ${errors}`, /^400 .*not renewable/);
 });
+
+test("a login whose maximum TTL is below a second is rejected", async () => {
+  const { status, errors } = await login(await withUsers({ ada: { maxTtlSeconds: 0.5 } }), "ada");
+  assert.deepEqual([status, errors], [400, ["the granted TTL is less than a second"]]);
+});

@@ -44,3 +44,10 @@ test("the accessor list details only valid tokens that the caller may look up", 
   await setPolicy("looks", ruleText("auth/token/lookup-accessor", "update", allowed));
   assert.deepEqual(Object.keys((await list()).data.key_info), [valid]);
 });
+
+test("the accessor list has details only on request, and no expiry time for a permanent token", async () => {
+  const core = await aCore();
+  assert.deepEqual(Object.keys((await core.request(ACCESSORS)).data), ["keys"]);
+  const { data } = await core.request({ ...ACCESSORS, query: { detailed: "true" } });
+  assert.equal(data.key_info[data.keys[0]].expire_time, null);
+});

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { readEvent } from "#core/activity/activity-event.ts";
 import { CLEAR_VALUES } from "#core/audit/entry/value-text.ts";
 import type { AuditSubject } from "#core/model/audit-log.ts";
-import { utf8 } from "#lib/base/bytes.ts";
+import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { aStrangersSubject, aSubject, SUBJECT_ACCESSOR, SUBJECT_TOKEN } from "../stage/a-subject.ts";
@@ -248,4 +248,21 @@ test("a stale read has the age of its data", () => {
   const subject = aSubject({});
   const stale = { ...subject, request: { ...subject.request, staleSeconds: 7 } };
   assert.equal(made("request", stale, {}).request.stale_seconds, 7);
+});
+
+test("an entry without a response can be prepared", async () => {
+  assert.equal(await entryOf().prepare(aSubject(), {}, () => undefined), 0);
+});
+
+test("the entry of an error omits the prepared data of its response", async () => {
+  const [entry, subject] = [entryOf(), aSubject()];
+  const outcome = {
+    response: anResponse({ response: { data: { a: "b" } } }),
+    error: new VaultError("internal", "failed"),
+  };
+  await entry.prepare(subject, outcome, () => undefined);
+  assert.equal(
+    utf8Text(await entry.bytes("response", subject, outcome, TIME)),
+    entryOf().line("response", subject, outcome, TIME),
+  );
 });

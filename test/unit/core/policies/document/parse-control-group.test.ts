@@ -51,7 +51,14 @@ for (const [message, accepted, ...rejected] of [
   ["expected 1 to 16 factor blocks", factor().repeat(16), factor().repeat(17), ""],
   ["expected one identity block", factor(), 'factor "f" {}', factor(IDENTITY, `identity { ${IDENTITY} }`)],
   ["must be at most 32 days", setting("ttl = 2764800"), setting("ttl = 2764801")],
-  ["duration", setting('ttl = "1s"'), setting("ttl = true"), setting('ttl = "soon"')],
+  [
+    "duration",
+    setting('ttl = "1s"'),
+    setting("ttl = true"),
+    setting("ttl = [1]"),
+    setting("ttl = {}"),
+    setting('ttl = "soon"'),
+  ],
   [
     "self_auth_allowed cannot be true",
     setting("self_auth_allowed = false"),

@@ -120,3 +120,8 @@ test("with slashes allowed, a prefix rule without a value denies everything belo
     [false, true],
   );
 });
+
+test("no rule is reported as deciding where a deny rule without a template value applies", () => {
+  const acl = aclFrom([policyText({ [`x/${MISSING}`]: "deny", "*": "read" })], unknown);
+  assert.deepEqual([acl.decidingRule("x/a"), acl.decidingRule("y/a")?.isPrefix], [undefined, true]);
+});
