@@ -64,7 +64,7 @@ test("capabilities omit a list that is denied at Vault's path, with or without a
     engines: [kvEngine],
     mounts: [{ path: "m/", type: "kv", options: { version: "2" } }],
   });
-  const acl = aclOf(policyText({ "m/*": "list", "m/metadata/hr/": "deny" }));
+  const acl = aclOf(policyText({ "m/*": "list", "m/metadata/hr": "deny" }));
   const capabilities = ["hr", "hr/", "it/"]
     .map((folder) => `m/detailed-metadata/${folder}`)
     .map((path) => effectiveCapabilities(acl, core.thread.router.find("root", path), path));

@@ -59,6 +59,7 @@ test("the receipt of a token use is not taken for a response, or the reverse", (
 
 const LATER = systemPath({
   pattern: "later",
+  isTransactional: true,
   summary: "Works only after the commit.",
   operations: { update: systemWrites((call) => void call.afterCommit(async () => undefined)) },
 });

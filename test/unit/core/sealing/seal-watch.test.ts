@@ -299,9 +299,11 @@ test("a wrapped root key that cannot be read does not end the wait for the next 
   assert.equal(stage.seal.looksAtMs.length, 1);
 });
 
+const sealWithOtherKey = (type: string) => Object.assign(new FakeRemoteSeal(new FakePeer()), { type });
+
 /** Runs the first check with a seal of this type, whose key is not the cluster's. */
 async function checkWithOtherKey(guarded: GuardedNode, type: string): Promise<void> {
-  const seal = Object.assign(new FakeRemoteSeal(new FakePeer()), { type });
+  const seal = sealWithOtherKey(type);
   const { dependencies } = guarded;
   const watch = new SealWatch({
     ...dependencies,
@@ -328,10 +330,7 @@ test("a site's copy prevents that report only if the configured type of seal has
     ["configured", 0],
   ] as const) {
     const guarded = await GuardedNode.initialised();
-    const copy = await Object.assign(new FakeRemoteSeal(new FakePeer()), { type }).wrap(
-      Secret.ofText("key"),
-      "root-key",
-    );
+    const copy = await sealWithOtherKey(type).wrap(Secret.ofText("key"), "root-key");
     assert.ok(copy.kind === "wrapped");
     const writes = [{ key: `${SITE_ROOT_KEYS}bern`, value: copy.blob }];
     await guarded.commit({ epoch: guarded.node.status.get("sealEpoch"), checks: [], writes });

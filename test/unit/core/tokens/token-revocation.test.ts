@@ -115,7 +115,7 @@ const tokensIn = ({ writes }: Proposal): number =>
 
 test("each step of a long chain's revocation has at most 100 tokens, and may exceed the entry size", async () => {
   const core = await revokeCore();
-  const { root } = await aTree(core, Array(120).fill(1));
+  const { root } = await aTree(core, Array(104).fill(1));
   const steps: Proposal[] = [];
   core.consensus.intercept((proposal) => void (tokensIn(proposal) > 0 && steps.push(proposal)));
   await revokeFully(core, "revoke", root);

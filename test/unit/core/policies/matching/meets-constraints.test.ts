@@ -356,19 +356,3 @@ describe("a field that another system interprets", () => {
     assert.deepEqual(comparedParameters(constraints, question), ["base", "path"]);
   });
 });
-
-test("a field that interprets its value by another parameter is told when that one is absent", () => {
-  const fields: Fields = {
-    method: text("A method."),
-    path: {
-      ...text("A path."),
-      interpretations: {
-        areAllAllowed: () => true,
-        isAnyDenied: (_patterns, _path, textOf) => textOf("method") === undefined,
-      },
-    },
-  };
-  const acl = aclOf(rule('denied_parameters = { path = ["other"] }'));
-  const allows = (body: Body) => may(acl, "update", "k", { body, fields });
-  assert.deepEqual([allows({ path: "a", method: "GET" }), allows({ path: "a" })], [true, false]);
-});

@@ -46,7 +46,7 @@ for (const [what, kept, omitted, expected] of [
   ["a constraint on the same path", read("kv/a"), constrained("kv/a"), "omitted"],
   ["another capability on the same path", read("kv/a"), list("kv/a"), ""],
   ["a path that neither policy can read", list("kv/a"), list("kv/a"), ""],
-  ["a deny rule in a folder with a shorter name", read("kv/ab/*"), deny("kv/a/b"), ""],
+  ["a deny rule in a folder with a shorter name", read("+/ab/*"), deny("kv/a/b"), ""],
   ["an equally specific deny rule that sorts later", read("+/+/a"), deny("+/a/+"), "omitted"],
   ["an equally specific deny rule that sorts earlier", read("+/a/+"), deny("+/+/a"), ""],
   ["a deny rule where the subset cannot read", list("kv/*"), deny("kv/a"), ""],
