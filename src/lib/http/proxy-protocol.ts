@@ -153,7 +153,7 @@ function readText(bytes: Buffer): ProxyHeader | "incomplete" | "malformed" {
   const [, family = "", address = "", , port = ""] = bytes.toString("latin1", 0, end).split(" ");
   if (family === "UNKNOWN") return { length, client: undefined };
   const version = { TCP4: 4, TCP6: 6 }[family];
-  if (version === undefined || isIP(address) !== version || !/^\d{1,5}$/.test(port)) return "malformed";
+  if (isIP(address) !== version || !/^\d{1,5}$/.test(port)) return "malformed";
   return Number(port) > 65_535 ? "malformed" : { length, client: { address, port: Number(port) } };
 }
 

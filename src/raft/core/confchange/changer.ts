@@ -73,7 +73,6 @@ export function brokenInvariant(membership: Membership): string | undefined {
     if (voters.includes(id)) return `${id} is both learner and voter`;
   }
   if (isJoint(membership)) return undefined;
-  if (learnersNext.length > 0) return "learners are to come outside a joint configuration";
   if (autoLeave) return "nothing to leave outside a joint configuration";
   return undefined;
 }

@@ -23,10 +23,6 @@ export class SnapshotPulls {
     this.#options = options;
   }
 
-  get isPulling(): boolean {
-    return this.#underWay !== undefined;
-  }
-
   /**
    * A leader offers a snapshot beyond the end of the log. Content comes from that leader only: everything it
    * has applied is also in its log, so an acknowledgement of it is true, however much newer it is.
