@@ -20,3 +20,6 @@ for (const [what, body, reason] of [
 test("a body can have 16 long names", () => assert.equal(parse(objectOf(16, 16_384)).size, 16));
 
 test("a form tells a plus sign from a space", () => assert.equal(parse("a=b+c%2B").get("a"), "b c+"));
+
+test("a body can have exactly 4 MiB of parameter names", () =>
+  assert.equal(parse(objectOf(8, 524_288)).size, 8));

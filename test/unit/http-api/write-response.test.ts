@@ -77,3 +77,19 @@ test("a large response is written in later turns, with the same bytes", async ()
     assert.deepEqual(await writing, writeResponse(result));
   }
 });
+
+function envelopeOf(outcome: object) {
+  const { body } = writeResponse({ ...RESULT, operation: "update", response: { data: {} }, ...outcome });
+  assert.ok(body instanceof Uint8Array);
+  return JSON.parse(new TextDecoder().decode(body));
+}
+
+test("a response says whether its lease is renewable", () => {
+  for (const renewable of [true, false])
+    assert.equal(envelopeOf({ lease: { id: "l", seconds: 1, renewable } }).renewable, renewable);
+});
+
+test("a response carries the token of a login, and null otherwise", () => {
+  assert.equal(envelopeOf({ auth: { clientToken: "t", identityPolicies: [] } }).auth.client_token, "t");
+  assert.equal(envelopeOf({}).auth, null);
+});

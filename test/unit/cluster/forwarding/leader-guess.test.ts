@@ -19,7 +19,8 @@ function aLostNode(leader: number | undefined) {
     leader: () => undefined,
     guess,
     serve: () => assert.fail("it does not lead"),
-    forward: async ({ id }) => {
+    forward: async ({ id, isGuess }) => {
+      assert.equal(isGuess, true, "the sender must know that this member may not lead");
       offers.push([id, nowMs]);
       if (id === leader) return response;
       throw new ForwardError("not-executed", "not the leader");

@@ -31,6 +31,7 @@ test("the voters' site is the primary, and names a node that is connected for ea
   assert.deepEqual([mode, known, last], ["primary", ["zurich"], 9]);
   const [secondary] = secondaries as Record<string, unknown>[];
   assert.equal(secondary?.api_address, "http://n3");
+  assert.match(String(secondary?.cluster_address), /^https:\/\/n3/);
   assert.equal(secondary?.connection_status, "connected");
   assert.equal(secondary?.last_heartbeat_duration_ms, "14");
   assert.equal(secondary?.last_heartbeat, "1970-01-01T00:16:39Z");

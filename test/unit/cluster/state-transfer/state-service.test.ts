@@ -16,9 +16,10 @@ class SlowCall extends EventEmitter {
   readonly request = Buffer.from(encodePull({ atLeast: 1, clusterId: "c", lineageId: "l" }));
   readonly cancelled = false;
   written = 0;
+  hasRoom = false;
   write(): boolean {
     this.written++;
-    return false;
+    return this.hasRoom;
   }
   end(): void {}
 }
@@ -67,4 +68,12 @@ test("a download that stands still is given up, and frees the frozen state", asy
   await settle();
   assert.deepEqual(seen.rejections, ["the receiver stopped reading"]);
   assert.equal(seen.isClosed, true);
+});
+
+test("a download does not wait while the connection has room", async (t) => {
+  const { call, seen, settle } = await aDownload(t);
+  call.hasRoom = true;
+  call.emit("drain");
+  await settle();
+  assert.deepEqual([call.written, seen.isClosed], [102, true]);
 });

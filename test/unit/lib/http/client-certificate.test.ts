@@ -94,3 +94,39 @@ test("a proxy's header can have the formats of Vault's decoders", async () => {
   assert.equal(decoded(encodeURIComponent(pem).replaceAll("%20", "+"), "URL", "PEM"), der);
   assert.throws(() => decoded(`${der}, ${der}`, "BASE64"), /contains no certificate/);
 });
+
+/** The certificate in a header that a proxy in 10.0.0.0/8 may set, as base64. */
+function fromHeader(value: string, decoder: "PEM" | "RFC9440", peer = "10.0.0.1", hops = ["203.0.113.7"]) {
+  const connections = new Connections({
+    forwardedFor: {
+      authorizedCidrs: ["10.0.0.0/8"],
+      hopSkips: 0,
+      rejectsNotAuthorized: false,
+      rejectsNotPresent: false,
+    },
+    certificateHeader: {
+      name: "x-cert",
+      decoders: [decoder],
+      keptWhenNotForwarded: false,
+      keptWhenUnauthorized: false,
+    },
+  });
+  const incoming = { socket: { remoteAddress: peer }, headers: { "x-cert": value } };
+  const { clientCertificate } = connections.of(incoming as never, hops);
+  return clientCertificate && Buffer.from(clientCertificate).toString("base64");
+}
+
+test("a certificate header counts only in a request that a trusted proxy has forwarded", () => {
+  assert.equal(fromHeader(":AQID:", "RFC9440"), "AQID");
+  assert.equal(fromHeader(":AQID:", "RFC9440", "192.0.2.1"), undefined);
+  assert.equal(fromHeader(":AQID:", "RFC9440", "10.0.0.1", []), undefined);
+});
+
+test("a certificate header in another format is rejected", () => {
+  for (const [value, decoder] of [
+    ["AQID", "RFC9440"],
+    ["AQID", "PEM"],
+    ["-----BEGIN PUBLIC KEY-----\nAQID\n-----END PUBLIC KEY-----\n", "PEM"],
+  ] as const)
+    assert.throws(() => fromHeader(value, decoder), /contains no certificate/, value);
+});

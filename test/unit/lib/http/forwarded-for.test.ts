@@ -53,6 +53,7 @@ test("what names no address is refused", () => {
     "203.0.113.7:99999",
     "[203.0.113.7]",
     "[::1",
+    '"203.0.113.77',
     "::1]:80",
   ]) {
     assert.throws(

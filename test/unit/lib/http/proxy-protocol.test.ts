@@ -4,6 +4,7 @@ import { connect as connectHttp2 } from "node:http2";
 import { connect } from "node:net";
 import { describe, test } from "node:test";
 import { connect as connectTls } from "node:tls";
+import { ThreadAdmission } from "#lib/http/admission/thread-admission.ts";
 import type { ProxyProtocolRules } from "#lib/http/proxy-protocol.ts";
 import { readProxyHeader } from "#lib/http/proxy-protocol.ts";
 import { aFront } from "#test/http/front.ts";
@@ -55,6 +56,7 @@ for (const [says, header] of [
     await using connection = await RawConnection.open(front);
     await connection.send(header);
     await connection.closed();
+    assert.equal(connection.unread.length, 0, "nothing of it is read as HTTP");
     await using next = await RawConnection.open(front);
     await next.send(GET);
     assert.equal((await next.respond()).status, 200);
@@ -165,4 +167,14 @@ describe("a listener", () => {
       assert.deepEqual(addressOf(front), ["127.0.0.1"]);
     }
   });
+});
+
+test("a flood refuses no connection by the address of its load balancer", async () => {
+  const admission = Object.defineProperty(new ThreadAdmission(), "isFlooded", { value: true });
+  await using front = await aFront({ tls: true, listener: { proxyProtocol: ALWAYS, admission } });
+  for (let turn = 0; turn < 2; turn++) {
+    await using connection = await RawConnection.open(front);
+    await connection.send(GET);
+    assert.equal((await connection.respond()).status, 200);
+  }
 });

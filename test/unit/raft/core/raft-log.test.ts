@@ -155,3 +155,26 @@ describe("the log", () => {
     assert.throws(() => log.restore({ index: 9, term: 2, membership: EMPTY_MEMBERSHIP }), /undo committed/);
   });
 });
+
+describe("applying pauses", () => {
+  const weight = entriesBytes(entriesOf([1]));
+  function takeThrough(log: RaftLog, committed: number): void {
+    log.commitTo(committed);
+    log.acceptApplying(committed, entriesBytes(log.nextCommitted(true)), true);
+  }
+
+  test("when several batches together reach the limit", () => {
+    const { log } = aLog({ stable: [1, 1, 1], maxApplyingBytes: 2 * weight });
+    takeThrough(log, 1);
+    takeThrough(log, 2);
+    log.commitTo(3);
+    assert.equal(log.hasNextCommitted(true), false);
+  });
+
+  test("when the next entry does not fit into what is left of the limit", () => {
+    const { log } = aLog({ stable: [1, 1], maxApplyingBytes: weight + 1 });
+    log.commitTo(2);
+    log.acceptApplying(1, weight, true);
+    assert.equal(log.hasNextCommitted(true), false);
+  });
+});

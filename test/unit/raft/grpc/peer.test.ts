@@ -4,11 +4,13 @@ import { once } from "node:events";
 import { createServer, type ServerHttp2Stream } from "node:http2";
 import { type AddressInfo, connect } from "node:net";
 import { type TestContext, test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { encodeFacts, encodeResponse } from "#raft/grpc/codec/frame-codec.ts";
 import { LANES } from "#raft/grpc/lanes.ts";
-import { DEFAULT_LINK_LIMITS } from "#raft/grpc/link-limits.ts";
+import { DEFAULT_LINK_LIMITS, type LinkLimits } from "#raft/grpc/link-limits.ts";
 import { Peer } from "#raft/grpc/peer.ts";
 import type { PeerDescription } from "#raft/grpc/peer-protocol.ts";
+import type { PeerBatch } from "#raft/node/ports.ts";
 import { until } from "#test/until.ts";
 
 const CLUSTER = { clusterId: "c", lineageId: "l", process: 1 };
@@ -32,8 +34,8 @@ interface Accepted {
   readonly chunks: Buffer[];
 }
 
-async function aPeer(t: TestContext) {
-  const own = { facts: OLD };
+async function aPeer(t: TestContext, limits: Partial<LinkLimits> = {}) {
+  const own = { facts: OLD, nowMs: 1, losses: 0 };
   const accepted: Accepted[] = [];
   const ignore = (): void => {};
   const server = createServer().on("stream", (stream: ServerHttp2Stream) => {
@@ -48,15 +50,16 @@ async function aPeer(t: TestContext) {
     await once(socket, "connect");
     return socket;
   };
+  const dialer = { dial };
   const peer = new Peer({
     peer: 2,
-    dialer: { dial },
+    dialer,
     hello: () => ({ ...CLUSTER, from: 1, to: 2 }),
     facts: () => own.facts,
-    events: { facts: ignore, linkChanged: ignore, unreachable: ignore } as never,
-    clock: { monotonicMs: () => 0 },
+    events: { facts: ignore, linkChanged: ignore, unreachable: () => own.losses++ } as never,
+    clock: { monotonicMs: () => own.nowMs },
     random: () => 0,
-    limits: DEFAULT_LINK_LIMITS,
+    limits: { ...DEFAULT_LINK_LIMITS, ...limits },
     slackMs: () => 0,
   });
   t.after(() => peer.close());
@@ -74,7 +77,7 @@ async function aPeer(t: TestContext) {
     await until("the connection", () => peer.view.isConnected || undefined);
     return accepted.splice(0);
   };
-  return { peer, own, handshake };
+  return { peer, own, dialer, accepted, handshake };
 }
 
 for (const connection of ["first", "replacement"])
@@ -103,4 +106,81 @@ test("a response supplies the facts of a peer that has announced none", async (t
   const { peer, handshake } = await aPeer(t);
   await handshake();
   assert.equal(peer.view.facts?.isSealed, true);
+});
+
+function aBatch(bytes: number): PeerBatch {
+  const entries = [{ index: 1, term: 1, kind: "data", data: new Uint8Array(bytes) }] as const;
+  const time = { logTimeMs: 1, isLogTimeWarm: true, wallMs: 1 };
+  return {
+    messages: [
+      { kind: "append", from: 1, to: 2, term: 1, previousIndex: 0, previousTerm: 0, commit: 0, entries },
+    ],
+    note: { electionWishMs: 0, electionMs: 0, isEligible: true, diskRoom: 0, ...time },
+  };
+}
+
+test("a batch is reported as lost while the link is down, or if it exceeds the backlog", async (t) => {
+  const { peer, own, handshake } = await aPeer(t, { maxBufferedBytes: 10_000 });
+  peer.send(aBatch(1));
+  assert.equal(own.losses, 1);
+  await handshake();
+  peer.send(aBatch(1));
+  assert.equal(own.losses, 1);
+  peer.send(aBatch(10_000));
+  assert.equal(own.losses, 2);
+});
+
+test("a response to a ping shows that the peer is reachable", async (t) => {
+  const { peer, own, handshake } = await aPeer(t, { pingMs: 5 });
+  await handshake();
+  own.nowMs = 7;
+  await until("a response", () => peer.view.reachedAtMs === 7 || undefined);
+  assert.equal(peer.view.heardAtMs, 1);
+});
+
+test("a replacement connection that breaks is dialed again", async (t) => {
+  const { peer, accepted, handshake } = await aPeer(t);
+  await handshake();
+  peer.renew();
+  await until("the greetings", () => accepted.length === LANES.length || undefined);
+  for (const { stream } of accepted.splice(0)) stream.session?.destroy();
+  assert.equal((await handshake()).length, LANES.length);
+});
+
+test("several failed attempts to replace a connection lead to one further attempt", async (t) => {
+  const { peer, dialer, handshake } = await aPeer(t);
+  await handshake();
+  const dial = t.mock.method(dialer, "dial", () => Promise.reject(new Error("refused")));
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  peer.renew();
+  peer.renew();
+  await Promise.allSettled(dial.mock.calls.map(({ result }) => result));
+  dial.mock.resetCalls();
+  t.mock.timers.tick(1000);
+  t.mock.timers.reset();
+  assert.equal(dial.mock.callCount(), LANES.length);
+});
+
+test("a restart dials immediately, without the backoff of earlier failures", async (t) => {
+  const { peer, dialer, handshake } = await aPeer(t);
+  await handshake();
+  const dial = t.mock.method(dialer, "dial", () => Promise.reject(new Error("refused")));
+  peer.restart();
+  await until("failed attempts", () => dial.mock.callCount() >= 2 * LANES.length || undefined);
+  await setImmediate();
+  dial.mock.resetCalls();
+  peer.restart();
+  assert.equal(dial.mock.callCount(), LANES.length);
+});
+
+test("a ping that the end of its connection cancels measures nothing", async (t) => {
+  t.mock.timers.enable({ apis: ["setInterval"] });
+  const { peer, handshake } = await aPeer(t, { pingMs: 5 });
+  await handshake();
+  t.mock.timers.tick(5);
+  const measured = await until("a response", () => peer.view.roundTripMs);
+  t.mock.timers.tick(5);
+  peer.close();
+  await until("the end of the connection", () => !peer.view.isConnected || undefined);
+  assert.equal(typeof peer.view.roundTripMs, typeof measured);
 });

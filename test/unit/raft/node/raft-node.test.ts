@@ -234,3 +234,45 @@ test("who speaks in another's name is not listened to", () => {
   assert.deepEqual(node.alarms, ["forged-sender"]);
   assert.equal(node.raft.role.term, 0);
 });
+
+test("a leader keeps the log for its slowest active member", () => {
+  const node = LoneNode.leading();
+  node.acknowledge(3, 1);
+  node.raft.propose([utf8("x")]);
+  node.settle();
+  node.acknowledge(2, 2);
+  assert.equal(node.raft.logNeeds().slowest, 1);
+});
+
+test("a leader with a slow disk tries longer to hand over", () => {
+  const node = LoneNode.leading();
+  for (let sync = 0; sync < 100; sync++) node.raft.measuredSync(120);
+  node.pass(300, [2, 3]);
+  assert.ok(node.raft.transferLeadership());
+  node.pass(3500, [2, 3]);
+  assert.deepEqual([node.raft.role.role, node.notes.at(-1)?.isEligible], ["leader", false]);
+});
+
+describe("a node wakes at every tick", () => {
+  function polls(node: LoneNode): boolean {
+    node.turn();
+    node.wakeUps = 0;
+    node.rest(300, [2, 3]);
+    return node.wakeUps > 20;
+  }
+
+  test("when it becomes unfit to lead, but not when it is told that it still is fit", () => {
+    for (const setter of ["setReluctant", "setRequestsStalled"] as const)
+      for (const isUnfit of [true, false]) {
+        const node = LoneNode.leading({ voters: [1] });
+        node.rest(3000);
+        node.raft[setter](isUnfit);
+        assert.equal(polls(node), isUnfit, `${setter}(${isUnfit})`);
+      }
+  });
+
+  test("without a leader, unless it has not joined a cluster", () => {
+    assert.equal(polls(new LoneNode({ isNew: true })), true);
+    assert.equal(polls(new LoneNode({ isNew: true, voters: [] })), false);
+  });
+});

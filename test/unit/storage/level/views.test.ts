@@ -8,6 +8,8 @@ import { type TestContext, test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { Level } from "level";
 import { LevelStore } from "#storage/level/level-store.ts";
+import { ByteRing } from "#storage/level/views/byte-ring.ts";
+import { LevelView } from "#storage/level/views/level-view.ts";
 import { UndoJournal } from "#storage/level/views/undo-journal.ts";
 import { stored } from "#test/level/store-model.ts";
 
@@ -135,4 +137,30 @@ test("a view lists a key that only an older view must undo", async (t) => {
   await put("a", 1);
   await using newer = await store.snapshot();
   assert.deepEqual([await older.keys(ALL), await newer.keys(ALL)], [[], ["a"]]);
+});
+
+test("a view reads past whole pages of records that were created after it", async (t) => {
+  const { store, put } = await aStore(t);
+  await put("z", 1);
+  await using view = await store.snapshot();
+  for (const key of ["a", "b", "c"]) await put(key, 2);
+  assert.deepEqual(await view.keys({ prefix: "", limit: 1 }), ["z"]);
+});
+
+test("restored values count toward the size of a view's page", async (t) => {
+  const { store, put } = await aStore(t);
+  for (const key of ["a", "b", "c"]) await put(key, 1, 100);
+  await using view = await store.snapshot();
+  await store.write(["a", "b", "c"].map((key) => ({ key, value: undefined })));
+  assert.ok(view instanceof LevelView);
+  const iterator = view.iterator({ from: "", readBytes: 50 });
+  const page = await iterator.nextv(10);
+  await iterator.close();
+  assert.equal(page.length, 1);
+});
+
+test("the journal's ring holds a value of exactly its capacity", () => {
+  const ring = new ByteRing(ByteRing.memory(4));
+  ring.append(Buffer.from("x"));
+  assert.equal(ring.read(ring.append(Buffer.from("abcd")), 4)?.toString(), "abcd");
 });

@@ -27,3 +27,25 @@ test("a spare that has made the disk short is released, and not prepared again",
 test("a fuller disk keeps the spare that it needs soon", () => {
   assert.equal(withSpareAt("none").hasSpare, true);
 });
+
+test("a new segment asks for the room that its spare still lacks", () => {
+  const disk = new SimulatedDisk();
+  const asked: number[] = [];
+  const withRoom = (bytes: number, allocate: () => void): void => {
+    asked.push(bytes);
+    allocate();
+  };
+  const log = SegmentedLog.open({
+    disk,
+    directory: "/log",
+    limits: SMALL_LOG_LIMITS,
+    space: { level: () => "ample", withRoom },
+  });
+  const write = (): void => log.write([{ entries: bulk(log.state.lastIndex + 1, 1, 1, 8) }]);
+  while (!log.needsSpare) write();
+  log.prepareSpare();
+  const prepared = disk.content("/log/spare").length;
+  asked.length = 0;
+  while (disk.exists("/log/spare")) write();
+  assert.deepEqual(asked, [SMALL_LOG_LIMITS.segmentBytes - prepared]);
+});

@@ -124,3 +124,7 @@ test("a lost log is not mistaken for an interrupted snapshot installation", () =
   const log = { ...found().log, lastIndex: 0, mark: undefined };
   assert.throws(() => planRecovery({ ...found(), log, stateMark: markAt(10) }), LogBehindStateError);
 });
+
+test("the snapshot from which the state began may have been compacted out of the log", () => {
+  assert.equal(planRecovery({ ...found(), stateMark: markAt(3) }).kind, "go-on");
+});

@@ -209,3 +209,29 @@ test("after a restore that set log time back, a node follows a leader of version
   clock.heard(2, { ...warm(HOUR + 9, HOUR), offset: NO_OFFSET }, true);
   assert.deepEqual([clock.nowMs(), clock.isWarm], [HOUR + 9, true]);
 });
+
+test("the time after a restore is saved immediately", () => {
+  const saved: (number | undefined)[] = [];
+  const { clock } = aClock({ save: (time) => saved.push(time?.logTimeMs) });
+  clock.opened(undefined);
+  clock.heard(2, { ...warm(2 * HOUR, HOUR), offset: BEFORE_REWIND }, true);
+  clock.opened(REWIND);
+  assert.deepEqual(saved, [HOUR]);
+});
+
+test("a follower keeps the offset that was confirmed last", () => {
+  const { clock } = aClock();
+  for (const confirmedAtMs of [10, 30, 20])
+    clock.heard(2, { ...warm(5000, 5000), offset: { ...NO_OFFSET, ms: confirmedAtMs, confirmedAtMs } }, true);
+  assert.equal(clock.note().offset?.ms, 30);
+});
+
+test("wall clocks that were heard before the host was suspended do not look like a step back", () => {
+  const { clock, time, status } = aClock();
+  for (const peer of [2, 3, 4]) clock.heard(peer, { ...warm(5000, 5000), offset: NO_OFFSET }, false);
+  time.wallMs = HOUR;
+  clock.heard(5, { ...warm(HOUR, HOUR), offset: NO_OFFSET }, false);
+  clock.lead();
+  clock.open({ ...EMPTY_MEMBERSHIP, voters: [1, 2, 3, 4, 5] });
+  assert.equal(status.get("clockOffsetMs"), 0);
+});

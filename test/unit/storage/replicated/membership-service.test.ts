@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { Outcome } from "#storage/consensus.ts";
+import { decodePayload, encodePayload } from "#storage/entry-payload.ts";
 import {
   type MembershipRequest,
   MembershipService,
@@ -79,4 +80,17 @@ test("the outcome becomes unknown a fixed time after leadership was first lost",
     service.doubt();
     assert.deepEqual(outcomes, nowMs < 1100 ? [] : ["unknown"]);
   }
+});
+
+test("the writes of a membership change carry the leader's log time", async () => {
+  const times: number[] = [];
+  const { propose } = await aService({
+    logTimeMs: () => 5000,
+    propose: ({ context }) => {
+      times.push(decodePayload(context).logTimeMs);
+      return APPENDED;
+    },
+  });
+  propose({ payload: encodePayload({ origin: 1, sequence: 1, sentAtMs: 0 }, []) });
+  assert.deepEqual(times, [5000]);
 });

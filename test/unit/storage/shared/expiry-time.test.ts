@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "#lib/base/clock.ts";
 import { NO_OFFSET } from "#storage/replicated/clock-offset.ts";
-import { setLogTime, timeForExpiry } from "#storage/shared/log-time.ts";
+import { offsetNow, setLogTime, timeForExpiry } from "#storage/shared/log-time.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 
 const clock: Clock = { monotonicMs: () => 60_000, wallMs: () => 9000 };
@@ -29,4 +29,11 @@ test("the wall clock and the saved offset decide after a restart, until a leader
 
 test("a wall clock that is behind revives no token", () => {
   assert.equal(timeForExpiry(20_000, follower(false), clock), 20_000);
+});
+
+test("every thread reads the offset that was published, for snapshots and restores", () => {
+  const status = follower(true);
+  const offset = { ms: 1, undoableMs: 2, undoableUntilMs: 3, confirmedAtMs: 0, skippedMs: 5, doubtfulMs: 4 };
+  setLogTime(status, 0, { logTimeMs: 1000, offset, isWarm: true });
+  assert.deepEqual(offsetNow(status), { ...offset, rewoundMs: 0 });
 });

@@ -5,7 +5,13 @@ import { test } from "node:test";
 import type { ProposalId } from "#storage/consensus.ts";
 import { encodePayload, stampLogTime } from "#storage/entry-payload.ts";
 import type { Write } from "#storage/kv-store.ts";
-import type { RawRecord } from "#storage/state/applied-state.ts";
+import {
+  decodeAppliedState,
+  encodeAppliedState,
+  INITIAL_STATE,
+  type RawRecord,
+} from "#storage/state/applied-state.ts";
+import { restoredIndex, restoredWrite } from "#storage/state/restored-mark.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
 import { type CommittedEntry, StateMachine } from "#storage/state/state-machine.ts";
 import { elementOf } from "#storage/state/stored-value.ts";
@@ -217,4 +223,28 @@ test("log time never goes back, whatever entries say", async () => {
     await machine.apply([{ index: at + 1, term: 1, data }]);
   }
   assert.equal(machine.applied.logTimeMs, 6000);
+});
+
+test("a replay skips the writes of entries up to and including a restore", async () => {
+  const store = new MemoryStore();
+  await store.write([restoredWrite(2)]);
+  const machine = await StateMachine.open(store);
+  const entries = [1, 2, 3].map((index) => {
+    const id = { origin: 7, sequence: index, sentAtMs: START_MS };
+    return {
+      index,
+      term: 1,
+      data: payload(id, [{ key: `logical/${index}`, value: Uint8Array.of(1) }], index),
+    };
+  });
+  assert.deepEqual(await machine.apply(entries), ["logical/3"]);
+});
+
+test("the machine's own records in a later format ask for an upgrade", () => {
+  const applied = encodeAppliedState(INITIAL_STATE).with(0, 99);
+  assert.throws(() => decodeAppliedState(applied), /format version 99.*upgrade this node/);
+  assert.throws(
+    () => restoredIndex(restoredWrite(2).value?.with(0, 99)),
+    /format version 99.*upgrade this node/,
+  );
 });

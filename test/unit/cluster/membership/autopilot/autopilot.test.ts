@@ -152,3 +152,26 @@ test("a departing leader hands over before it is demoted", async (t) => {
   }));
   assert.deepEqual(await round(), ["hand over to 2", 2000]);
 });
+
+test("a member whose record has not arrived is left alone", async (t) => {
+  const { round, members, warnings } = await aPilot(t, [{}, {}]);
+  members.push(...members.slice(1).map((member) => ({ ...member, incarnation: 3, nodeId: "coffer-2" })));
+  assert.deepEqual([await round(), warnings()], [[2000], []]);
+});
+
+test("a round that is in progress when autopilot stops is the last", async (t) => {
+  const { parts } = await aLeader({});
+  const autopilot = new Autopilot({
+    ...parts,
+    handOver: async () => {},
+    intervalMs: 2000,
+    readSize: undefined,
+  });
+  const rounds: (() => void)[] = [];
+  const timers = t.mock.method(globalThis, "setTimeout", (run: () => void) => void rounds.push(run));
+  autopilot.start();
+  rounds[0]?.();
+  await autopilot.stop();
+  timers.mock.restore();
+  assert.equal(rounds.length, 1);
+});

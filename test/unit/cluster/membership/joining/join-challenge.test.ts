@@ -17,3 +17,16 @@ test("it is for one node with one certificate, for a minute", async () => {
     assert.equal(openChallenge(barrier, made, { ...ASKER, nowMs: 1000, ...wrong }), undefined);
   }
 });
+
+test("the plaintext of a challenge is wiped once it is encrypted", () => {
+  const plaintexts: Uint8Array[] = [];
+  const encrypt = (_purpose: string, content: Uint8Array): Uint8Array => {
+    plaintexts.push(content);
+    return content.slice();
+  };
+  createChallenge({ encrypt } as unknown as Barrier, ASKER, { secret: SECRET, nowMs: 1000 });
+  assert.deepEqual(
+    plaintexts.map((bytes) => bytes.some(Boolean)),
+    [false],
+  );
+});

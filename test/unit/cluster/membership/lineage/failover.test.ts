@@ -8,7 +8,10 @@ const LINEAGE = { clusterId: "c", lineageId: "first" };
 const MEMBER = { incarnation: 1, nodeId: "node1" };
 const STATE = { lineage: LINEAGE, end: { index: 9, term: 2, terms: [] }, isLeading: false };
 
-function coordinator(steps: readonly SiteStep["kind"][], respond: () => Promise<typeof STATE>): Failover {
+function failoverOf(
+  members: (typeof MEMBER)[],
+  ask: (member: typeof MEMBER, step: SiteStep) => Promise<typeof STATE>,
+): Failover {
   const withKey = <T>(use: (key: Uint8Array) => T): T => use(new Uint8Array(32));
   const options = {
     thread: {
@@ -18,12 +21,16 @@ function coordinator(steps: readonly SiteStep["kind"][], respond: () => Promise<
       logTimeMs: () => 0,
       nextId: () => ({ origin: 1, sequence: 1, sentAtMs: 0 }),
     },
-    cluster: { members: { ids: LINEAGE, member: () => MEMBER } },
-    verifier: { unforged: [MEMBER] },
+    cluster: { members: { ids: LINEAGE, member: (id: number) => members[id - 1] } },
+    verifier: { unforged: members },
     data: { record: MEMBER },
-    steps: { ask: async (_: unknown, { kind }: SiteStep) => (steps.includes(kind) ? respond() : STATE) },
+    steps: { ask },
   };
   return new Failover(options as never as FailoverOptions);
+}
+
+function coordinator(steps: readonly SiteStep["kind"][], respond: () => Promise<typeof STATE>): Failover {
+  return failoverOf([MEMBER], async (_, { kind }) => (steps.includes(kind) ? respond() : STATE));
 }
 
 const failOver = (lead: () => Promise<typeof STATE>) =>
@@ -59,4 +66,17 @@ test("a cancellation names the nodes that do not respond", async () => {
 test("a cancellation fails if a node is still halted", async () => {
   const halted = async () => ({ ...STATE, isPledged: true });
   await assert.rejects(coordinator(["withdraw"], halted).withdraw(), /is still pending on node1/);
+});
+
+test("only a node that responds with the new term counts as a copy", async () => {
+  const members = [1, 2, 3, 4].map((incarnation) => ({ incarnation, nodeId: `node${incarnation}` }));
+  let hasLeader = false;
+  const ask = async ({ incarnation }: typeof MEMBER, { kind }: SiteStep) => {
+    hasLeader ||= kind === "lead";
+    if (!hasLeader) return incarnation === 1 ? { ...STATE, end: { ...STATE.end, index: 10 } } : STATE;
+    if (incarnation === 2) return silent();
+    return incarnation === 3 ? { ...STATE, end: { ...STATE.end, term: 3 } } : STATE;
+  };
+  const { leader, copies } = await failoverOf(members, ask).execute({ lost: [], force: false });
+  assert.deepEqual([leader, copies], ["node1", ["node3"]]);
 });

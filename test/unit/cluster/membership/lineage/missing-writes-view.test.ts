@@ -18,13 +18,18 @@ function shown(note: RequestNote, rules: Rules = { "*": ["read"] }) {
   return shownTo(aclOf(...Object.entries(rules).map(([path, words]) => rule(path, words))), note);
 }
 
-function shownTo(acl: Acl, note: RequestNote) {
+function shownTo(acl: Acl, note: RequestNote, isAllowed = true) {
   const list = {
     unreadable: 0,
     head: { atMs: 0, isComplete: true },
     writes: [{ ...note, atMs: 0, isCommitted: true }],
   };
-  const viewer = { acl, withoutSecrets, listPathOf: (folder: string) => folder, isAuthorized: () => true };
+  const viewer = {
+    acl,
+    withoutSecrets,
+    listPathOf: (folder: string) => folder,
+    isAuthorized: () => isAllowed,
+  };
   return JSON.parse(JSON.stringify(missingWritesBody([list], viewer))).take_overs[0].writes[0];
 }
 
@@ -107,4 +112,8 @@ test("read on the paths that look up or revoke shows no accessor or lease ID, si
   const targets = [{ type: "lease_id", id: "db/creds/app/1" }];
   const write = shown({ ...SALARIES, targets }, { "auth/*": ["read"], "sys/*": ["read"] });
   assert.deepEqual([write.accessor, write.targets[0].id], ["…", "…"]);
+});
+
+test("a list that the policy allows shows no path if the request itself would be denied", () => {
+  assert.equal(shownTo(aclOf(rule("kv/*", ["list", "scan"])), SALARIES, false).path, "…");
 });

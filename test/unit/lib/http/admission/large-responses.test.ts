@@ -126,3 +126,18 @@ test("a target whose response was large waits before it reads its data, until a 
   send("next", [1], "/secret");
   assert.deepEqual(state.started, ["large", "shrunk", "next"]);
 });
+
+test("huge responses that were dropped are built again one at a time", async () => {
+  const { host, settle } = aThread();
+  let building = 0;
+  for (const target of ["a", "b"]) {
+    const request: { responseRoom?: ResponseRoom } = {};
+    void host.largeResponses.build(request, target, async () => {
+      await request.responseRoom?.turnFor(HUGE_BYTES)?.();
+      building++;
+      return new Promise<never>(() => {});
+    });
+  }
+  await settle();
+  assert.equal(building, 1);
+});

@@ -116,3 +116,8 @@ describe("membership changes", () => {
     assert.throws(() => tracker.restore(dangling, 1), /nothing to leave/);
   });
 });
+
+test("a removed voter keeps its progress while it still votes in the outgoing half", () => {
+  const outcome = enterJoint(voters(1, 2), true, [{ action: "remove", nodeId: 2 }]);
+  assert.deepEqual(outcome.ok && [...outcome.kept], [1, 2]);
+});

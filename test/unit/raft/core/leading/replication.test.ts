@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
+import { sendAppend } from "#raft/core/leading/replication.ts";
 import type { MessageOf } from "#raft/core/message.ts";
 import { accepted, anEstablishedLeader, ofKind } from "#test/raft-core/paper-node.ts";
 import { RaftCluster } from "#test/raft-core/raft-cluster.ts";
@@ -307,4 +308,19 @@ test("a member whose unanswered probe is compacted meanwhile catches up from a s
     [3],
   );
   assert.equal(cluster.node(3).raft.status().committed, 3);
+});
+
+test("entries that cannot be read are replaced by a snapshot, if one is due and available", () => {
+  const snapshot = { index: 5, term: 1 };
+  for (const [evenIfEmpty, available, isSent] of [
+    [true, snapshot, true],
+    [true, undefined, false],
+    [false, snapshot, false],
+  ] as const) {
+    const progress = { next: 2, recentlyActive: true, becomeSnapshot() {} };
+    const log = { term: () => 1, entriesFrom: () => undefined, snapshot: () => available };
+    const state = { id: 1, term: 1, tracker: { progressOf: () => progress }, log, options: {}, messages: [] };
+    assert.equal(sendAppend(state as never, 2, evenIfEmpty), isSent);
+    assert.deepEqual(state.messages, isSent ? [{ kind: "snapshot", from: 1, to: 2, term: 1, snapshot }] : []);
+  }
 });

@@ -5,6 +5,7 @@ import {
   aNode,
   anEstablishedLeader,
   ELECTION_TICKS,
+  entriesOf,
   ofKind,
   vote,
 } from "#test/raft-core/paper-node.ts";
@@ -201,4 +202,34 @@ test("a demoted or removed member never campaigns, whatever prompts it", () => {
       assert.deepEqual([node.raft.status().role, node.settle()], ["follower", []], action);
     }
   }
+});
+
+test("a rejected pre-vote carries the voter's term, so that the candidate does not adopt its own proposal", () => {
+  const voter = aNode({ options: careful });
+  voter.raft.step({
+    kind: "append",
+    from: 3,
+    to: 1,
+    term: 1,
+    previousIndex: 0,
+    previousTerm: 0,
+    entries: entriesOf([1]),
+    commit: 0,
+  });
+  voter.raft.forgetLeader();
+  voter.settle();
+  voter.raft.step({ ...request, kind: "pre-vote", from: 2, term: 5, lastIndex: 0, lastTerm: 0 });
+  assert.deepEqual(voter.settle(), [{ kind: "pre-vote-response", from: 1, to: 2, term: 1, rejected: true }]);
+});
+
+test("a leader that checks its quorum ignores a vote request of a higher term", () => {
+  const node = anEstablishedLeader({ options: { checkQuorum: true } });
+  node.raft.step({ ...request, kind: "vote", from: 2, term: 9 });
+  assert.equal(node.raft.status().role, "leader");
+});
+
+test("a candidate without durable campaigns also asks every voter", () => {
+  const node = aNode({ options: { durableCampaigns: false } });
+  node.raft.campaign();
+  assert.equal(ofKind(node.settle(), "vote").length, 2);
 });

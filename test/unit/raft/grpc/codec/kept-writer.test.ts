@@ -30,3 +30,9 @@ test("a message that could not be written leaves nothing in the next one", () =>
   assert.throws(() => writer.encode(broken));
   assert.deepEqual(Buffer.from(writer.encode(entry(5))), Buffer.from(Entry.encode(entry(5)).finish()));
 });
+
+test("the memory of a very large message is not kept", () => {
+  const writer = new ReusedWriter(Entry);
+  writer.encode(entry(2_000_000));
+  assert.ok(writer.encode(entry(5)).buffer.byteLength < 2_000_000);
+});

@@ -89,3 +89,10 @@ test("a leader that a change has removed is not waited for, though its last mess
   late.loss.applied({ ...EMPTY_MEMBERSHIP, voters: [1, 3, 4] });
   assert.deepEqual(late.run(1000, FOLLOWER).campaigns, []);
 });
+
+test("the successor of a removed leader is followed", () => {
+  const node = new Node(1);
+  node.loss.applied({ ...EMPTY_MEMBERSHIP, voters: [1, 3] });
+  node.run(1000, { role: "follower", term: 4, leader: 3 });
+  assert.deepEqual([node.campaigns, node.loss.isPending], [[], false]);
+});

@@ -143,3 +143,12 @@ test("after a DR failover from five voters, a node also asks the new leader, whi
   assert.equal(check.hear(6, { messages: [heartbeat], note: {} as PeerNote }), false);
   assert.ok(check.questions(0, 100).some(({ to }) => to === 6));
 });
+
+test("a starting node repeats its questions once per interval", () => {
+  const raw = { status: () => ({ id: 1, role: "follower", applied: 0, membership: FIVE }) as Status };
+  const check = new OwnLogCheck(raw, FIVE);
+  assert.deepEqual(
+    [0, 49, 50].map((nowMs) => check.questions(nowMs, 50).length),
+    [4, 0, 4],
+  );
+});

@@ -80,3 +80,10 @@ test("a changed header is rejected even if its checksum matches", () => {
     assert.equal(checkRecord(changed, 0).kind, isChecksum ? "record" : "invalid", `byte ${at}`);
   }
 });
+
+test("zeros at the end of a file are blank if a whole marker fits", () => {
+  assert.deepEqual(
+    [3, 4].map((length) => checkRecord(new Uint8Array(length), 0).kind === "blank"),
+    [false, true],
+  );
+});
