@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { LeaderLinks } from "#cluster/forwarding/caller/leader-links.ts";
 import { ForwardError } from "#cluster/forwarding/outcome.ts";
 import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
@@ -224,4 +225,32 @@ test("a small response overtakes large ones, which together exceed what the call
   await pair.links.forward(pair.leader, aRequest());
   assert.ok(received < 16);
   await Promise.all(larges);
+});
+
+test("an unreachable successor is dialed once per second", async (t) => {
+  t.mock.timers.enable({ apis: ["setInterval"] });
+  let nowMs = 10_000;
+  const dialedAtMs: number[] = [];
+  const dial = (): Promise<never> => {
+    dialedAtMs.push(nowMs);
+    return Promise.reject(new Error("refused"));
+  };
+  const links = new LeaderLinks({
+    leader: () => undefined,
+    successors: () => [{ id: 2, apiAddress: "" }],
+    connect: () => ({ dial, ends: { caller: 1, receiver: 2, callerPin: "" } }),
+    prove: keyOf("barrier"),
+    limits: { maxBytes: 1, maxTotalBytes: 1, maxCalls: 1, maxMessageBytes: 1 },
+    clock: { monotonicMs: () => nowMs },
+    silence: { pingMs: 200 },
+    silent() {},
+    onEcho() {},
+    lost() {},
+  });
+  for (; nowMs < 12_500; nowMs += 100) {
+    t.mock.timers.tick(100);
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  links.close();
+  assert.deepEqual(dialedAtMs, [10_000, 11_000, 12_000]);
 });
