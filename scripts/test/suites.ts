@@ -21,7 +21,6 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "features",
     // One end-to-end sample of each area that otherwise runs nightly.
     "integration/apps/ui/{page,conditions}",
-    "integration/server/vault-import",
     "integration/server/vault-import-self-initialized",
     "compatibility/vault-program",
   ],
@@ -38,6 +37,10 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "integration/apps/{cli/commands/operator/{consul-discovery,migrate},server/registration/consul-*}",
     "integration/apps/{ui,kubernetes,cli/commands/import}/**/*",
     "integration/conditions/of-*",
+    "integration/cluster/{catch-up,emulated-macos,key-service,keys-in-hardware,own-certificates}",
+    "integration/cluster/{chaos/far-sites,failover-incidents}",
+    "integration/server/{own-settings,vault-import}",
+    "packaging/deploy/haproxy",
     "integration/cluster/{acme,aws,broker,certificates,config-clients,database,kmip,plugins,secrets-in-pods}",
     "integration/cluster/{moved-mount-snapshots,recover-large,recover-merged-entities,snapshot-comparison}",
     "integration/cluster/{full-volumes,migrate,peer-loss,shared-storage*,sites}",

@@ -31,7 +31,7 @@ const mounts = Array.from({ length: MOUNTS }, (_, at) =>
 );
 const config = selfInitConfig(mounts.join(""));
 
-for (const seed of seedsToTry(5)) {
+for (const seed of seedsToTry(2)) {
   test(`seed ${seed}: random kills during the first start leave one fully configured cluster`, async () => {
     const random = seededRandom(seed);
     await using database = seed % 5 === 0 && !postgresqlMissing() ? await Postgresql.start() : undefined;

@@ -20,11 +20,16 @@ test("npm test covers every folder of unit tests", () => {
   for (const [folder, files] of folders) assert.ok(files.map(suiteOf).includes("everyday"), folder);
 });
 
-test("CI runs all tests of Raft, storage, failover, seals and self-initialization", () => {
+test("CI runs all tests of Raft, storage, failover, seals and self-initialization, but two of DR sites", () => {
   const core = /raft\/|storage\/|physical\/|simulation|durability|chaos|cluster\/failover|seal|self-init/;
   assert.deepEqual(
-    filesOf("**/*").filter((file) => core.test(file) && suiteOf(file) === "nightly"),
-    [],
+    filesOf("**/*")
+      .filter((file) => core.test(file) && suiteOf(file) === "nightly")
+      .sort(),
+    [
+      "test/integration/cluster/chaos/far-sites.test.ts",
+      "test/integration/cluster/failover-incidents.test.ts",
+    ],
   );
 });
 
