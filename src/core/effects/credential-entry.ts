@@ -52,6 +52,12 @@ export function credentialKey({ namespace, accessor, kind, name }: CredentialPla
   return `${credentialPrefix(namespace)}${accessor}/${kind}/${name}`;
 }
 
+/** @param rest a key without its `credentialPrefix` or `fallbackPrefix` */
+export function parsePlace(namespace: string, rest: string): CredentialPlace {
+  const [accessor = "", kind = "", ...parts] = rest.split("/");
+  return { namespace, accessor, kind, name: parts.join("/") };
+}
+
 /** Indexes the credentials for which `isFallback` holds, so that finding them reads no others. */
 export function fallbackPrefix(namespace: string): string {
   return storageKey("outside", namespace, "fallback/");

@@ -11,7 +11,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { credentialPrefix, credentialRecord, isFailing } from "./credential-entry.ts";
+import { credentialPrefix, credentialRecord, isFailing, parsePlace } from "./credential-entry.ts";
 
 type MountOf = (transaction: Transaction, namespace: string, accessor: string) => MountEntry | undefined;
 
@@ -44,8 +44,7 @@ async function describeAll(options: CredentialPathsOptions, call: SystemReadCall
   for await (const page of transaction.allKeys(prefix)) {
     for (const key of page) {
       await pause();
-      const [accessor = "", kind = "", ...parts] = key.slice(prefix.length).split("/");
-      const name = parts.join("/");
+      const { accessor, kind, name } = parsePlace(namespace, key.slice(prefix.length));
       const mount = options.mountOf(transaction, namespace, accessor);
       const declared = mount && options.kindOf(mount, kind);
       if (!mount || !isVisible(call, mount, declared?.describedAt?.(name) ?? [])) continue;

@@ -16,6 +16,7 @@ import {
   credentialPrefix,
   credentialRecord,
   fallbackPrefix,
+  parsePlace,
   shownCredential,
   textOf,
   writeCredential,
@@ -36,8 +37,7 @@ export async function findFallbacks(transaction: Transaction): Promise<PasswordF
     const prefix = fallbackPrefix(namespace);
     for await (const keys of transaction.allKeys(prefix))
       for (const key of keys) {
-        const [accessor = "", kind = "", ...parts] = key.slice(prefix.length).split("/");
-        const place = { namespace, accessor, kind, name: parts.join("/") };
+        const place = parsePlace(namespace, key.slice(prefix.length));
         // Earlier releases do not maintain the index.
         const entry = transaction.peek(credentialRecord, credentialKey(place));
         if (entry && isFallback(entry)) found.push({ ...place, sinceWallMs: entry.fallbackSinceWallMs ?? 0 });

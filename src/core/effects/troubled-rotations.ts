@@ -3,7 +3,13 @@ import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { EXTERNAL_WORK_PREFIX } from "../model/external-work.ts";
 import { MAX_MOUNTS } from "../state/mount-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { type CredentialPlace, credentialPrefix, credentialRecord, isFailing } from "./credential-entry.ts";
+import {
+  type CredentialPlace,
+  credentialPrefix,
+  credentialRecord,
+  isFailing,
+  parsePlace,
+} from "./credential-entry.ts";
 import { isFallback } from "./rotation.ts";
 
 export interface TroubledCredential extends CredentialPlace {
@@ -30,8 +36,7 @@ export async function findTroubledRotations(
         const lateMs = entry.dueAtMs ? transaction.nowMs - entry.dueAtMs : 0;
         const isRejected = isFailing(entry);
         if (!isRejected && lateMs <= allowedLateMs) continue;
-        const [accessor = "", kind = "", ...parts] = key.slice(prefix.length).split("/");
-        found.push({ namespace, accessor, kind, name: parts.join("/"), isRejected, lateMs });
+        found.push({ ...parsePlace(namespace, key.slice(prefix.length)), isRejected, lateMs });
       }
   }
   return found;
