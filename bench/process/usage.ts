@@ -7,9 +7,14 @@ export function threadMicros(pid: number): Map<string, number> {
   const folder = `/proc/${pid}/task`;
   const found = new Map<string, number>();
   for (const thread of readdirSync(folder)) {
-    const name = readFileSync(`${folder}/${thread}/comm`, "utf8").trim();
-    const nanos = Number(readFileSync(`${folder}/${thread}/schedstat`, "utf8").split(" ")[0]);
-    found.set(`${name}/${thread}`, nanos / 1000);
+    try {
+      const name = readFileSync(`${folder}/${thread}/comm`, "utf8").trim();
+      const nanos = Number(readFileSync(`${folder}/${thread}/schedstat`, "utf8").split(" ")[0]);
+      found.set(`${name}/${thread}`, nanos / 1000);
+    } catch (error) {
+      // A thread can end before its file is opened, or before it is read.
+      if (!["ENOENT", "ESRCH"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+    }
   }
   return found;
 }
