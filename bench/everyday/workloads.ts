@@ -1,10 +1,14 @@
 // Sends requests at fixed rates to all nodes in turn, and measures what the nodes use meanwhile.
 import { setTimeout as delay } from "node:timers/promises";
-import { repeat, type SingleRequest, SingleRequests } from "../load/single-requests.ts";
+import {
+  type ClusterAddresses,
+  repeat,
+  type SingleRequest,
+  SingleRequests,
+} from "../load/single-requests.ts";
 import { processMicros, rssAnonMiB, writtenBytes } from "../process/usage.ts";
-import type { VaultCluster } from "../process/vault-cluster.ts";
 import { median, type Row } from "../report/report.ts";
-import { type Kind, prepareRequests } from "./requests.ts";
+import type { Kind, Requests } from "./requests.ts";
 
 interface Workload {
   readonly perSecond: Partial<Record<Kind, number>>;
@@ -29,18 +33,28 @@ export const WORKLOADS = {
 } satisfies Record<string, Workload>;
 export type WorkloadName = keyof typeof WORKLOADS;
 
+export interface MeasuredCluster extends ClusterAddresses {
+  readonly pids: readonly number[];
+  readonly rootToken: string;
+}
+
 const NODES = [0, 1, 2];
 /** For each node. */
 const PROBE_SECONDS = 5;
 const SCRAPE_SECONDS = 30;
 
+export interface WorkloadRun {
+  readonly names: readonly WorkloadName[];
+  readonly seconds: number;
+  /** Before each row, this many seconds' worth of its requests are sent without pauses. */
+  readonly warmUp: number;
+}
+
 export async function runWorkloads(
-  cluster: VaultCluster,
-  names: readonly WorkloadName[],
-  seconds: number,
+  cluster: MeasuredCluster,
+  requests: Requests,
+  { names, seconds, warmUp }: WorkloadRun,
 ): Promise<Row[]> {
-  await using services = new AsyncDisposableStack();
-  const requests = await prepareRequests(cluster, services);
   using clients = new SingleRequests(cluster, NODES);
   const rows: Row[] = [];
   for (const name of names) {
@@ -49,8 +63,7 @@ export async function runWorkloads(
       rate,
       send: (at: number) => clients.send(at % NODES.length, requests[kind as Kind](at)),
     }));
-    // The warm-up sends the requests of half of `seconds` without pauses.
-    for (const { rate, send } of streams) await repeat(12, (at) => at < (rate * seconds) / 2, send);
+    for (const { rate, send } of streams) await repeat(12, (at) => at < rate * warmUp, send);
     await delay(seconds * (name === "idle" ? 125 : 10));
     const figures = await measure(cluster, streams, seconds * share);
     rows.push({ name, figures });
@@ -65,7 +78,7 @@ interface Stream {
 
 /** CPU time and bytes cover all nodes, and memory the largest. */
 async function measure(
-  cluster: VaultCluster,
+  cluster: MeasuredCluster,
   streams: readonly Stream[],
   seconds: number,
 ): Promise<Row["figures"]> {

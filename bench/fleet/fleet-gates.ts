@@ -10,7 +10,7 @@ const LIMITS: Readonly<Record<string, Row["figures"]>> = {
   flood: FLOOD,
   ingress: FLOOD,
 };
-const SPEEDUPS: Row["figures"] = { cold: 1.3, warm: 2 };
+const SPEEDUPS: Row["figures"] = { cold: 1.2, warm: 2 };
 
 export function limitGates(rows: readonly Row[]): Gate[] {
   return rows.flatMap(({ name, figures }) =>

@@ -1,7 +1,6 @@
 // Single HTTP/2 requests with the timeout of Vault's Go client, but without its retries.
 import { type ClientHttp2Session, connect } from "node:http2";
 import { createSecureContext, type SecureContext } from "node:tls";
-import type { VaultCluster } from "../process/vault-cluster.ts";
 
 const TIMEOUT_MS = 60_000;
 
@@ -13,6 +12,11 @@ export interface SingleRequest {
   readonly token?: string | undefined;
 }
 
+export interface ClusterAddresses {
+  readonly addresses: readonly string[];
+  readonly target: { readonly ca?: string };
+}
+
 export class SingleRequests implements Disposable {
   /** Counted by status or error code. */
   readonly failures: Record<string, number> = {};
@@ -21,7 +25,7 @@ export class SingleRequests implements Disposable {
   readonly #sessions = new Map<number, ClientHttp2Session>();
 
   /** @param nodes connections go to these in turn */
-  constructor(cluster: VaultCluster, nodes: readonly number[]) {
+  constructor(cluster: ClusterAddresses, nodes: readonly number[]) {
     this.#addresses = cluster.addresses.filter((_, at) => nodes.includes(at));
     this.#secureContext = createSecureContext({ ca: cluster.target.ca });
   }

@@ -228,7 +228,7 @@ function addressOf(port: number, hasTls: boolean): string {
 }
 
 /** @returns the certificate */
-async function writeCertificate(folder: string): Promise<string> {
+export async function writeCertificate(folder: string): Promise<string> {
   const { pem, keyPem } = await issue({
     isCa: true,
     names: [

@@ -11,7 +11,7 @@ const SHORTEST: Readonly<Record<string, readonly string[]>> = {
   "lost-leader": ["--only=kill"],
   idle: [],
   "agent-start": [],
-  everyday: ["--rows=mixed"],
+  everyday: ["floor", "--rows=mixed"],
   "kv-handlers": [],
   "http-front": ["--only=http1,GET"],
   log: ["--seconds=1"],
