@@ -56,11 +56,7 @@ export function broadcastAppend(state: RaftState): void {
 export function broadcastCommit(state: RaftState): void {
   const isChanging = state.pendingConfIndex > state.log.applied;
   if (state.options.promptCommits || isChanging) broadcastAppend(state);
-  else {
-    broadcastEntries(state);
-    // Each commit postpones this, because its append has announced the earlier ones.
-    state.announceAtTick = state.ticks + state.options.heartbeatTicks;
-  }
+  else broadcastEntries(state);
 }
 
 /** Sends entries to members that lack some, and nothing to the others. */
@@ -70,7 +66,6 @@ export function broadcastEntries(state: RaftState): void {
 
 /** Begins a round of heartbeats to all members and returns it. */
 export function broadcastHeartbeat(state: RaftState): number {
-  state.announceAtTick = Number.POSITIVE_INFINITY;
   state.reads.askedAll();
   return sendHeartbeats(state, state.tracker.members);
 }

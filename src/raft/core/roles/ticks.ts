@@ -49,8 +49,7 @@ function ticksUntilCampaign(state: RaftState): number {
 }
 
 function ticksUntilHeartbeat(state: RaftState): number {
-  const neededAtTick = Math.min(state.announceAtTick, state.reads.lateAtTick);
-  return Math.min(state.heartbeatTicks - state.heartbeatElapsed, neededAtTick - state.ticks);
+  return Math.min(state.heartbeatTicks - state.heartbeatElapsed, state.reads.lateAtTick - state.ticks);
 }
 
 function tickElection(state: RaftState): void {

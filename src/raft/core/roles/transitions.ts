@@ -65,7 +65,6 @@ function reset(state: RaftState, term: number): void {
   state.uncommittedBytes = 0;
   state.tracker.resetVotes();
   state.tracker.resetProgress(state.id, state.log.lastIndex);
-  state.announceAtTick = Number.POSITIVE_INFINITY;
   state.reads.clear();
   state.lease.clear();
 }

@@ -36,8 +36,6 @@ export class RaftState {
   electionElapsed = 0;
   heartbeatElapsed = 0;
   heartbeatTicks: number;
-  /** Leader: when a heartbeat must announce the latest commit. */
-  announceAtTick = Number.POSITIVE_INFINITY;
   electionTicks: number;
   randomizedElectionTicks: number;
   /** Whether `leader` was heard since the last gap in ticks. */

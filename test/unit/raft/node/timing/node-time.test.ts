@@ -79,10 +79,10 @@ describe("a leader", () => {
     });
   }
 
-  test("announces the commit of a lone write within 50 ms", () => {
+  test("announces the commit of a lone write with the next regular heartbeat", () => {
     const node = aLeader();
     write(node);
-    resetCounts(node).rest(50, BOTH);
+    resetCounts(node).rest(150, BOTH);
     assert.deepEqual(
       node.sent.map((sent) => sent.kind === "heartbeat" && sent.commit),
       [2, 2],
