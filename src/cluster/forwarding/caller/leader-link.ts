@@ -54,6 +54,8 @@ interface Call extends Pick<OutgoingCall, "remainingMs" | "isQuestion" | "hasTic
   reject(error: ForwardError): void;
 }
 
+const CLOCK_READING_MS = 5000;
+
 export class LeaderLink {
   readonly #options: LeaderLinkOptions;
   readonly #assembly: PartAssembly;
@@ -61,6 +63,7 @@ export class LeaderLink {
   /** Requests that wait for the handshake. */
   #early: [number, Uint8Array][] = [];
   readonly #receiverClock = new ReceiverClock();
+  #heardAtMs = 0;
   #next = 1;
   #session: GrpcSession | undefined;
   #sender: PartSender | undefined;
@@ -133,9 +136,14 @@ export class LeaderLink {
 
   /** Time since the last ping response. Sends pings when due. Dial and handshake have separate timeouts. */
   silentMs(nowMs: number): number {
-    const watch = this.#watch;
-    if (watch?.check(nowMs) === true) this.#sender?.tell();
+    if (this.#watch?.check(nowMs) === true && this.#needsTimes(nowMs)) this.#sender?.tell();
     return this.lastSilentMs;
+  }
+
+  /** Calls need a later lapse. An idle link only follows the receiver's clock, which a pause can set back. */
+  #needsTimes(nowMs: number): boolean {
+    const hasMissedPing = this.lastSilentMs > 1.5 * this.#options.pingMs;
+    return this.#calls.size > 0 || hasMissedPing || nowMs - this.#heardAtMs >= CLOCK_READING_MS;
   }
 
   /** Added to the timeouts of this link. */
@@ -184,7 +192,8 @@ export class LeaderLink {
   }
 
   #received(call: GrpcCall, opening: CallerHandshake, message: ReceivedMessage | undefined): void {
-    this.#receiverClock.heard(message?.clockMs ?? 0, this.#options.clock.monotonicMs());
+    this.#heardAtMs = this.#options.clock.monotonicMs();
+    this.#receiverClock.heard(message?.clockMs ?? 0, this.#heardAtMs);
     if (message?.opening?.writesReceipts) this.#writesReceipts = true;
     if (message?.opening?.resumesUses) this.#resumesUses = true;
     if (message === undefined) this.#close("a message cannot be read");
