@@ -4,8 +4,8 @@ import { DiskError } from "#storage/disk/disk.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import { hasCorruptTable } from "#storage/level/table-damage.ts";
 
-/** Half a percent of a core. */
-const PAUSE_FACTOR = 200;
+/** A thousandth of a core for the tables, and another for the log. */
+const PAUSE_FACTOR = 1000;
 export const MIN_ROUND_PAUSE_MS = 5000;
 /** A frozen process must not pause for hours afterward. */
 const MAX_PAUSE_MS = 10_000;
