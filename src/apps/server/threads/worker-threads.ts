@@ -31,6 +31,8 @@ const V8_SETTINGS = [
   "--concurrent-turbofan-max-threads=1",
   // When idle, V8 would drop compiled code, and the next 20,000 requests would cost up to a fifth more.
   "--no-flush-bytecode",
+  // Between requests, no object has a request's shapes. Collecting those would discard their compiled code.
+  "--retain-maps-for-n-gc=1000000",
 ];
 
 /** A thread's only message after "ready": it has stopped and waits to be terminated. */
