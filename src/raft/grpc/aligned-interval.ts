@@ -3,34 +3,43 @@
 import { performance } from "node:perf_hooks";
 
 const WAKEUP_MS = 250;
-/** Tolerance, so that a delay of whole intervals set just after a wakeup is not extended by another. */
-const LATE_MS = 20;
+/** Tolerance for timers that fire a little early or late. */
+const TOLERANCE_MS = 20;
 
 interface Interval {
-  readonly wakeups: number;
+  readonly ms: number;
   readonly run: () => void;
+  dueMs: number;
 }
 
 const intervals = new Set<Interval>();
 let timer: NodeJS.Timeout | undefined;
-/** Wakeups due since the thread started. */
-let elapsed = 0;
 
 /** @returns `ms` extended to the next wakeup; short delays are unchanged */
 export function alignedDelayMs(ms: number): number {
   if (ms < WAKEUP_MS) return ms;
   const nowMs = performance.now();
-  return Math.ceil((nowMs + ms - LATE_MS) / WAKEUP_MS) * WAKEUP_MS - nowMs;
+  return Math.ceil((nowMs + ms - TOLERANCE_MS) / WAKEUP_MS) * WAKEUP_MS - nowMs;
 }
 
+function nextMultipleOf(ms: number): number {
+  return (Math.floor((performance.now() + TOLERANCE_MS) / ms) + 1) * ms;
+}
+
+function sleepUntilDue(): void {
+  clearTimeout(timer);
+  if (intervals.size === 0) return;
+  const dueMs = intervals.values().reduce((first, { dueMs }) => Math.min(first, dueMs), Infinity);
+  timer = setTimeout(wakeUp, Math.max(0, dueMs - performance.now())).unref();
+}
+
+/** A busy thread skips the runs that it has missed. */
 function wakeUp(): void {
-  const before = elapsed;
-  elapsed = Math.round(performance.now() / WAKEUP_MS);
-  timer = setTimeout(wakeUp, alignedDelayMs(WAKEUP_MS)).unref();
-  // A busy thread skips some wakeups.
-  for (const { wakeups, run } of [...intervals]) {
-    if (Math.floor(elapsed / wakeups) > Math.floor(before / wakeups)) run();
-  }
+  const latestMs = performance.now() + TOLERANCE_MS;
+  const due = [...intervals].filter(({ dueMs }) => dueMs <= latestMs);
+  for (const interval of due) interval.dueMs = nextMultipleOf(interval.ms);
+  sleepUntilDue();
+  for (const { run } of due) run();
 }
 
 /** Like an unreferenced `setInterval`, but may first fire early. @returns a function that stops it */
@@ -39,13 +48,11 @@ export function alignedInterval(ms: number, run: () => void): () => void {
     const own = setInterval(run, ms).unref();
     return () => clearInterval(own);
   }
-  const interval = { wakeups: ms / WAKEUP_MS, run };
+  const interval = { ms, run, dueMs: nextMultipleOf(ms) };
   intervals.add(interval);
-  timer ??= setTimeout(wakeUp, alignedDelayMs(WAKEUP_MS)).unref();
+  sleepUntilDue();
   return () => {
     intervals.delete(interval);
-    if (intervals.size > 0) return;
-    clearTimeout(timer);
-    timer = undefined;
+    sleepUntilDue();
   };
 }

@@ -1,6 +1,7 @@
 // Starts and stops the leader's tasks. On a restored copy, every task waits for an operator's release, unless
 // it is declared `internal`: a new task cannot affect the original cluster's systems by omission.
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 
 export interface BackgroundTask {
   start(): void;
@@ -99,7 +100,7 @@ export class LeaderTaskRunner {
       const resting = new AbortController();
       this.#resting = resting;
       await Promise.race([status.changed(seen, resting.signal), cache.changed(resting.signal)]);
-      resting.abort();
+      resting.abort(PAUSE_ABORTED);
     }
   }
 

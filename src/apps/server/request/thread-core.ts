@@ -1,6 +1,5 @@
 // Builds the core of one request thread, from the bottom up.
 
-import { setTimeout as delay } from "node:timers/promises";
 import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
 import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
 import { scheduledSnapshots } from "#backup/schedule/open-storage.ts";
@@ -39,6 +38,7 @@ import type { RequestThreadData } from "../main/thread-data.ts";
 import { meterStaleReads } from "../observability/metrics/stale-reads.ts";
 import { RequestInstruments } from "../observability/threads/request-instruments.ts";
 import { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
+import { pauseWith } from "../system-clock.ts";
 import { ActivitySearch } from "./activity-search.ts";
 import { assemble } from "./assemble.ts";
 import { createAuditBroker } from "./audit.ts";
@@ -250,6 +250,4 @@ function dependenciesOf(
 }
 
 /** Aligned, so that the thread wakes up once for all waiting tasks. */
-const pause: Pause = async (ms, signal) => {
-  await delay(alignedDelayMs(ms), undefined, { ...(signal && { signal }) }).catch(() => {});
-};
+const pause: Pause = pauseWith((done, ms) => setTimeout(done, alignedDelayMs(ms)));

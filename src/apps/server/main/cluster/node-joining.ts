@@ -38,7 +38,7 @@ export class NodeJoining {
     const { membership } = cluster;
     const find = (search: AutoJoin) => findMembers(search, process.env);
     this.#search = new MemberSearch({
-      isLost: () => isInitialized() && !membership.isRemoved && status.get("leader") === 0,
+      isLost: () => status.get("leader") === 0 && isInitialized() && !membership.isRemoved,
       isFailoverPending: () => status.isFailoverPending,
       tryAddresses: (addresses) => membership.tryAddresses(addresses),
       findMembers: find,

@@ -1,5 +1,6 @@
 // Runs the listeners of the `kmip` mounts. A node that is sealed or cannot forward to the leader has none, so
 // clients move on to the next server.
+
 import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import { HOLD_KEYS } from "#core/effects/effects-owner.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
@@ -8,6 +9,7 @@ import { pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { KmipListener } from "#integrations/kmip/server/kmip-listener.ts";
 import { parseHostPort } from "#lib/address/host-port.ts";
+import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { mountCode } from "../mount-code.ts";
 import type { NodeRequester } from "../requests-of-node.ts";
@@ -94,7 +96,7 @@ export class KmipListeners {
       if (!isDone || this.#hasChanged || signal.aborted) continue;
       const resting = new AbortController();
       this.#resting = resting;
-      const stop = () => resting.abort();
+      const stop = () => resting.abort(PAUSE_ABORTED);
       signal.addEventListener("abort", stop);
       await Promise.race([status.changed(seen, resting.signal), cache.changed(resting.signal)]);
       signal.removeEventListener("abort", stop);
