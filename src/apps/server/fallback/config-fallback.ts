@@ -4,25 +4,15 @@
 import { existsSync } from "node:fs";
 import type { LoadedConfig } from "#config/load-config.ts";
 import type { HclObject } from "#lib/base/hcl/ast.ts";
-import { formatProblem } from "#lib/config-reader/config-problem.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
-import { copyOf, credentialsIn, isSame, withCredentials } from "./config-copy.ts";
+import { copyOf, credentialsIn, isSame } from "./config-copy.ts";
+import { planStart, type Saved, whyNotStart } from "./plan-start.ts";
 import { SignedFile } from "./signed-file.ts";
 
 /** The transit seal sends these to its address. */
 const SEAL_TOKEN = /^(VAULT|BAO)_(TRANSIT_SEAL_)?TOKEN$/;
 /** External storage may only be absent, and the copy may name other storage. */
 const STORAGE_FAILURE = /^storage \w+: /;
-
-interface Saved {
-  readonly copy: HclObject;
-  /** A MAC of the omitted credentials. New ones must not go to the addresses of the copy. */
-  readonly credentials: string;
-  /** A valid configuration with which the previous start failed. */
-  readonly failed?: { readonly copy: HclObject; readonly reason: string } | undefined;
-  /** Failed starts since the node last served with its files. */
-  readonly failures?: number | undefined;
-}
 
 interface FallbackOptions {
   readonly environment: EnvironmentVariables;
@@ -57,13 +47,15 @@ export class ConfigFallback {
     this.#file = path && keyPath ? new SignedFile(path, keyPath) : undefined;
     const saved = this.#read();
     this.#saved = saved;
-    const present = options.load();
-    const failure = saved && whyNotStart(present, saved);
-    const restored = saved && failure !== undefined ? this.#restore(saved, present) : undefined;
+    const { loaded, reason, copyFault } = planStart(options.load(), saved, {
+      load: options.load,
+      credentialsOf: (tree) => this.#file?.mac(this.#credentialsOf(tree)),
+    });
+    if (copyFault !== undefined) options.warn(`cannot use the saved configuration: ${copyFault}`);
     // The cause may be temporary, so each failure counts for one start.
     if (saved?.failed) this.#write(() => ({ ...saved, failed: undefined }));
-    this.reason = restored && failure;
-    this.loaded = restored ?? present;
+    this.reason = reason;
+    this.loaded = loaded;
     this.#inEffect = this.loaded.tree;
   }
 
@@ -142,20 +134,6 @@ export class ConfigFallback {
     );
   }
 
-  #restore(saved: Saved, present: LoadedConfig): LoadedConfig | undefined {
-    try {
-      const tree = withCredentials(saved.copy, present.tree);
-      if (this.#file?.mac(this.#credentialsOf(tree)) !== saved.credentials)
-        throw new Error("its credentials have changed");
-      const restored = this.#options.load(tree);
-      if (restored.errors[0]) throw new Error(formatProblem(restored.errors[0]));
-      return restored;
-    } catch (error) {
-      this.#options.warn(`cannot use the saved configuration: ${(error as Error).message}`);
-      return undefined;
-    }
-  }
-
   /** The prefix keeps this text's MAC from being valid for a file. */
   #credentialsOf(tree: HclObject): string {
     const variables = Object.entries(this.#options.environment).filter(([name]) => SEAL_TOKEN.test(name));
@@ -187,10 +165,4 @@ export class ConfigFallback {
       return undefined;
     }
   }
-}
-
-/** Why a start with these files should use the copy instead, if it should. */
-function whyNotStart({ errors: [error], tree }: LoadedConfig, { failed }: Saved): string | undefined {
-  if (error) return formatProblem(error);
-  return failed && isSame(failed.copy, tree) ? failed.reason : undefined;
 }
