@@ -18,6 +18,7 @@ import {
   withFirstOffset,
   withSkipped,
 } from "./clock-offset.ts";
+import { isComparable, offsetAfter } from "./time-notes.ts";
 import { bestGuessOf, majorityOf, type Poll, WallClocks } from "./wall-clocks.ts";
 
 /** What the previous process knew of the time. */
@@ -120,14 +121,15 @@ export class LogClock {
   }
 
   heard(from: number, note: TimeNote, isFromLeader: boolean): void {
-    if (!this.#isComparable(note)) {
+    if (!isComparable(note, this.#rewoundMs ?? 0)) {
       const { logTimeMs, offset } = note;
       if (offset && (offset.rewoundMs ?? 0) > (this.#rewoundMs ?? 0)) this.#upcoming = { logTimeMs, offset };
       return;
     }
     // After a pause, the notes that waited in the socket are as old as the pause.
     this.#keepCounted(LEADER_SILENCE_MS);
-    const offset = this.#offsetAfter(note, isFromLeader);
+    const reader = { offset: this.#offset, isLeader: this.#isLeader, isWarm: this.#isWarm };
+    const offset = offsetAfter(note, isFromLeader, reader);
     const isChanged = offset?.ms !== this.#offset?.ms || (note.isLogTimeWarm && !this.#isWarm);
     if (offset !== this.#offset) this.#offset = offset && this.#marked(offset);
     this.#sample(from, note);
@@ -194,12 +196,6 @@ export class LogClock {
     this.#startAt(undefined);
   }
 
-  /** Earlier versions do not say. They have the cluster's time, because no restore rewinds beside them. */
-  #isComparable({ offset, isLogTimeWarm }: TimeNote): boolean {
-    const own = this.#rewoundMs ?? 0;
-    return offset ? (offset.rewoundMs ?? own) === own : own === 0 || isLogTimeWarm;
-  }
-
   #marked(offset: ClockOffset): ClockOffset {
     return { ...offset, rewoundMs: this.#rewoundMs ?? 0 };
   }
@@ -222,15 +218,6 @@ export class LogClock {
     this.#heardMs = time?.logTimeMs ?? 0;
     this.#leaderMs = this.#heardMs;
     this.#set(this.#heardMs);
-  }
-
-  #offsetAfter({ offset, isLogTimeWarm, wallMs }: TimeNote, isFromLeader: boolean): ClockOffset | undefined {
-    const own = this.#offset;
-    if ((wallMs === 0 && !offset) || (own && this.#isLeader && this.#isWarm)) return own;
-    // An earlier version has kept the time since the offset was confirmed, perhaps after a rollback.
-    if (offset === undefined) return isLogTimeWarm && (isFromLeader || !this.#isWarm) ? undefined : own;
-    if (own === undefined) return isLogTimeWarm || !this.#isWarm ? offset : undefined;
-    return offset.confirmedAtMs > own.confirmedAtMs ? offset : own;
   }
 
   #sample(from: number, { wallMs, logTimeMs }: TimeNote): void {

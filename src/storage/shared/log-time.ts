@@ -14,8 +14,7 @@ interface PublishedTime {
 }
 
 export function logTimeNow(status: NodeStatus, clock: Clock): number {
-  const sinceMs = clock.monotonicMs() - status.get("logTimeSetAtUs") / 1000;
-  return status.get("logTimeMs") + Math.max(0, Math.floor(sinceMs));
+  return status.get("logTimeMs") + Math.floor(clock.monotonicMs());
 }
 
 /**
@@ -27,7 +26,6 @@ export function setLogTime(status: NodeStatus, atMs: number, time: PublishedTime
   const originMs = logTimeMs - Math.floor(atMs);
   // A reader must never take a cold time for a warm one.
   if (!isWarm) status.set("logTimeWarm", 0);
-  status.set("logTimeSetAtUs", 0);
   status.set("logTimeMs", originMs);
   status.set("clockOffsetMs", offset?.ms ?? 0);
   status.set("undoableMs", offset?.undoableMs ?? 0);

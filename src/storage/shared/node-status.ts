@@ -40,9 +40,8 @@ const CELLS = [
   "unsealed",
   /** Grows when the whole state was replaced (snapshot installed): drop every cache. */
   "generation",
-  /** Log time at the last update, and the monotonic time (µs) of that update. */
+  /** Log time at monotonic time 0 (log-time.ts). */
   "logTimeMs",
-  "logTimeSetAtUs",
   /** 1: log time comes from a running cluster, so it includes the time that this node was down. */
   "logTimeWarm",
   /** How far log time is ahead of cluster time, and the other members of `ClockOffset`. */
