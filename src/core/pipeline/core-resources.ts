@@ -47,7 +47,7 @@ export interface ThreadDependencies {
   countUncheckedRenewal?: MountContext["countUncheckedRenewal"];
   cacheBytes?: number;
   /** Where calls to external systems wait, and how many run for each mount and server. */
-  outbound?: { readonly host: QueueHost; readonly maxCalls: number };
+  outbound?: { readonly host: QueueHost; readonly maxCalls: () => number };
   loginFailures: FailureCounters;
   callHsm: CallHsm;
   lockouts: DefaultLockouts;

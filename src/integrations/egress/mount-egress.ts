@@ -94,7 +94,7 @@ export interface MountEgressOptions {
   readonly timeoutMs?: number;
   readonly host?: QueueHost | undefined;
   /** Concurrent calls to one server. Renewals address another mount than logins, so they have their own. */
-  readonly maxCalls?: number | undefined;
+  readonly maxCalls?: (() => number) | undefined;
   /** Ports of ACME challenges; default 80 and 443. */
   readonly proofPorts?: ProofPorts;
   /** The directory of `token` and `ca.crt`. */

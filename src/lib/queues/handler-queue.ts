@@ -22,12 +22,13 @@ export class HandlerQueue {
   readonly #slots: SharedSlots | undefined;
 
   /** @param running the limit for each line @param slots the limit for all lines of all threads */
-  constructor(host: QueueHost, name: QueueName, running: number, slots?: SharedSlots) {
+  constructor(host: QueueHost, name: QueueName, running: number | (() => number), slots?: SharedSlots) {
     this.#host = host;
     this.#slots = slots;
+    const maxRunning = typeof running === "number" ? () => running : running;
     // All logins that a mount has started, for clients and for standbys, find a place.
-    const assuredLength = 2 * Math.max(running, RUNNING_PER_MOUNT);
-    this.#queue = new AdmissionQueue(host, { name, assuredLength, maxRunning: () => running });
+    const assuredLength = 2 * Math.max(maxRunning(), RUNNING_PER_MOUNT);
+    this.#queue = new AdmissionQueue(host, { name, assuredLength, maxRunning });
   }
 
   /** @throws VaultError too_many_requests or a denial without calling `work`, and what `work` throws */

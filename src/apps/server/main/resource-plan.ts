@@ -106,14 +106,6 @@ export function planResources(machine: Machine, demands: Demands): ResourcePlan 
   };
 }
 
-/**
- * How many threads' slots for logins and outbound calls a thread has. A burst stays on the thread that has
- * accepted it, so the first also has the slots of those that start later.
- */
-export function slotSharesOf({ requestThreads, initialThreads }: ResourcePlan, threadIndex: number): number {
-  return threadIndex === 0 ? requestThreads - initialThreads + 1 : 1;
-}
-
 /** The running threads also use the caches of those that have not started. */
 export function cacheBytesOf({ cacheBytes, requestThreads }: ResourcePlan, running: number): number {
   return within((cacheBytes * requestThreads) / running, cacheBytes, CACHE_BYTES.most);

@@ -31,7 +31,7 @@ export type Sender = "client" | "member";
 export interface RequestQueuesOptions {
   readonly host: QueueHost;
   /** Multiplies the logins that a mount runs or forwards concurrently. Default: 1. */
-  readonly shares?: number;
+  readonly shares?: { readonly count: number };
   /** The number of this thread's writes that are waiting to be committed. */
   pendingWrites(): number;
   /** Called as each login leaves the queue for its handler or the leader. */
@@ -52,7 +52,7 @@ export class RequestQueues {
   readonly #isLagging: () => boolean;
   #forwarded = 0;
 
-  constructor({ host, pendingWrites, shares = 1, ...observers }: RequestQueuesOptions) {
+  constructor({ host, pendingWrites, shares = { count: 1 }, ...observers }: RequestQueuesOptions) {
     this.#isLagging = () => pendingWrites() >= LAGGING.writes;
     const queue = (name: QueueName, maxRunning: () => number, rules?: Partial<QueueRules>): AdmissionQueue =>
       new AdmissionQueue(host, {
@@ -62,19 +62,25 @@ export class RequestQueues {
         perTurn: CHEAP_STARTS_PER_TURN,
         ...rules,
       });
-    const running = (usual: number) => (): number => (this.#isLagging() ? LAGGING.runningPerMount : usual);
+    const running = (usual: number) => (): number =>
+      this.#isLagging() ? LAGGING.runningPerMount : shares.count * usual;
     this.#toRun = {
-      login: queue("login", running(shares * RUNNING_PER_MOUNT), { ...observers, perTurn: STARTS_PER_TURN }),
+      login: queue("login", running(RUNNING_PER_MOUNT), { ...observers, perTurn: STARTS_PER_TURN }),
       write: queue("write", running(UNLIMITED)),
     };
     this.#toForward = {
       login: queue(
         "login_forwarding",
-        () => this.#maxForwarded(shares * FORWARDED_LOGINS_PER_MOUNT),
+        () => this.#maxForwarded(shares.count * FORWARDED_LOGINS_PER_MOUNT),
         observers,
       ),
       write: queue("forwarding", () => this.#maxForwarded(UNLIMITED)),
     };
+  }
+
+  /** Requests that wait for the leader's response. */
+  get forwarded(): number {
+    return this.#forwarded;
   }
 
   /** While false, only logins need `run`. */

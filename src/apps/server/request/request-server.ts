@@ -19,7 +19,6 @@ import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
 import type { AuditSettings } from "../main/node-settings.ts";
-import { slotSharesOf } from "../main/resource-plan.ts";
 import { paceCompiler } from "../threads/compiler-pace.ts";
 import { AuditWatch } from "./audit.ts";
 import { NodeConditions } from "./conditions/node-conditions.ts";
@@ -55,16 +54,15 @@ export function loadMountedEngines(
 }
 
 function requestQueuesOf(
-  { thread }: ThreadCore,
-  host: ThreadAdmission,
-  { index, plan }: ThreadCoreOptions["data"],
+  { thread, admission, slotShares }: ThreadCore,
+  { index }: ThreadCoreOptions["data"],
 ): RequestQueues {
   // The flag is global, so one thread decides.
   const pace = index === 0 ? paceCompiler() : undefined;
   return new RequestQueues({
     pendingWrites: () => thread.proposer.pending,
-    host,
-    shares: slotSharesOf(plan, index),
+    host: admission,
+    shares: slotShares,
     onStarted: () => pace?.noteLogin(),
   });
 }
@@ -72,6 +70,7 @@ function requestQueuesOf(
 export class RequestServer {
   readonly life: RequestHandler;
   readonly admission: ThreadAdmission;
+  readonly queues: RequestQueues;
   readonly largeBodies: LargeBodies;
   /** Serves the requests that other members forward. */
   readonly ofMembers: ForwardingService;
@@ -104,10 +103,8 @@ export class RequestServer {
       configClients,
     };
     this.admission = core.admission;
-    const life = new RequestHandler({
-      ...serving,
-      queues: requestQueuesOf(core, this.admission, data),
-    });
+    this.queues = requestQueuesOf(core, data);
+    const life = new RequestHandler({ ...serving, queues: this.queues });
     const largeBodies = largeBodiesOf({ data, thread, parts, forwarding, host: this.admission });
     this.ofMembers = serveMembers({ ...core, largeBodies, admission: this.admission, life });
     const askAsNode = requestsOfNode(life, thread, data.addresses);

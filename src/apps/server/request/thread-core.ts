@@ -33,12 +33,13 @@ import { cleanUpOnRelease } from "#vault-import/release-cleanup.ts";
 import type { MainMethods } from "../links/main-messages.ts";
 import type { Rpc } from "../links/rpc.ts";
 import { openSeal } from "../main/open-seals.ts";
-import { slotSharesOf } from "../main/resource-plan.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { meterStaleReads } from "../observability/metrics/stale-reads.ts";
 import { RequestInstruments } from "../observability/threads/request-instruments.ts";
 import { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
 import { pauseWith } from "../system-clock.ts";
+import { SlotShares } from "../threads/slot-shares.ts";
+import { waitsForThreadSlots } from "../threads/thread-demand.ts";
 import { ActivitySearch } from "./activity-search.ts";
 import { assemble } from "./assemble.ts";
 import { createAuditBroker } from "./audit.ts";
@@ -136,7 +137,10 @@ export function createThreadCore(options: ThreadCoreOptions) {
   const keyThreads = new KeyThreads();
   const instruments = new RequestInstruments(options);
   const { admission } = instruments;
-  const thread = createCoreResources(instruments.measuring(dependenciesOf(options, keyThreads, admission)));
+  const hasWaiters = (): boolean => waitsForThreadSlots(admission);
+  const slotShares = new SlotShares({ plan: data.plan, threadIndex: data.index, hasWaiters });
+  const dependencies = dependenciesOf(options, keyThreads, admission, slotShares);
+  const thread = createCoreResources(instruments.measuring(dependencies));
 
   // Cluster membership.
   const { verifier, membership } = createMembership(thread, options);
@@ -164,6 +168,7 @@ export function createThreadCore(options: ThreadCoreOptions) {
   return {
     ...own,
     admission,
+    slotShares,
     parts,
     loaded,
     keyThreads,
@@ -230,6 +235,7 @@ function dependenciesOf(
   { data, main, store, consensus, logger, clock, peers }: ThreadCoreOptions,
   keyThreads: KeyThreads,
   host: QueueHost,
+  slotShares: SlotShares,
 ): ThreadDependencies {
   return {
     store,
@@ -242,7 +248,7 @@ function dependenciesOf(
     systemLimits: data.systemLimits,
     origin: data.origin,
     cacheBytes: data.plan.cacheBytes,
-    outbound: { host, maxCalls: data.plan.outboundCalls * slotSharesOf(data.plan, data.index) },
+    outbound: { host, maxCalls: () => data.plan.outboundCalls * slotShares.count },
     ...sharedWorkers(main, keyThreads, data, host),
     recordDamaged: (key) => peers.state.checkRecord(key),
     rootKeyLost: () => void main.call("rootKeyLost").catch(() => {}),

@@ -57,11 +57,12 @@ const methods: RequestMethods = {
   },
   threadsChanged: ({ running }) => {
     core.thread.cache.resize(cacheBytesOf(data.plan, running));
+    core.slotShares.threadsChanged(running);
     stopDemandWatch?.();
     if (running === data.plan.requestThreads) return;
     stopDemandWatch = watchDemand({
       queues: server.admission,
-      pendingForwards: () => core.forwarding.pending,
+      pendingForwards: () => server.queues.forwarded,
       connectionsPerThread: () => data.openConnections.reduce((sum, open) => sum + open, 0) / running,
       onDemand: () => void main.call("needThreads", { running }).catch(() => {}),
     });

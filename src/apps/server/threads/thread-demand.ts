@@ -73,11 +73,15 @@ export function watchDemand(options: DemandWatchOptions): () => void {
     hasBacklog: () =>
       pendingForwards() >= BUSY_FORWARDS ||
       connectionsPerThread() >= MANY_CONNECTIONS ||
-      queues.lines.values().some(({ queue, length }) => length > 0 && THREAD_QUEUES.includes(queue)),
+      waitsForThreadSlots(queues),
   });
   return alignedInterval(CHECK_MS, () => {
     if (demand.check()) onDemand();
   });
+}
+
+export function waitsForThreadSlots({ lines }: Pick<QueueHost, "lines">): boolean {
+  return lines.values().some(({ queue, length }) => length > 0 && THREAD_QUEUES.includes(queue));
 }
 
 function starvedMs(): number {

@@ -137,10 +137,6 @@ export class LeaderLinks {
     );
   }
 
-  get calls(): number {
-    return this.#held.reduce((sum, { link }) => sum + link.calls, 0);
-  }
-
   /** After a new certificate or root key, further requests use connections that are opened with it. */
   renew(): void {
     for (const held of this.#held) held.isRetired = true;

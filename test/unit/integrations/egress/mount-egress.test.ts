@@ -165,7 +165,7 @@ test("an answer may name its own host, but no other host of this machine", async
 
 test("a call's timeout starts when the call does", async () => {
   await using fake = await Fake.start(() => {});
-  const egress = new MountEgress({ maxCalls: 1 });
+  const egress = new MountEgress({ maxCalls: () => 1 });
   const ended: number[] = [];
   const call = (timeoutMs: number) =>
     egress.exchange({ method: "GET", url: fake.url, timeoutMs }).catch(() => ended.push(timeoutMs));
@@ -176,7 +176,7 @@ test("a call's timeout starts when the call does", async () => {
 
 test("a renewal does not wait behind the calls of logins", async () => {
   await using fake = await Fake.start(({ url }, outgoing) => url === "/renew" && outgoing.end("renewed"));
-  const egress = new MountEgress({ maxCalls: 1 });
+  const egress = new MountEgress({ maxCalls: () => 1 });
   const call = async (mount: string, path: string) =>
     await runForCaller({ mount, remainingMs: () => 60_000 }, () =>
       egress.request({ method: "GET", url: fake.url + path }),

@@ -112,11 +112,6 @@ export class RequestForwarding {
     return { id, apiAddress: member.apiAddr, isRedirectOnly: member.redirectAddr !== undefined };
   }
 
-  /** Requests that wait for another node's response. */
-  get pending(): number {
-    return this.#links.calls;
-  }
-
   /** Called after a change of the certificate of this node or of the root key. */
   renewLinks(): void {
     this.#links.renew();

@@ -1,15 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import { planResources, slotSharesOf } from "#apps/server/main/resource-plan.ts";
+import { planResources } from "#apps/server/main/resource-plan.ts";
 import { RequestQueues, type Sender } from "#apps/server/request/request-queues.ts";
+import { SlotShares } from "#apps/server/threads/slot-shares.ts";
 import type { Machine } from "#lib/process/machine.ts";
 import { MemoryBudget } from "#lib/queues/memory-budget.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import { ManualAdmission } from "#test/http/manual-admission.ts";
 
 /** By default, with the budget of a node of 1 GiB. */
-function aQueue(budgetMib = 512, shares = 1) {
+function aQueue(budgetMib = 512, shares = { count: 1 }) {
   const host = new ManualAdmission(new MemoryBudget(budgetMib * 1024 * 1024), {
     started: () => {},
     refused: () => state.rejected++,
@@ -58,7 +59,7 @@ test("the only running thread of a large host starts as many logins as its five 
     hasPeers: true,
     maxBodyBytes: 1,
   });
-  const { host, state, send } = aQueue(512, slotSharesOf(plan, 0));
+  const { host, state, send } = aQueue(512, new SlotShares({ plan, threadIndex: 0, hasWaiters: () => true }));
   send(1000);
   host.turns(200);
   assert.equal(state.started.length, 640);
