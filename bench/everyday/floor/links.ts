@@ -1,6 +1,6 @@
 // The floor's connections: one HTTP/2 stream over TLS each, with numbered messages and pings.
 import { readFileSync } from "node:fs";
-import { connect, createSecureServer } from "node:http2";
+import { connect, createSecureServer, type ServerHttp2Stream } from "node:http2";
 import type { Duplex } from "node:stream";
 import { framed, MessageSplitter } from "#raft/grpc/wire/message-splitter.ts";
 
@@ -30,7 +30,7 @@ export function credentialsOf({ folder }: FloorSettings): { cert: Buffer; key: B
 }
 
 export async function acceptLinks(settings: FloorSettings, port: number, receive: Receive): Promise<void> {
-  const server = createSecureServer(credentialsOf(settings)).on("stream", (stream) => {
+  const server = createSecureServer(credentialsOf(settings)).on("stream", (stream: ServerHttp2Stream) => {
     stream.respond({ ":status": 200 });
     exchange(stream, receive);
   });

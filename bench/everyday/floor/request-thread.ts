@@ -2,7 +2,7 @@
 // It has no tokens, policies, engines or encryption.
 import { once } from "node:events";
 import { openSync, writeSync } from "node:fs";
-import { createSecureServer } from "node:http2";
+import { createSecureServer, type ServerHttp2Stream } from "node:http2";
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import type { FloorCall } from "./consensus-thread.ts";
 import type { FloorThreadData } from "./floor-node.ts";
@@ -46,7 +46,7 @@ function serve(isWrite: boolean, respond: () => void): void {
 }
 
 consensus.on("message", complete);
-const api = createSecureServer(credentialsOf(settings)).on("stream", (stream, headers) => {
+const api = createSecureServer(credentialsOf(settings)).on("stream", (stream: ServerHttp2Stream, headers) => {
   const respond = (): void => {
     stream.respond({ ":status": 200, "content-type": "application/json" });
     stream.end(RESPONSE);

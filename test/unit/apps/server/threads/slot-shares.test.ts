@@ -10,7 +10,7 @@ test("the running threads together have the slots of the planned ones", async ()
     (threadIndex) => new SlotShares({ plan, threadIndex, hasWaiters: () => false }),
   );
   for (const shares of threads) shares.threadsChanged(4);
-  await until("the first thread's new share", () => threads[0].count !== 16);
+  await until("the first thread's new share", () => threads[0]?.count !== 16);
   assert.deepEqual(
     threads.map(({ count }) => count),
     [13, 1, 1, 1],
@@ -18,8 +18,12 @@ test("the running threads together have the slots of the planned ones", async ()
 });
 
 test("the first thread keeps its slots until its burst has started", async () => {
-  const seen = [];
-  const shares = new SlotShares({ plan, threadIndex: 0, hasWaiters: () => seen.push(shares.count) < 2 });
+  const seen: number[] = [];
+  const shares: SlotShares = new SlotShares({
+    plan,
+    threadIndex: 0,
+    hasWaiters: () => seen.push(shares.count) < 2,
+  });
   shares.threadsChanged(16);
   await until("the end of the burst", () => seen.length === 2);
   assert.deepEqual([...seen, shares.count], [16, 16, 1]);

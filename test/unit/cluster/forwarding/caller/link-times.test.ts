@@ -16,11 +16,11 @@ test("an idle link sends only pings", async (t) => {
 });
 
 test("a request in flight postpones the lapse with each ping", async (t) => {
-  const response = Promise.withResolvers();
+  const response = Promise.withResolvers<ReturnType<typeof said>>();
   await using pair = await aForwardingPair({ serve: () => response.promise, silence: { pingMs: 100 } });
   const decode = t.mock.method(coffer.forwarding.v1.Message, "decode");
   const forwarded = pair.links.forward(pair.leader, aRequest());
-  const lapses = () => new Set(decode.mock.calls.map(({ result }) => result.lapsesAtMs).filter(Boolean));
+  const lapses = () => new Set(decode.mock.calls.map(({ result }) => result?.lapsesAtMs).filter(Boolean));
   await until("four lapses", () => lapses().size >= 4);
   response.resolve(said(""));
   assert.equal((await forwarded).status, 200);
