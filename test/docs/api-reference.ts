@@ -1,5 +1,6 @@
 // Renders docs/reference/http-api.md, and a page of parameters for each mount, from the path declarations.
 
+import { isDeepStrictEqual } from "node:util";
 import type { Field, Fields } from "#sdk/logical/fields/field.ts";
 import { type DeclaredMount, declaredMounts, type Paths } from "#test/declared-paths.ts";
 import { madeTable } from "#test/security/made-tables.ts";
@@ -19,6 +20,15 @@ const ACCESS_NOTES = {
   node: " (cluster members)",
   none: " (open)",
 };
+const IN_PATH = "in the path";
+/** A link replaces a repeated table of this many rows, or a shorter one if both paths do the same. */
+const [LONG_TABLE_ROWS, ALIAS_ROWS] = [8, 3];
+
+interface DescribedPath {
+  readonly pattern: string;
+  readonly summary: string;
+  readonly rows: string[][];
+}
 
 export function apiReference(): string {
   return declaredMounts()
@@ -53,11 +63,12 @@ function tableOf(paths: Paths): string {
 }
 
 function pageOf(mount: DeclaredMount): string {
-  const sections = sorted(mount.paths).flatMap((path) => [
+  const paths = sorted(mount.paths).map((path) => ({ ...path, rows: parametersOf(path) }));
+  const sections = paths.flatMap((path) => [
     `## \`${mount.path}${path.pattern}\``,
     escaped([...new Set([path.summary, path.description ?? path.summary])].join(" ")),
     `Methods: ${methodsOf(path)}`,
-    ...parametersOf(path),
+    ...describeParameters(path, paths, mount.path),
   ]);
   return `${[
     `# API parameters: ${titleOf(mount)}`,
@@ -67,14 +78,30 @@ function pageOf(mount: DeclaredMount): string {
   ].join("\n\n")}\n`;
 }
 
-function parametersOf({ fields, pattern, defaults = {} }: Paths[number]): string[] {
+function describeParameters(path: DescribedPath, paths: readonly DescribedPath[], mount: string): string[] {
+  const sentBy = ({ rows }: DescribedPath): string[][] => rows.filter(([, type]) => type !== IN_PATH);
+  const tableOfRows = (rows: string[][]): string[] =>
+    rows.length > 0 ? [madeTable(["Parameter", "Type", "Description"], rows)] : [];
+  const sent = sentBy(path);
+  const isRelated = ({ summary }: DescribedPath): boolean =>
+    sent.length >= (summary === path.summary ? ALIAS_ROWS : LONG_TABLE_ROWS);
+  const first = paths.find((other) => isRelated(other) && isDeepStrictEqual(sentBy(other), sent)) ?? path;
+  if (first === path) return tableOfRows(path.rows);
+  const title = mount + first.pattern;
+  const anchor = title.toLowerCase().replaceAll(/[^\w-]/g, "");
+  return [
+    `Send the same parameters as to [\`${title}\`](#${anchor}).`,
+    ...tableOfRows(path.rows.filter((row) => !sent.includes(row))),
+  ];
+}
+
+function parametersOf({ fields, pattern, defaults = {} }: Paths[number]): string[][] {
   const captured = Array.from(pattern.matchAll(/:(\w+)/g), ([, name]) => name);
-  const rows = Object.entries(fields as Fields).map(([name, field]) => [
+  return Object.entries(fields as Fields).map(([name, field]) => [
     `\`${name}\``,
-    captured.includes(name) ? "in the path" : field.type,
+    captured.includes(name) ? IN_PATH : field.type,
     descriptionOf(field, defaults[name] ?? field.byDefault),
   ]);
-  return rows.length > 0 ? [madeTable(["Parameter", "Type", "Description"], rows)] : [];
 }
 
 function descriptionOf({ description, form }: Field<unknown>, byDefault: unknown): string {
