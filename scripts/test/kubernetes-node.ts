@@ -12,6 +12,7 @@
 //   CLUSTER         directory of such a cluster, in place of a new one
 //   IMAGE           archive as `docker save` writes it; without it the image is built
 //   RELEASED_IMAGE  the same for the previous version
+//   COFFER_SEED     selects the kills of --starts; SEED also works
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -26,6 +27,7 @@ import { startManyPods } from "#test/kubernetes/node/many-pods.ts";
 import { PageInCluster } from "#test/kubernetes/node/page-in-cluster.ts";
 import { RepeatedStarts } from "#test/kubernetes/node/repeated-starts.ts";
 import { missingForCluster, WholeCluster } from "#test/kubernetes/node/whole-cluster.ts";
+import { firstSeed } from "#test/seeds.ts";
 import { RELEASED } from "../release/previous-release.ts";
 
 const IMAGE = `coffer:${COFFER_VERSION}`;
@@ -90,7 +92,7 @@ async function runInside(shell: ClusterShell, file: string, ...words: readonly s
 }
 
 async function repeatStarts(shell: ClusterShell, rounds: number): Promise<void> {
-  const starts = new RepeatedStarts(shell, Number(process.env.SEED ?? 1));
+  const starts = new RepeatedStarts(shell, firstSeed("SEED"));
   await starts.install();
   for (let round = 1; round <= rounds; round++) say(`one cluster in round ${round}: ${await starts.round()}`);
 }
