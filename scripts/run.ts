@@ -55,7 +55,10 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
 
 const [script = "", ...words] = process.argv.slice(2);
 const programs = PROGRAMS[script] ?? {};
-const name = words[0] && Object.hasOwn(programs, words[0]) ? words[0] : "";
+// A watch mode's flag usually follows the filter.
+const at = Math.max(0, words.indexOf("--watch"));
+const word = words[at];
+const name = word && Object.hasOwn(programs, word) ? word : "";
 const program = programs[name];
 if (!program || !process.execve) throw new Error(`cannot run the npm script "${script}"`);
 // Replacing this process lets signals and the exit code pass unchanged.
@@ -63,5 +66,5 @@ process.execve(process.execPath, [
   process.execPath,
   "--no-warnings",
   ...program,
-  ...words.slice(name ? 1 : 0),
+  ...words.toSpliced(at, name ? 1 : 0),
 ]);
