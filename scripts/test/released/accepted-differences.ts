@@ -20,11 +20,11 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     {
       "Job/vault-generate-secrets": ["cb77268a2e15"],
       "Job/vault-check-dfd4dc73": ["51f9c6a342ae"],
-      "Job/vault-check-a53f1f79": ["8d0b49213168"],
-      "Job/vault-generate-c84f28cf": ["ec2bc100e147"],
+      "Job/vault-check-b6d0a8dc": ["efdc69476186"],
+      "Job/vault-generate-45a0b21f": ["dd398f6b0a8b"],
       "Job/vault-check-fd5f4dba": ["61ae8e0959fd"],
-      "Job/vault-check-daa9cea2": ["506330b1a359"],
-      "Job/vault-generate-55fc411e": ["381e0b7220d6"],
+      "Job/vault-check-77326f05": ["b2a24b9c0dde"],
+      "Job/vault-generate-7ae91ab9": ["2b11978e8356"],
     },
   ),
 ];
