@@ -7,7 +7,7 @@ import { Exposition } from "#test/exposition.ts";
 import { until } from "#test/until.ts";
 
 test("every node shows its own part; the leader knows its followers; a change of leader is seen", async () => {
-  await using cluster = await startCluster({ nodes: 3 });
+  await using cluster = await startCluster({ nodes: 3, envOf: () => ({ VAULT_LOG_LEVEL: "debug" }) });
   const scrape = async (node: ClusterNode): Promise<Exposition> =>
     new Exposition((await cluster.root(node).get("/v1/sys/metrics?format=prometheus")).expect(200).text);
   const leader = await cluster.leader();
@@ -39,7 +39,7 @@ test("every node shows its own part; the leader knows its followers; a change of
   assert.equal(ofFollower.value("vault_core_active"), 0);
   assert.equal(ofFollower.value("vault_core_unsealed"), 1);
   assert.ok(ofFollower.value("vault_ha_rpc_client_forward_count") >= 1);
-  assert.equal(ofFollower.value("vault_ha_rpc_client_echo_errors"), 0);
+  assert.equal(ofFollower.value("vault_ha_rpc_client_echo_errors"), 0, follower.output);
   assert.equal(ofFollower.family("vault_expire_num_leases"), undefined, "only the leader ends them");
   assert.equal(ofFollower.family("vault_autopilot_healthy"), undefined, "only the leader can tell");
   assert.equal(ofFollower.family("vault_token_count"), undefined, "only the leader counts");
