@@ -36,6 +36,8 @@ const ENDS_LOGIN =
 /** Changes an account's privileges or records its name, but is not meant to end its access. */
 const KEEPS_LOGIN =
   /^\s*(?:GRANT|REVOKE(?!\s+(?:IF\s+EXISTS\s+)?(?:\w+\s*,\s*)*(?:ALL|CONNECT)\b)|REASSIGN|COMMENT|INSERT|UPDATE)\b/i;
+/** Quoted text, which is captured, or a comment. MySQL executes the comments that start with `/*!`. */
+const QUOTE_OR_COMMENT = /('[^']*'|"[^"]*"|`[^`]*`)|--.*|\/\*(?!!)[\s\S]*?(?:\*\/|$)/g;
 
 export async function accountExists(
   mount: DatabaseMount,
@@ -60,7 +62,7 @@ export async function lockAccount(
 
 /** Whether the role's statements are meant to leave the account usable. */
 function isKept(username: string, { revocation }: RoleStatements): boolean {
-  const text = revocation.join(";");
+  const text = revocation.map((one) => one.replaceAll(QUOTE_OR_COMMENT, "$1 ")).join(";");
   if (revocation.length === 0 || ENDS_LOGIN.test(text)) return false;
   // A name without a random part is issued again. Any other may be passed to a procedure that drops it.
   return (

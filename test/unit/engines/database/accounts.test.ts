@@ -123,20 +123,27 @@ describe("accounts of PostgreSQL", { skip: postgresqlMissing() }, () => {
     await stopped(core);
   });
 
-  test("an account is locked if its statements revoke CONNECT after another privilege", async () => {
-    const core = await withDatabase();
-    const revocation_statements = `REVOKE TEMP, CONNECT ON DATABASE postgres FROM "{{name}}"`;
-    await core.post("database/roles/reader", { revocation_statements });
-    core.startLeaderTasks();
-    const { lease_id, data } = (await core.get("database/creds/reader")).body;
-    try {
-      assert.deepEqual((await core.post("sys/leases/revoke", { lease_id })).errors, []);
-      await assert.rejects(server.query("SELECT 1", data), /is not permitted to log in/);
-    } finally {
-      await server.query(`DROP OWNED BY "${data.username}"; DROP ROLE "${data.username}"`);
-      await stopped(core);
-    }
-  });
+  for (const [revoke, isLocked] of [
+    ["REVOKE TEMP, CONNECT", true],
+    ["REVOKE /* everything */ ALL", true],
+    ["-- only TEMP\nREVOKE TEMP", false],
+  ] as const) {
+    test(`an account is ${isLocked ? "locked" : "kept"} after ${JSON.stringify(revoke)}`, async () => {
+      const core = await withDatabase();
+      const revocation_statements = [`${revoke} ON DATABASE postgres FROM "{{name}}"`];
+      await core.post("database/roles/reader", { revocation_statements });
+      core.startLeaderTasks();
+      const { lease_id, data } = (await core.get("database/creds/reader")).body;
+      try {
+        assert.deepEqual((await core.post("sys/leases/revoke", { lease_id })).errors, []);
+        if (isLocked) await assert.rejects(server.query("SELECT 1", data), /is not permitted to log in/);
+        else assert.equal((await server.query("SELECT 1", data)).length, 1);
+      } finally {
+        await server.query(`DROP OWNED BY "${data.username}"; DROP ROLE "${data.username}"`);
+        await stopped(core);
+      }
+    });
+  }
 
   test("an account that owns a table cannot be dropped, but nobody logs in with it any more", async () => {
     const core = await withDatabase();
