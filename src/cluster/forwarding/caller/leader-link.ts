@@ -69,6 +69,7 @@ export class LeaderLink {
   #sender: PartSender | undefined;
   #cancelTimeout: (() => void) | undefined;
   #watch: PingMonitor | undefined;
+  #onEcho: LeaderLinkOptions["onEcho"] | undefined;
   #provedAtMs: number | undefined;
   #writesReceipts = false;
   #resumesUses = false;
@@ -78,11 +79,12 @@ export class LeaderLink {
 
   constructor(options: LeaderLinkOptions) {
     this.#options = options;
+    this.#onEcho = options.onEcho;
     this.#assembly = new PartAssembly(options.limits);
     options.dial().then(
       (socket) => this.#open(socket),
       (error: unknown) => {
-        options.onEcho(undefined);
+        this.#onEcho?.(undefined);
         this.#close(error instanceof Error ? error.message : String(error));
       },
     );
@@ -170,6 +172,12 @@ export class LeaderLink {
     this.#close(reason);
   }
 
+  /** Closes a healthy link that is no longer needed. The pings that this cancels are not failures. */
+  release(reason: string): void {
+    this.#onEcho = undefined;
+    this.#close(reason);
+  }
+
   #open(socket: Duplex): void {
     if (this.#isClosed) {
       socket.destroy();
@@ -236,14 +244,14 @@ export class LeaderLink {
   }
 
   #watchFrom(nowMs: number): PingMonitor {
-    const { pingMs, slackMs, onEcho } = this.#options;
+    const { pingMs, slackMs } = this.#options;
     return new PingMonitor(
       {
         pingMs,
         slackMs,
         ping: (done) =>
           this.#session?.ping((roundTripMs) => {
-            onEcho(roundTripMs);
+            this.#onEcho?.(roundTripMs);
             done(roundTripMs);
           }),
       },

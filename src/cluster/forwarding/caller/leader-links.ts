@@ -265,8 +265,10 @@ export class LeaderLinks {
 
 function watchIdle(held: Held, isWanted: boolean): void {
   held.replacedAtMs = undefined;
-  if (!isWanted) held.link.close("it will not lead");
-  else if (held.isRetired) held.link.close("another connection has replaced it");
+  if (isWanted && !held.isRetired) return;
+  const reason = isWanted ? "another connection has replaced it" : "it will not lead";
+  if (held.isSuspected) held.link.close(reason);
+  else held.link.release(reason);
 }
 
 function watchBusy(held: Held, { isLeading, nowMs }: { isLeading: boolean; nowMs: number }): void {

@@ -6,7 +6,7 @@ import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-respo
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
-import { aForwardingPair, keyOf, said } from "#test/forwarding/forwarding-pair.ts";
+import { aForwardingPair, type ForwardingPair, keyOf, said } from "#test/forwarding/forwarding-pair.ts";
 import { until } from "#test/until.ts";
 
 const text = (bytes: Uint8Array | undefined): string => new TextDecoder().decode(bytes);
@@ -253,4 +253,28 @@ test("an unreachable successor is dialed once per second", async (t) => {
   }
   links.close();
   assert.deepEqual(dialedAtMs, [10_000, 11_000, 12_000]);
+});
+
+for (const [why, makeUnneeded] of [
+  ["its member will not lead", (pair: ForwardingPair) => pair.lead(undefined)],
+  ["it is renewed", (pair: ForwardingPair) => pair.links.renew()],
+] as const) {
+  test(`closing a link because ${why} is not a failed health check`, async () => {
+    // Every check sends a ping, including the one that closes the link.
+    await using pair = await aForwardingPair({ serve: () => said(""), silence: { pingMs: 1 } });
+    await pair.links.forward(pair.leader, aRequest());
+    makeUnneeded(pair);
+    await until("the link is closed", () => pair.losses.length === 1 && pair.connections === 0);
+    assert.ok(!pair.echoes.includes(undefined));
+  });
+}
+
+test("the pings that a silent link loses are failed health checks, even if it is no longer needed", async () => {
+  const silence = { pingMs: 1, suspectMs: 200, idleMs: 60_000 };
+  await using pair = await aForwardingPair({ serve: () => said(""), silence });
+  await pair.links.forward(pair.leader, aRequest());
+  pair.freeze();
+  await until("the link is suspected", () => pair.silences.length > 0);
+  pair.lead(undefined);
+  await until("a failed health check", () => pair.echoes.includes(undefined));
 });
