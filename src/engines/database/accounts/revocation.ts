@@ -6,11 +6,14 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
+import { requireKnown } from "../config/connection-record.ts";
 import type { DatabaseMount } from "../database-mount.ts";
 import type { Session } from "../plugins/plugin.ts";
 import { promptly } from "../plugins/session-pool.ts";
 import { storedRoles } from "../roles/role.ts";
+import { STANDARD_SQL, syntaxOf } from "../statements/sql-syntaxes.ts";
 import { statementsOf } from "../statements/statement-list.ts";
+import { isAccount, isKept, type RoleStatements } from "./statement-intent.ts";
 
 /** Stored with the lease. */
 export interface AccountFacts extends JsonObject {
@@ -22,22 +25,6 @@ export interface AccountFacts extends JsonObject {
   /** See `DatabasePlugin.scopesOf`. */
   readonly scopes?: readonly string[];
 }
-
-interface RoleStatements {
-  readonly creation: readonly string[];
-  readonly revocation: readonly string[];
-}
-
-const NAME = /\{\{(?:user)?name\}\}/;
-const ACCOUNT_STATEMENT =
-  /\b(?:CREATE|DROP)\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}(?:["'`\]\s;]|$)/i;
-const ENDS_LOGIN =
-  /\bDROP\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}|\{\{(?:user)?name\}\}[^;]{0,80}\b(?:NOLOGIN|ACCOUNT\s+LOCK|DISABLE)\b/i;
-/** Changes an account's privileges or records its name, but is not meant to end its access. */
-const KEEPS_LOGIN =
-  /^\s*(?:GRANT|REVOKE(?!\s+(?:IF\s+EXISTS\s+)?(?:\w+\s*,\s*)*(?:ALL|CONNECT)\b)|REASSIGN|COMMENT|INSERT|UPDATE)\b/i;
-/** Quoted text, which is captured, or a comment. MySQL executes the comments that start with `/*!`. */
-const QUOTE_OR_COMMENT = /('[^']*'|"[^"]*"|`[^`]*`)|--.*|\/\*(?!!)[\s\S]*?(?:\*\/|$)/g;
 
 export async function accountExists(
   mount: DatabaseMount,
@@ -60,24 +47,14 @@ export async function lockAccount(
     await mount.withDatabase(facts.connection, call, (session) => lock(session, facts, role));
 }
 
-/** Whether the role's statements are meant to leave the account usable. */
-function isKept(username: string, { revocation }: RoleStatements): boolean {
-  const text = revocation.map((one) => one.replaceAll(QUOTE_OR_COMMENT, "$1 ")).join(";");
-  if (revocation.length === 0 || ENDS_LOGIN.test(text)) return false;
-  // A name without a random part is issued again. Any other may be passed to a procedure that drops it.
-  return (
-    !isGeneratedName(username) || text.split(";").every((one) => !NAME.test(one) || KEEPS_LOGIN.test(one))
-  );
-}
-
 /** @returns whether the account is locked. A failure must not prevent the drop. */
 async function lock(
   session: Session,
   { username, scopes }: AccountFacts,
-  role: RoleStatements,
+  { creation, revocation }: RoleStatements,
 ): Promise<boolean> {
   try {
-    return (await session.lock?.(username, { scopes, ...role })) === true;
+    return (await session.lock?.(username, { scopes, creation, revocation })) === true;
   } catch (error) {
     const isAnswered = error instanceof EgressError && error.failure === "unusable answer";
     if (isAnswered || error instanceof RejectedCallError) return false;
@@ -119,11 +96,6 @@ function statementsFor({ role, connection, revocation }: AccountFacts, call: Ext
   const now = storedRoles.find(call.cachedStorage, role);
   // If the role changed its connection, its statements are for another database.
   const source = now?.connection === connection ? now : { creation: [], revocation };
-  return { creation: statementsOf(source.creation), revocation: statementsOf(source.revocation) };
-}
-
-/** Whether the credential is an account with the lease's username, and not, for example, a table row. */
-function isAccount({ creation, revocation }: RoleStatements): boolean {
-  if (!revocation.some((statement) => NAME.test(statement))) return true;
-  return [...creation, ...revocation].some((statement) => ACCOUNT_STATEMENT.test(statement));
+  const syntax = syntaxOf(requireKnown(call.cachedStorage, connection).plugin) ?? STANDARD_SQL;
+  return { creation: statementsOf(source.creation), revocation: statementsOf(source.revocation), syntax };
 }

@@ -1,6 +1,7 @@
 // Finds role statements that Coffer would apply differently from the old server's plugin.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { objectIn } from "../plugins/web-server.ts";
+import { POSTGRESQL, syntaxOf } from "../statements/sql-syntaxes.ts";
 import { piecesOf, type SqlPiece, type SqlSyntax } from "../statements/sql-text.ts";
 import { statementsOf } from "../statements/statement-list.ts";
 
@@ -31,8 +32,7 @@ export function statementFault(
   if (["couchbase", "elasticsearch", "mongodbatlas"].includes(database)) return jsonFault(database, creation);
   if (["cassandra", "influxdb"].includes(database) && statementsOf(creation).join().includes("{{name}}"))
     return "the old server does not replace {{name}} in its creation_statements: use {{username}}";
-  const syntax = SYNTAXES.get(database);
-  if (syntax && [...creation, ...role.revocation].some((text) => hasHiddenSeparator(text, syntax)))
+  if ([...creation, ...role.revocation].some((text) => hasHiddenSeparator(text, database)))
     return "the old server splits its statements at a semicolon in a comment or in quotes, but Coffer does not";
   return undefined;
 }
@@ -99,23 +99,15 @@ function hasGap(role: unknown): boolean {
   return Boolean((scope && !bucket) || (collection && !scope));
 }
 
-const MYSQL: SqlSyntax = { hasBackslashes: true, isPostgresql: false };
-const POSTGRESQL: SqlSyntax = { hasBackslashes: false, isPostgresql: true };
-/** Databases whose plugin in Vault splits a statement at every semicolon. */
-const SYNTAXES = new Map<string, SqlSyntax>([
-  ["cassandra", { hasBackslashes: false, isPostgresql: false }],
-  ["influxdb", { hasBackslashes: true, isPostgresql: false, escapesQuotes: true }],
-  ["mssql", { hasBackslashes: false, isPostgresql: false, isTransact: true }],
-  ["postgresql", POSTGRESQL],
-  ["redshift", { hasBackslashes: false, isPostgresql: true }],
-  ["snowflake", { hasBackslashes: true, isPostgresql: false, hasBareNames: true }],
-  ...["mysql", "mysql-aurora", "mysql-legacy", "mysql-rds"].map((name) => [name, MYSQL] as const),
-]);
-
-/** The old server runs the rest of such a comment, which may be a `REVOKE`, and fails at split quotes. */
-function hasHiddenSeparator(stored: string, syntax: SqlSyntax): boolean {
+/**
+ * The old server's SQL plugins split a statement at every semicolon. They run the rest of such a comment,
+ * which may be a `REVOKE`, and fail at split quotes.
+ */
+function hasHiddenSeparator(stored: string, database: string): boolean {
+  const syntax = syntaxOf(database);
+  if (!syntax) return false;
   return somePieces(stored, syntax, (pieces) => {
-    if (syntax === POSTGRESQL && pieces.some(isBlock)) return false;
+    if (database === "postgresql" && pieces.some(isBlock)) return false;
     return pieces.some((piece) =>
       piece.kind === "comment" ? hidesCode(piece) : piece.kind !== "code" && piece.text.includes(";"),
     );

@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError, type SocketTls } from "#sdk/logical/egress.ts";
+import { STANDARD_SQL } from "../../statements/sql-syntaxes.ts";
 import { readPemBundle } from "../pem-bundle.ts";
 import {
   connectionFailure,
@@ -103,7 +104,7 @@ async function connectTo(
 }
 
 const USUAL = {
-  syntax: { hasBackslashes: false, isPostgresql: false },
+  syntax: STANDARD_SQL,
   create: ["CREATE USER '{{username}}' WITH PASSWORD '{{password}}' NOSUPERUSER"],
   lock: ["ALTER ROLE '{{username}}' WITH LOGIN = false"],
   drop: ["DROP USER IF EXISTS '{{username}}'"],

@@ -3,6 +3,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import type { ApiServer } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { INFLUXQL } from "../../statements/sql-syntaxes.ts";
 import { readPemBundle } from "../pem-bundle.ts";
 import {
   type DatabasePlugin,
@@ -50,7 +51,7 @@ export const influxdbPlugin: DatabasePlugin<InfluxdbSettings> = {
 };
 
 const USUAL = {
-  syntax: { hasBackslashes: true, isPostgresql: false, escapesQuotes: true },
+  syntax: INFLUXQL,
   create: [`CREATE USER "{{username}}" WITH PASSWORD '{{password}}'`],
   drop: ['DROP USER "{{username}}"'],
   setPassword: [`SET PASSWORD FOR "{{username}}" = '{{password}}'`],

@@ -2,6 +2,7 @@
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { fillEach, fillStatement, type StatementValues } from "../../statements/fill-statement.ts";
+import { TRANSACT } from "../../statements/sql-syntaxes.ts";
 import {
   connectionFailure,
   type DatabasePlugin,
@@ -67,7 +68,6 @@ function failureOf(error: unknown, { host, port, encryption }: ServerAddress, li
   });
 }
 
-const SYNTAX = { hasBackslashes: false, isPostgresql: false, isTransact: true } as const;
 const LOGINS = "master.sys.server_principals";
 const USERS = "sys.database_principals";
 /** Lists login, database and user. Azure lacks it, so only the current database is queried there. */
@@ -88,7 +88,7 @@ class MssqlSession extends StatementSession {
     const kind = isContained ? "USER" : "LOGIN";
     const lock = [isContained ? "REVOKE CONNECT FROM [{{name}}]" : "ALTER LOGIN [{{name}}] DISABLE"];
     super({
-      syntax: SYNTAX,
+      syntax: TRANSACT,
       lock,
       setPassword: [`ALTER ${kind} [{{username}}] WITH PASSWORD = '{{password}}'`],
     });
@@ -113,7 +113,7 @@ class MssqlSession extends StatementSession {
   override async drop(username: string, statements: readonly string[]): Promise<undefined> {
     const isVisible = await this.exists(username);
     const field = "revocation_statements";
-    const own = statements.flatMap((statement) => fillEach(statement, this.valuesOf(username), SYNTAX));
+    const own = statements.flatMap((statement) => fillEach(statement, this.valuesOf(username), TRANSACT));
     const rejections: RejectedCallError[] = [];
     for (const statement of own.length > 0 ? own : await this.#removalOf(username, isVisible)) {
       await this.#query(field, statement).catch((error: unknown) => {
@@ -130,7 +130,7 @@ class MssqlSession extends StatementSession {
   async #removalOf(username: string, isVisible: boolean): Promise<string[]> {
     const values = { name: username };
     const fill = (statement: string, more: StatementValues = {}) =>
-      fillStatement(statement, { ...values, ...more }, SYNTAX);
+      fillStatement(statement, { ...values, ...more }, TRANSACT);
     // A role can create a user without a login even if `contained_db` is not set.
     if (this.#isContained || !isVisible) return [fill("DROP USER IF EXISTS [{{name}}]")];
     const field = "revocation_statements";
@@ -171,7 +171,7 @@ class MssqlSession extends StatementSession {
   }
 
   #ask(field: string, statement: string, values: StatementValues): Promise<unknown[][]> {
-    return this.#query(field, fillStatement(statement, values, SYNTAX));
+    return this.#query(field, fillStatement(statement, values, TRANSACT));
   }
 
   async #query(field: string, text: string, secret = ""): Promise<unknown[][]> {

@@ -1,8 +1,8 @@
 // A MySQL account is a name and a host. CREATE USER does not allow listing accounts, so the hosts are read
 // from the role's statements.
-import { piecesOf, type SqlSyntax } from "../../statements/sql-text.ts";
 
-export const SYNTAX: SqlSyntax = { hasBackslashes: true, isPostgresql: false };
+import { MYSQL } from "../../statements/sql-syntaxes.ts";
+import { piecesOf } from "../../statements/sql-text.ts";
 
 const WITH_HOST = /[ ,]\{\{(?:user)?name\}\} ?@ ?([\w.%:/-]+)(?![^ ,;])/g;
 const WITHOUT_HOST = /\b(?:USER|EXISTS|TO|FROM) \{\{(?:user)?name\}\}(?![^ ,;]| @)/i;
@@ -28,7 +28,7 @@ export function dropsUser(statements: readonly string[]): boolean {
 /** Without comments and quotes. A literal that can be neither a name nor a host becomes `?`. */
 function codeOf(statements: readonly string[]): string {
   const plain = statements.map((statement) =>
-    piecesOf(statement, SYNTAX).map(({ kind, text }) => {
+    piecesOf(statement, MYSQL).map(({ kind, text }) => {
       if (kind === "code") return text;
       if (kind === "comment") return " ";
       return /^[\w.%:/{}-]*$/.test(text) ? ` ${text || "%"} ` : " ? ";

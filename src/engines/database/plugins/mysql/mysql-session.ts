@@ -4,13 +4,14 @@ import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { fillEach } from "../../statements/fill-statement.ts";
+import { MYSQL } from "../../statements/sql-syntaxes.ts";
 import { type AccountOrigin, type CredentialUpdate, unknownOutcome, withoutSecrets } from "../plugin.ts";
 import { StatementSession } from "../statement-session.ts";
-import { dropsUser, namedHosts, SYNTAX } from "./account-hosts.ts";
+import { dropsUser, namedHosts } from "./account-hosts.ts";
 
 const SET_PASSWORD = "ALTER USER '{{username}}'@'%' IDENTIFIED BY '{{password}}'";
 const SET_PASSWORD_AT_HOST = "ALTER USER '{{username}}'@'{{host}}' IDENTIFIED BY '{{password}}'";
-const USUAL = { syntax: SYNTAX, setPassword: [SET_PASSWORD] };
+const USUAL = { syntax: MYSQL, setPassword: [SET_PASSWORD] };
 const REVOCATION = "revocation_statements";
 const REVOKE = "REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'{{host}}'";
 const LOCK = "ALTER USER '{{name}}'@'{{host}}' ACCOUNT LOCK";
@@ -156,7 +157,7 @@ export class MysqlSession extends StatementSession {
     const named = hosts ?? namedHosts([...creation, ...statements]);
     if (statements.length > 0 && named.length === 0) return super.drop(username, statements);
     let succeeded = statements.length > 0;
-    for (const statement of statements.flatMap((one) => fillEach(one, this.valuesOf(username), SYNTAX)))
+    for (const statement of statements.flatMap((one) => fillEach(one, this.valuesOf(username), MYSQL)))
       if (!(await foundAccount(this.execute(REVOCATION, [statement], "")))) succeeded = false;
     // A role may only lock its accounts. One that drops them may have missed a host.
     if (succeeded && !dropsUser(statements)) return undefined;

@@ -5,6 +5,7 @@ import { scramVerifier } from "#lib/crypto/scram-verifier.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { fillEach, type StatementValues } from "../../statements/fill-statement.ts";
+import { POSTGRESQL } from "../../statements/sql-syntaxes.ts";
 import {
   type CredentialUpdate,
   type CredentialValues,
@@ -120,7 +121,6 @@ function timeoutOf(remainingMs: number): number {
   return Math.max(1, Math.floor(remainingMs));
 }
 
-const SYNTAX = { hasBackslashes: false, isPostgresql: true };
 const SET_PASSWORD = [`ALTER ROLE "{{username}}" WITH PASSWORD '{{password}}'`];
 const EXTEND = [`ALTER ROLE "{{username}}" VALID UNTIL '{{expiration}}'`];
 const LOCK = [`ALTER ROLE "{{username}}" NOLOGIN`];
@@ -205,7 +205,7 @@ export class PostgresqlSession implements Session {
     { field, statements, values }: Change,
     remainingMs: number,
   ): Promise<void> {
-    for (const statement of statements.flatMap((one) => fillEach(one, values, SYNTAX))) {
+    for (const statement of statements.flatMap((one) => fillEach(one, values, POSTGRESQL))) {
       try {
         await this.#run({ field, statements: [statement], values: {} }, remainingMs);
       } catch (error) {
@@ -267,7 +267,7 @@ export class PostgresqlSession implements Session {
   }
 
   async #run({ field, statements, values, secret }: Change, remainingMs: number): Promise<void> {
-    const filled = statements.flatMap((statement) => fillEach(statement, values, SYNTAX));
+    const filled = statements.flatMap((statement) => fillEach(statement, values, POSTGRESQL));
     if (filled.length === 0) return;
     try {
       await changeAccount(this.#client, { statements: filled, remainingMs });

@@ -5,6 +5,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { StatementValues } from "../../statements/fill-statement.ts";
+import { POSTGRESQL } from "../../statements/sql-syntaxes.ts";
 import { type DatabasePlugin, unknownOutcome, withoutSecrets } from "../plugin.ts";
 import { type PostgresqlSettings, postgresqlPlugin } from "../postgresql/postgresql-plugin.ts";
 import { provesRollback } from "../postgresql/sqlstate.ts";
@@ -23,7 +24,7 @@ export const redshiftPlugin: DatabasePlugin<PostgresqlSettings> = {
 };
 
 const USUAL = {
-  syntax: { hasBackslashes: false, isPostgresql: true },
+  syntax: POSTGRESQL,
   lock: [`ALTER USER "{{name}}" PASSWORD DISABLE`],
   setPassword: [`ALTER USER "{{name}}" WITH PASSWORD '{{password}}'`],
   extend: [`ALTER USER "{{name}}" VALID UNTIL '{{expiration}}'`],

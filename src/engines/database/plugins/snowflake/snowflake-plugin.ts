@@ -9,6 +9,7 @@ import type { ApiServer } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { StatementValues } from "../../statements/fill-statement.ts";
+import { SNOWFLAKE } from "../../statements/sql-syntaxes.ts";
 import {
   type CredentialValues,
   type DatabasePlugin,
@@ -74,7 +75,7 @@ interface SnowflakeSettings {
 }
 
 const USUAL = {
-  syntax: { hasBackslashes: true, isPostgresql: false, hasBareNames: true },
+  syntax: SNOWFLAKE,
   lock: ["ALTER USER {{name}} SET DISABLED = TRUE"],
   drop: ["DROP USER IF EXISTS {{name}}"],
   setPassword: ["ALTER USER {{name}} SET PASSWORD = '{{password}}'"],

@@ -1,0 +1,49 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { isAccount, isKept } from "#engines/database/accounts/statement-intent.ts";
+import { syntaxOf } from "#engines/database/statements/sql-syntaxes.ts";
+
+const USERNAME = "v-root-reader-8fKq2LmZx7Tn4Wb9Rc1D-1767225600";
+const SOME = "REVOKE INSERT ON app FROM '{{name}}';";
+const ALL = "REVOKE ALL ON app FROM '{{name}}';";
+
+function role(database: string, revocation: string, creation = "") {
+  const syntax = syntaxOf(`${database}-database-plugin`);
+  assert.ok(syntax);
+  return { creation: [creation], revocation: [revocation], syntax };
+}
+
+for (const [database, revocation, outcome] of [
+  ["mysql", `# keep the account\n${SOME}`, "kept"],
+  ["mysql-rds", `${SOME} # keeps {{name}}`, "kept"],
+  ["mysql", `# DROP USER '{{name}}'@'%';\n${SOME}`, "kept"],
+  ["postgresql", `/* a /* b */ c */ ${SOME}`, "kept"],
+  ["postgresql", "INSERT INTO log VALUES ('revoked; user {{name}}');", "kept"],
+  ["mysql", `# grants on app/* go\n${ALL}`, "locked"],
+  ["mysql", "REVOKE # all of it\n ALL ON app FROM '{{name}}';", "locked"],
+  ["mysql", `INSERT INTO log VALUES ('it\\'s -- over'); ${ALL}`, "locked"],
+  ["postgresql", `INSERT INTO log VALUES ($$ -- $$); ${ALL}`, "locked"],
+  ["postgresql", `INSERT INTO log VALUES (E'it\\'s -- over'); ${ALL}`, "locked"],
+  ["postgresql", `SELECT 1 # 2; ${ALL}`, "locked"],
+  ["postgresql", `${ALL} SELECT 'unclosed`, "locked"],
+] as const) {
+  test(`an account of ${database} is ${outcome} after ${JSON.stringify(revocation)}`, () => {
+    assert.equal(isKept(USERNAME, role(database, revocation)) ? "kept" : "locked", outcome);
+  });
+}
+
+const INSERT = "INSERT INTO users VALUES ('{{name}}');";
+const DELETE = "DELETE FROM users WHERE name = '{{name}}';";
+
+for (const [database, creation, revocation, kind] of [
+  ["postgresql", `-- create user {{name}} in the application\n${INSERT}`, DELETE, "a row"],
+  ["postgresql", INSERT, `-- DROP ROLE "{{name}}";\n${DELETE}`, "a row"],
+  ["postgresql", INSERT, `DO $$ BEGIN -- DROP ROLE "{{name}}";\n${DELETE} END $$`, "a row"],
+  ["mysql", `# create user {{name}} in the application\n${INSERT}`, DELETE, "a row"],
+  ["postgresql", 'DO $$ BEGIN CREATE ROLE "{{name}}"; END $$', SOME, "an account"],
+  ["mssql", "EXEC('CREATE LOGIN [{{name}}];')", SOME, "an account"],
+] as const) {
+  test(`a credential of ${database} is ${kind} with ${JSON.stringify([creation, revocation])}`, () => {
+    assert.equal(isAccount(role(database, revocation, creation)) ? "an account" : "a row", kind);
+  });
+}
