@@ -18,7 +18,7 @@ const SYNTAXES = new Map<string, SqlSyntax>([
   ...["mysql", "mysql-aurora", "mysql-legacy", "mysql-rds"].map((name) => [name, MYSQL] as const),
 ]);
 
-/** @param plugin its name, with or without `-database-plugin` @returns undefined unless it is known to use SQL */
+/** @param plugin its name, with or without `-database-plugin` @returns undefined unless it is listed */
 export function syntaxOf(plugin: string): SqlSyntax | undefined {
   return SYNTAXES.get(plugin.replace(/-database-plugin$/, ""));
 }
