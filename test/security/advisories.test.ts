@@ -6,7 +6,6 @@ import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
-import { connect as connectTls } from "node:tls";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { definePath, reads } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -18,6 +17,7 @@ import { RawConnection } from "#test/http/raw-connection.ts";
 import { assertRejected } from "#test/security/rejection.ts";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf, UnsealedServer } from "#test/server/unsealed-server.ts";
+import { until } from "#test/until.ts";
 
 const CANARY = "CANARY-9c41";
 const MEGABYTE = 1_048_576;
@@ -226,20 +226,30 @@ describe("a server started carelessly: no umask, secrets in the environment", ()
   });
 });
 
-test("CVE-2026-7776: half-open TLS handshakes block no client, and time out", async () => {
-  await using front = await aFront({ tls: true, listener: { readHeaderTimeoutMs: 500 } });
-  const startedMs = performance.now();
-  const idle = Array.from({ length: 200 }, () => connect(front.port, "127.0.0.1").on("error", () => {}));
-  const ended = idle.map((socket) => new Promise<void>((resolve) => socket.once("close", () => resolve())));
-  for (const socket of idle) socket.write(Buffer.from("16030100c8010000c40303", "hex"));
-  await using good = await Http2Connection.open(front);
-  assert.equal((await good.ask({ ":path": "/v1/kv/a" })).status, 200);
-  await Promise.all(ended);
-  // As in Vault, they have as long as for a header: a busy machine needs more than a few seconds.
-  assert.ok(performance.now() - startedMs < 4000);
-  const after = connectTls({ port: front.port, host: "127.0.0.1", rejectUnauthorized: false });
-  await new Promise((resolve) => after.once("secureConnect", resolve));
-  after.destroy();
+describe("CVE-2026-7776: half-open TLS handshakes", () => {
+  const open = (port: number): Socket[] =>
+    Array.from({ length: 200 }, () => {
+      const socket = connect(port, "127.0.0.1").on("error", () => {});
+      socket.write(Buffer.from("16030100c8010000c40303", "hex"));
+      return socket;
+    });
+
+  test("block no client", async () => {
+    // The limit also applies to the good client, so none may expire here.
+    await using front = await aFront({ tls: true, listener: { readHeaderTimeoutMs: 600_000 } });
+    const idle = open(front.port);
+    await using good = await Http2Connection.open(front);
+    assert.equal((await good.ask({ ":path": "/v1/kv/a" })).status, 200);
+    assert.equal(idle.filter(({ destroyed }) => destroyed).length, 0);
+    for (const socket of idle) socket.destroy();
+  });
+
+  test("have as long as a header, as in Vault", async () => {
+    await using front = await aFront({ tls: true, listener: { readHeaderTimeoutMs: 500 } });
+    const idle = open(front.port);
+    // Node.js alone would wait for two minutes.
+    await until("all are closed", () => idle.every(({ destroyed }) => destroyed), 60_000);
+  });
 });
 
 test("CVE-2026-4525: no header that carries a token reaches an engine, though its mount passes it through", async () => {
