@@ -58,15 +58,16 @@ for (const name of ["vault-1.1.3", "vault-2.0.1", "openbao-2.6.2"]) {
         }
       }
     });
-    await t.test("and who deleted one", { skip: name !== NEWEST }, async () => {
-      const { data } = (await old.get("/v1/secret/metadata/app/db")).expect(200).json as {
-        data: { versions: Record<string, { deleted_by: { actor: string } | null }> };
-      };
-      assert.deepEqual(
-        Object.values(data.versions).map((version) => version.deleted_by?.actor),
-        [undefined, "root", undefined, undefined],
-      );
-    });
+    if (name === NEWEST)
+      await t.test("and who deleted one", async () => {
+        const { data } = (await old.get("/v1/secret/metadata/app/db")).expect(200).json as {
+          data: { versions: Record<string, { deleted_by: { actor: string } | null }> };
+        };
+        assert.deepEqual(
+          Object.values(data.versions).map((version) => version.deleted_by?.actor),
+          [undefined, "root", undefined, undefined],
+        );
+      });
     await t.test("tokens are good until their end", async () => {
       for (const who of ["parent", "child", "orphan", "periodic"]) {
         const { client_token: token, accessor } = written.tokens[who];
@@ -99,11 +100,12 @@ for (const name of ["vault-1.1.3", "vault-2.0.1", "openbao-2.6.2"]) {
       (await server.anybody.put("/v1/auth/approle/login", { role_id, secret_id })).expect(200);
       (await server.anybody.put("/v1/auth/approle/login", { role_id, secret_id: "wrong" })).expect(400);
     });
-    await t.test("applications keep their ids and secrets", { skip: name !== NEWEST }, async () => {
-      const { data } = (await old.get("/v1/identity/oidc/client/c1")).expect(200).json as { data: object };
-      const { client_id: id, client_secret: secret } = data as Record<string, string>;
-      assert.deepEqual([id, secret?.slice(0, 15)], ["7PPLENYdjuJHMdHyql5zH3y1LqxAKPJn", "hvo_secret_SfkW"]);
-    });
+    if (name === NEWEST)
+      await t.test("applications keep their ids and secrets", async () => {
+        const { data } = (await old.get("/v1/identity/oidc/client/c1")).expect(200).json as { data: object };
+        const { client_id: id, client_secret: secret } = data as Record<string, string>;
+        assert.deepEqual([id, secret?.slice(0, 15)], ["7PPLENYdjuJHMdHyql5zH3y1LqxAKPJn", "hvo_secret_SfkW"]);
+      });
     await t.test("what transit has encrypted is readable", async () => {
       for (const [key, { ciphertext, plaintext, context }] of Object.entries<Encrypted>(written.transit)) {
         if (ciphertext === undefined) continue;
