@@ -6,7 +6,10 @@ import { DEFAULT_CHECKPOINT_LIMITS } from "#storage/replicated/state/checkpoints
 import { growthOf, sampleOf } from "#test/soak/resource-use.ts";
 import type { Judge } from "./judge.ts";
 
-/** Between the last two thirds of a run. Allows for compiled code, one log segment and a leader's series. */
+/**
+ * Between the last two thirds of a run. Allows for buffers in use, the table of recent proposal IDs (which
+ * takes hours to fill here), one log segment and a leader's series.
+ */
 const ALLOWED_GROWTH = { liveHeapKiB: 3072, memoryMiB: 48, descriptors: 12, diskMiB: 20, series: 160 };
 
 type Sample = Record<keyof typeof ALLOWED_GROWTH, number>;

@@ -1,14 +1,20 @@
-// Preloaded into each thread of a node or an agent: regularly collects garbage, and writes down what is left.
+// Preloaded into each thread of a node or an agent: regularly collects garbage, and records the size of its data.
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { getHeapSpaceStatistics } from "node:v8";
 import { threadId } from "node:worker_threads";
 
 const file = join(process.env.COFFER_TEST_HEAPS ?? "", `${process.pid}-${threadId}`);
 
+/** V8 keeps compiling rarely used functions for hours, which adds several MiB to these spaces. */
+const COMPILED_CODE = /code|trusted/;
+
 function measure(): void {
   globalThis.gc?.();
-  const { heapUsed, external } = process.memoryUsage();
-  writeFileSync(`${file}.new`, String(heapUsed + external));
+  const data = getHeapSpaceStatistics()
+    .filter((space) => !COMPILED_CODE.test(space.space_name))
+    .reduce((sum, space) => sum + space.space_used_size, 0);
+  writeFileSync(`${file}.new`, String(data + process.memoryUsage().external));
   renameSync(`${file}.new`, `${file}.heap`);
 }
 
