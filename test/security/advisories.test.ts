@@ -1,11 +1,13 @@
 // Published advisories of servers of this kind, tried on a running server: one test each, named by its id. An advisory
 // about one module alone is tested with that module; docs/internals/advisories.md says where each one is.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { connect as connectTls } from "node:tls";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { definePath, reads } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -247,8 +249,10 @@ describe("CVE-2026-7776: half-open TLS handshakes", () => {
   test("have as long as a header, as in Vault", async () => {
     await using front = await aFront({ tls: true, listener: { readHeaderTimeoutMs: 500 } });
     const idle = open(front.port);
-    // Node.js alone would wait for two minutes.
-    await until("all are closed", () => idle.every(({ destroyed }) => destroyed), 60_000);
+    await until("all are closed", () => idle.every(({ destroyed }) => destroyed), 4000);
+    const next = connectTls({ port: front.port, host: "127.0.0.1", rejectUnauthorized: false });
+    await once(next, "secureConnect");
+    next.destroy();
   });
 });
 

@@ -6,7 +6,7 @@ import { threadId } from "node:worker_threads";
 
 const file = join(process.env.COFFER_TEST_HEAPS ?? "", `${process.pid}-${threadId}`);
 
-/** V8 keeps compiling rarely used functions for hours, which adds several MiB to these spaces. */
+/** V8 keeps compiling functions long after the start, which adds several MiB to these spaces. */
 const COMPILED_CODE = /code|trusted/;
 
 function measure(): void {
