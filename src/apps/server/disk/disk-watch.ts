@@ -116,9 +116,10 @@ export class DiskWatch {
     );
     status.set("diskRoom", diskSpaceNumber(level));
     if (level !== this.#level) this.#changed(level, freeBytes);
-    const grows = holdBytes > heldBytes && this.#growth === "allowed";
-    if (grows || holdBytes < heldBytes) await this.#resize(heldBytes, holdBytes);
-    return grows ? SOONEST_MS : this.#pauseMs(freeBytes);
+    const isTooSmall = holdBytes > heldBytes;
+    if (isTooSmall ? this.#growth === "allowed" : holdBytes < heldBytes)
+      await this.#resize(heldBytes, holdBytes);
+    return isTooSmall && this.#growth !== "failed" ? SOONEST_MS : this.#pauseMs(freeBytes);
   }
 
   /** Skipped while nothing is written, since it has to check the files of the state. */
