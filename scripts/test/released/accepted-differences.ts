@@ -86,4 +86,11 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     error: "0b004c1553b7",
     reason: "The route spells out the API's defaults, so that Argo CD sees no drift.",
   },
+  ...["and who deleted one", "applications keep their ids and secrets"].map((error) => ({
+    baseline: "da8291f",
+    source: "test/integration/server/vault-import.test.ts",
+    subject: "a skipped test",
+    error,
+    reason: "The test skips this check for older snapshots, which lack the data, and runs it for the newest.",
+  })),
 ];
