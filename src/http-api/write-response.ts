@@ -6,8 +6,9 @@ import { pooledJson } from "#lib/base/json/pooled-json.ts";
 import { quoted } from "#lib/base/json/quoted.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { rejectionOf } from "#lib/base/rejection-of.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { type ErrorCode, RETRY_RULES, VaultError } from "#lib/base/vault-error.ts";
+import { type ErrorCode, RETRY_RULES } from "#lib/base/vault-error.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
 import { EmptySegmentError, originFormOf, withoutEmptySegments } from "#lib/http/request-target.ts";
 import { ByteChunks } from "#sdk/framework/json/byte-chunks.ts";
@@ -134,7 +135,7 @@ function bare(data: JsonObject): Uint8Array {
 
 /** The error's message without its cause, which is for the log only. @param target of the request line */
 export function writeError(error: unknown, target = "/"): HttpResponse {
-  const rejection = error instanceof VaultError ? error : new VaultError("internal", "internal error");
+  const rejection = rejectionOf(error);
   const body = bare({
     errors: rejection.message === "" ? [] : [rejection.message],
     ...(rejection.data !== undefined && { data: rejection.data as JsonObject }),

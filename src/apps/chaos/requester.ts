@@ -74,6 +74,8 @@ const MAX_REASON_LENGTH = 300;
 const REJECTIONS: ReadonlySet<number> = new Set([400, 403, 404, 410]);
 const REDIRECTED = "redirected to another node";
 const NO_LEADER = "active cluster node not found";
+/** The response to the request that finds the damage, before the node stops serving. */
+const DAMAGED = "this node's data is damaged";
 /** Vault and OpenBao reject requests to a new mount for a moment, while it upgrades or reaches a standby. */
 const SETTLE_MS = 3000;
 
@@ -224,7 +226,7 @@ export function resultOf(status: number, text: string, isCoffer: boolean): Resul
   if (!isFromServer) return result("unknown");
   if (REJECTIONS.has(status)) return result("completed");
   if (status === 429) return result("not executed");
-  if (!isCoffer || status === 409) return result("unknown");
+  if (!isCoffer || status === 409 || reason === DAMAGED) return result("unknown");
   const isRejected = status === 503 || status === DISK_FULL || (status === 500 && reason.includes(NO_LEADER));
   return result(isRejected ? "not executed" : "unexpected");
 }

@@ -9,6 +9,7 @@ import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 import { Level } from "level";
+import { isCorruption } from "#lib/base/is-corruption.ts";
 import { MAX_KEY_BYTES } from "../kv-store.ts";
 import type { RawRecord, StateWrite } from "../state/applied-state.ts";
 import { StateDamageError } from "../storage-errors.ts";
@@ -250,10 +251,6 @@ function traced(snapshot: BindingSnapshot, steps: string[]): BindingSnapshot {
     return release.call(snapshot);
   };
   return Object.defineProperties(snapshot, { [key]: { get }, _close: { value: close } });
-}
-
-export function isCorruption(error: unknown): error is Error {
-  return error instanceof Error && "code" in error && error.code === "LEVEL_CORRUPTION";
 }
 
 /** Explains to an operator why LevelDB cannot open a directory; its own error only says that it failed. */

@@ -1,12 +1,13 @@
 // Applied state in LevelDB. One thread writes; every thread reads its own handle of the same database,
 // synchronously, since the tables are normally in the page cache. Damage that LevelDB does not report is
 // found by the set hash, not here.
+import { isCorruption } from "#lib/base/is-corruption.ts";
 import { DiskError } from "../disk/disk.ts";
 import { freeBytesAt } from "../disk/free-bytes.ts";
 import type { ChildRange, EntryRange, KeyRange, KvSnapshot, KvStore, StoredValue } from "../kv-store.ts";
 import type { RawRecord, StateStore, StateWrite } from "../state/applied-state.ts";
 import { decodeStored, isIntact } from "../state/stored-value.ts";
-import { type DatabaseOptions, isCorruption, LevelDatabase, SNAPSHOT_COUNT_BYTES } from "./level-database.ts";
+import { type DatabaseOptions, LevelDatabase, SNAPSHOT_COUNT_BYTES } from "./level-database.ts";
 import { childrenOf, entriesOf, keysOf, type PageSize, pagesOf } from "./level-ranges.ts";
 import { RecordSnapshot } from "./record-snapshot.ts";
 import { openShared } from "./shared-handles.ts";

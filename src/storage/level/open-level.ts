@@ -1,10 +1,10 @@
 // Opens a node's own state, with the checks that plan-open.ts selects.
 
 import { join } from "node:path";
+import { isCorruption } from "#lib/base/is-corruption.ts";
 import type { Disk } from "../disk/disk.ts";
 import { UnknownFormatError } from "../entry-payload.ts";
 import { LogBehindStateError, StateDamageError } from "../storage-errors.ts";
-import { isCorruption } from "./level-database.ts";
 import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
 import { tablesOf } from "./live-tables.ts";
 import { requireIntactManifest } from "./manifest-damage.ts";

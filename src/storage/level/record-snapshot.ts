@@ -2,6 +2,7 @@
 // checks. It holds one iterator instead of a LevelDB snapshot (level-database.ts), and its readers take
 // turns.
 
+import { isCorruption } from "#lib/base/is-corruption.ts";
 import { compareKeys, keyAfter } from "../kv-store.ts";
 import {
   APPLIED_STATE_KEY,
@@ -12,7 +13,7 @@ import {
 import { SetHash } from "../state/set-hash.ts";
 import { isIntact, storedElement } from "../state/stored-value.ts";
 import { StateDamageError } from "../storage-errors.ts";
-import { type IteratorSource, isCorruption, type RecordIterator } from "./level-database.ts";
+import type { IteratorSource, RecordIterator } from "./level-database.ts";
 import type { PageSize } from "./level-ranges.ts";
 import { WHY_READS_ARE_UNVERIFIED } from "./read-protection.ts";
 

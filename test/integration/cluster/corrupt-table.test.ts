@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { startCluster } from "#test/cluster/start-cluster.ts";
+import { withoutPatchedBinding } from "#test/level/patched-binding.ts";
 import { until } from "#test/until.ts";
 
 const SNAPSHOT = "/v1/sys/storage/raft/snapshot";
@@ -34,6 +35,12 @@ test("an integrity check reports a corrupt table", async () => {
     const { data } = await client.get("/v1/sys/verification");
     return JSON.stringify(data).includes("a table of its data is corrupt");
   });
+});
+
+test("a read of a corrupt block fails with the reason", { skip: withoutPatchedBinding }, async () => {
+  const reads = await Promise.all(Array.from({ length: 30 }, (_, at) => client.get(`/v1/app/${at}`)));
+  const failures = reads.filter(({ isDone }) => !isDone).map(({ status, errors }) => `${status} ${errors}`);
+  assert.deepEqual([...new Set(failures)], ["500 this node's data is damaged"]);
 });
 
 test("a snapshot of a corrupt table fails with the reason", async () => {

@@ -11,6 +11,7 @@ import {
   verificationRecord,
 } from "#core/verification/verification-record.ts";
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
+import { isCorruption } from "#lib/base/is-corruption.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -18,7 +19,6 @@ import { sha256Text } from "#lib/crypto/sha256.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
-import { isCorruption } from "#storage/level/level-database.ts";
 import type { PageSize } from "#storage/level/level-ranges.ts";
 import { findRestartObstacle } from "#storage/level/manifest-damage.ts";
 import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";

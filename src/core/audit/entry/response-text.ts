@@ -1,6 +1,7 @@
 // The `response` member of an audit entry.
 import { AWAITS_APPROVAL } from "#lib/base/awaits-approval.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { rejectionOf } from "#lib/base/rejection-of.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { ByteChunks } from "#sdk/framework/json/byte-chunks.ts";
 import type { Pause } from "#sdk/framework/time-slices.ts";
@@ -14,11 +15,6 @@ import { objectText, valueText } from "./data-text.ts";
 import { largeDataText } from "./large-data-text.ts";
 import type { MountTexts } from "./mount-text.ts";
 import { type DataRules, dataRules, type ValueText } from "./value-text.ts";
-
-/** The message that the client gets. */
-function errorMessage(error: unknown): string {
-  return error instanceof VaultError ? error.message : "internal error";
-}
 
 export interface ResponseTextOptions {
   values: ValueText;
@@ -107,7 +103,7 @@ export class ResponseText {
   }
 
   #failure(error: unknown, rules: DataRules): string[] {
-    const message = `"error":${this.#options.values.ofText(errorMessage(error))}`;
+    const message = `"error":${this.#options.values.ofText(rejectionOf(error).message)}`;
     if (!(error instanceof VaultError)) return [`"data":{${message}}`];
     const more = isObject(error.data) ? objectText(error.data, rules).slice(1, -1) : "";
     const members = [`"data":{${more === "" ? "" : `${more},`}${message}}`];

@@ -46,6 +46,10 @@ test("a 500 is unexpected from Coffer, and unknown from other servers", () => {
   );
 });
 
+test("a request that met damaged data has an unknown outcome", () => {
+  assert.equal(resultOf(500, `{"errors":["this node's data is damaged"]}`, true).outcome, "unknown");
+});
+
 test("setup waits for a new KV mount of Vault or OpenBao", async () => {
   const notReady = '{"errors":["Waiting for the primary to upgrade from non-versioned to versioned data."]}';
   const results = [

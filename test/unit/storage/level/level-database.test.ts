@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isCorruption } from "#storage/level/level-database.ts";
+import { isCorruption } from "#lib/base/is-corruption.ts";
 
 test("a full disk or a closed database is not corruption", () => {
   for (const code of ["LEVEL_CORRUPTION", "LEVEL_IO_ERROR", "LEVEL_DATABASE_NOT_OPEN", "ENOSPC"])

@@ -4,9 +4,9 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, truncateSync, w
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { isCorruption } from "#lib/base/is-corruption.ts";
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
-import { isCorruption } from "#storage/level/level-database.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { tablesOf } from "#storage/level/live-tables.ts";
 import { findTableDamage } from "#storage/level/table-damage.ts";
