@@ -16,8 +16,6 @@ export interface OpenMount {
   stored: { key: string; version: number } | undefined;
   engine: Engine;
   instance: unknown;
-  /** A second instance without access to external systems, if the engine `warmsUp`. */
-  offlineInstance?: unknown;
 }
 
 export interface Route {

@@ -495,21 +495,6 @@ export class Pipeline {
     const attempt = new Attempt(this.#dependencies, { request, route, principal: undefined });
     return this.#perform(await attempt.authorize());
   }
-
-  /**
-   * Runs a request without its writes and external calls, to compile the code and fill the caches. Only for
-   * engines that declare `warmsUp`. @throws VaultError
-   */
-  async warmUp(incoming: Request): Promise<void> {
-    const { findRoute, tokens, logTimeMs, proposer } = this.#dependencies;
-    const request = this.place(incoming);
-    const live = findRoute(request.namespace, request.path);
-    if (!live?.mount.engine.warmsUp) return;
-    const route = { ...live, mount: { ...live.mount, instance: live.mount.offlineInstance } };
-    const principal = tokens.identify(request, logTimeMs());
-    const { run } = await new Attempt(this.#dependencies, { request, route, principal }).runConsistently();
-    if (run.transaction.hasWrites) proposer.warmUp(run.transaction);
-  }
 }
 
 /** @throws VaultError if the caller may no longer make the request */

@@ -9,7 +9,6 @@ import { engineKey, type MountEntry, mountKey, mountRecord } from "../state/moun
 import type { CachedRecord, StateCache } from "../state/state-cache.ts";
 import { withStoredName } from "./lowercase-names.ts";
 import { PathMatcher } from "./match-path.ts";
-import { offlineContext } from "./offline-context.ts";
 
 /** Maximum number of open engines per thread. The oldest one is closed, and reopened when needed. */
 const MAX_OPEN = 4096;
@@ -81,8 +80,7 @@ export class Router {
     this.#close(key);
     const context = this.#options.contextOf(entry);
     const instance = engine.open(context);
-    const offlineInstance = engine.warmsUp && engine.open(offlineContext(context));
-    const mount = { entry, stored: { key, version: record.version }, engine, instance, offlineInstance };
+    const mount = { entry, stored: { key, version: record.version }, engine, instance };
     this.#open.set(key, { version: record.version, context, mount });
     if (this.#open.size > MAX_OPEN) this.#forgetOldest();
     return mount;

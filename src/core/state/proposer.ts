@@ -41,11 +41,6 @@ export class Proposer {
     return this.#pending;
   }
 
-  /** Builds the proposal without sending it. */
-  warmUp(transaction: Transaction): void {
-    transaction.proposal(this.#options.nextId());
-  }
-
   /** Proposes `first`. After each conflict, `again` creates the next attempt. @throws VaultError */
   async commitTries<T>(first: Try<T>, again: () => Promise<Try<T>>): Promise<Committed<T>> {
     let id = this.#options.nextId();

@@ -37,7 +37,6 @@ const kvV2 = defineEngine<KvMount>({
   type: "kv",
   kind: "secret",
   isTransactional: true,
-  warmsUp: true,
   paths: [
     configPath,
     dataPath,

@@ -59,7 +59,6 @@ export const pkiEngine = defineEngine<PkiMount>({
   type: "pki",
   kind: "secret",
   isTransactional: true,
-  warmsUp: true,
   paths: [
     ...fetchPaths,
     ...issuingPaths,

@@ -12,7 +12,6 @@ export const sshEngine = defineEngine<SshMount>({
   type: "ssh",
   kind: "secret",
   isTransactional: true,
-  warmsUp: true,
   paths: [...issuerPaths, ...rolePaths, ...signPaths, ...passwordPaths],
   open: ({ random, keyWork, limits, wallMs }) => ({ random, work: keyWork ?? ownKeyWork, limits, wallMs }),
   vaultImport,

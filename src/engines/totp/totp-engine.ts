@@ -179,7 +179,6 @@ export const totpEngine = defineEngine<TotpMount>({
   type: "totp",
   kind: "secret",
   isTransactional: true,
-  warmsUp: true,
   paths: [keysPath, keyPath, codePath],
   vaultImport,
   open: ({ random, wallMs }) => ({ random, wallMs }),

@@ -83,7 +83,6 @@ export const transitEngine = defineEngine<TransitMount>({
   type: "transit",
   kind: "secret",
   isTransactional: true,
-  warmsUp: true,
   paths: [
     encryptPath,
     decryptPath,

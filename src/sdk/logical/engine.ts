@@ -22,11 +22,6 @@ export interface Engine<E = unknown> {
   /** Part of the core, with a single mount that is created at initialization. */
   isBuiltIn?: true;
   /**
-   * Standbys also run some forwarded requests, on a second instance whose context reaches no external system.
-   * `open` must be cheap, and the storage cache, which both instances share, must not refer to either.
-   */
-  warmsUp?: true;
-  /**
    * A request that does not commit has no effect, so a standby may resend it. Handlers make no sub-request
    * that writes, and change external systems only by returning an `Effect`.
    */

@@ -42,7 +42,6 @@ import type { ConfirmedState } from "./forwarding/confirmed-state.ts";
 import { admitLocally } from "./forwarding/local-requests.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import { StandbyReads, type StandbyReadsOptions } from "./forwarding/standby-reads.ts";
-import { StandbyWarmUp } from "./forwarding/standby-warm-up.ts";
 import type { ListenerAccess } from "./listener-access.ts";
 import type { QueuedRequest, RequestQueues, Sender } from "./request-queues.ts";
 import type { ServerServices } from "./server-services.ts";
@@ -66,7 +65,6 @@ export class RequestHandler {
   readonly #options: RequestHandlerOptions;
   readonly #cluster: ServeOrForward<CoreResponse>;
   readonly #tracked: TrackedForwarding<CoreResponse>;
-  readonly #warmUp: StandbyWarmUp;
   readonly #leadership: Leadership;
   /** Runs the core's pipeline. */
   readonly #handle: (request: Request, progress?: RequestProgress) => MaybePromise<CoreResponse>;
@@ -79,7 +77,6 @@ export class RequestHandler {
     this.#options = options;
     this.#handle = (request, progress) => pipeline.handle(request, progress);
     this.#leadership = leadershipOf(thread);
-    this.#warmUp = new StandbyWarmUp({ clock, warmUp: (request) => pipeline.warmUp(request) });
     this.#tracked = this.#makeTracked();
     const standbyReads = this.#makeStandbyReads();
     this.#cluster = new ServeOrForward({
@@ -257,7 +254,6 @@ export class RequestHandler {
         save: (ticket, allowsDamage) => snapshots.save(ticket, allowsDamage),
       });
     }
-    this.#warmUp.consider(request);
     const mount = parts.paths.loginMountOf(request);
     if (mount === undefined && (!queues.delaysForwarding || isUrgent(request)))
       return queues.countForwarded(this.#tracked.forward(leader, request));

@@ -80,7 +80,6 @@ export const kvV1 = defineEngine<KvV1>({
   type: "kv",
   kind: "secret",
   isTransactional: true,
-  warmsUp: true,
   paths: [secretPath],
   searchedNames: { storedBelow: valueKey(""), listedAt: (folder) => folder },
   open: ({ limits }: MountContext) => ({ defaultLeaseSeconds: limits.defaultTtlSeconds }),

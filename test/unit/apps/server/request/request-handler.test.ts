@@ -77,7 +77,6 @@ test("a standby holds a login beyond 256 forwarded ones, and still forwards othe
   const handler = new RequestHandler({
     thread: { status: { get: () => 0 }, barrier: {}, clock: { monotonicMs: () => 0 } },
     parts: {
-      pipeline: { warmUp: async () => {} },
       paths: {
         loginMountOf: (asked: unknown) => (asked === login ? "approle" : undefined),
         isTransactional: () => false,
@@ -100,7 +99,6 @@ test("a login that has waited on a standby goes to the leader of that moment", a
   const handler = new RequestHandler({
     thread: { status: { get: () => 0 }, barrier: {}, clock: { monotonicMs: () => 0 }, pause: async () => {} },
     parts: {
-      pipeline: { warmUp: async () => {} },
       paths: { loginMountOf: () => "approle", isTransactional: () => false, onlyReads: () => false },
     },
     forwarding,
@@ -195,7 +193,6 @@ test("5,000 requests for a hung mount leave a standby's stream open to another m
   const handler = new RequestHandler({
     thread: { status: { get: () => 0 }, barrier: {}, clock: { monotonicMs: () => 0 } },
     parts: {
-      pipeline: { warmUp: async () => {} },
       paths: { loginMountOf() {}, mountOf: ({ path }: Request) => path, isTransactional: () => false },
     },
     forwarding: { leader: { id: 2 }, forward },
