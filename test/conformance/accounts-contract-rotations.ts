@@ -1,5 +1,5 @@
 // The rules of the accounts contract for rotations: one is complete only when the new password has logged in,
-// the only password that works is never discarded, and a fallback is visible and ends.
+// the only password that works is never discarded, and a restored password is reported and left.
 import assert from "node:assert/strict";
 import { AccountsWorld } from "#test/accounts/accounts-world.ts";
 import {
@@ -31,13 +31,22 @@ async function use(world: AccountsWorld, { use: [path, body] }: RootRow): Promis
   await world.must(world.core.post(path, body));
 }
 
+async function write(
+  world: AccountsWorld,
+  { settings }: RootRow,
+  password: string,
+  more = {},
+): Promise<void> {
+  await world.must(world.core.post(settings.path, { ...settings.withPassword(password), ...more }));
+}
+
 /** What the metric counts and `verify` lists. */
 async function fallbacks(world: AccountsWorld): Promise<number> {
   const { transactor, effectServices } = world.core.thread;
   return (await world.during(transactor.run((now) => effectServices.fallbacks.list(now)))).result.length;
 }
 
-/** The state that 0.5.0 leaves after a rotation without effect: only `previous` works. */
+/** An administrator has restored the typed password after a rotation. */
 async function withPreviousPassword(row: RootRow): Promise<AccountsWorld> {
   const world = await AccountsWorld.with(row);
   assert.equal(await rotate(world, row), 204);
@@ -64,28 +73,96 @@ export const ROOT_CASES: readonly Case<RootRow>[] = [
     },
   },
   {
-    name: "a mount that logs in with its previous password says so, and recovers",
+    name: "a restored password is reported and left, until it is written to the mount",
     async check(row) {
       await using world = await withPreviousPassword(row);
-      world.server.set(IGNORES_CHANGES, true);
-      await world.during(world.core.post(...row.use));
-      await world.pass(5 * MINUTE_MS);
+      await use(world, row);
+      await world.pass(RETRIED_MS);
       assert.match(world.core.logger.messages("warn").join(), /logs in with its previous password/);
-      assert.notEqual(await fallbacks(world), 0);
+      assert.deepEqual([inForce(world, row), await fallbacks(world)], [TYPED, 1]);
+      await write(world, row, TYPED);
+      await use(world, row);
+      await world.pass(RETRIED_MS);
+      assert.deepEqual([inForce(world, row), await fallbacks(world)], [TYPED, 0]);
+    },
+  },
+  {
+    name: "an idle mount reports a restored password, and can rotate at once",
+    async check(row) {
+      await using world = await withPreviousPassword(row);
+      await world.during(world.core.thread.effectServices.fallbacks.probe(new AbortController().signal));
+      await world.pass(5 * MINUTE_MS);
+      assert.deepEqual([inForce(world, row), await fallbacks(world)], [TYPED, 1]);
+      assert.deepEqual([await rotate(world, row), await fallbacks(world)], [204, 0]);
+      assert.notEqual(inForce(world, row), TYPED);
+    },
+  },
+  {
+    name: "the report of a previous password ends when the current one works again",
+    async check(row) {
+      await using world = await AccountsWorld.with(row);
+      await rotate(world, row);
+      const rotated = inForce(world, row);
+      world.server.set(passwordOf(row.account), TYPED);
+      await use(world, row);
+      await world.pass(5 * MINUTE_MS);
+      assert.equal(await fallbacks(world), 1);
+      world.server.set(passwordOf(row.account), String(rotated));
+      await world.pass(RETRIED_MS);
+      assert.equal(await fallbacks(world), 0);
+    },
+  },
+  {
+    name: "a rotation that was never confirmed completes by itself",
+    async check(row) {
+      await using world = await AccountsWorld.with(row);
+      world.server.set(IGNORES_CHANGES, true);
+      assert.equal(await rotate(world, row), 409);
+      await world.pass(5 * MINUTE_MS);
       world.server.set(IGNORES_CHANGES, undefined);
       await world.pass(RETRIED_MS);
       assert.notEqual(inForce(world, row), TYPED);
       assert.equal(await fallbacks(world), 0);
+    },
+  },
+  {
+    name: "a rotated password survives writes of wrong ones, and is not overwritten by them",
+    async check(row) {
+      await using world = await AccountsWorld.with(row);
+      await rotate(world, row);
+      const rotated = inForce(world, row);
+      for (const password of [TYPED, "typo", TYPED]) {
+        await write(world, row, password);
+        await use(world, row);
+        await world.pass(5 * MINUTE_MS);
+        assert.deepEqual([inForce(world, row), await fallbacks(world)], [rotated, 1]);
+      }
+      assert.deepEqual([await rotate(world, row), await fallbacks(world)], [204, 0]);
+    },
+  },
+  {
+    name: "a pending password that is in force survives a write",
+    async check(row) {
+      await using world = await AccountsWorld.with(row);
+      world.faults = { isUnreachable: () => inForce(world, row) !== TYPED };
+      assert.equal(await rotate(world, row), 409);
+      await write(world, row, TYPED);
+      world.faults = {};
       await use(world, row);
     },
   },
   {
-    name: "an idle mount on its previous password recovers, and can rotate at once",
+    name: "a rotated password is sent to no new address, and works again at the old one",
     async check(row) {
-      await using world = await withPreviousPassword(row);
-      await world.during(world.core.thread.effectServices.fallbacks.probe(new AbortController().signal));
-      assert.ok(await world.pass(MINUTE_MS, () => inForce(world, row) !== TYPED));
-      assert.equal(await rotate(world, row), 204);
+      await using world = await AccountsWorld.with(row);
+      await rotate(world, row);
+      const { url } = row.settings;
+      // Every address leads to the same server, which accepts only the rotated password.
+      await write(world, row, "typo", { url: url.replace("//", "//other.") });
+      assert.notDeepEqual((await world.during(world.core.post(...row.use))).errors, []);
+      await write(world, row, "typo", { url });
+      await world.pass(5 * MINUTE_MS);
+      await use(world, row);
     },
   },
   {

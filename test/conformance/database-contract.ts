@@ -109,8 +109,8 @@ export function runDatabaseContract(name: string, kind: Kind, more?: (server: ()
       assert.equal(await ask((session) => session.exists("ann")), true);
       assert.equal(await kind.whoAmI(server, { username: "ann", password: "first-pw" }), "ann");
       const change = { username: "ann", credential: { password: "second-pw" }, statements: [] };
-      await ask((session) => session.setCredential(change, 9000));
-      await ask((session) => session.setCredential(change, 9000));
+      await ask(async (session) => session.setCredential(change, 9000));
+      await ask(async (session) => session.setCredential(change, 9000));
       assert.equal(await kind.whoAmI(server, { username: "ann", password: "second-pw" }), "ann");
       await assert.rejects(kind.whoAmI(server, { username: "ann", password: "first-pw" }));
       await ask((session) =>

@@ -134,7 +134,7 @@ function saveConfig(ldap: Ldap, call: WriteCall<typeof configFields>): undefined
   const rotation = withRotationFields(before?.rotation ?? NO_ROTATION, fields);
   const config = { directory, token, rotation, ...(loginCompatibility && { loginCompatibility }) };
   writeConfig(cachedStorage, config);
-  keepBindPassword(call, config, fields.bindpass);
+  keepBindPassword(call, config, before, fields.bindpass);
 }
 
 export interface Ldap {

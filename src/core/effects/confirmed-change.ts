@@ -7,24 +7,31 @@ import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/exter
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { textOf } from "./credential-entry.ts";
-import { type CredentialEntry, isFallback } from "./rotation.ts";
+import { type CredentialEntry, earlierPasswords, isFallback } from "./rotation.ts";
 
 /** Pauses between logins, for replicas and caches. Few, since failed logins can lock an account. */
 const PAUSES_MS = [250, 750, 2000, 4000, 8000];
 /** Clients wait for the password of a managed account, so a login that hangs must not delay it for long. */
 const MANAGED_LOGIN_MS = 5000;
 
+const ONLY_OLD =
+  "the server accepted the new password, but only the old one logs in: the change has reached another account or none, or has not replicated yet. Coffer keeps both passwords and will retry";
+
 /** The server has accepted the change, but only an older password logs in. */
 export class IneffectiveChange extends RejectedCallError {
   /** The change has reached the account, and a replica or pooler does not know of it yet. */
   readonly isLagging: boolean;
 
-  constructor(isLagging: boolean) {
-    super(
-      "half done",
-      "the server accepted the new password, but only the old one logs in: the change has reached another account or none, or has not replicated yet. Coffer keeps both passwords and will retry",
-    );
+  constructor(isLagging: boolean, message = ONLY_OLD) {
+    super("half done", message);
     this.isLagging = isLagging;
+  }
+}
+
+/** The account has an earlier password again. An administrator may have set it, so nothing was sent. */
+export class RestoredPassword extends IneffectiveChange {
+  constructor() {
+    super(false, "the account has an earlier password again, which Coffer does not overwrite");
   }
 }
 
@@ -67,6 +74,7 @@ export async function sendAndConfirm(
   const logins = new Logins(services, change, { login, call, isManaged, older });
   const known = { knownAt: isOwnLogin ? undefined : servers };
   if (await logins.isInForce()) return known;
+  if (isOwnLogin && change.entry.next === change.entry.current) await logins.requireNotRestored();
   const received = await send();
   await logins.confirm(typeof received === "string" ? (received as LoginOutcome) : undefined);
   return known;
@@ -77,9 +85,11 @@ export async function sendAndConfirm(
  * that for their own logins.
  */
 function olderPasswords(entry: CredentialEntry, isOwnLogin: boolean, servers: string | undefined): string[] {
-  const { current = "", previous = "", next, knownAt } = entry;
+  const { current = "", next, knownAt } = entry;
   const ofOtherAccount = knownAt === servers ? [current] : [];
-  return (isOwnLogin ? [current, previous] : ofOtherAccount).filter((one) => one !== "" && one !== next);
+  return (isOwnLogin ? [current, ...earlierPasswords(entry)] : ofOtherAccount).filter(
+    (one) => one !== "" && one !== next,
+  );
 }
 
 interface Account {
@@ -109,6 +119,15 @@ class Logins {
     // A server that checks no passwords accepts the new one too. In a fallback, it has rejected it before.
     const [older] = this.#account.older;
     return isFallback(entry) || (older !== undefined && (await this.#logIn(older)) === "rejected");
+  }
+
+  /** Call before a completed change is repeated. @throws RestoredPassword */
+  async requireNotRestored(): Promise<void> {
+    const { entry } = this.#change;
+    const wasRestored = isFallback(entry);
+    if (!wasRestored && isIn(await this.#logIn(entry.next ?? ""))) return;
+    // This also resets the server's count of failed logins.
+    if ((await this.#logInWithOlder()) !== undefined || wasRestored) throw new RestoredPassword();
   }
 
   /** @param first of a login that the engine has made. @throws RejectedCallError */

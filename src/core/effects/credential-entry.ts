@@ -9,7 +9,7 @@ import { storageKey } from "#storage/key-areas.ts";
 import { ABANDONED_AFTER_MS, LATE_MS, markRecord, workKey } from "../model/external-work.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { lateAfterRestoreMs } from "./effects-owner.ts";
-import { attemptOf, type CredentialEntry, isFallback, phaseOf } from "./rotation.ts";
+import { attemptOf, type CredentialEntry, isFallback, phaseOf, usableRetained } from "./rotation.ts";
 
 export const credentialRecord = jsonRecord<CredentialEntry>("outside-credential", 1);
 
@@ -101,6 +101,7 @@ export function shownCredential(entry: CredentialEntry): Credential {
     ...(isRejected && { isRejected }),
     ...(phaseOf(entry) !== "idle" && attemptOf(entry) !== "first" && { wasAttempted: true }),
     previous: secret(entry.previous),
+    ...(entry.retained && { retained: usableRetained(entry).map((one) => Secret.ofText(one)) }),
     changedAtWallMs,
     nextChangeWallMs,
   };

@@ -18,7 +18,12 @@ import type { CoreThread } from "../state/core-thread.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { type CompletedChange, IneffectiveChange, sendAndConfirm } from "./confirmed-change.ts";
+import {
+  type CompletedChange,
+  IneffectiveChange,
+  RestoredPassword,
+  sendAndConfirm,
+} from "./confirmed-change.ts";
 import {
   credentialKey,
   credentialPrefix,
@@ -160,7 +165,7 @@ export class CredentialWork implements ExternalWorker {
       return { ...entry, next: textOf(await makeNext(credentials.instance, name, views)) };
     } catch (error) {
       // For example, the password policy was deleted.
-      this.#postpone(credentials, work, entry, rejectionIn(error));
+      this.#postpone(credentials, work, entry, { reason: rejectionIn(error) });
       return undefined;
     }
   }
@@ -195,11 +200,19 @@ export class CredentialWork implements ExternalWorker {
       const { nowMs } = credentials;
       const marked =
         error instanceof IneffectiveChange ? fellBack(entry, nowMs, this.#options.wallMs()) : entry;
-      this.#postpone(credentials, work, responded(marked, mayBeLate, nowMs), reason);
+      this.#postpone(credentials, work, responded(marked, mayBeLate, nowMs), {
+        reason,
+        isLeft: error instanceof RestoredPassword,
+      });
     });
   }
 
-  #postpone(credentials: MountCredentials, work: ExternalWork, entry: CredentialEntry, reason: string): void {
+  #postpone(
+    credentials: MountCredentials,
+    work: ExternalWork,
+    entry: CredentialEntry,
+    { reason, isLeft }: { reason: string; isLeft?: boolean },
+  ): void {
     const [kind, name] = placeOf(work);
     const rejections = (entry.refusals ?? 0) + 1;
     const backoffMs = Math.min(FIRST_RETRY_MS * 2 ** (rejections - 1), MAX_RETRY_MS);
@@ -208,7 +221,10 @@ export class CredentialWork implements ExternalWorker {
     const rotationMs = Math.max(nextChangeWallMs - this.#options.wallMs(), FIRST_RETRY_MS);
     const retryMs = phaseOf(entry) === "reapplying" ? Math.min(backoffMs, rotationMs) : backoffMs;
     const fields = { kind, name, refusals: rejections, reason };
-    this.#options.logger.warn("could not change a password; will retry", fields);
+    const message = isLeft
+      ? "a mount still logs in with a previous password"
+      : "could not change a password; will retry";
+    this.#options.logger.warn(message, fields);
     credentials.write(kind, name, rejected(entry, credentials.nowMs + retryMs));
   }
 

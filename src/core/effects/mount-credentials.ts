@@ -22,10 +22,12 @@ import {
   writeCredential,
 } from "./credential-entry.ts";
 import { lateAfterRestoreMs } from "./effects-owner.ts";
+import { retainedAfter } from "./retained-passwords.ts";
 import {
   accepted,
   attemptOf,
   type CredentialEntry,
+  earlierPasswords,
   FIRST_RETRY_MS,
   fellBack,
   isBeingResent,
@@ -70,7 +72,8 @@ export class MountCredentials implements Credentials {
 
   reportLogin(kind: string, name: string, accepted: string): void {
     const entry = this.#options.transaction.peek(credentialRecord, credentialKey(this.#place(kind, name)));
-    if (entry?.previous === accepted && !isFallback(entry)) this.#options.onFallback?.(kind, name, accepted);
+    if (entry && !isFallback(entry) && earlierPasswords(entry).includes(accepted))
+      this.#options.onFallback?.(kind, name, accepted);
   }
 
   /** Clients keep a password until its next change, which may come before the scheduled time. */
@@ -90,7 +93,14 @@ export class MountCredentials implements Credentials {
     const entry = { connection, ...(width !== undefined && { width }), current: textOf(value) };
     const { login, isOwnLogin } = this.kindOf(kind) ?? {};
     const knownAt = isOwnLogin ? undefined : login?.serversOf(name, this.views.cachedStorage);
-    const known = { ...entry, ...(knownAt !== undefined && { knownAt }), changedAtWallMs };
+    const replaced = given.login && this.entry(kind, name);
+    const retained = given.login && replaced ? retainedAfter(replaced, entry.current, given.login) : [];
+    const known = {
+      ...entry,
+      ...(knownAt !== undefined && { knownAt }),
+      ...(retained.length > 0 && { retained }),
+      changedAtWallMs,
+    };
     this.write(kind, name, this.#scheduled(kind, name, known));
   }
 

@@ -1,6 +1,6 @@
 // Finds the accounts that work only with an older password than the one that Coffer has last set. They are
-// reported, and the leader sends the newer password again until it logs in.
-import type { Secret } from "#lib/base/secret.ts";
+// reported. The leader repeats a rotation that is pending, but leaves a password that someone has restored.
+import { Secret } from "#lib/base/secret.ts";
 import type { CredentialKind, LoginOutcome } from "#sdk/logical/effects/credential-kind.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
@@ -17,16 +17,16 @@ import {
   credentialRecord,
   fallbackPrefix,
   parsePlace,
-  shownCredential,
-  textOf,
   writeCredential,
 } from "./credential-entry.ts";
-import { fellBack, isFallback } from "./rotation.ts";
+import { earlierPasswords, fellBack, isFallback } from "./rotation.ts";
 
 const AT_ONCE = 8;
 
 export interface PasswordFallback extends CredentialPlace {
   readonly sinceWallMs: number;
+  /** No rotation is pending. */
+  readonly isRestored: boolean;
 }
 
 /** Reads one index for each namespace, and only the records that it names. */
@@ -40,7 +40,9 @@ export async function findFallbacks(transaction: Transaction): Promise<PasswordF
         const place = parsePlace(namespace, key.slice(prefix.length));
         // Earlier releases do not maintain the index.
         const entry = transaction.peek(credentialRecord, credentialKey(place));
-        if (entry && isFallback(entry)) found.push({ ...place, sinceWallMs: entry.fallbackSinceWallMs ?? 0 });
+        if (!entry || !isFallback(entry)) continue;
+        const isRestored = entry.next === entry.current && !entry.isRestored;
+        found.push({ ...place, sinceWallMs: entry.fallbackSinceWallMs ?? 0, isRestored });
       }
   }
   return found;
@@ -77,7 +79,7 @@ export class PasswordFallbacks {
     });
   }
 
-  /** Records a login with `accepted`, if that is the previous password. Never rejects. */
+  /** Records a login with `accepted`, if that is a previous password. Never rejects. */
   report(mount: OpenMount, kind: string, name: string, accepted: string): Promise<void> {
     const place = { namespace: storedAt(mount.entry).namespace, accessor: mount.entry.accessor, kind, name };
     const key = credentialKey(place);
@@ -92,12 +94,11 @@ export class PasswordFallbacks {
     try {
       const { result: isNew } = await transactor.run((transaction) => {
         const entry = transaction.read(credentialRecord, credentialKey(place));
-        if (entry?.previous !== accepted || entry.current === accepted || isFallback(entry)) return false;
+        if (!entry || isFallback(entry) || !earlierPasswords(entry).includes(accepted)) return false;
         writeCredential(transaction, place, fellBack(entry, transaction.nowMs, wallMs()));
         return true;
       });
-      if (isNew)
-        logger.warn("a mount logs in with its previous password; setting the current one again", fields);
+      if (isNew) logger.warn("a mount logs in with its previous password", fields);
     } catch (error) {
       logger.warn("a mount logs in with its previous password", { ...fields, error: String(error) });
     }
@@ -140,18 +141,21 @@ export class PasswordFallbacks {
       name,
     });
     const entry = this.#now().peek(credentialRecord, key);
-    const { current, previous } = entry ? shownCredential(entry) : {};
+    const earlier = entry ? earlierPasswords(entry) : [];
     // A pending change logs in anyway.
-    if (!entry || !current || !previous || entry.next !== undefined) return;
-    const needsPrevious = async (call: ExternalCall): Promise<boolean> => {
-      const logIn = async (password: Secret): Promise<LoginOutcome> =>
-        (await kind.login?.logIn(mount.instance, name, password, call)) ?? "failed";
-      if (kind.login?.serversOf(name, call.cachedStorage) === undefined) return false;
-      return (await logIn(current)) === "rejected" && isIn(await logIn(previous));
+    if (!entry?.current || earlier.length === 0 || entry.next !== undefined) return;
+    const { current } = entry;
+    const earlierInUse = async (call: ExternalCall): Promise<string | undefined> => {
+      const logIn = async (password: string): Promise<LoginOutcome> =>
+        (await kind.login?.logIn(mount.instance, name, Secret.ofText(password), call)) ?? "failed";
+      if (kind.login?.serversOf(name, call.cachedStorage) === undefined) return undefined;
+      if ((await logIn(current)) !== "rejected") return undefined;
+      for (const password of earlier) if (isIn(await logIn(password))) return password;
+      return undefined;
     };
     try {
-      if (await externalCalls.run(mount, entry, needsPrevious, { stopped }))
-        await this.report(mount, kind.name, name, textOf(previous));
+      const accepted = await externalCalls.run(mount, entry, earlierInUse, { stopped });
+      if (accepted !== undefined) await this.report(mount, kind.name, name, accepted);
     } catch (error) {
       logger.debug("cannot check a mount's password", { kind: kind.name, name, error: String(error) });
     }

@@ -1,6 +1,7 @@
 // The states of a password rotation, and the pure transitions between them. States are derived from the
 // stored record, whose format all releases share. Times are log times.
 
+import type { LoginTarget } from "#sdk/logical/effects/credentials.ts";
 import type { Connection } from "#sdk/logical/effects/intent.ts";
 import { ABANDONED_AFTER_MS, LATE_MS } from "../model/external-work.ts";
 
@@ -29,6 +30,24 @@ export interface CredentialEntry extends Connection {
   fallbackSinceWallMs?: number;
   /** The servers that were given `current`. A login check sends it to no others. */
   knownAt?: string;
+  /** See retained-passwords.ts. */
+  retained?: readonly RetainedPassword[];
+}
+
+export interface RetainedPassword extends LoginTarget {
+  readonly password: string;
+  /** The mount's settings name this account, and no other servers. */
+  readonly isUsable: boolean;
+}
+
+export function usableRetained({ retained = [] }: CredentialEntry): string[] {
+  return retained.filter(({ isUsable }) => isUsable).map(({ password }) => password);
+}
+
+/** The passwords that a mount tries if the current one is rejected. */
+export function earlierPasswords(entry: CredentialEntry): string[] {
+  const { previous = "", current } = entry;
+  return [previous, ...usableRetained(entry)].filter((one) => one !== "" && one !== current);
 }
 
 /** The pause after a change has failed once. It doubles with each further failure. */
@@ -46,7 +65,8 @@ interface RotationTime {
  * - "idle": no value is pending. `dueAtMs` is the next automatic rotation.
  * - "rotating": the server may have `current` or `next`, so neither may be lost.
  * - "reapplying": `current` is sent again, since a restore or late statement may have left the server with
- *   another value. A rotation may supersede this.
+ *   another value. A rotation may supersede this. If a mount's own account is back on an earlier password,
+ *   `current` is only tried in logins, and never sent.
  */
 export function phaseOf({
   current,
@@ -153,7 +173,7 @@ export function accepted(
     changedAtWallMs: wallMs,
   };
   const cleared = without(entry, "repeatAtMs", "fallbackSinceWallMs", ...UNTIL_ACCEPTED);
-  const active = { ...cleared, ...change, current: value };
+  const active = { ...(change ? without(cleared, "retained") : cleared), ...change, current: value };
   const repeatAtMs = entry.isRestored ? nowMs + LATE_MS : (entry.repeatAtMs ?? time.lateAfterRestoreMs);
   if (repeatAtMs > nowMs)
     return { ...active, next: value, isAccepted: true, repeatAtMs, dueAtMs: repeatAtMs };

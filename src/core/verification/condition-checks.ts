@@ -33,7 +33,7 @@ const WORDING: Partial<Record<ConditionName, (subject: string) => Partial<Check>
   "on-hold": () => ({ name: "leases", advice: "Stop the original cluster before you release the hold." }),
   "previous-password": () => ({
     advice:
-      "Check that the rotation statements change the account that logs in, and that replicas are current. Coffer keeps both passwords and retries.",
+      "Write the account's password to the mount, or rotate it again. If a rotation is pending, check that its statements change the account that logs in, and that replicas are current.",
   }),
   "no-snapshots": () => ({
     name: "snapshots",

@@ -98,18 +98,25 @@ export class DatabaseMount {
     }
   }
 
-  /** Tries one password on a new connection. @throws if the server gives no verdict */
+  /**
+   * Tries one password on a new connection.
+   * @param rotation the statements of a static role. A login to an account that they skip shows nothing
+   * @throws if the server gives no verdict
+   */
   async tryLogin(
     connection: ConnectionRecord,
     password: string,
     time: ExternalCallTime,
+    rotation?: readonly string[],
   ): Promise<LoginOutcome> {
+    const username = String(connection.details.username);
     try {
-      // The login has succeeded, even if the account may run no query.
-      const isRelayed = await this.useOnce({ connection, passwords: [password] }, time, async (session) =>
-        session.isRelayed?.().catch(() => true),
-      );
-      return isRelayed ? "relayed" : "accepted";
+      return await this.useOnce({ connection, passwords: [password] }, time, async (session) => {
+        // The login has succeeded, even if the account may run no query.
+        if (rotation && (await session.isOtherAccount?.(username, rotation).catch(() => false)))
+          return "failed";
+        return (await session.isRelayed?.().catch(() => true)) ? "relayed" : "accepted";
+      });
     } catch (error) {
       if (error instanceof LoginRejected) return "rejected";
       throw error;

@@ -106,7 +106,7 @@ function saveConfig(_mount: LdapMount, call: WriteCall<ConfigFields>): undefined
     skipsImportRotation: sent.skip_static_role_import_rotation ?? before?.skipsImportRotation ?? false,
   };
   cachedStorage.write(configRecord, CONFIG, config);
-  keepBindPassword(call, config, sent.bindpass);
+  keepBindPassword(call, config, before, sent.bindpass);
   credentials.retryRejected(DIRECTORY);
 }
 

@@ -30,6 +30,8 @@ export type NameFacts = Readonly<Record<string, string>>;
 export class NameTemplate {
   #nowMs = 0;
   #argumentBytes = 0;
+  /** Replaces every random character. */
+  #filler: string | undefined;
   readonly #functions: ReadonlyMap<string, Functions[string]>;
   readonly #templates: Templates;
 
@@ -37,7 +39,8 @@ export class NameTemplate {
   constructor(text: string) {
     if (Buffer.byteLength(text) > MAX_SOURCE_BYTES)
       throw new TemplateError(`the template is longer than ${MAX_SOURCE_BYTES} bytes`, { line: 1 });
-    const functions = Object.entries({ ...BUILTINS, ...NAMES, ...times(() => this.#nowMs) });
+    const varying = { ...times(() => this.#nowMs), ...randoms(() => this.#filler) };
+    const functions = Object.entries({ ...BUILTINS, ...NAMES, ...varying });
     this.#functions = new Map(functions.map(([name, called]) => [name, this.#metered(name, called)]));
     this.#templates = parseTemplate(toBytes(text), {
       name: "template",
@@ -63,6 +66,19 @@ export class NameTemplate {
       new Struct("dbplugin.UsernameMetadata", fields),
     );
     return fromBytes(rendered);
+  }
+
+  /** Whether a random value reaches the output. A template may skip its call, or truncate all of it. */
+  hasRandomPart(facts: NameFacts, nowMs: number): boolean {
+    try {
+      const [one, other] = ["a", "b"].map((filler) => {
+        this.#filler = filler;
+        return this.render(facts, nowMs);
+      });
+      return one !== other;
+    } finally {
+      this.#filler = undefined;
+    }
   }
 
   #metered(name: string, called: Functions[string]): Functions[string] {
@@ -106,10 +122,6 @@ function longerThan(least: number, length: bigint): number {
 }
 
 const NAMES: Functions = {
-  random: define(["int"], (length) => {
-    if (length > 0n && length <= MAX_RANDOM) return randomBase62(Number(length));
-    throw new FunctionError(`random takes a length from 1 to ${MAX_RANDOM}`);
-  }),
   truncate: define(["int", "string"], (length, text) => text.slice(0, longerThan(0, length))),
   truncate_sha256: define(["int", "string"], (length, text) => {
     const kept = longerThan(HASH_LENGTH, length) - HASH_LENGTH;
@@ -129,8 +141,21 @@ const NAMES: Functions = {
   }),
   /** Active Directory wants passwords in this encoding. */
   utf16le: define(["string"], (text) => ofBuffer(Buffer.from(fromBytes(text), "utf16le"))),
-  uuid: define([], () => randomUuid()),
 };
+
+function randoms(filler: () => string | undefined): Functions {
+  const filled = (text: string): string => {
+    const character = filler();
+    return character === undefined ? text : text.replace(/\w/g, character);
+  };
+  return {
+    random: define(["int"], (length) => {
+      if (length > 0n && length <= MAX_RANDOM) return filled(randomBase62(Number(length)));
+      throw new FunctionError(`random takes a length from 1 to ${MAX_RANDOM}`);
+    }),
+    uuid: define([], () => filled(randomUuid())),
+  };
+}
 
 function times(nowMs: () => number): Functions {
   return {

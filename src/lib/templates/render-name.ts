@@ -10,6 +10,11 @@ export async function renderName(template: string, facts: NameFacts, wallMs: num
   return await render("username template", template, (parsed) => parsed.render(facts, wallMs));
 }
 
+/** Whether the name that `renderName` returns for these values has a random part. @throws VaultError */
+export async function hasRandomPart(template: string, facts: NameFacts, wallMs: number): Promise<boolean> {
+  return await render("username template", template, (parsed) => parsed.hasRandomPart(facts, wallMs));
+}
+
 /** For output longer than a name. @param field names the template in errors. @throws VaultError */
 export async function renderText(
   field: string,
@@ -20,11 +25,7 @@ export async function renderText(
   return await render(field, template, (parsed) => parsed.render(facts, wallMs, MAX_TEXT_BYTES));
 }
 
-async function render(
-  what: string,
-  template: string,
-  use: (parsed: NameTemplate) => string,
-): Promise<string> {
+async function render<T>(what: string, template: string, use: (parsed: NameTemplate) => T): Promise<T> {
   try {
     return use(known.get(template) ?? (await parse(template)));
   } catch (error) {

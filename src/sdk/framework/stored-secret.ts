@@ -16,11 +16,15 @@ export interface MovedSecret {
 
 /** Changing ports and removing servers is allowed. */
 export function requireKnownServers({ secret, before, after }: MovedSecret): void {
-  const known = new Set(before.map(hostIn));
-  if (after.every((address) => known.has(hostIn(address)))) return;
+  if (areKnownServers(before, after)) return;
   throwInvalid(
     `${secret} is missing: a new server address was added, and a stored secret is sent only to the servers it was provided for`,
   );
+}
+
+export function areKnownServers(before: readonly string[], after: readonly string[]): boolean {
+  const known = new Set(before.map(hostIn));
+  return after.every((address) => known.has(hostIn(address)));
 }
 
 /** A Unix socket is identified by its full path. */

@@ -79,6 +79,12 @@ export interface RotationRow extends EngineRow {
 export interface RootRow extends RotationRow {
   /** A request for which the mount logs in. */
   readonly use: readonly [path: string, body: Record<string, unknown>];
+  readonly settings: {
+    readonly path: string;
+    readonly url: string;
+    /** A write that the mount accepts without a login. */
+    withPassword(password: string): Record<string, unknown>;
+  };
 }
 
 export interface StaticRow extends RotationRow {
@@ -114,15 +120,29 @@ const OF_LDAP = {
   setup: { config: directory, "static-role/robot": { ...robot, dn: dnOf("robot") } },
 };
 
+const BIND = { url: directory.url, withPassword: (bindpass: string) => ({ bindpass }) };
+
 export const ROOT_ROWS: readonly RootRow[] = [
   {
     ...OF_DATABASE,
     name: "database",
     account: "admin",
     rotate: "m/rotate-root/main",
+    settings: {
+      path: "m/config/main",
+      url: database.url,
+      withPassword: (password) => ({ password, verify_connection: false }),
+    },
     use: ["m/rotate-role/robot", {}],
   },
-  { ...OF_LDAP, name: "ldap", account: "admin", rotate: "m/rotate-root", use: ["m/rotate-role/robot", {}] },
+  {
+    ...OF_LDAP,
+    name: "ldap",
+    account: "admin",
+    rotate: "m/rotate-root",
+    settings: { ...BIND, path: "m/config" },
+    use: ["m/rotate-role/robot", {}],
+  },
   {
     ...OF_LDAP,
     engine: ldapEngine,
@@ -130,6 +150,7 @@ export const ROOT_ROWS: readonly RootRow[] = [
     name: "ldap auth",
     account: "admin",
     rotate: "auth/m/config/rotate-root",
+    settings: { ...BIND, path: "auth/m/config" },
     use: ["auth/m/login/ann", { password: "ann-pw" }],
   },
 ];

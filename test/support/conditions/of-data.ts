@@ -145,16 +145,13 @@ export const OF_DATABASES: Trials<DatabaseWorld> = {
   },
   async "previous-password"(world) {
     const { root, database } = world;
-    const rotateWith = (account: string) =>
-      root.put("/v1/db/config/shop", {
-        root_rotation_statements: `ALTER ROLE ${account} PASSWORD '{{password}}'`,
-      });
     (await root.put("/v1/db/rotate-root/shop")).expect(204);
-    await database.query("CREATE ROLE other");
-    (await rotateWith("other")).expect(200, 204);
     // As after a restore of the database.
     await database.query("ALTER ROLE vault PASSWORD 'first'");
     await world.run("operator verify");
-    return { expected: { mount: "db/", subject: "shop" }, remedy: () => rotateWith("vault") };
+    return {
+      expected: { mount: "db/", subject: "shop" },
+      remedy: () => root.put("/v1/db/config/shop", { password: "first" }),
+    };
   },
 };

@@ -197,7 +197,7 @@ export const CONDITIONS = {
     severity: "warn",
     meaning: "an account works only with its previous password",
     remedy:
-      "Check that the rotation statements change the account that logs in, and that replicas are current.",
+      "Write the account's password to the mount, or rotate it again. If a rotation is pending, check that its statements change the account that logs in, and that replicas are current.",
   },
   "rotation-failing": {
     severity: "warn",

@@ -17,6 +17,8 @@ export interface PreviousPasswordUse {
   readonly kind: string;
   readonly name: string;
   readonly sinceWallMs: number;
+  /** No rotation is pending. */
+  readonly isRestored?: boolean;
 }
 
 export interface SnapshotSchedule {
@@ -153,9 +155,17 @@ export function ofSnapshots(schedules: readonly SnapshotSchedule[]): Finding[] {
   });
 }
 
-export function ofPreviousPassword({ mount, kind, name, sinceWallMs }: PreviousPasswordUse): Finding {
+export function ofPreviousPassword({
+  mount,
+  kind,
+  name,
+  sinceWallMs,
+  isRestored,
+}: PreviousPasswordUse): Finding {
   const since = new Date(sinceWallMs).toISOString();
-  const cause = `the last ${kind} rotation is not in effect: only the previous password has worked since ${since}`;
+  const cause = isRestored
+    ? `only a previous ${kind} password has worked since ${since}, and Coffer leaves it unchanged`
+    : `the last ${kind} rotation is not in effect: only the previous password has worked since ${since}`;
   return finding("previous-password", { mount, subject: name, sinceMs: sinceWallMs, cause });
 }
 

@@ -2,18 +2,11 @@
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { renderName } from "#lib/templates/render-name.ts";
 import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { defineExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
-import {
-  CONNECTIONS,
-  type ConnectionRecord,
-  isSelfManaged,
-  readConnection,
-  requireKnown,
-} from "../config/connection-record.ts";
+import { CONNECTIONS, isSelfManaged, readConnection, requireKnown } from "../config/connection-record.ts";
 import type { DatabaseMount } from "../database-mount.ts";
 import { pluginOf } from "../plugins/all.ts";
 import { type RoleRecord, storedRoles } from "../roles/role.ts";
@@ -110,14 +103,3 @@ export const account = defineExternalSecret<DatabaseMount>()({
     );
   },
 });
-
-export async function accountName(
-  { plugin, details }: ConnectionRecord,
-  { displayName, role }: { displayName: string; role: string },
-  wallMs: number,
-): Promise<string> {
-  if (pluginOf(plugin).namesAccounts) return "";
-  const template = String(details.username_template ?? "") || pluginOf(plugin).defaultName;
-  const name = await renderName(template, { DisplayName: displayName, RoleName: role }, wallMs);
-  return name || throwInvalid("username_template: the resulting name is empty");
-}

@@ -19,7 +19,8 @@ import type { DatabaseMount } from "../database-mount.ts";
 import { pluginOf } from "../plugins/all.ts";
 import { storedRoles } from "../roles/role.ts";
 import { statementsOf } from "../statements/statement-list.ts";
-import { type AccountPlan, account, accountName, createUnnamed } from "./account.ts";
+import { type AccountPlan, account, createUnnamed } from "./account.ts";
+import { accountName } from "./account-name.ts";
 import type { AccountFacts } from "./revocation.ts";
 
 /** Allows for clock skew. */
@@ -99,7 +100,7 @@ async function prepare(
     throwInvalid("empty creation statements");
   const { makePassword, wallMs } = mount.context;
   const displayName = caller?.displayName ?? "";
-  const username = await accountName(connection, { displayName, role: name }, wallMs());
+  const { username, isRandom } = await accountName(connection, { displayName, role: name }, wallMs());
   const { type, config } = role.credential;
   const password =
     type === "password" ? makePassword(config.password_policy || connection.passwordPolicy) : "";
@@ -108,7 +109,9 @@ async function prepare(
     username,
     connection: role.connection,
     role: name,
+    isRandom,
     revocation: role.revocation,
+    ...(role.locking !== "" && { locking: role.locking }),
     ...(scopes && { scopes }),
   };
   const plan: AccountPlan = { role, displayName, password };

@@ -3,25 +3,29 @@
 // Coffer's user may not be allowed to see it.
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { requireKnown } from "../config/connection-record.ts";
 import type { DatabaseMount } from "../database-mount.ts";
-import type { Session } from "../plugins/plugin.ts";
+import type { AccountOrigin, Session } from "../plugins/plugin.ts";
 import { promptly } from "../plugins/session-pool.ts";
-import { storedRoles } from "../roles/role.ts";
+import { type RoleRecord, storedRoles } from "../roles/role.ts";
 import { STANDARD_SQL, syntaxOf } from "../statements/sql-syntaxes.ts";
 import { statementsOf } from "../statements/statement-list.ts";
-import { isAccount, isKept, type RoleStatements } from "./statement-intent.ts";
+import { accountName } from "./account-name.ts";
+import { denialOf, type LoginDenial, type RevokedAccount } from "./login-denial.ts";
+import { isAccount, type RoleStatements } from "./statement-intent.ts";
 
 /** Stored with the lease. */
 export interface AccountFacts extends JsonObject {
   readonly username: string;
   readonly connection: string;
   readonly role: string;
-  /** Fallback if the role is deleted. */
+  /** See `AccountName.isRandom`. Imported leases and those of 0.6.0 and earlier do not record it. */
+  readonly isRandom?: boolean;
+  /** Fallbacks if the role is deleted. */
   readonly revocation: readonly string[];
+  readonly locking?: string;
   /** See `DatabasePlugin.scopesOf`. */
   readonly scopes?: readonly string[];
 }
@@ -42,19 +46,25 @@ export async function lockAccount(
   facts: AccountFacts,
   call: ExternalCall,
 ): Promise<void> {
-  const role = statementsFor(facts, call);
-  if (!isKept(facts.username, role))
-    await mount.withDatabase(facts.connection, call, (session) => lock(session, facts, role));
+  const account = await revokedAccount(mount, facts, call);
+  const denial = denialOf(account);
+  if (denial?.when === "first")
+    await mount.withDatabase(facts.connection, call, (session) =>
+      deny(session, facts.username, denial, originOf(facts, account)),
+    );
 }
 
-/** @returns whether the account is locked. A failure must not prevent the drop. */
-async function lock(
+/** @returns whether logins are denied. A failure must not prevent the drop. */
+async function deny(
   session: Session,
-  { username, scopes }: AccountFacts,
-  { creation, revocation }: RoleStatements,
+  username: string,
+  { by }: LoginDenial,
+  origin: AccountOrigin,
 ): Promise<boolean> {
   try {
-    return (await session.lock?.(username, { scopes, creation, revocation })) === true;
+    return (
+      (await (by === "lock" ? session.lock?.(username, origin) : session.removePassword?.(username))) === true
+    );
   } catch (error) {
     const isAnswered = error instanceof EgressError && error.failure === "unusable answer";
     if (isAnswered || error instanceof RejectedCallError) return false;
@@ -67,35 +77,72 @@ export async function revokeAccount(
   facts: AccountFacts,
   call: ExternalCall,
 ): Promise<"absent" | undefined> {
-  const { username, connection, scopes } = facts;
-  const role = statementsFor(facts, call);
-  let isLocked = false;
+  const { username, connection } = facts;
+  const account = await revokedAccount(mount, facts, call);
+  const denial = denialOf(account);
+  const origin = originOf(facts, account);
+  let isDenied = false;
   const drop = (statements: readonly string[]) =>
     mount.withDatabase(connection, call, async (session) => {
-      const isAbsent = isAccount(role) && !(await promptly(session.exists(username)));
-      if (!isKept(username, role)) isLocked ||= await lock(session, facts, role);
-      const origin = { scopes, creation: role.creation };
+      const isAbsent = isAccount(account) && !(await promptly(session.exists(username)));
+      if (denial?.when === "first") isDenied ||= await deny(session, username, denial, origin);
       const outcome = await session.drop(username, statements, call.remainingMs(), origin);
       return isAbsent ? "absent" : (outcome ?? undefined);
     });
   try {
-    return await drop(role.revocation);
+    return await drop(account.revocation);
   } catch (error) {
     if (!(error instanceof RejectedCallError)) throw error;
     // Unlike the default statements, a role's may fail because the account is already gone.
-    if (role.revocation.length > 0 && !(await accountExists(mount, facts, call))) return await drop([]);
+    if (account.revocation.length > 0 && !(await accountExists(mount, facts, call))) return await drop([]);
     // The account has all the privileges that the statements should have removed.
-    if (isKept(username, role) && isGeneratedName(username))
-      isLocked = await mount.withDatabase(connection, call, (session) => lock(session, facts, role));
-    if (!isLocked || error.rejection === "not kept") throw error;
-    throw new RejectedCallError(error.rejection, `${error.message}; the account is locked`, { cause: error });
+    if (denial && !isDenied)
+      isDenied = await mount.withDatabase(connection, call, (session) =>
+        deny(session, username, denial, origin),
+      );
+    if (!isDenied || error.rejection === "not kept") throw error;
+    const state = denial?.by === "lock" ? "the account is locked" : "the account's password is removed";
+    throw new RejectedCallError(error.rejection, `${error.message}; ${state}`, { cause: error });
   }
 }
 
-function statementsFor({ role, connection, revocation }: AccountFacts, call: ExternalCall): RoleStatements {
+function originOf({ scopes }: AccountFacts, account: RevokedAccount): AccountOrigin {
+  const { creation, revocation, isRandom } = account;
+  return { scopes, creation, revocation, isRandom, staysUsable: denialOf(account)?.by !== "lock" };
+}
+
+async function revokedAccount(
+  mount: DatabaseMount,
+  facts: AccountFacts,
+  call: ExternalCall,
+): Promise<RevokedAccount> {
+  const locking = (roleOf(facts, call) ?? facts).locking ?? "";
+  const isRandom = facts.isRandom ?? (await issuesRandomNames(mount, facts, call));
+  return { ...statementsFor(facts, call), isRandom, locking };
+}
+
+/** For a lease without the fact. If the role now issues random names, no later lease gets this account. */
+function issuesRandomNames(
+  { context }: DatabaseMount,
+  { connection, role }: AccountFacts,
+  call: ExternalCall,
+): Promise<boolean> {
+  const record = requireKnown(call.cachedStorage, connection);
+  return accountName(record, { displayName: "token", role }, context.wallMs()).then(
+    ({ isRandom }) => isRandom,
+    // A template that fails must not prevent the revocation.
+    () => false,
+  );
+}
+
+/** @returns undefined also if the role changed its connection, since it then describes another database */
+function roleOf({ role, connection }: AccountFacts, call: ExternalCall): RoleRecord | undefined {
   const now = storedRoles.find(call.cachedStorage, role);
-  // If the role changed its connection, its statements are for another database.
-  const source = now?.connection === connection ? now : { creation: [], revocation };
-  const syntax = syntaxOf(requireKnown(call.cachedStorage, connection).plugin) ?? STANDARD_SQL;
+  return now?.connection === connection ? now : undefined;
+}
+
+function statementsFor(facts: AccountFacts, call: ExternalCall): RoleStatements {
+  const source = roleOf(facts, call) ?? { creation: [], revocation: facts.revocation };
+  const syntax = syntaxOf(requireKnown(call.cachedStorage, facts.connection).plugin) ?? STANDARD_SQL;
   return { creation: statementsOf(source.creation), revocation: statementsOf(source.revocation), syntax };
 }

@@ -1,6 +1,5 @@
 // Reads from a role's statements what its credentials are, and what a revocation is meant to leave.
 import { VaultError } from "#lib/base/vault-error.ts";
-import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { closingOf, piecesOf, type SqlPiece, type SqlSyntax } from "../statements/sql-text.ts";
 
 export interface RoleStatements {
@@ -12,8 +11,7 @@ export interface RoleStatements {
 const NAME = /\{\{(?:user)?name\}\}/;
 const ACCOUNT_STATEMENT =
   /\b(?:CREATE|DROP)\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}(?:["'`\]\s;]|$)/i;
-const ENDS_LOGIN =
-  /\bDROP\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}|\{\{(?:user)?name\}\}[^;]{0,80}\b(?:NOLOGIN|ACCOUNT\s+LOCK|DISABLE)\b/i;
+const NO_LOGIN = /\{\{(?:user)?name\}\}"?\s+(?:WITH\s+)?NOLOGIN\b/i;
 /** Changes an account's privileges or records its name, but is not meant to end its access. */
 const KEEPS_LOGIN =
   /^\s*(?:GRANT|REVOKE(?!\s+(?:IF\s+EXISTS\s+)?(?:\w+\s*,\s*)*(?:ALL|CONNECT)\b)|REASSIGN|COMMENT|INSERT|UPDATE)\b/i;
@@ -24,14 +22,16 @@ export function isAccount({ creation, revocation, syntax }: RoleStatements): boo
   return [...creation, ...revocation].some((statement) => ACCOUNT_STATEMENT.test(bare(statement, syntax)));
 }
 
-/** Whether the role's statements are meant to leave the account usable. */
-export function isKept(username: string, { revocation, syntax }: RoleStatements): boolean {
+/** Whether the statements leave the account usable. Any other use of its name may drop it, as in a call. */
+export function keepsLogin({ revocation, syntax }: RoleStatements): boolean {
+  const each = revocation.flatMap((statement) => bare(statement, syntax).split(";"));
+  return revocation.length > 0 && each.every((one) => !NAME.test(one) || KEEPS_LOGIN.test(one));
+}
+
+/** Whether the statements visibly drop or lock the account. */
+export function endsLogin({ revocation, syntax }: RoleStatements): boolean {
   const text = revocation.map((statement) => bare(statement, syntax)).join(";");
-  if (revocation.length === 0 || ENDS_LOGIN.test(text)) return false;
-  // A name without a random part is issued again. Any other may be passed to a procedure that drops it.
-  return (
-    !isGeneratedName(username) || text.split(";").every((one) => !NAME.test(one) || KEEPS_LOGIN.test(one))
-  );
+  return revocation.length === 0 || ACCOUNT_STATEMENT.test(text) || NO_LOGIN.test(text);
 }
 
 /** Removes comments, and the semicolons in quotes. Other quoted text stays, since it may be dynamic SQL. */

@@ -9,6 +9,7 @@ import { DerBudget } from "#lib/crypto/x509/der-budget.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { describeRotation, NO_ROTATION, withRotationFields } from "#sdk/framework/rotation-schedule.ts";
 import { requireKnownServers } from "#sdk/framework/stored-secret.ts";
+import type { LoginTarget } from "#sdk/logical/effects/credentials.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
@@ -16,7 +17,7 @@ import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { jsonOf } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { namesSet, type Response } from "#sdk/logical/response.ts";
-import { accountName } from "../accounts/account.ts";
+import { accountName } from "../accounts/account-name.ts";
 import { type DatabaseMount, passwordsOf } from "../database-mount.ts";
 import { PLUGIN_NAMES, pluginOf, requirePlugin } from "../plugins/all.ts";
 import { pemOfJson } from "../plugins/pem-bundle.ts";
@@ -180,11 +181,12 @@ function saveConfig(
   const { name = "", password } = fields;
   const record = changed(mount, call);
   // The password of a deleted connection must not be used for a new one with the same name.
-  const isNew = readConnection(cachedStorage, name) === undefined;
+  const before = readConnection(cachedStorage, name);
   storeConnection(cachedStorage, name, record);
-  if (password !== undefined || isNew) {
+  if (password !== undefined || !before) {
+    const login = before && { before: targetOf(before), after: targetOf(record) };
     const value = Secret.ofText(password ?? "");
-    credentials.put(ROOT, name, { connection: name, width: widthOf(record), value });
+    credentials.put(ROOT, name, { connection: name, width: widthOf(record), value, ...(login && { login }) });
   }
   credentials.reschedule(ROOT, name);
   credentials.retryRejected(name);
@@ -196,6 +198,10 @@ function saveConfig(
   ];
   for (const warning of warnings) call.warn(warning);
   return warnings.length > 0 ? {} : undefined;
+}
+
+function targetOf(connection: ConnectionRecord): LoginTarget {
+  return { account: textIn(connection.details, "username"), servers: serversOf(connection) };
 }
 
 const PASSWORD_IN_URL =

@@ -40,11 +40,14 @@ export const rootCredential = defineCredential<DatabaseMount>({
   async apply(mount, name, { next }, externalCall) {
     if (!next) throw new RejectedCallError("refused", "there is no new password");
     const credential = { password: utf8Text(next.reveal()) };
-    await mount.withDatabase(name, externalCall, (session, { details, rootRotationStatements: statements }) =>
-      session.setCredential(
-        { username: String(details.username), credential, statements: statementsOf(statements) },
-        externalCall.remainingMs(),
-      ),
+    await mount.withDatabase(
+      name,
+      externalCall,
+      async (session, { details, rootRotationStatements: statements }) =>
+        session.setCredential(
+          { username: String(details.username), credential, statements: statementsOf(statements) },
+          externalCall.remainingMs(),
+        ),
     );
     // The account may be limited to one connection, which the confirming login needs.
     mount.forget(name);

@@ -83,7 +83,15 @@ export interface Session {
    * @returns whether an account was locked
    */
   lock?(username: string, origin: AccountOrigin): Promise<boolean>;
-  setCredential(change: CredentialUpdate, remainingMs: number): Promise<void>;
+  /** In place of `lock`, for an account that a later lease may use. @returns whether it was removed */
+  removePassword?(username: string): Promise<boolean>;
+  /** @returns "verified" if the server shows that an account changed which Coffer's login may not reach */
+  setCredential(
+    change: CredentialUpdate,
+    remainingMs: number,
+  ): Promise<void> | Promise<"verified" | undefined>;
+  /** Whether a rotation of this name with these statements is known to skip the account that has logged in. */
+  isOtherAccount?(username: string, statements: readonly string[]): Promise<boolean>;
   extend(extension: Extension, remainingMs: number): Promise<void>;
 }
 
@@ -93,6 +101,10 @@ export interface AccountOrigin {
   /** The role's current statements, which may have changed since. */
   readonly creation?: readonly string[];
   readonly revocation?: readonly string[];
+  /** The name has a random part, so every account with it belongs to this lease. */
+  readonly isRandom?: boolean;
+  /** The account is not locked, so a later lease may rely on its privileges. */
+  readonly staysUsable?: boolean;
 }
 
 /** The credential as statements may name it. */

@@ -62,10 +62,15 @@ export abstract class StatementSession implements Session {
     return undefined;
   }
 
-  async setCredential({ username, credential, statements }: CredentialUpdate): Promise<void> {
+  async setCredential({
+    username,
+    credential,
+    statements,
+  }: CredentialUpdate): Promise<"verified" | undefined> {
     const { setPassword, setKey = setPassword } = this.#usual;
     const usual = "public_key" in credential ? setKey : setPassword;
     await this.run("rotation_statements", orUsual(statements, usual), this.valuesOf(username, credential));
+    return undefined;
   }
 
   /** Where accounts have no expiration time, this only executes statements of the role. */

@@ -1,7 +1,7 @@
 // database/roles/:name: what accounts may do, as statements.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
-import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
 import { textMap, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
 import { choice, multiline } from "#sdk/logical/fields/form.ts";
@@ -18,6 +18,8 @@ import {
   describeCredentialConfig,
 } from "./credential-config.ts";
 
+const LOCKINGS = ["auto", "always", "never"];
+
 const fields = {
   name: text("Name of the role."),
   db_name: setting("connection", text("Name of the connection.")),
@@ -32,6 +34,14 @@ const fields = {
       "revocation",
       wholeTexts("Statements that delete an account. Default: revoke its permissions and drop it."),
     ),
+  ),
+  lock_on_revocation: setting(
+    "locking",
+    choice(
+      LOCKINGS,
+      'Whether a revocation first locks the account: "always", "never" or "auto" (default), which locks accounts with random names.',
+    ),
+    { take: lockingIn, show: unlessEmpty },
   ),
   rollback_statements: multiline(
     setting("rollback", wholeTexts("Statements that roll back an incomplete creation.")),
@@ -72,6 +82,11 @@ export const rolePaths = defineRoles<DatabaseMount>()({
   update: writes(saveRole, { summary: "Create or change a role." }),
   deleted: ({ emitEvent }, name) => emitEvent("database/role-delete", { metadata: { name } }),
 });
+
+function lockingIn(given: string): string {
+  if (given === "" || LOCKINGS.includes(given)) return given;
+  return throwInvalid('lock_on_revocation: expected "auto", "always" or "never"');
+}
 
 /** @param plugin absent: the connection does not exist yet */
 function warningsOf(role: RoleRecord, plugin: string | undefined): string[] {

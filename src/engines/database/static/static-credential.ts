@@ -40,13 +40,7 @@ export const staticCredential = defineCredential<DatabaseMount>({
     path: `rotate-role/${name}`,
     dataPath: `static-creds/${name}`,
   }),
-  isResettable(name, { cachedStorage }) {
-    const role = staticRoles.find(cachedStorage, name);
-    const connection = role && readConnection(cachedStorage, role.connection);
-    if (!connection || isSelfManaged(connection)) return false;
-    // A role can also name the account that the connection logs in with.
-    return String(connection.details.username ?? "").toLowerCase() !== role.username.toLowerCase();
-  },
+  isResettable: (name, { cachedStorage }) => isManaged(name, cachedStorage),
   async apply(mount, name, credential, externalCall) {
     const { next } = credential;
     const role = staticRoles.find(externalCall.cachedStorage, name);
@@ -61,12 +55,16 @@ export const staticCredential = defineCredential<DatabaseMount>({
       statements: statementsOf(statements),
       credential: valuesOf(role, utf8Text(next.reveal())),
     };
-    const work = (session: Session) => session.setCredential(change, externalCall.remainingMs());
-    if (!isSelfManaged(record)) return mount.withDatabase(connection, externalCall, work);
+    const work = async (session: Session) => await session.setCredential(change, externalCall.remainingMs());
+    if (!isSelfManaged(record)) {
+      const outcome = await mount.withDatabase(connection, externalCall, work);
+      return outcome === "verified" && isManaged(name, externalCall.cachedStorage) ? "accepted" : undefined;
+    }
     const [before, after] = [role.loginServers, serversOf(record)];
     if (before) requireKnownServers({ secret: "password", before, after });
     const own = { connection: asUser(record, username), passwords: passwordsOf(credential) };
     await mount.useOnce(own, externalCall, work);
+    return undefined;
   },
   login: {
     serversOf(name, cachedStorage) {
@@ -74,8 +72,11 @@ export const staticCredential = defineCredential<DatabaseMount>({
       return connection && serversOf(connection).join();
     },
     async logIn(mount, name, password, externalCall) {
-      const connection = loginOf(name, externalCall.cachedStorage);
-      return connection ? mount.tryLogin(connection, utf8Text(password.reveal()), externalCall) : "failed";
+      const { cachedStorage } = externalCall;
+      const [connection, role] = [loginOf(name, cachedStorage), staticRoles.find(cachedStorage, name)];
+      if (!connection || !role) return "failed";
+      const rotation = isManaged(name, cachedStorage) ? statementsOf(role.statements) : undefined;
+      return mount.tryLogin(connection, utf8Text(password.reveal()), externalCall, rotation);
     },
   },
   async makeNext(mount, name, { cachedStorage }) {
@@ -88,6 +89,15 @@ export const staticCredential = defineCredential<DatabaseMount>({
     return role && nextRotationMs(role.rotation, { changedAtMs: changedAtWallMs, nowMs: wallMs });
   },
 });
+
+/** Whether another account sets the role's password. */
+function isManaged(name: string, cachedStorage: ReadStorageView): boolean {
+  const role = staticRoles.find(cachedStorage, name);
+  const connection = role && readConnection(cachedStorage, role.connection);
+  if (!connection || isSelfManaged(connection)) return false;
+  // A role can also name the account that the connection logs in with.
+  return String(connection.details.username ?? "").toLowerCase() !== role.username.toLowerCase();
+}
 
 function asUser(connection: ConnectionRecord, username: string): ConnectionRecord {
   return { ...connection, details: { ...connection.details, username } };

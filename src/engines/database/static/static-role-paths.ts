@@ -139,7 +139,7 @@ async function saveRole(
   staticRoles.write(cachedStorage, name, role);
   warnOfPlaceholders(call, role);
   const isKept = !before && role.skipsImportRotation;
-  if (isKept || isOwnLogin) takePassword(call, role);
+  if (isKept || isOwnLogin) takePassword(call, role, before);
   if (!before && !isKept) return changeOf(mount, { name, role, cachedStorage });
   const width = connection && widthOf(connection);
   credentials.reschedule(STATIC, name, { connection: role.connection, width });
@@ -168,6 +168,7 @@ function loginOf(
 function takePassword(
   { cachedStorage, credentials, fields }: WriteCall<RoleFields>,
   role: StaticRoleRecord,
+  before: StaticRoleRecord | undefined,
 ): void {
   const { name = "", password = "", self_managed_password: sameByOldName = "" } = fields;
   const value = password || sameByOldName;
@@ -179,7 +180,17 @@ function takePassword(
   if (value === "" && isSelfManaged(connection))
     throwInvalid("password: the current password of the account is missing");
   const width = widthOf(connection);
-  credentials.put(STATIC, name, { connection: role.connection, width, value: Secret.ofText(value) });
+  const targetOf = ({ username, loginServers = serversOf(connection) }: StaticRoleRecord) => ({
+    account: username,
+    servers: loginServers,
+  });
+  const login = before && { before: targetOf(before), after: targetOf(role) };
+  credentials.put(STATIC, name, {
+    connection: role.connection,
+    width,
+    value: Secret.ofText(value),
+    ...(login && { login }),
+  });
 }
 
 function warnOfPlaceholders(

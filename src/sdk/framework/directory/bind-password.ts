@@ -3,7 +3,7 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type CredentialKind, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
-import type { Credential, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import type { Credential, LoginTarget, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { type Egress, EgressError } from "#sdk/logical/egress.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
@@ -12,7 +12,7 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { nextRotationMs, type RotationSchedule } from "../rotation-schedule.ts";
 import { changeBindPassword, type PasswordSchema, withinTime } from "./password.ts";
 import { type SearchedDirectory, withSomeServer } from "./server.ts";
-import type { DirectorySettings } from "./settings.ts";
+import { type DirectorySettings, serversOf } from "./settings.ts";
 
 const BIND = "bind";
 /** All LDAP work shares one queue. */
@@ -35,11 +35,12 @@ export function bindCredential<M extends DirectoryMount>(readConfig: ReadConfig)
     name: BIND,
     isOwnLogin: true,
     describedAt: () => ["config"],
-    async apply({ egress }, _name, { next, current, previous }, externalCall) {
+    async apply({ egress }, _name, credential, externalCall) {
+      const { next, current } = credential;
       const { directory } = readConfig(externalCall.cachedStorage) ?? {};
       if (!next || !directory)
         throw new RejectedCallError("refused", "the directory is no longer configured");
-      const passwords = valuesOf({ next, current, previous }, directory);
+      const passwords = valuesOf(credential, directory);
       const change = { passwords, next: textOf(next), timeMs: externalCall.remainingMs() };
       const outcome = await orRejected(changeBindPassword(egress, directory, change));
       return isRotating({ current, next }) ? outcome : undefined;
@@ -116,6 +117,7 @@ export function rotateBindPath<M extends DirectoryMount>(
 export function keepBindPassword(
   { credentials }: Pick<WriteCall, "credentials">,
   { directory }: DirectoryConfig,
+  before: DirectoryConfig | undefined,
   given: string | undefined,
 ): void {
   const isKnown = credentials.find(BIND, BIND) !== undefined;
@@ -123,9 +125,16 @@ export function keepBindPassword(
     credentials.delete(BIND, BIND);
     return;
   }
-  if (given !== undefined || !isKnown)
-    credentials.put(BIND, BIND, { connection: DIRECTORY, value: Secret.ofText(directory.bindpass) });
+  if (given !== undefined || !isKnown) {
+    const login = before && { before: targetOf(before.directory), after: targetOf(directory) };
+    const value = Secret.ofText(directory.bindpass);
+    credentials.put(BIND, BIND, { connection: DIRECTORY, value, ...(login && { login }) });
+  }
   credentials.reschedule(BIND, BIND);
+}
+
+function targetOf(directory: DirectorySettings): LoginTarget {
+  return { account: directory.binddn, servers: serversOf(directory) };
 }
 
 /** The settings, with the passwords that may be valid. */
@@ -140,12 +149,10 @@ export function withBindPasswords(
   };
 }
 
-type Values = Pick<Credential, "current" | "next" | "previous">;
-
 /** The configured password is current until a rotation completes. An interrupted one may have applied. */
-function valuesOf(credential: Values | undefined, { bindpass }: DirectorySettings): string[] {
-  const { current, next, previous } = credential ?? {};
-  const others = [next, previous].flatMap((password) => (password ? textOf(password) : []));
+function valuesOf(credential: Credential | undefined, { bindpass }: DirectorySettings): string[] {
+  const { current, next, previous, retained = [] } = credential ?? {};
+  const others = [next, previous, ...retained].flatMap((password) => (password ? textOf(password) : []));
   return [...new Set([current ? textOf(current) : bindpass, ...others])];
 }
 

@@ -122,7 +122,8 @@ export function addressesOf({ url }: DirectorySettings): string[] {
   return itemsIn(url);
 }
 
-function serversOf(directory: DirectorySettings): string[] {
+/** All that receive the bind password. */
+export function serversOf(directory: DirectorySettings): string[] {
   const { rotation_url: other } = directory;
   return [...addressesOf(directory), ...(other === "" ? [] : [other])];
 }

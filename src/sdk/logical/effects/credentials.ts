@@ -18,14 +18,24 @@ export interface Credential extends Connection {
   readonly isRetrying?: boolean;
   /** For a server that was restored or failed over to a stale replica. */
   readonly previous: Secret | undefined;
+  /** The passwords from before an operator wrote `current`, which may be wrong. */
+  readonly retained?: readonly Secret[];
   /** 0: never. */
   readonly changedAtWallMs: number;
   /** The next automatic rotation. Undefined: never. */
   readonly nextChangeWallMs: number | undefined;
 }
 
+/** Whose password a value is, and where it may be sent. */
+export interface LoginTarget {
+  readonly account: string;
+  readonly servers: readonly string[];
+}
+
 export interface CredentialInForce extends Connection {
   readonly value: Secret;
+  /** The settings before and after an operator's write. With them, rotated passwords are retained. */
+  readonly login?: { readonly before: LoginTarget; readonly after: LoginTarget };
   /** Default: now. */
   readonly changedAtWallMs?: number;
 }
@@ -34,8 +44,8 @@ export interface CredentialInForce extends Connection {
 export interface ReadCredentials {
   find(kind: string, name: string): Credential | undefined;
   /**
-   * Call after a login that may have needed the previous password. If `accepted` is that one, the core
-   * reports it and sets the current one again. Absent: the data is read-only.
+   * Call after a login that may have needed a previous password. If `accepted` is one, the core reports
+   * it, and leaves the account as it is. Absent: the data is read-only.
    */
   reportLogin?(kind: string, name: string, accepted: string): void;
 }
@@ -64,6 +74,6 @@ export interface Credentials extends ReadCredentials {
 }
 
 /** The passwords that an engine tries, in order, until the server accepts one. */
-export function valuesToTry({ next, current, previous }: Credential): Secret[] {
-  return [next, current, previous].filter((value) => value !== undefined);
+export function valuesToTry({ next, current, previous, retained = [] }: Credential): Secret[] {
+  return [next, current, previous, ...retained].filter((value) => value !== undefined);
 }

@@ -108,6 +108,27 @@ describe("sessions in MariaDB", { skip: mariadbMissing() }, () => {
     );
   });
 
+  for (const [username, user, rotation_statements] of [
+    ["twin1", "manager", ""],
+    ["twin2", "manager", "ALTER USER 'twin2'@'%' IDENTIFIED BY '{{password}}'"],
+    ["twin3", "admin", `EXECUTE IMMEDIATE "ALTER USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'"`],
+  ] as const)
+    test(`a static role serves the password of the account that changes with "${rotation_statements}"`, async () => {
+      for (const host of ["%", "127.0.0.1"])
+        await server.query(`CREATE USER ${username}@'${host}' IDENTIFIED BY 'known'`);
+      await withLease(server, { role: { creation_statements: CREATE }, user }, async ({ core }) => {
+        const role = { db_name: "db", username, rotation_period: "1h", rotation_statements };
+        await core.post("database/static-roles/twin", {
+          ...role,
+          password: "known",
+          skip_import_rotation: true,
+        });
+        assert.equal((await skippingPauses(core, core.post("database/rotate-role/twin"))).status, 204);
+        await server.query(`DROP USER ${username}@'127.0.0.1'`);
+        await server.query("SELECT 1", (await core.get("database/static-creds/twin")).data);
+      });
+    });
+
   for (const [user, root_rotation_statements, status] of [
     ["lagging", "", 200],
     ["ineffective", "DO 1", 409],

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isAccount, isKept } from "#engines/database/accounts/statement-intent.ts";
+import { isAccount, keepsLogin } from "#engines/database/accounts/statement-intent.ts";
 import { syntaxOf } from "#engines/database/statements/sql-syntaxes.ts";
 
-const USERNAME = "v-root-reader-8fKq2LmZx7Tn4Wb9Rc1D-1767225600";
 const SOME = "REVOKE INSERT ON app FROM '{{name}}';";
 const ALL = "REVOKE ALL ON app FROM '{{name}}';";
 
@@ -28,7 +27,7 @@ for (const [database, revocation, outcome] of [
   ["postgresql", `${ALL} SELECT 'unclosed`, "locked"],
 ] as const) {
   test(`an account of ${database} is ${outcome} after ${JSON.stringify(revocation)}`, () => {
-    assert.equal(isKept(USERNAME, role(database, revocation)) ? "kept" : "locked", outcome);
+    assert.equal(keepsLogin(role(database, revocation)) ? "kept" : "locked", outcome);
   });
 }
 

@@ -110,11 +110,16 @@ export class MongodbSession implements Session {
     }
   }
 
-  async setCredential({ username, credential }: CredentialUpdate, remainingMs: number): Promise<void> {
+  async setCredential(
+    { username, credential }: CredentialUpdate,
+    remainingMs: number,
+  ): Promise<"verified" | undefined> {
     const secret = passwordOf(credential, "mongodb");
     const command = { updateUser: username, pwd: secret };
     const database = await this.#databaseOf(username);
     await this.#change({ database, command, field: "username", secret }, remainingMs);
+    // A login would reach a user of the same name in Coffer's own database.
+    return database === this.#accounts.ownDatabase ? undefined : "verified";
   }
 
   /** Accounts have no expiration time in MongoDB. */

@@ -21,6 +21,20 @@ export function createdHosts(creation: readonly string[]): string[] | undefined 
   return hosts.length === 0 || isIndirect ? undefined : hosts;
 }
 
+/** The hosts of the accounts that a rotation is certain to change. Empty: the statements do not show them. */
+export function rotatedHosts(username: string, statements: readonly string[]): string[] {
+  if (statements.length === 0) return ["%"];
+  if (/\bIF EXISTS\b/i.test(codeOf(statements))) return [];
+  const hosts = namedHosts(
+    statements.map((statement) => statement.replaceAll(`'${username}'`, "'{{name}}'")),
+  );
+  return hosts.map((host) => host.toLowerCase());
+}
+
+export function skipsBinaryLog(statements: readonly string[]): boolean {
+  return /\bsql_log_bin ?:?= ?(?:0|OFF|FALSE)\b/i.test(codeOf(statements));
+}
+
 export function dropsUser(statements: readonly string[]): boolean {
   return /\bDROP USER\b/i.test(codeOf(statements));
 }

@@ -1,25 +1,28 @@
 // Accounts of MySQL and MariaDB. These servers commit each statement about an account separately.
-import type { Connection, QueryError, RowDataPacket } from "mysql2/promise";
+import type { Connection, QueryError, ResultSetHeader, RowDataPacket } from "mysql2/promise";
 import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
-import { fillEach } from "../../statements/fill-statement.ts";
+import { fillEach, fillStatement } from "../../statements/fill-statement.ts";
 import { MYSQL } from "../../statements/sql-syntaxes.ts";
 import { type AccountOrigin, type CredentialUpdate, unknownOutcome, withoutSecrets } from "../plugin.ts";
 import { StatementSession } from "../statement-session.ts";
-import { dropsUser, namedHosts } from "./account-hosts.ts";
+import { dropsUser, namedHosts, rotatedHosts, skipsBinaryLog } from "./account-hosts.ts";
 
 const SET_PASSWORD = "ALTER USER '{{username}}'@'%' IDENTIFIED BY '{{password}}'";
 const SET_PASSWORD_AT_HOST = "ALTER USER '{{username}}'@'{{host}}' IDENTIFIED BY '{{password}}'";
 const USUAL = { syntax: MYSQL, setPassword: [SET_PASSWORD] };
 const REVOCATION = "revocation_statements";
 const REVOKE = "REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'{{host}}'";
-const LOCK = "ALTER USER '{{name}}'@'{{host}}' ACCOUNT LOCK";
+/** A replica that lacks the account would stop at a statement without IF EXISTS. */
+const LOCK = "ALTER USER IF EXISTS '{{name}}'@'{{host}}' ACCOUNT LOCK";
 const REVOKE_ROLE = "REVOKE '{{role}}'@'{{role_host}}' FROM '{{name}}'@'{{host}}'";
 const GRANTED_ROLES = "SELECT from_user AS role, from_host AS host FROM mysql.role_edges WHERE to_user = ?";
 /** Without access to that table, Coffer can have granted only its own roles. */
 const OWN_ROLES = "SELECT role_name AS role, role_host AS host FROM information_schema.applicable_roles";
 const DROP = "DROP USER '{{name}}'@'{{host}}'";
+const PASSWORD_HASHES =
+  "SELECT HEX(authentication_string) AS hash FROM mysql.user WHERE user = ? ORDER BY host";
 const CANNOT_USER = 1396;
 const CANNOT_REVOKE_ALL = 1269;
 /** MySQL 8 and later do not drop the definer of a view, routine or trigger. */
@@ -64,12 +67,28 @@ export class MysqlSession extends StatementSession {
    * Coffer's own user may also exist at a specific host, which the server prefers. The account at `%` must
    * change too: other nodes may log in with it, and it has the same password.
    */
-  override async setCredential(change: CredentialUpdate): Promise<void> {
+  override async setCredential(change: CredentialUpdate): Promise<"verified" | undefined> {
     const { username, credential, statements } = change;
+    const before = await this.#passwordHashes(username);
     const host = statements.length === 0 ? await this.#ownHost(username) : undefined;
-    if (host === undefined || host === "%") return super.setCredential(change);
-    const values = { ...this.valuesOf(username, credential), host };
-    await this.run("rotation_statements", [SET_PASSWORD, SET_PASSWORD_AT_HOST], values);
+    if (host === undefined || host === "%") await super.setCredential(change);
+    else {
+      const values = { ...this.valuesOf(username, credential), host };
+      await this.run("rotation_statements", [SET_PASSWORD, SET_PASSWORD_AT_HOST], values);
+    }
+    const after = before.length > 1 ? await this.#passwordHashes(username) : [];
+    return after.some((hash, at) => hash !== before[at]) ? "verified" : undefined;
+  }
+
+  /** Empty if they are not visible. Never rejects, since a rotation does not depend on them. */
+  async #passwordHashes(username: string): Promise<string[]> {
+    const rows = await this.#visibleRows(PASSWORD_HASHES, username).catch(() => []);
+    return rows.map(({ hash }) => String(hash));
+  }
+
+  async isOtherAccount(username: string, statements: readonly string[]): Promise<boolean> {
+    const hosts = rotatedHosts(username, statements);
+    return hosts.length > 0 && !hosts.includes((await this.#ownHost(username)) ?? "");
   }
 
   /** @returns undefined if this session has logged in as another user */
@@ -112,12 +131,39 @@ export class MysqlSession extends StatementSession {
     }
   }
 
-  /** Servers before MySQL 5.7.6 and MariaDB 10.4.2 reject the statement. */
+  /** Servers before MySQL 5.7.8 and MariaDB 10.4.2 reject the statement. */
   override async lock(name: string, origin: AccountOrigin = {}): Promise<boolean> {
-    let isLocked = false;
-    for (const host of await this.#hostsOf(name, candidateHosts(origin)))
-      if (await isAccepted(this.run(REVOCATION, [LOCK], { name, host }))) isLocked = true;
-    return isLocked;
+    // On a replica, even a harmless entry in the binary log is a transaction that its primary lacks.
+    const isLogPaused = skipsBinaryLog(origin.revocation ?? []) && (await this.#pauseBinaryLog());
+    try {
+      let isLocked = false;
+      for (const host of await this.#hostsOf(name, candidateHosts(origin), origin))
+        if (await this.#lockAt(name, host)) isLocked = true;
+      return isLocked;
+    } finally {
+      if (isLogPaused) await this.#connection.query("SET SESSION sql_log_bin = 1");
+    }
+  }
+
+  /** @returns whether it was on, and is now off */
+  async #pauseBinaryLog(): Promise<boolean> {
+    const [[row]] = await this.#connection.query<RowDataPacket[]>("SELECT @@sql_log_bin + 0 AS logs");
+    return (
+      Number(row?.logs) === 1 && isAccepted(this.execute(REVOCATION, ["SET SESSION sql_log_bin = 0"], ""))
+    );
+  }
+
+  async #lockAt(name: string, host: string): Promise<boolean> {
+    const statement = fillStatement(LOCK, { name, host }, MYSQL);
+    try {
+      // The server reports a missing account with a warning.
+      return (
+        (await this.#send(statement, { field: REVOCATION, secret: "", isFirst: true })).warningStatus === 0
+      );
+    } catch (error) {
+      if (error instanceof RejectedCallError) return false;
+      throw error;
+    }
   }
 
   override async drop(
@@ -139,7 +185,7 @@ export class MysqlSession extends StatementSession {
   async #restrict(name: string, origin: AccountOrigin): Promise<void> {
     const granted = await this.#visibleRows(GRANTED_ROLES, name);
     const roles = granted.length > 0 ? granted : await this.#visibleRows(OWN_ROLES, name);
-    for (const host of await this.#hostsOf(name, candidateHosts(origin))) {
+    for (const host of await this.#hostsOf(name, candidateHosts(origin), origin)) {
       await isAccepted(this.run(REVOCATION, [REVOKE], { name, host }));
       for (const row of roles) {
         const values = { name, host, role: String(row.role), role_host: String(row.host) };
@@ -152,8 +198,9 @@ export class MysqlSession extends StatementSession {
   async #drop(
     username: string,
     statements: readonly string[],
-    { scopes: hosts, creation = [] }: AccountOrigin,
+    origin: AccountOrigin,
   ): Promise<"absent" | undefined> {
+    const { scopes: hosts, creation = [] } = origin;
     const named = hosts ?? namedHosts([...creation, ...statements]);
     if (statements.length > 0 && named.length === 0) return super.drop(username, statements);
     let succeeded = statements.length > 0;
@@ -162,7 +209,7 @@ export class MysqlSession extends StatementSession {
     // A role may only lock its accounts. One that drops them may have missed a host.
     if (succeeded && !dropsUser(statements)) return undefined;
     const candidates = hosts ?? [...named, "%"];
-    if ((await this.#dropAt(username, candidates)) || succeeded) return undefined;
+    if ((await this.#dropAt(username, candidates, origin)) || succeeded) return undefined;
     const mayExist = (await this.#find(username)) ?? hosts === undefined;
     if (!mayExist) return "absent";
     throw new RejectedCallError(
@@ -171,18 +218,24 @@ export class MysqlSession extends StatementSession {
     );
   }
 
-  async #hostsOf(name: string, hosts: readonly string[]): Promise<ReadonlySet<string>> {
-    // A name without a random part may belong to another user at another host.
-    const listed = isGeneratedName(name)
+  async #hostsOf(
+    name: string,
+    hosts: readonly string[],
+    origin: AccountOrigin,
+  ): Promise<ReadonlySet<string>> {
+    // A name without a random part may belong to another user at another host. Only if the statements hide
+    // the hosts does the default format count too, so that names with a timestamp can still be dropped.
+    const isOwn = origin.isRandom || (origin.scopes === undefined && isGeneratedName(name));
+    const listed = isOwn
       ? await this.#visibleRows("SELECT host AS host FROM mysql.user WHERE user = ?", name)
       : [];
     return new Set([...hosts, ...listed.map((row) => String(row.host))]);
   }
 
   /** @returns whether an account was dropped */
-  async #dropAt(name: string, hosts: readonly string[]): Promise<boolean> {
+  async #dropAt(name: string, hosts: readonly string[], origin: AccountOrigin): Promise<boolean> {
     let isDropped = false;
-    for (const host of await this.#hostsOf(name, hosts)) {
+    for (const host of await this.#hostsOf(name, hosts, origin)) {
       // Open sessions outlive their account, and servers that cannot lock it may not drop it either.
       await isAccepted(this.run(REVOCATION, [REVOKE], { name, host }));
       if (await foundAccount(this.run(REVOCATION, [DROP], { name, host }))) isDropped = true;
@@ -191,18 +244,27 @@ export class MysqlSession extends StatementSession {
   }
 
   protected async execute(field: string, statements: readonly string[], secret: string): Promise<void> {
-    for (const [at, statement] of statements.entries()) {
-      try {
-        await this.#connection.query(statement);
-      } catch (error) {
-        const rejection = rejectionOf(error, { field, secret, isFirst: at === 0 });
-        // Nothing was executed, and no account can be changed now.
-        throw at === 0 && isReplica(error)
-          ? new EgressError("busy", rejection.message, { cause: error })
-          : rejection;
-      }
+    for (const [at, statement] of statements.entries())
+      await this.#send(statement, { field, secret, isFirst: at === 0 });
+  }
+
+  async #send(statement: string, place: StatementPlace): Promise<ResultSetHeader> {
+    try {
+      return (await this.#connection.query<ResultSetHeader>(statement))[0];
+    } catch (error) {
+      const rejection = rejectionOf(error, place);
+      // Nothing was executed, and no account can be changed now.
+      throw place.isFirst && isReplica(error)
+        ? new EgressError("busy", rejection.message, { cause: error })
+        : rejection;
     }
   }
+}
+
+interface StatementPlace {
+  readonly field: string;
+  readonly secret: string;
+  readonly isFirst: boolean;
 }
 
 function candidateHosts({ scopes, creation = [], revocation = [] }: AccountOrigin): readonly string[] {
@@ -235,10 +297,7 @@ function isReplica(error: unknown): boolean {
   return PREVENTED.includes(errno) && message.includes("read-only");
 }
 
-function rejectionOf(
-  error: unknown,
-  { field, secret, isFirst }: { field: string; secret: string; isFirst: boolean },
-): Error {
+function rejectionOf(error: unknown, { field, secret, isFirst }: StatementPlace): Error {
   const { errno = 0, sqlState, message = "" } = error as Partial<QueryError & { sqlState: string }>;
   if (sqlState === undefined) return error as Error;
   const report = `${field}: the database reports: ${withoutSecrets(message, [secret])} (${errno})`;

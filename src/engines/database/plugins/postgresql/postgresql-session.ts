@@ -7,6 +7,7 @@ import { EgressError } from "#sdk/logical/egress.ts";
 import { fillEach, type StatementValues } from "../../statements/fill-statement.ts";
 import { POSTGRESQL } from "../../statements/sql-syntaxes.ts";
 import {
+  type AccountOrigin,
   type CredentialUpdate,
   type CredentialValues,
   type Extension,
@@ -124,6 +125,7 @@ function timeoutOf(remainingMs: number): number {
 const SET_PASSWORD = [`ALTER ROLE "{{username}}" WITH PASSWORD '{{password}}'`];
 const EXTEND = [`ALTER ROLE "{{username}}" VALID UNTIL '{{expiration}}'`];
 const LOCK = [`ALTER ROLE "{{username}}" NOLOGIN`];
+const REMOVE_PASSWORD = [`ALTER ROLE "{{username}}" PASSWORD NULL`];
 /** Reserved for locking an account, however long its revocation statements take. */
 const LOCK_ACCOUNT_MS = 5000;
 /** No account can be changed now: the server has become a standby, or has no memory or disk left. */
@@ -180,7 +182,12 @@ export class PostgresqlSession implements Session {
     return rows[0]?.standby === true || rows[0]?.pid !== processID;
   }
 
-  async drop(username: string, statements: readonly string[], remainingMs: number): Promise<void> {
+  async drop(
+    username: string,
+    statements: readonly string[],
+    remainingMs: number,
+    origin: AccountOrigin = {},
+  ): Promise<void> {
     const field = "revocation_statements";
     const change =
       statements.length > 0
@@ -194,7 +201,8 @@ export class PostgresqlSession implements Session {
         // If a standby serves reads, only the attempt shows that the account is already gone.
         if ((await this.exists(username)) !== true) return this.#dropRest(username, change, remainingMs);
       }
-      if (error instanceof RejectedCallError) await this.#restrict(username);
+      if (error instanceof RejectedCallError && (!origin.staysUsable || isUndroppable(error)))
+        await this.#restrict(username);
       throw error;
     }
   }
@@ -219,21 +227,25 @@ export class PostgresqlSession implements Session {
   async #restrict(username: string): Promise<void> {
     try {
       await this.#client.query("ROLLBACK");
-      if (!(await this.lock(username))) return;
+      const rights = await grantsOf(this.#client, username);
+      // Restricts open sessions, one of which may have caused the rejection.
+      await this.#run({ field: "", statements: rights, values: {} }, LOCK_ACCOUNT_MS);
     } catch {
-      return;
+      // The caller reports why the account was not dropped.
     }
-    const rights = await grantsOf(this.#client, username);
-    // Restricts open sessions, one of which may have caused the rejection.
-    await this.#run({ field: "", statements: rights, values: {} }, LOCK_ACCOUNT_MS).catch(() => {});
   }
 
-  async lock(username: string): Promise<boolean> {
+  lock(username: string): Promise<boolean> {
+    return this.#denyLogins(username, LOCK);
+  }
+
+  removePassword(username: string): Promise<boolean> {
+    return this.#denyLogins(username, REMOVE_PASSWORD);
+  }
+
+  async #denyLogins(username: string, statements: readonly string[]): Promise<boolean> {
     try {
-      await this.#run(
-        { field: "revocation_statements", statements: LOCK, values: { username } },
-        LOCK_ACCOUNT_MS,
-      );
+      await this.#run({ field: "revocation_statements", statements, values: { username } }, LOCK_ACCOUNT_MS);
       return true;
     } catch (error) {
       if (error instanceof EgressError && error.failure === "busy") throw error;
@@ -283,6 +295,10 @@ interface Change {
   readonly statements: readonly string[];
   readonly values: StatementValues;
   readonly secret?: CredentialValues;
+}
+
+function isUndroppable({ cause }: RejectedCallError): boolean {
+  return (cause as Partial<DatabaseError> | undefined)?.code === DEPENDENT_OBJECTS;
 }
 
 function lacksRole(error: unknown, username: string): boolean {

@@ -1,0 +1,145 @@
+// Which accounts a revocation locks, and that a lock breaks neither a later lease nor a replica.
+import assert from "node:assert/strict";
+import { after, before, describe, test } from "node:test";
+import { withLease } from "#test/databases/database-lease.ts";
+import { Mariadb, mariadbMissing } from "#test/databases/mariadb.ts";
+import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
+
+type Server = Mariadb | Postgresql;
+type Login = { username: string; password: string };
+
+const FAILING = "CALL shop.missing('{{name}}')";
+
+const logsIn = (server: Server, login: Login): Promise<boolean> =>
+  server.query("SELECT 1", login).then(Boolean, () => false);
+
+const named = ({ port, config }: Server, username_template: string) => ({
+  port,
+  config: { ...config, username_template },
+});
+
+interface Statements {
+  /** Creates the account if necessary, and sets its password. */
+  readonly creation_statements: string;
+  /** Removes its access, but not the account. */
+  readonly revocation_statements: string;
+}
+
+function testLocks(server: () => Server, permanent: Statements): void {
+  for (const template of [
+    "v_{{.DisplayName}}_readonly",
+    '{{printf "v_truncated%s" (random 8) | truncate 11}}',
+  ])
+    test(`the second lease of ${template} works`, async () => {
+      await withLease(named(server(), template), { role: permanent }, async ({ core, revoke }) => {
+        assert.equal(await revoke(), "revoked");
+        assert.ok(await logsIn(server(), (await core.get("database/creds/app")).data));
+      });
+    });
+
+  test("a permanent account works again after its statements have failed", async () => {
+    const role = { ...permanent, revocation_statements: FAILING };
+    await withLease(named(server(), "v_failing_readonly"), { role }, async ({ core, revoke }) => {
+      assert.match(await revoke(), /missing/);
+      await core.post("database/roles/app", permanent);
+      assert.equal(await revoke(), "revoked");
+      assert.ok(await logsIn(server(), (await core.get("database/creds/app")).data));
+    });
+  });
+
+  for (const [template, lock_on_revocation, isLocked] of [
+    ["{{.DisplayName | truncate 8}}-{{random 12}}", "", true],
+    ["u{{uuid | truncate 18}}", "auto", true],
+    ["n{{random 12}}", "never", false],
+    ["always", "always", true],
+  ] as const)
+    test(`${template} is ${isLocked ? "locked" : "usable"} after a failure with lock_on_revocation=${lock_on_revocation}`, async () => {
+      const role = { ...permanent, revocation_statements: FAILING, lock_on_revocation };
+      await withLease(named(server(), template), { role }, async ({ core, login, revoke }) => {
+        // The lease has recorded what the template and the role were.
+        await core.post("database/config/db", { username_template: "fixed" });
+        await core.delete("database/roles/app");
+        assert.equal(/the account is locked/.test(await revoke()), isLocked);
+        assert.equal(await logsIn(server(), login), !isLocked);
+      });
+    });
+}
+
+describe("locks in PostgreSQL", { skip: postgresqlMissing() }, () => {
+  const permanent = {
+    creation_statements: `DO $$ BEGIN CREATE ROLE "{{name}}" LOGIN; EXCEPTION WHEN duplicate_object THEN END $$;
+      ALTER ROLE "{{name}}" PASSWORD '{{password}}'`,
+    revocation_statements: 'ALTER ROLE "{{name}}" PASSWORD NULL',
+  };
+  let server: Postgresql;
+  before(async () => {
+    server = await Postgresql.start();
+    await server.query("CREATE SCHEMA shop");
+  });
+  after(() => server[Symbol.asyncDispose]());
+
+  testLocks(() => server, permanent);
+
+  test("a permanent account that cannot be dropped loses only its password", async () => {
+    const role = { creation_statements: permanent.creation_statements };
+    await withLease(named(server, "owner"), { role }, async ({ core, login, revoke }) => {
+      await server.query("CREATE TABLE owned (); ALTER TABLE owned OWNER TO owner");
+      assert.match(await revoke(), /the account's password is removed$/);
+      assert.equal(await logsIn(server, login), false);
+      await server.query("ALTER ROLE owner PASSWORD 'later'");
+      assert.ok(await logsIn(server, { username: "owner", password: "later" }));
+      const { errors } = await core.post("database/roles/app", { lock_on_revocation: "true" });
+      assert.deepEqual(errors, ['lock_on_revocation: expected "auto", "always" or "never"']);
+    });
+  });
+});
+
+describe("locks in MariaDB", { skip: mariadbMissing() }, () => {
+  const CREATE = "CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'";
+  let server: Mariadb;
+  before(async () => {
+    server = await Mariadb.start("--log-bin=changes", "--server-id=1");
+    await server.query("CREATE DATABASE shop");
+  });
+  after(() => server[Symbol.asyncDispose]());
+
+  testLocks(() => server, {
+    creation_statements: `CREATE USER IF NOT EXISTS '{{name}}'@'%';
+      ALTER USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'`,
+    revocation_statements: "REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'%'",
+  });
+
+  const logged = async (name: string): Promise<string[]> =>
+    (await server.query("SHOW BINLOG EVENTS"))
+      .map(({ Info }) => String(Info))
+      .filter((one) => one.includes(name));
+
+  test("a role that skips the binary log writes no lock to it", async () => {
+    const role = {
+      creation_statements: `SET sql_log_bin = 0; ${CREATE}`,
+      revocation_statements: "SET sql_log_bin = 0; DROP USER '{{name}}'@'%'",
+    };
+    await withLease(server, { role }, async ({ core, login, revoke }) => {
+      await core.post("database/reset/db");
+      assert.deepEqual([await revoke(), await logged(login.username)], ["revoked", []]);
+    });
+  });
+
+  test("a replica that lacks the account can apply its lock", async () => {
+    await server.query(
+      "CREATE PROCEDURE shop.unlogged(statement text) BEGIN SET sql_log_bin = 0; EXECUTE IMMEDIATE statement; END",
+    );
+    const role = {
+      creation_statements: `SET sql_log_bin = 0; ${CREATE}`,
+      revocation_statements: "CALL shop.unlogged(CONCAT('DROP USER ', QUOTE('{{name}}')))",
+    };
+    await withLease(server, { role }, async ({ core, login, revoke }) => {
+      await core.post("database/reset/db");
+      assert.equal(await revoke(), "revoked");
+      const [lock = ""] = await logged(login.username);
+      assert.match(lock, /ACCOUNT LOCK/);
+      // This server no longer has the account either.
+      await server.query(lock);
+    });
+  });
+});
