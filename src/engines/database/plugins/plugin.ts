@@ -90,7 +90,7 @@ export interface Session {
     change: CredentialUpdate,
     remainingMs: number,
   ): Promise<void> | Promise<"verified" | undefined>;
-  /** Whether a rotation of this name with these statements is known to skip the account that has logged in. */
+  /** Whether a rotation with these statements is known to skip the account that has logged in. */
   isOtherAccount?(username: string, statements: readonly string[]): Promise<boolean>;
   extend(extension: Extension, remainingMs: number): Promise<void>;
 }

@@ -18,12 +18,12 @@ const named = ({ port, config }: Server, username_template: string) => ({
   config: { ...config, username_template },
 });
 
-interface Statements {
+type Statements = {
   /** Creates the account if necessary, and sets its password. */
   readonly creation_statements: string;
   /** Removes its access, but not the account. */
   readonly revocation_statements: string;
-}
+};
 
 function testLocks(server: () => Server, permanent: Statements): void {
   for (const template of [
