@@ -12,7 +12,7 @@ import type { Architecture } from "../runtime-packages.ts";
 
 const run = promisify(execFile);
 const MODULES = join(import.meta.dirname, "../../../node_modules");
-const PATCHES = ["verify-tables.patch", "wait-for-space.patch"].map((name) =>
+const PATCHES = ["verify-tables.patch", "wait-for-space.patch", "keep-cache.patch"].map((name) =>
   join(import.meta.dirname, name),
 );
 const LEVELDB = "deps/leveldb/leveldb-1.20";

@@ -14,7 +14,7 @@ export type Setback = "unsent" | "declined" | "lost";
  * which they might retry a write.
  */
 export const ELECTION_WAIT_MS = 10_000;
-/** The request itself may be what stops the leaders. */
+/** For a connection or a leadership that keeps breaking. resend-guard.ts counts lost nodes. */
 const MAX_RESENDS = 2;
 
 export class LeaderWait {

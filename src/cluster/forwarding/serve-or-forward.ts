@@ -1,5 +1,6 @@
 // Serves a request locally if this node leads or can serve the read, and otherwise forwards it to the leader.
-// Without a leader it waits for the election. A request that was certainly not executed is resent.
+// Without a leader it waits for the election. A request that was certainly not executed is resent,
+// unless it may have ended a node.
 
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import { type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
@@ -10,6 +11,7 @@ import type { Request } from "#sdk/logical/request.ts";
 import { failureAfter, InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
 import { ELECTION_WAIT_MS, LeaderWait, type Setback } from "./leader-wait.ts";
 import { ForwardError, Redirection, RelayedResponse } from "./outcome.ts";
+import { ResendGuard, type ResendGuardOptions } from "./resend-guard.ts";
 
 export interface Leader {
   /** Raft ID. */
@@ -22,7 +24,7 @@ export interface Leader {
   readonly isGuess?: boolean;
 }
 
-export interface ServeOrForwardOptions<Served> {
+export interface ServeOrForwardOptions<Served> extends ResendGuardOptions {
   readonly isLeading: () => boolean;
   readonly isSealed: () => boolean;
   /** The node is stopping, and must respond before its connections are closed. */
@@ -74,7 +76,8 @@ export class ServeOrForward<Served> {
     return orElse<Served | RelayedResponse | Redirection>(
       () => serve(request),
       (error) => {
-        if (error instanceof InterruptedAfterUse) return this.#resume(request, error);
+        if (error instanceof InterruptedAfterUse)
+          return this.#resume(request, error, new ResendGuard(this.#options));
         if (this.#isFinal(request, error)) throw error;
         return this.#elsewhere(request);
       },
@@ -85,18 +88,23 @@ export class ServeOrForward<Served> {
     const { leader, readHere } = this.#options;
     if (this.#outageUntilMs > 0 && leader()) this.#outageUntilMs = Number.NEGATIVE_INFINITY;
     const read = readHere?.(request);
+    const guard = new ResendGuard(this.#options);
     try {
-      return (read && (await read)) ?? (await this.#atLeader(request));
+      return (read && (await read)) ?? (await this.#atLeader(request, guard));
     } catch (error) {
-      if (error instanceof InterruptedAfterUse) return await this.#resume(request, error);
+      if (error instanceof InterruptedAfterUse) return await this.#resume(request, error, guard);
       throw error;
     }
   }
 
   /** The request has had an effect, so the client must not be told to repeat it, here or elsewhere. */
-  async #resume(request: Request, interruption: InterruptedAfterUse): Promise<Served | RelayedResponse> {
+  async #resume(
+    request: Request,
+    interruption: InterruptedAfterUse,
+    guard: ResendGuard,
+  ): Promise<Served | RelayedResponse> {
     if (wantsRedirect(request)) throw interruption;
-    const outcome = await this.#atLeader({ ...request, consumedUse: interruption.use }).catch(
+    const outcome = await this.#atLeader({ ...request, consumedUse: interruption.use }, guard).catch(
       (error: unknown) => {
         throw failureAfter("earlier-token-use", error);
       },
@@ -106,7 +114,7 @@ export class ServeOrForward<Served> {
     return outcome;
   }
 
-  async #atLeader(request: Request): Promise<Served | RelayedResponse | Redirection> {
+  async #atLeader(request: Request, guard: ResendGuard): Promise<Served | RelayedResponse | Redirection> {
     const { clock, leader, isSealed } = this.#options;
     const waitMs = this.#options.leaderWaitMs?.() ?? LEADER_WAIT_MS;
     const wait = new LeaderWait(waitMs, clock.monotonicMs(), leader()?.id);
@@ -114,8 +122,10 @@ export class ServeOrForward<Served> {
       // A sealed node can neither serve nor prove to the leader that it is a member.
       if (isSealed()) throw new VaultError("sealed", "Vault is sealed");
       requireAwaited(request);
-      const response = await this.#attempt(request);
+      guard.requireHarmless();
+      const response = await this.#attempt(request, guard);
       if (!isSetback(response)) return response;
+      guard.requireHarmless();
       const stale = await this.#options.withoutLeader?.(request);
       if (stale !== undefined) return stale;
       // Redirect only if the leader did not change during the wait.
@@ -154,14 +164,18 @@ export class ServeOrForward<Served> {
     return redirectTo(leader);
   }
 
-  async #attempt(request: Request): Promise<Served | RelayedResponse | Redirection | Setback> {
+  async #attempt(
+    request: Request,
+    guard: ResendGuard,
+  ): Promise<Served | RelayedResponse | Redirection | Setback> {
     const { isLeading, leader, serve, forward } = this.#options;
     const isHere = isLeading();
     const there = leader();
     try {
       if (isHere) return await serve(request);
-      if (there === undefined) return (await this.#offer(request)) ?? "unsent";
-      if (!there.isRedirectOnly && !wantsRedirect(request)) return await forward(there, request);
+      if (there === undefined) return (await this.#offer(request, guard)) ?? "unsent";
+      if (!there.isRedirectOnly && !wantsRedirect(request))
+        return await guard.attempt(there.id, () => forward(there, request));
       const redirection = redirectTo(there);
       requireRepeatable(request, there);
       return redirection;
@@ -173,12 +187,12 @@ export class ServeOrForward<Served> {
     }
   }
 
-  async #offer(request: Request): Promise<Served | RelayedResponse | undefined> {
+  async #offer(request: Request, guard: ResendGuard): Promise<Served | RelayedResponse | undefined> {
     const { guess, forward, whyNobodyLeads } = this.#options;
     const member = guess?.current();
     if (member === undefined || wantsRedirect(request) || whyNobodyLeads?.() !== undefined) return undefined;
     try {
-      return await forward({ ...member, isGuess: true }, request);
+      return await guard.attempt(member.id, () => forward({ ...member, isGuess: true }, request));
     } catch (error) {
       if (isUnexecuted(error)) guess?.failed(member.id);
       throw error;

@@ -44,6 +44,7 @@ const COUNTERS = {
   "coffer.audit_device_entries": "Audit entries by device and outcome",
   "coffer.log_lines": "Log lines by level",
   "coffer.monitor_dropped_lines": "Log lines that sys/monitor skipped for slow clients",
+  "coffer.forward_not_resent": "Requests that were not resent because they may have ended a node, by reason",
   "coffer.stale_reads": "Reads of data that no leader has confirmed, by outcome",
   "coffer.raft_role_changes": "Changes of role, term or leader on this node",
   "coffer.raft_alarms": "Invalid Raft messages, by type",

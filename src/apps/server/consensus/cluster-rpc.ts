@@ -52,6 +52,7 @@ export class ClusterRpc {
   }
 
   clusterChanged(view: ClusterView): void {
+    this.#notify(this.#main?.call("clusterChanged", view));
     for (const rpc of this.#started) this.#notify(rpc.call("clusterChanged", view));
   }
 

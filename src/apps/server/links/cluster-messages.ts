@@ -6,13 +6,13 @@ import type { RestoreEntry } from "#storage/replicated/state/state-port.ts";
 
 /** Handled by every thread that reads the state. */
 type StateReaderMethods = {
+  clusterChanged(view: ClusterView): void;
   /** Another state has replaced the old one. Settles when the thread reads the new one. */
   replaceState(argument: { directory: string }): Promise<void>;
 };
 
 /** Handled by request threads. */
 export type PeerMethods = StateReaderMethods & {
-  clusterChanged(view: ClusterView): void;
   pullState(request: SnapshotRequest): Promise<PulledState | undefined>;
   cancelPull(): void;
   /** Creates the state after an entry that restores an archive. @returns its directory */

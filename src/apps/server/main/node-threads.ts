@@ -29,8 +29,10 @@ const CLOSE_MS = 10_000;
 export interface NodeThreadsOptions extends RequestThreadInput {
   readonly observability: MainObservability;
   readonly logger: Logger;
-  /** A thread failed: reports the reason and exits the process. */
+  /** Reports the reason and exits the process. */
   readonly fail: (reason: string) => void;
+  /** The same after a thread has failed, which a request may have caused. */
+  readonly crash: (reason: string) => void;
 }
 
 export interface ServeOptions {
@@ -69,9 +71,7 @@ export class NodeThreads {
   readonly #requestThreads: RequestThread[] = [];
   readonly #closeBeforeState: (() => Promise<void>)[] = [];
   readonly #failedStart = Promise.withResolvers<never>();
-  /** Until then, a thread's exit fails the start; afterward it exits the process. */
-  #isRunning = false;
-  #isDrained = false;
+  #phase: "starting" | "running" | "draining" | "stopping" = "starting";
   readonly #codeChecksum = requestCodeChecksum();
   readonly #openConnections: Int32Array;
   /** Exceeds the running threads while some are starting, and forever if one could not. */
@@ -113,22 +113,26 @@ export class NodeThreads {
   /** @throws when a port is in use */
   async serve(options: ServeOptions): Promise<void> {
     await Promise.race([this.#serve(options), this.#failedStart.promise]);
-    this.#isRunning = true;
+    this.#phase = "running";
     // Loading takes CPU time, so the first thread serves before the others start.
     void this.#growTo(this.#options.settings.plan.initialThreads, options.methods)
       .then(tuneV8)
       .catch((error: Error) => this.#threadEnded(error));
   }
 
+  get #isRunning(): boolean {
+    return this.#phase === "running";
+  }
+
   #threadEnded(error: Error): void {
-    if (this.#isRunning) this.#options.fail(error.stack ?? error.message);
-    else this.#failedStart.reject(error);
+    if (this.#phase === "starting") this.#failedStart.reject(error);
+    else if (this.#phase !== "stopping") this.#options.crash(error.stack ?? error.message);
   }
 
   /** Settles when all request threads have dropped what they decrypted. */
   async forgetKeys(): Promise<void> {
     // Drained threads use no key, and may be terminated before they respond.
-    if (this.#isDrained) return;
+    if (this.#phase === "stopping") return;
     await Promise.all(this.#requestThreads.map((thread) => this.#forgetKeysOn(thread)));
   }
 
@@ -189,9 +193,9 @@ export class NodeThreads {
 
   /** Completes the requests that are being served, and accepts no others. */
   async drain(deadlineMs: number): Promise<void> {
-    this.#isRunning = false;
+    this.#phase = "draining";
     await Promise.all(this.#requestThreads.map(({ rpc }) => rpc.call("drain", { deadlineMs })));
-    this.#isDrained = true;
+    this.#phase = "stopping";
   }
 
   async stop(): Promise<void> {
@@ -207,7 +211,7 @@ export class NodeThreads {
   }
 
   async #terminateRequests(): Promise<void> {
-    this.#isRunning = false;
+    this.#phase = "stopping";
     await Promise.all(this.#loading.map(({ thread }) => thread.worker.terminate()));
   }
 

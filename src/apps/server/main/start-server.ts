@@ -31,16 +31,18 @@ import {
 import { sizeReader } from "../registration/stateful-set.ts";
 import { SelfInitializer } from "../self-init/self-initializer.ts";
 import { systemClock } from "../system-clock.ts";
+import { failureOf } from "../threads/thread-failure.ts";
 import { hsmCaller } from "../token-modules.ts";
 import { limitClientChains } from "./client-chains.ts";
 import { FirstRecords } from "./cluster/first-records.ts";
 import { retryTargets } from "./cluster/join-targets.ts";
 import { NodeCluster, openStateStore } from "./cluster/node-cluster.ts";
 import { NodeJoining } from "./cluster/node-joining.ts";
+import { CrashAnnouncer } from "./crash-announcer.ts";
 import { createQuorum, mainMethods } from "./main-methods.ts";
 import { NodeSeal } from "./node-seal.ts";
 import { auditSettings, reportAuditProblems } from "./node-settings.ts";
-import { NodeThreads } from "./node-threads.ts";
+import { NodeThreads, type NodeThreadsOptions } from "./node-threads.ts";
 import type { OpenedSeals } from "./open-seals.ts";
 import { assertPortsFree } from "./process.ts";
 import { logPlan } from "./resource-plan.ts";
@@ -84,15 +86,18 @@ export async function startServer(
     isSelfInitPending: () => store !== undefined && isSelfInitPending(store),
   });
   observability.meter.gauges(() => [gauge("coffer.config_fallback", status.get("usesSavedConfig"))]);
-  const fail = (reason: string): void => options.fail(reason, () => threads.abandon());
-  const threads = new NodeThreads({ ...options, identity, startTls, observability, fail });
+  const { threads, fail, crash, announcer } = await startThreads({
+    ...options,
+    identity,
+    startTls,
+    observability,
+  });
   try {
     store = await threads.openState(() => openStateStore(dataDirectory, memory.state));
-    const opened = { identity, status, seals, auditDevices, threads, store, observability, fail };
+    const opened = { identity, status, seals, auditDevices, threads, store, observability, fail, announcer };
     const created = createParts(options, opened);
     const selfInit = createSelfInit(options, opened, { ...created, targets });
     const parts = { dataDirectory, memory, disk, threads, observability, selfInit, ...created };
-    const { seal, sealManager, joining, cluster } = parts;
     const directoryWatch = config.storage.path ? watchForEmptying(dataDirectory, fail) : undefined;
     const server = new RunningServer({ ...parts, directoryWatch }, config.kmsLibraries);
     await threads.serve({
@@ -105,14 +110,11 @@ export async function startServer(
         stepDown: ({ to }) => server.stepDown(to),
       }),
       beforeListening: async () => {
-        if (!identity.isRemoved) await seal.begin(sealManager);
+        if (!identity.isRemoved) await parts.seal.begin(parts.sealManager);
       },
     });
-    if (!identity.isRemoved) {
-      joining.begin(targets);
-      parts.selfInit?.start();
-      cluster.membership.rotateCertificate(() => threads.credentialsChanged());
-    }
+    process.on("uncaughtException", (error) => crash(failureOf(error).stack ?? String(error)));
+    if (!identity.isRemoved) beginMembership(parts, targets, announcer);
     return server;
   } catch (error) {
     // First, because Node can abort while it terminates a thread that is reading HTTP/2 frames.
@@ -120,6 +122,37 @@ export async function startServer(
     await abandonStart(threads);
     throw error;
   }
+}
+
+async function startThreads(
+  options: StartOptions & Omit<NodeThreadsOptions, "fail" | "crash">,
+): Promise<Pick<OpenedState, "threads" | "fail" | "announcer"> & Pick<NodeThreadsOptions, "crash">> {
+  const { settings, identity, memory } = options;
+  const announcer = new CrashAnnouncer({
+    dataDirectory: settings.dataDirectory,
+    record: identity.record,
+    memory,
+  });
+  await announcer.readCredentials();
+  const fail = (reason: string): void => options.fail(reason, () => threads.abandon());
+  const crash = (reason: string): void => {
+    const announced = announcer.announce();
+    options.fail(reason, () => announced.then(() => threads.abandon()));
+  };
+  const threads = new NodeThreads({ ...options, fail, crash });
+  return { threads, fail, crash, announcer };
+}
+
+function beginMembership(
+  { joining, selfInit, cluster, threads }: Pick<ServerParts, "joining" | "selfInit" | "cluster" | "threads">,
+  targets: readonly JoinTarget[],
+  announcer: CrashAnnouncer,
+): void {
+  joining.begin(targets);
+  selfInit?.start();
+  cluster.membership.rotateCertificate(async () => {
+    await Promise.all([threads.credentialsChanged(), announcer.readCredentials()]);
+  });
 }
 
 /** A cleanup that fails or hangs must not hide why the start failed. */
@@ -136,16 +169,26 @@ interface OpenedState {
   readonly store: ReplaceableStore<LevelStore>;
   readonly observability: MainObservability;
   readonly fail: (reason: string) => void;
+  readonly announcer: CrashAnnouncer;
 }
 
 /** The parts that read or change the state. */
 function createParts(
   { config, settings, memory, logger }: StartOptions,
-  { identity, status, seals, auditDevices, threads, store, observability, fail }: OpenedState,
+  {
+    identity,
+    status,
+    seals,
+    auditDevices,
+    threads,
+    store,
+    observability: { meter },
+    fail,
+    announcer,
+  }: OpenedState,
 ): Pick<ServerParts, "seal" | "quorum" | "sealManager" | "cluster" | "joining" | "firstRecords"> {
   const commit = (proposal: SealedProposal) => threads.commitSealed(proposal);
   const { site } = settings;
-  const { meter } = observability;
   const seal = new NodeSeal({
     ...seals,
     store,
@@ -175,6 +218,7 @@ function createParts(
     seal: () => sealManager.seal(),
     sealIfForeign: () => sealManager.sealIfForeign(),
     unseal: () => seal.unsealAgain(),
+    clusterChanged: (view) => announcer.setView(view),
     fail,
     logger: logger.named("cluster"),
   });

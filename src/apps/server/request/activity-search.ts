@@ -41,11 +41,12 @@ export class ActivitySearch {
   }
 
   /** Never rejects. */
-  everywhere(query: ActivityQuery): Promise<NodeFindings[]> {
+  async everywhere(query: ActivityQuery): Promise<NodeFindings[]> {
     const { data, peers, forwarding } = this.#options;
     const others = peers.members.members.filter(({ incarnation }) => incarnation !== forwarding.self);
-    const own = this.here(query).then((found) => ({ ...found, node: data.record.nodeId }));
-    return Promise.all([own, ...others.map((member) => this.#ask(member, query))]);
+    // First, so that a query that ends its node reaches no other.
+    const own = { ...(await this.here(query)), node: data.record.nodeId };
+    return [own, ...(await Promise.all(others.map((member) => this.#ask(member, query))))];
   }
 
   /** Runs one search at a time. Never rejects. */

@@ -80,6 +80,7 @@ export class RequestHandler {
     this.#tracked = this.#makeTracked();
     const standbyReads = this.#makeStandbyReads();
     this.#cluster = new ServeOrForward({
+      ...forwarding.resends,
       isLeading: () => forwarding.isLeading,
       isSealed: () => barrier.isSealed,
       isStopping: () => forwarding.isStopping,
@@ -225,7 +226,7 @@ export class RequestHandler {
 
   #makeTracked(): TrackedForwarding<CoreResponse> {
     const { data, thread, forwarding, parts } = this.#options;
-    const { status, clock } = thread;
+    const { status, clock, pause } = thread;
     return new TrackedForwarding({
       receipts: new Receipts({
         self: () => forwarding.self,
@@ -236,6 +237,7 @@ export class RequestHandler {
       }),
       status,
       clock,
+      crashes: { watch: (id) => forwarding.crashes.watch(id), pause },
       isTransactional: (request) => parts.paths.isTransactional(request),
       hasEffects: (request) => request.wrapTtlSeconds !== undefined || this.#hasEffects(request),
       leaderWaitMs: () => this.#leaderWaitMs,

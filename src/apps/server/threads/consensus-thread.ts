@@ -9,25 +9,20 @@ import type { ConsensusThreadData } from "../main/thread-data.ts";
 import { ConsensusTelemetry } from "../observability/threads/consensus-telemetry.ts";
 import { systemClock } from "../system-clock.ts";
 import { collectWhenIdle } from "./idle-collection.ts";
-import type { ThreadFailure } from "./worker-threads.ts";
+import { failureOf, haltThread, type ThreadFailure } from "./thread-failure.ts";
 
 /** The main thread closes this thread last, when no other thread reads the state. */
 let isClosing = false;
 
-/**
- * Passes the error to the main thread, which exits the process, and blocks forever. If this thread exited, it
- * would free LevelDB's block cache, and the others would crash before the error is printed.
- */
+/** An exit would also free LevelDB's block cache, and the others would crash before the error is printed. */
 function fail(error: unknown): void {
   if (isClosing) throw error;
-  const { message, stack } = describe(error);
-  parentPort?.postMessage({ message, stack } satisfies ThreadFailure);
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+  haltThread(describe(error));
 }
 
 /** Replaces the stack trace by advice for the operator where possible. */
-function describe(error: unknown): Pick<Error, "message" | "stack"> {
-  if (!(error instanceof LostEntriesError)) return error instanceof Error ? error : new Error(String(error));
+function describe(error: unknown): ThreadFailure {
+  if (!(error instanceof LostEntriesError)) return failureOf(error);
   const { promised, lastIndex, isLaterTerm } = error;
   const where = isLaterTerm ? `${promised} of a later term` : promised;
   const message = `this node's log ends at entry ${lastIndex}, but it has acknowledged entries up to ${where}: its data is an older copy, its disk has lost writes, or another process ran as this member on a copy of its data directory. It must not rejoin with this data. Move ${data.dataDirectory} away and start the node with an empty one: it joins again and replaces its former record`;

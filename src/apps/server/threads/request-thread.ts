@@ -27,6 +27,7 @@ import { WebUi } from "../request/web-ui.ts";
 import { systemClock } from "../system-clock.ts";
 import { collectWhenIdle } from "./idle-collection.ts";
 import { watchDemand } from "./thread-demand.ts";
+import { failureOf, haltThread } from "./thread-failure.ts";
 import { reportLiveness } from "./thread-liveness.ts";
 
 rejectCodeFromStrings();
@@ -139,6 +140,7 @@ const listeners = new ListenerSet({
 });
 core.telemetry.showListeners(listeners);
 reportLiveness(memory.liveness, data.index);
+process.on("uncaughtException", (error) => haltThread(failureOf(error)));
 collectWhenIdle();
 parentPort?.postMessage("ready");
 // Stores the compiled code for the next start now, since a killed process would not.

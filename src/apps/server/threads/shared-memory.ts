@@ -1,5 +1,6 @@
 // The memory that all threads of a node share. The main thread allocates it and passes it to each worker.
 
+import { CrashReports } from "#cluster/forwarding/crash-reports.ts";
 import { DescriptorSink } from "#core/audit/devices/descriptor-sink.ts";
 import { FileRotation } from "#core/audit/devices/file-rotation.ts";
 import { KEY_MEMORY_BYTES } from "#core/barrier/key-memory.ts";
@@ -33,6 +34,8 @@ export function createSharedMemory({ cryptoSlots = 1, keyGenerationSlots = 1 } =
     events: new SharedArrayBuffer(EVENT_RING_BYTES),
     /** The outcomes of the latest requests that this node forwarded. */
     receipts: new SharedArrayBuffer(RECEIPT_RING_BYTES),
+    /** The nodes that have exited because of their own error. */
+    crashes: CrashReports.memory(),
     /** Log levels by logger, and the levels that monitors listen to. */
     logLevels: new SharedArrayBuffer(LOG_LEVELS_BYTES),
     /** The number of the log file in use, which rotation increases. */

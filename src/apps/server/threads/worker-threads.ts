@@ -9,6 +9,7 @@ import { crc32 } from "node:zlib";
 import { shareDirectorySlots } from "#storage/disk/directory-slots.ts";
 import { shareTurns } from "#storage/disk/in-turn.ts";
 import { COMPILE_EARLY } from "./compiler-pace.ts";
+import type { ThreadFailure } from "./thread-failure.ts";
 
 /**
  * V8 fills the whole young generation (three semi-spaces) before it collects. With 4 MiB semi-spaces a
@@ -34,12 +35,6 @@ const V8_SETTINGS = [
   // Between requests, no object has a request's shapes. Collecting those would discard their compiled code.
   "--retain-maps-for-n-gc=1000000",
 ];
-
-/** A thread's only message after "ready": it has stopped and waits to be terminated. */
-export interface ThreadFailure {
-  readonly message: string;
-  readonly stack: string | undefined;
-}
 
 export interface SpawnedThreadOptions {
   kind: "consensus" | "request";

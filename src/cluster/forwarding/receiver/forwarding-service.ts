@@ -1,7 +1,14 @@
 // The gRPC service that receives forwarded requests. After the handshake a member sends many requests on one
 // stream, and gets each response as soon as it is ready.
 import { setTimeout as delay } from "node:timers/promises";
-import { type Server, type ServerDuplexStream, type ServiceDefinition, status } from "@grpc/grpc-js";
+import {
+  type Server,
+  type ServerDuplexStream,
+  type ServerUnaryCall,
+  type ServiceDefinition,
+  type sendUnaryData,
+  status,
+} from "@grpc/grpc-js";
 import type { Clock } from "#lib/base/clock.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { byteMethod, rejectCall } from "#raft/grpc/byte-methods.ts";
@@ -9,7 +16,7 @@ import { callerOf } from "#raft/grpc/caller.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { type Prove, ReceiverHandshake } from "../handshake.ts";
 import type { ForwardedResponse } from "../wire/forwarded-response.ts";
-import { FORWARDING_PATH } from "../wire/message-codec.ts";
+import { CRASH_NOTICE_PATH, FORWARDING_PATH } from "../wire/message-codec.ts";
 import type { AssemblyLimits, PartOutlet } from "../wire/parts.ts";
 import { CallerStream, type CallerStreamOptions } from "./caller-stream.ts";
 
@@ -24,6 +31,8 @@ export interface ForwardingServiceOptions {
   /** Timeout for the handshake. */
   readonly openingMs: number;
   readonly onLeave?: () => void;
+  /** This member exits because of its own error. */
+  readonly onCrash?: (member: number) => void;
   readonly rejected: (caller: number, reason: string) => void;
   readonly clock: Pick<Clock, "monotonicMs">;
 }
@@ -42,7 +51,15 @@ export class ForwardingService {
   }
 
   addTo(server: Server): void {
-    server.addService(DEFINITION, { requests: (stream: ForwardingStream) => this.#accept(stream) });
+    server.addService(DEFINITION, {
+      requests: (stream: ForwardingStream) => this.#accept(stream),
+      // Needs no proof of the keys: a member can only keep requests that it received from being resent.
+      crashed: ({ metadata }: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>) => {
+        const member = callerOf(metadata)?.member;
+        if (member !== undefined) this.#options.onCrash?.(member);
+        respond(null, Buffer.alloc(0));
+      },
+    });
   }
 
   /** Resolves when all callers have their responses and have disconnected, or after `deadlineMs`. */
@@ -116,4 +133,7 @@ function outletOf(stream: ForwardingStream, drained: () => void): PartOutlet {
   return outlet;
 }
 
-const DEFINITION: ServiceDefinition = { requests: byteMethod(FORWARDING_PATH, "request", "response") };
+const DEFINITION: ServiceDefinition = {
+  requests: byteMethod(FORWARDING_PATH, "request", "response"),
+  crashed: byteMethod(CRASH_NOTICE_PATH),
+};

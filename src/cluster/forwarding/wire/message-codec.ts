@@ -7,6 +7,7 @@ const { Message } = coffer.forwarding.v1;
 export const FORWARDING_FORMAT = 1;
 
 export const FORWARDING_PATH = "/coffer.forwarding.v1.Forwarding/Requests";
+export const CRASH_NOTICE_PATH = "/coffer.forwarding.v1.Forwarding/Crashed";
 
 export interface Handshake {
   readonly format: number;

@@ -1,8 +1,10 @@
+import { CrashReports } from "#cluster/forwarding/crash-reports.ts";
 import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { type Leader, ServeOrForward } from "#cluster/forwarding/serve-or-forward.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 
+export const SELF = 1;
 export const THERE: Leader = { id: 2, apiAddress: "https://b:8200" };
 export const response = new RelayedResponse({
   status: 204,
@@ -23,6 +25,7 @@ export class World {
   serve: () => string = () => "here";
   forward: () => RelayedResponse = () => response;
   changes: [number, Partial<Pick<World, "leader" | "leading" | "serve" | "stopping">>][] = [];
+  readonly crashes = new CrashReports(CrashReports.memory());
 
   readonly node = new ServeOrForward<string>({
     isLeading: () => this.leading,
@@ -37,6 +40,8 @@ export class World {
       this.forwarded.push(id);
       return this.forward();
     },
+    watchCrash: (id) => this.crashes.watch(id),
+    hasCrashed: this.crashes.watch(SELF),
     isRepeatable: ({ path }) => path === "pki/acme/new-order",
     clock: { monotonicMs: () => this.nowMs },
     pause: async (ms) => {

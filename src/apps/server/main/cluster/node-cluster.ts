@@ -1,6 +1,7 @@
 // Connects the main thread to the consensus thread for the cluster, and reads the replicated state.
 
 import type { MessagePort } from "node:worker_threads";
+import type { ClusterView } from "#cluster/membership/cluster-view.ts";
 import type { ConsensusMethods } from "#cluster/membership/consensus-methods.ts";
 import type { OwnIdentity } from "#cluster/membership/own-identity.ts";
 import { OwnMembership } from "#cluster/membership/own-membership.ts";
@@ -31,6 +32,7 @@ export interface NodeClusterOptions {
   readonly sealIfForeign: () => Promise<boolean>;
   /** Unseals with the configured seal, if that needs no keys from operators. */
   readonly unseal: () => void;
+  readonly clusterChanged: (view: ClusterView) => void;
   /** Exits the process. */
   readonly fail: (reason: string) => void;
   readonly logger: Logger;
@@ -56,6 +58,7 @@ export class NodeCluster {
     const { settings, port, logger, fail, unseal } = options;
     this.#options = options;
     const methods: NodeMethods = {
+      clusterChanged: options.clusterChanged,
       replaceState: ({ directory }) => this.#replaceState(directory),
       stateReplaced: () => {
         if (this.#isForeign) unseal();

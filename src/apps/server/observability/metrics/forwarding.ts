@@ -1,3 +1,4 @@
+import type { ResendRefusal } from "#cluster/forwarding/resend-guard.ts";
 import type { Meter } from "#lib/metrics/meter.ts";
 
 /** Forwarded requests and pings to the leader, under Vault's names. */
@@ -6,8 +7,10 @@ export class ForwardMeter {
   readonly #errors;
   readonly #echo;
   readonly #echoErrors;
+  readonly #meter: Meter;
 
   constructor(meter: Meter) {
+    this.#meter = meter;
     this.#timer = meter.timer("ha.rpc.client.forward");
     this.#errors = meter.counter("ha.rpc.client.forward.errors");
     this.#echo = meter.timer("ha.rpc.client.echo");
@@ -18,6 +21,10 @@ export class ForwardMeter {
   echoed(roundTripMs: number | undefined): void {
     if (roundTripMs === undefined) this.#echoErrors.add();
     else this.#echo.observe(roundTripMs);
+  }
+
+  refusedResend(reason: ResendRefusal): void {
+    this.#meter.counter("coffer.forward_not_resent", { reason }).add();
   }
 
   async measure<T>(forward: () => Promise<T>): Promise<T> {

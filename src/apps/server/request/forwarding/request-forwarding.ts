@@ -1,8 +1,10 @@
 // Sends the requests of this thread's clients to the leader, if that is another node.
 import { LeaderLinks } from "#cluster/forwarding/caller/leader-links.ts";
+import { CrashReports } from "#cluster/forwarding/crash-reports.ts";
 import { forwardingProof } from "#cluster/forwarding/handshake.ts";
 import { LeaderGuess } from "#cluster/forwarding/leader-guess.ts";
 import { ForwardError, type RelayedResponse } from "#cluster/forwarding/outcome.ts";
+import { ResendGuard, type ResendGuardOptions } from "#cluster/forwarding/resend-guard.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import { dialTimeouts } from "#cluster/membership/network/pinned-dial.ts";
@@ -15,7 +17,7 @@ import type { ForwardMeter } from "../../observability/metrics/forwarding.ts";
 import type { ClusterEndpoint } from "../cluster-endpoint.ts";
 
 export interface RequestForwardingOptions {
-  readonly data: Pick<RequestThreadData, "record" | "listeners">;
+  readonly data: Pick<RequestThreadData, "record" | "listeners" | "memory">;
   readonly thread: CoreResources;
   readonly peers: ClusterEndpoint;
   readonly verifier: MemberVerifier;
@@ -33,6 +35,8 @@ export class RequestForwarding {
   /** For all requests on one connection. */
   readonly limits: Readonly<Record<"maxBytes" | "maxTotalBytes" | "maxCalls", number>>;
   readonly guess: LeaderGuess;
+  readonly crashes: CrashReports;
+  readonly resends: ResendGuardOptions;
   /** Set when the node begins to drain its requests. */
   isStopping = false;
   readonly #options: RequestForwardingOptions;
@@ -45,6 +49,12 @@ export class RequestForwarding {
     const maxRequestBytes = Math.max(...options.data.listeners.map(({ limits }) => limits.maxRequestBytes));
     const maxBytes = 2 * maxRequestBytes + AROUND_BYTES;
     this.limits = { maxBytes, maxTotalBytes: 4 * maxBytes, maxCalls: MAX_FORWARDED_CALLS };
+    this.crashes = new CrashReports(options.data.memory.crashes);
+    this.resends = {
+      watchCrash: (id) => this.crashes.watch(id),
+      hasCrashed: this.crashes.watch(this.self),
+      countRefusal: (reason) => options.meter.refusedResend(reason),
+    };
     this.guess = new LeaderGuess({
       isLost: () => status.get("leader") === 0 && !status.isHalted,
       candidates: () => this.#successors().filter(({ id }) => this.#links.responds(id)),
@@ -85,12 +95,19 @@ export class RequestForwarding {
     return this.#options.meter.measure(() => this.#links.forward(leader, request));
   }
 
-  /** Asks the leader whether the client may write there, before reading the body. `undefined`: undecided. */
+  /**
+   * Asks the leader whether the client may write there, before reading the body.
+   * @returns undefined: undecided @throws VaultError if the leader has crashed meanwhile
+   */
   async admits(request: Request): Promise<boolean | undefined> {
     const { leader } = this;
     if (!leader || leader.isRedirectOnly) return undefined;
     const query: Request = { ...request, admits: request.operation === "patch" ? "patch" : "update" };
-    const response = await this.#links.forward(leader, query).catch(() => undefined);
+    const response = await new ResendGuard(this.resends)
+      .attempt(leader.id, () => this.#links.forward(leader, query))
+      .catch((error: unknown) => {
+        if (error instanceof VaultError) throw error;
+      });
     if (response?.status === 403) return false;
     return response?.status === 204 ? true : undefined;
   }

@@ -61,6 +61,12 @@ export function serveMembers(parts: MemberServiceParts): ForwardingService {
     onLeave: () => {
       forwarding.isStopping = true;
     },
+    onCrash: (member) => {
+      forwarding.crashes.add(member);
+      logger.error("a member is exiting because of an internal error: its requests are not resent", {
+        member: forwarding.nameOf(member),
+      });
+    },
     rejected: (caller, reason) => {
       logger.warn("rejecting requests from a member", { member: forwarding.nameOf(caller), reason });
     },
