@@ -57,6 +57,7 @@ export const EXAMPLES: Readonly<Record<string, readonly unknown[]>> = {
   leaf_not_after_behavior: ["truncate"],
   listen_addrs: [["127.0.0.1:5696"]],
   listing_visibility: ["unauth"],
+  lock_on_revocation: ["never"],
   login_compatibility: ["vault-1.20.2"],
   manual_chain: [["self"]],
   max_operations: [2_000_000],

@@ -23,6 +23,8 @@ const MONGODB: Kind = {
   secure: ({ config }, tls_ca) => ({ connection_url: `${config.connection_url}?tls=true`, tls_ca }),
 };
 
+import { skippingPauses } from "#test/databases/skipping-pauses.ts";
+
 const READER = '{"db": "app", "roles": [{"role": "readWrite"}, {"role": "read", "db": "archive"}]}';
 const ROLE = { db_name: "mongo", creation_statements: READER, default_ttl: "1h" };
 
@@ -74,6 +76,20 @@ runDatabaseContract("MongoDB", MONGODB, (started) => {
     assert.equal(absent.errors[0], "username: the database reports: User nobody@admin not found (11)");
     await server().run({ dropUser: "robot" }, "app");
     await server().run({ dropUser: "keeper" });
+  });
+
+  test("a static role serves its account's password although Coffer's login reaches a namesake", async () => {
+    const { connection_url = "" } = server().config;
+    for (const database of ["admin", "app"])
+      await server().run({ createUser: "twin", pwd: "known", roles: [] }, database);
+    const core = await withDatabase({
+      connection_url: connection_url.replace(/\/\w*$/, "/app?authSource=admin"),
+    });
+    const role = { db_name: "mongo", username: "twin", rotation_period: "1h" };
+    await core.post("database/static-roles/twin", { ...role, password: "known", skip_import_rotation: true });
+    assert.equal((await skippingPauses(core, core.post("database/rotate-role/twin"))).status, 204);
+    await server().run({ ping: 1 }, "app", (await core.get("database/static-creds/twin")).data);
+    for (const database of ["admin", "app"]) await server().run({ dropUser: "twin" }, database);
   });
 
   test("a password is also taken as Vault wants it in an address: with its escapes", async () => {
