@@ -86,9 +86,19 @@ const IDLE_MS = 10;
  * @throws LogFailure, LogDamageError, LogFormatError, InvariantError
  */
 export function runLogThread(options: LogThreadOptions): void {
+  const work = serveLog(options);
+  for (let step = work.next(); !step.done; )
+    step = work.next(options.wakeSignal.wait(step.value.rings, step.value.timeoutMs));
+}
+
+/** Yields the arguments of `WakeSignal.wait` when there is nothing to do, and continues with its result. */
+type Work = Generator<{ readonly rings: number; readonly timeoutMs: number }, void, boolean>;
+
+/** `runLogThread` for a caller that does the waiting. */
+export function* serveLog(options: LogThreadOptions): Work {
   const { port } = options;
   try {
-    new LogThread(options).run();
+    yield* new LogThread(options).run();
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     port.postMessage({ kind: "failed", reason } satisfies LogThreadResponse);
@@ -119,14 +129,14 @@ class LogThread {
     this.#discarded = opened.discarded;
   }
 
-  run(): void {
+  *run(): Work {
     this.#post({ kind: "opened", state: this.#log.state.dump(), discarded: this.#discarded });
     for (;;) {
       const { rings } = this.#wakeSignal;
       this.#drain();
       const next = this.#waiting[0];
       if (next?.kind === "close") break;
-      if (next === undefined) this.#rest(rings);
+      if (next === undefined) yield* this.#rest(rings);
       else if (next.kind === "write") this.#writeGroup(this.#takeGroup());
       else {
         this.#waiting.shift();
@@ -182,10 +192,10 @@ class LogThread {
   }
 
   /** Does postponed work during a pause, else sleeps. */
-  #rest(rings: number): void {
+  *#rest(rings: number): Work {
     if (this.#log.needsSpare) this.#log.prepareSpare();
-    else if (!this.#log.needsAcknowledge) this.#wakeSignal.wait(rings, Number.POSITIVE_INFINITY);
-    else if (!this.#wakeSignal.wait(rings, IDLE_MS)) this.#log.acknowledge();
+    else if (!this.#log.needsAcknowledge) yield { rings, timeoutMs: Number.POSITIVE_INFINITY };
+    else if (!(yield { rings, timeoutMs: IDLE_MS })) this.#log.acknowledge();
   }
 
   #post(response: LogThreadResponse, transfer: ArrayBuffer[] = []): void {
