@@ -33,6 +33,7 @@ async function main(): Promise<void> {
     recoveryImages: 0,
     kills: 0,
     rolls: 0,
+    waits: 0,
     entries: 0,
     flips: 0,
   };
@@ -62,9 +63,10 @@ async function main(): Promise<void> {
   process.exitCode = failures.length === 0 && finished === seeds.length ? 0 : 1;
 }
 
-function describe({ operations, images, recoveryImages, kills, rolls, entries, flips }: CrashCounts): string {
+function describe(counts: CrashCounts): string {
+  const { operations, images, recoveryImages, kills, rolls, waits, entries, flips } = counts;
   const crashed = `${images} crash images, ${recoveryImages} of crashes in a recovery, ${kills} kills, ${flips} flipped bits`;
-  return `${operations} disk operations (${entries} entries, ${rolls} new segments), ${crashed}`;
+  return `${operations} disk operations (${entries} entries, ${rolls} new segments, ${waits} waits for space), ${crashed}`;
 }
 
 function runWorker(task: Task, take: (report: Report) => void): Promise<void> {

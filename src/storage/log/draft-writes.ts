@@ -1,6 +1,7 @@
 // Turns writes into records that are not yet linked into the hash chain. Runs on the requesting thread, so
 // that the log thread hashes and writes the buffers that it receives without copying them.
 import { assert } from "#lib/base/assert.ts";
+import type { Entry } from "#raft/core/entry.ts";
 import { ENTRY_OVERHEAD_BYTES, ITEM_HEADER_BYTES } from "./format/items.ts";
 import { RECORD_ALIGNMENT, roundUp } from "./format/layout.ts";
 import { RECORD_HEADER_BYTES } from "./format/record.ts";
@@ -30,7 +31,11 @@ function addWrite(drafts: Drafts, write: LogWrite, limits: LogLimits): void {
   if (write.truncateFrom !== undefined) drafts.roomFor(SMALL_ITEM_BYTES).truncate(write.truncateFrom);
   for (const entry of write.entries ?? []) {
     assert(entry.data.length <= limits.entryBytes, "an entry is larger than the log's limit");
-    drafts.roomFor(ENTRY_OVERHEAD_BYTES + entry.data.length).entry(entry);
+    const { hardState } = write;
+    const commits = hardState !== undefined && isCommitPoint(entry, hardState.commit);
+    const draft = drafts.roomFor(ENTRY_OVERHEAD_BYTES + entry.data.length + (commits ? HARD_STATE_BYTES : 0));
+    draft.entry(entry);
+    if (commits) draft.hardState({ ...hardState, commit: entry.index });
   }
   if (write.snapshot !== undefined) {
     assert(
@@ -44,14 +49,26 @@ function addWrite(drafts: Drafts, write: LogWrite, limits: LogLimits): void {
   if (compactTo !== undefined) drafts.roomFor(SMALL_ITEM_BYTES).compact(compactTo.index, compactTo.term);
 }
 
+/**
+ * A write can stop between any two records, so the commit index follows its entries. Otherwise it would cover
+ * missing entries, or those that the write replaces. It also follows each change of the members, because Raft
+ * allows only one of those to be uncommitted.
+ */
+function isCommitPoint({ index, kind }: Entry, commit: number): boolean {
+  return index === commit || (index < commit && kind === "conf-change");
+}
+
 /** The parts that must be in one record: the log must not be replaced without its hard state. */
-function addHead(drafts: Drafts, { install, hardState }: LogWrite, limits: LogLimits): void {
+function addHead(drafts: Drafts, { install, hardState, entries = [] }: LogWrite, limits: LogLimits): void {
   if (install === undefined && hardState === undefined) return;
   const markBytes = install?.data.length ?? 0;
   assert(markBytes <= limits.snapshotBytes, "a snapshot's mark is larger than the log's limit");
   const draft = drafts.roomFor(SMALL_ITEM_BYTES + markBytes + HARD_STATE_BYTES);
   if (install !== undefined) draft.install(install);
-  if (hardState !== undefined) draft.hardState(hardState);
+  if (hardState === undefined) return;
+  const [first, last] = [entries[0], entries.at(-1)];
+  const isLater = first && last && hardState.commit >= first.index && hardState.commit <= last.index;
+  draft.hardState(isLater ? { ...hardState, commit: first.index - 1 } : hardState);
 }
 
 class Drafts {
@@ -96,7 +113,7 @@ class Drafts {
 }
 
 function mostBytes(write: LogWrite): number {
-  let bytes = HARD_STATE_BYTES + 5 * SMALL_ITEM_BYTES;
+  let bytes = 2 * HARD_STATE_BYTES + 5 * SMALL_ITEM_BYTES;
   bytes += (write.install?.data.length ?? 0) + (write.snapshot?.data.length ?? 0);
   for (const entry of write.entries ?? []) bytes += ENTRY_OVERHEAD_BYTES + entry.data.length;
   return bytes;

@@ -17,6 +17,7 @@ import type { SnapshotMark } from "./log-write.ts";
 /** A state as plain values that can be sent to another thread. */
 export interface LogStateDump {
   readonly start: LogStart;
+  readonly commitLimit: number;
   readonly snapshot: SnapshotMark | undefined;
   readonly index: EntryIndexDump;
   readonly terms: TermRunsDump;
@@ -26,6 +27,8 @@ const NOTHING = { index: 0, term: 0 };
 
 export class LogState implements ItemVisitor {
   #hardState: HardState = EMPTY_HARD_STATE;
+  /** The previous commit index, while none of the entries that the last hard state commits has followed it. */
+  #commitLimit = Number.POSITIVE_INFINITY;
   #compacted = NOTHING;
   #checkpoint = 0;
   #snapshot: SnapshotMark | undefined;
@@ -38,6 +41,7 @@ export class LogState implements ItemVisitor {
   static load(dump: LogStateDump): LogState {
     const state = new LogState();
     state.#adopt(dump.start);
+    state.#commitLimit = dump.commitLimit;
     state.#snapshot = dump.snapshot;
     state.#index = EntryIndex.load(dump.index);
     state.#terms = TermRuns.load(dump.terms);
@@ -45,8 +49,13 @@ export class LogState implements ItemVisitor {
   }
 
   dump(): LogStateDump {
-    const snapshot = this.#snapshot;
-    return { start: this.asStart(), snapshot, index: this.#index.dump(), terms: this.#terms.dump() };
+    return {
+      start: this.asStart(),
+      commitLimit: this.#commitLimit,
+      snapshot: this.#snapshot,
+      index: this.#index.dump(),
+      terms: this.#terms.dump(),
+    };
   }
 
   /** Adds the sealed record at `position`. @throws InvariantError when it breaks a rule of the log */
@@ -80,12 +89,13 @@ export class LogState implements ItemVisitor {
   }
 
   /**
-   * `commit` is reconciled with the log: everything a checkpoint covers is committed, and a commit index
-   * whose entries were lost with the same unacknowledged write is cut back.
+   * `commit` is reconciled with the log: everything a checkpoint covers is committed. Versions before 0.7
+   * wrote a commit index before its entries, so it is cut back to those that have survived.
    */
   get hardState(): HardState {
     const { term, vote, commit } = this.#hardState;
-    return { term, vote, commit: Math.min(Math.max(commit, this.#checkpoint), this.lastIndex) };
+    const known = Math.max(Math.min(commit, this.#commitLimit), this.#checkpoint);
+    return { term, vote, commit: Math.min(known, this.lastIndex) };
   }
 
   /** As it was written; see `hardState`. */
@@ -152,6 +162,7 @@ export class LogState implements ItemVisitor {
     assert(state.term >= term, "the term falls");
     const votesTwice = state.term === term && vote !== 0 && state.vote !== vote;
     assert(!votesTwice, "the vote of a term changes");
+    this.#commitLimit = state.commit > this.lastIndex ? this.hardState.commit : Number.POSITIVE_INFINITY;
     this.#hardState = state;
   }
 
@@ -176,6 +187,7 @@ export class LogState implements ItemVisitor {
     const { recordPosition, recordBytes } = this.#record;
     this.#index.append({ recordPosition, recordBytes, dataBytes });
     this.#terms.append(index, term);
+    this.#commitLimit = Number.POSITIVE_INFINITY;
   }
 
   onSnapshot(mark: SnapshotMark): void {

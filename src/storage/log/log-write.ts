@@ -4,7 +4,8 @@ import type { HardState } from "#raft/core/log-storage.ts";
 /**
  * One unit to make durable; parts take effect in the order below. After a crash a write that was not
  * acknowledged may be present up to any point of that order (a hard state is whole or absent, so are an
- * `install` and its entry). Breaking a rule that is marked as an assertion stops the process.
+ * `install` and its entry), except that the commit index never precedes its entries. Breaking a rule that is
+ * marked as an assertion stops the process.
  */
 export interface LogWrite {
   /**

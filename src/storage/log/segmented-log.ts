@@ -135,7 +135,6 @@ export class SegmentedLog {
   append(records: readonly Uint8Array[]): Float64Array {
     return this.#changing(() => {
       const positions = Float64Array.from(records, (record) => this.#stage(record));
-      assert(this.#state.writtenCommit <= this.#state.lastIndex, "the commit index lies beyond the log");
       this.#flush();
       this.#removeUnneeded();
       this.#releaseSpares();
@@ -244,10 +243,20 @@ export class SegmentedLog {
     }
     const position = positionOf(this.#current.segment, this.#current.nextOffset + this.#groupBytes);
     this.#seal(record);
-    this.#state.apply(record, position);
+    this.#apply(record, position);
     this.#group.push(record);
     this.#groupBytes += record.length;
     return position;
+  }
+
+  /** The log must be valid after each record, since a write can wait or be killed there. */
+  #apply(record: Uint8Array, position: number): void {
+    const state = this.#state;
+    // An interrupted write of a version before 0.7 may have left a commit index without its entries.
+    const inherited = state.writtenCommit > state.lastIndex ? state.writtenCommit : undefined;
+    state.apply(record, position);
+    const isValid = state.writtenCommit <= state.lastIndex || state.writtenCommit === inherited;
+    assert(isValid, "the commit index lies beyond the log");
   }
 
   #seal(record: Uint8Array): void {

@@ -39,6 +39,8 @@ export interface CrashCounts {
   kills: number;
   /** Segments begun after the first. */
   rolls: number;
+  /** Pauses of a write that found no space for a segment. */
+  waits: number;
   entries: number;
   /** Single bits changed in what the workload left. */
   flips: number;
@@ -62,6 +64,7 @@ class CrashMatrix {
     recoveryImages: 0,
     kills: 0,
     rolls: 0,
+    waits: 0,
     entries: 0,
     flips: 0,
   };
@@ -89,6 +92,7 @@ class CrashMatrix {
     this.#flipBits(state);
     this.#counts.operations = trace.length;
     this.#counts.rolls = trace.filter(isRoll).length - 1;
+    this.#counts.waits = this.#life.waits;
     this.#counts.entries = end.lastIndex;
     return this.#counts;
   }
@@ -188,6 +192,8 @@ class CrashMatrix {
     };
     const again = model === candidates[0] ? this.#beginningOf(writes) : [vote];
     if (again.length === 0) again.push(vote);
+    // A node's first write has no hard state, so it cannot repair one.
+    log.write([{ checkpoint: model.checkpoint }]);
     let after = model;
     for (const write of again) after = after.steps(write).at(-1) ?? after;
     log.write(again);

@@ -1,5 +1,6 @@
 // A random life of a log: appends, votes, conflicts, checkpoints, compaction, snapshots, idle moments, clean stops,
-// and processes killed in the middle of a write. Records every disk operation and what was acknowledged when.
+// waits for space, and processes killed in the middle of a write or a wait. Records every disk operation and what was
+// acknowledged when.
 import assert from "node:assert/strict";
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { Entry } from "#raft/core/entry.ts";
@@ -7,9 +8,15 @@ import type { Disk } from "#storage/disk/disk.ts";
 import type { LogLimits } from "#storage/log/log-limits.ts";
 import type { LogWrite } from "#storage/log/log-write.ts";
 import { SegmentedLog } from "#storage/log/segmented-log.ts";
+import { waitingLogSpace } from "#storage/log/thread/waiting-log-space.ts";
+import { aDiskRoom } from "#test/disk-room.ts";
 import type { DiskOperation } from "#test/simulated-disk/disk-operation.ts";
 import { DiskState } from "#test/simulated-disk/disk-state.ts";
-import { SimulatedDisk } from "#test/simulated-disk/simulated-disk.ts";
+import {
+  type AttemptedOperation,
+  type DiskFault,
+  SimulatedDisk,
+} from "#test/simulated-disk/simulated-disk.ts";
 import { ReferenceLog, textOfLog } from "./reference-log.ts";
 
 export const DIRECTORY = "/raft-log";
@@ -36,6 +43,8 @@ export interface RecordedLife {
   readonly trace: readonly DiskOperation[];
   readonly moments: readonly Moment[];
   readonly end: ReferenceLog;
+  /** Pauses of a write that found no space for a segment. */
+  readonly waits: number;
 }
 
 export interface WorkloadOptions {
@@ -51,26 +60,30 @@ export function recordLife({ seed, steps, wrap = (disk) => disk }: WorkloadOptio
   const life = new Life(new SeededRandom(seed), wrap);
   for (let step = 0; step < steps; step++) life.step();
   life.stop();
-  return { trace: life.trace, moments: life.moments, end: life.model };
+  return { trace: life.trace, moments: life.moments, end: life.model, waits: life.waits };
 }
 
 class Life {
   readonly trace: DiskOperation[] = [];
   readonly moments: Moment[] = [];
   model = new ReferenceLog();
+  waits = 0;
   readonly #random: SeededRandom;
   readonly #disk: SimulatedDisk;
   readonly #wrap: (disk: Disk) => Disk;
   #log: SegmentedLog;
   #killIn = Number.POSITIVE_INFINITY;
+  /** The disk is full while this is set. It runs at each pause of a waiting write. */
+  #whileFull: (() => void) | undefined;
 
   constructor(random: SeededRandom, wrap: (disk: Disk) => Disk) {
     this.#random = random;
     this.#wrap = wrap;
     this.#disk = new SimulatedDisk(new DiskState(), {
-      before: ({ kind }) => {
+      before: (operation) => {
+        const { kind } = operation;
         if (kind !== "read" && kind !== "list" && kind !== "open" && --this.#killIn < 0) throw new Killed();
-        return undefined;
+        return this.#whileFull && this.#lackOfSpace(operation);
       },
       done: (operation) => this.trace.push(operation),
     });
@@ -85,6 +98,7 @@ class Life {
     else if (choice < 18) this.#reopen(() => this.#log.close());
     else if (choice < 21) this.#reopen(() => {});
     else if (choice < 26) this.#dieWriting();
+    else if (choice < 38) this.#writeOnFullDisk();
     else this.#write(this.#randomWrites());
   }
 
@@ -94,7 +108,47 @@ class Life {
   }
 
   #open(): SegmentedLog {
-    return SegmentedLog.open({ disk: this.#wrap(this.#disk), directory: DIRECTORY, limits: SMALL_LIMITS });
+    const space = waitingLogSpace(aDiskRoom(), () => {
+      this.waits++;
+      this.#whileFull?.();
+    });
+    return SegmentedLog.open({
+      disk: this.#wrap(this.#disk),
+      directory: DIRECTORY,
+      limits: SMALL_LIMITS,
+      space,
+    });
+  }
+
+  /** Only new files and growing ones need space. */
+  #lackOfSpace({ kind, path, bytes }: AttemptedOperation): DiskFault | undefined {
+    if (kind === "create") return { errno: "ENOSPC" };
+    if (kind !== "write" || this.#disk.content(path).length >= SMALL_LIMITS.segmentBytes) return undefined;
+    return { errno: "ENOSPC", writtenBytes: this.#random.below(bytes) };
+  }
+
+  /** A backlog that needs a new segment. After each pause, space returns, or the process is killed or waits on. */
+  #writeOnFullDisk(): void {
+    const backlog = this.#backlog();
+    this.#whileFull = () => {
+      const choice = this.#random.below(3);
+      if (choice === 0) this.#whileFull = undefined;
+      if (choice === 1) throw new Killed();
+    };
+    this.#mayDie([backlog]);
+    this.#whileFull = undefined;
+  }
+
+  /** What a follower gets after it has fallen behind: committed entries, which may replace its last ones. */
+  #backlog(): LogWrite {
+    const { floor, hardState, lastIndex, lastTerm } = this.model;
+    const first = this.#random.between(Math.min(Math.max(floor, hardState.commit), lastIndex), lastIndex) + 1;
+    const term = Math.max(hardState.term, lastTerm) + 1;
+    const entries = Array.from({ length: 8 }, (_, at): Entry => {
+      const kind = this.#random.chance(0.2) ? "conf-change" : "data";
+      return { index: first + at, term, kind, data: this.#random.bytes(SMALL_LIMITS.entryBytes) };
+    });
+    return { hardState: { term, vote: 0, commit: first + entries.length - 1 }, entries };
   }
 
   /** Everything up to now was under `candidates`. */
@@ -120,11 +174,15 @@ class Life {
     this.model = candidates.at(-1) ?? this.model;
   }
 
-  /** The process is killed; the next one finds all or part of the write, and that is the log from then on. */
   #dieWriting(): void {
     const writes = this.#randomWrites();
-    const candidates = this.#candidates(writes);
     this.#killIn = this.#random.below(4);
+    this.#mayDie(writes);
+  }
+
+  /** The next process finds all or part of the write, and that is the log from then on. */
+  #mayDie(writes: readonly LogWrite[]): void {
+    const candidates = this.#candidates(writes);
     try {
       this.#log.write(writes);
     } catch (error) {

@@ -48,14 +48,23 @@ export class ReferenceLog {
       const log = steps.at(-1) ?? this;
       steps.push(new ReferenceLog({ ...fieldsOf(log), ...change(log) }));
     };
-    const { install, hardState } = write;
+    const { install, hardState, entries = [] } = write;
+    // The commit index never covers an entry that the write has yet to add or replace.
+    const through = (index: number) =>
+      hardState && { ...hardState, commit: Math.min(hardState.commit, index) };
     if (install !== undefined || hardState !== undefined) {
-      step((log) => ({ ...(install && installed(install)), hardState: hardState ?? log.hardState }));
+      const head = through((entries[0]?.index ?? Number.POSITIVE_INFINITY) - 1);
+      step((log) => ({ ...(install && installed(install)), hardState: head ?? log.hardState }));
     }
     const { truncateFrom, snapshot, checkpoint, compactTo } = write;
     if (truncateFrom !== undefined) step((log) => ({ entries: log.before(truncateFrom) }));
-    for (const entry of write.entries ?? [])
-      step((log) => ({ entries: [...log.before(entry.index), entry] }));
+    for (const entry of entries) {
+      const commits = entry.kind === "conf-change" || entry.index >= (hardState?.commit ?? 0);
+      step((log) => ({
+        entries: [...log.before(entry.index), entry],
+        hardState: (commits ? through(entry.index) : undefined) ?? log.hardState,
+      }));
+    }
     if (snapshot !== undefined) step(() => ({ snapshot }));
     if (checkpoint !== undefined) step(() => ({ checkpoint }));
     if (compactTo !== undefined && compactTo.index > this.compacted.index) {

@@ -12,6 +12,7 @@ test("ten random workloads open as they must after every crash", () => {
     recoveryImages: 0,
     kills: 0,
     rolls: 0,
+    waits: 0,
     entries: 0,
     flips: 0,
   };
@@ -20,7 +21,7 @@ test("ten random workloads open as they must after every crash", () => {
     for (const key of Object.keys(total) as (keyof CrashCounts)[]) total[key] += counts[key];
   }
   assert.ok(total.images > 4000 && total.recoveryImages > 2000 && total.kills > 500, JSON.stringify(total));
-  assert.ok(total.rolls >= 10 && total.entries > 200, JSON.stringify(total));
+  assert.ok(total.rolls >= 10 && total.waits >= 10 && total.entries > 200, JSON.stringify(total));
 });
 
 for (const lie of ["no-file-sync", "no-directory-sync"] as const) {
