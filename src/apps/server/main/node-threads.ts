@@ -10,6 +10,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 import { storeSettings } from "../consensus/open-store.ts";
+import { endsUnlessFull } from "../disk/unless-full.ts";
 import type { GrowthMethods, MainMethods, RequestMethods } from "../links/main-messages.ts";
 import { Rpc } from "../links/rpc.ts";
 import type { ConsensusTelemetryMethods } from "../observability/threads/consensus-telemetry.ts";
@@ -17,7 +18,7 @@ import type { MainObservability } from "../observability/threads/main-observabil
 import { StartedThreads } from "../threads/started-threads.ts";
 import { requestCodeChecksum, SpawnedThread, tuneV8 } from "../threads/worker-threads.ts";
 import { withPortLocks } from "./port-lock.ts";
-import { assertPortsFree } from "./process.ts";
+import { assertPortsFree, exitNow } from "./process.ts";
 import type { RequestThreadInput } from "./thread-data.ts";
 import { type ConsensusThreadData, requestThreadData } from "./thread-data.ts";
 
@@ -25,6 +26,8 @@ import { type ConsensusThreadData, requestThreadData } from "./thread-data.ts";
 const QUIESCE_MS = 5000;
 /** For the consensus thread to make its state durable. After a timeout, the next start replays the log. */
 const CLOSE_MS = 10_000;
+/** What a step of the shutdown gets on a full disk. */
+const FULL_DISK_MS = 2000;
 
 export interface NodeThreadsOptions extends RequestThreadInput {
   readonly observability: MainObservability;
@@ -67,6 +70,8 @@ export class NodeThreads {
   readonly #options: NodeThreadsOptions;
   readonly #channels: readonly Channels[];
   readonly #consensus: SpawnedThread;
+  /** For the consensus thread's metrics. */
+  readonly #telemetry = new MessageChannel();
   readonly #loading: LoadingThread[] = [];
   readonly #requestThreads: RequestThread[] = [];
   readonly #closeBeforeState: (() => Promise<void>)[] = [];
@@ -194,7 +199,10 @@ export class NodeThreads {
   /** Completes the requests that are being served, and accepts no others. */
   async drain(deadlineMs: number): Promise<void> {
     this.#phase = "draining";
-    await Promise.all(this.#requestThreads.map(({ rpc }) => rpc.call("drain", { deadlineMs })));
+    const drained = Promise.all(this.#requestThreads.map(({ rpc }) => rpc.call("drain", { deadlineMs })));
+    // Background tasks wait for their writes, and must not outlive the keys.
+    if (!(await endsUnlessFull(drained, this.#options.settings.dataDirectory, deadlineMs + FULL_DISK_MS)))
+      await this.#terminateRequests();
     this.#phase = "stopping";
   }
 
@@ -291,7 +299,7 @@ export class NodeThreads {
 
   #startConsensus(clusterPort: MessagePort): SpawnedThread {
     const { settings, config, identity, observability, memory } = this.#options;
-    const { port1, port2 } = new MessageChannel();
+    const { port1, port2 } = this.#telemetry;
     const ports = this.#channels.map(({ proposals }) => proposals.port1);
     const requests = this.#channels.map(({ cluster }) => cluster.port1);
     const data: ConsensusThreadData = {
@@ -358,10 +366,16 @@ export class NodeThreads {
 
   async #stopConsensus(): Promise<void> {
     const { worker } = this.#consensus;
-    const ended = new Promise<void>((resolve) => worker.once("exit", () => resolve()));
-    const late = setTimeout(() => void worker.terminate(), CLOSE_MS);
+    const { settings, logger } = this.#options;
+    const exited = new Promise((resolve) => worker.once("exit", resolve));
+    const ended = endsUnlessFull(exited, settings.dataDirectory, FULL_DISK_MS);
     worker.postMessage("close");
-    await ended;
-    clearTimeout(late);
+    if (await Promise.race([ended, delay(CLOSE_MS, false, { ref: false })])) return;
+    logger.warn(
+      "stopping without a checkpoint, because the disk is full or slow: the next start replays the log",
+    );
+    // Terminating the thread would wait for LevelDB, which may wait for space. The process exits around it.
+    for (const handle of [worker, this.clusterPort, this.#telemetry.port1]) handle.unref();
+    process.once("beforeExit", exitNow);
   }
 }
