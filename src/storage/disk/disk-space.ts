@@ -60,6 +60,11 @@ const LAST_BYTES = 4 * MIB;
 const RETURN_FACTOR = 1.125;
 const RETURN_MS = 10_000;
 
+/** Inodes follow the same rule as bytes. Each counts as this much, which is half a table of LevelDB. */
+export const INODE_BYTES = MIB;
+/** Enough for the tables of a compaction's largest usual step. */
+const RESERVE_INODES = 32;
+
 export function accepts(level: DiskSpaceLevel, kind: WriteKind): boolean {
   return byRoom(level, LAST_LEVEL[kind]) <= 0;
 }
@@ -86,6 +91,25 @@ export function evaluateDiskSpace(
   const { freeBytes, heldBytes, wantedBytes } = figures;
   const usual = level === "ample" ? reserveBytes + START_BYTES : heldWhenShort(figures, reserveBytes);
   return { level, holdBytes: Math.floor(Math.max(0, Math.min(usual, freeBytes + heldBytes - wantedBytes))) };
+}
+
+export interface InodeFigures extends Pick<DiskFigures, "isShrinking" | "wantedBytes" | "levelAgeMs"> {
+  readonly freeInodes: number;
+  /** Number of empty files in the reserve. */
+  readonly heldInodes: number;
+}
+
+export function evaluateInodes(
+  { freeInodes, heldInodes, ...figures }: InodeFigures,
+  holdsFile: boolean,
+  before: DiskSpaceLevel,
+): { readonly level: DiskSpaceLevel; readonly holdInodes: number } {
+  const { level, holdBytes } = evaluateDiskSpace(
+    { ...figures, freeBytes: freeInodes * INODE_BYTES, heldBytes: heldInodes * INODE_BYTES },
+    { reserveBytes: RESERVE_INODES * INODE_BYTES, holdsFile },
+    before,
+  );
+  return { level, holdInodes: Math.floor(holdBytes / INODE_BYTES) };
 }
 
 function levelOf(

@@ -146,16 +146,23 @@ export class LevelDatabase implements IteratorSource {
   /**
    * Writes the memtable to a synced table, then compacts the range. Batches wait only until LevelDB has
    * replaced the memtable, which shows as a new log file.
+   * @returns false if LevelDB could not create that file, and wrote nothing. It reports no error then
    */
-  async compact(first: string, last: string): Promise<void> {
+  async compact(first: string, last: string): Promise<boolean> {
     let compacting: Promise<void> | undefined;
+    let hasBegun = true;
     await this.#inTurn(async () => {
       const before = (await this.#newestLog()) || Number.POSITIVE_INFINITY;
       compacting = this.#binding.compactRange(first, last);
       const ended = Promise.allSettled([compacting]);
-      while ((await this.#newestLog()) <= before) if (await Promise.race([ended, delay(1)])) return;
+      while ((await this.#newestLog()) <= before) {
+        if (!(await Promise.race([ended, delay(1)]))) continue;
+        hasBegun = (await this.#newestLog()) !== before;
+        return;
+      }
     });
     await compacting;
+    return hasBegun;
   }
 
   async close(): Promise<void> {

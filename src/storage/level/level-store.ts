@@ -145,9 +145,13 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
     void this.#tombstones?.note(batch);
   }
 
-  /** Compacting a range without keys makes LevelDB write its memtable to a synced table. */
+  /**
+   * Compacting a range without keys makes LevelDB write its memtable to a synced table.
+   * @throws DiskError if it cannot begin, as on a disk without free inodes
+   */
   async flush(): Promise<void> {
-    await this.#database.compact("\u0000", "\u0000");
+    if (!(await this.#database.compact("\u0000", "\u0000")))
+      throw new DiskError("flush", this.directory, "ENOSPC");
   }
 
   /** Rewrites all tables without deleted records: returns their space, in steps of some 50 MB. */

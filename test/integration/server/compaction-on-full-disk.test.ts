@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { isNoSpace } from "#storage/disk/disk-space.ts";
 import { sizeOfFiles } from "#storage/disk/free-bytes.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { Ext4Volumes } from "#test/ext4-volumes.ts";
@@ -25,6 +26,16 @@ test("a flush that finds no space completes once there is some", { skip }, (t) =
     assert.ok((await sizeOfFiles(store.directory, ".ldb")) > 6 * MIB);
   }),
 );
+
+test("a flush that cannot create its files fails, so that no checkpoint relies on it", (t) =>
+  onVolume(t, async (store, volumes) => {
+    await store.write(table(0));
+    volumes.takeInodes();
+    await assert.rejects(store.flush(), isNoSpace);
+    volumes.removeForeignFiles();
+    await store.flush();
+    assert.ok((await sizeOfFiles(store.directory, ".ldb")) > 6 * MIB);
+  }));
 
 test("a compaction that finds no space returns what it took, and writes continue", { skip }, (t) =>
   onVolume(t, async (store, volumes) => {
@@ -69,7 +80,7 @@ test("a compaction with little room proceeds in steps, and keeps the newest vers
 );
 
 async function onVolume(t: TestContext, run: (store: LevelStore, volumes: Ext4Volumes) => Promise<void>) {
-  using volumes = new Ext4Volumes(["data"], 128);
+  using volumes = new Ext4Volumes(["data"], 128, 256);
   if (!volumes.areMounted) return t.skip("needs the right to mount");
   const directory = join(volumes.folder, "data", "state");
   await using store = await LevelStore.open({

@@ -1,5 +1,6 @@
 // The state machine's port to LevelDB, which also handles a full or nearly full disk.
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
+import { isNoSpace } from "#storage/disk/disk-space.ts";
 import { SpaceReclaim } from "#storage/disk/space-reclaim.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import type { TableCheck } from "#storage/level/table-damage.ts";
@@ -12,6 +13,7 @@ import { awaitCompactions, retryWhileFull, type StateDisk, tableBytes, withRoom 
 /** A background scan pauses for this many times the duration of its work. */
 const CALM_FACTOR = 4;
 const MAX_CALM_MS = 100;
+const FLUSH_AGAIN_MS = 200;
 
 /** For callers that must not get a response any more. */
 const NEVER = new Promise<never>(() => {});
@@ -85,10 +87,19 @@ export class LevelStatePort implements StatePort {
   }
 
   flush(done: () => void): void {
-    this.#then(
-      this.#writeTable((store) => store.flush()),
-      done,
-    );
+    this.#then(this.#flushWhenPossible(), done);
+  }
+
+  /** Another program may take the last inode between the check for room and the flush. */
+  async #flushWhenPossible(): Promise<void> {
+    while (!this.#isAbandoned) {
+      try {
+        return await this.#writeTable((store) => store.flush());
+      } catch (error) {
+        if (!isNoSpace(error)) throw error;
+      }
+      await delay(FLUSH_AGAIN_MS);
+    }
   }
 
   #compact(ended: () => void): void {

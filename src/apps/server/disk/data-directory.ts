@@ -45,7 +45,7 @@ export function createDataDirectory(path: string): void {
 
 /** What a server writes (docs/internals/storage-layout.md). A volume holds more, such as `lost+found`. */
 const OWN_ENTRIES = [
-  /^(log|reserve|repair\.lock|state(-\d+|\.damaged)?)$/,
+  /^(log|reserve(-inodes)?|repair\.lock|state(-\d+|\.damaged)?)$/,
   /^((node|state|clock|routes|repair-peers)\.json|(node|node-next|listener-\d+(-ca)?)\.pem|saved-config)(\.new)?$/,
   /^(loaded-\d+|missing-writes|replaced-state|former-member)-/,
   /^import(ed)?-[0-9a-f]{16}(\.|$)/,
@@ -70,7 +70,7 @@ export function requireAccess(directory: string): void {
 export function startFailure(error: unknown, dataDirectory: string): string {
   const { message } = error as Error;
   if (!isNoSpace(error)) return message;
-  return `the disk that holds ${dataDirectory} is full: free about 20 MB and start again (${message})`;
+  return `the disk that holds ${dataDirectory} is full: free about 20 MB and 20 inodes, and start again (${message})`;
 }
 
 /** Shared and network file systems may not support modes. The configuration's warning remains. */

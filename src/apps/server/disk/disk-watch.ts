@@ -1,20 +1,25 @@
-// Watches the free space of the data directory's disk, shrinks the reserve file when it runs out, and
+// Watches the free bytes and inodes of the data directory's disk, shrinks their reserves when they run out, and
 // notifies all threads. The less space is left, the sooner it checks again.
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
 import {
+  byRoom,
   type DiskSpaceLevel,
   defaultReserveBytes,
   diskSpaceNumber,
   evaluateDiskSpace,
+  evaluateInodes,
+  INODE_BYTES,
+  type InodeFigures,
   isNoSpace,
   START_BYTES,
 } from "#storage/disk/disk-space.ts";
-import { freeBytesAt } from "#storage/disk/free-bytes.ts";
+import { type FreeSpace, freeSpaceAt } from "#storage/disk/free-bytes.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { ReserveFile } from "./disk-space.ts";
+import { InodeReserve } from "./inode-reserve.ts";
 
 export interface DiskWatchOptions {
   readonly dataDirectory: string;
@@ -30,6 +35,7 @@ const SOONEST_MS = 50;
 const SHORT_MS = 200;
 /** Smaller changes between two checks count as no change. */
 const STEADY_BYTES = 1024 * 1024;
+const STEADY_INODES = 1;
 const LATEST_MS = 1000;
 /** Faster than most disks can be filled. */
 const FILLED_BYTES_A_MS = 1024 * 1024;
@@ -38,11 +44,12 @@ const MIB = 1024 * 1024;
 export class DiskWatch {
   readonly #options: DiskWatchOptions;
   readonly #reserve: ReserveFile;
+  readonly #inodeReserve: InodeReserve;
   #reserveBytes = 0;
   #level: DiskSpaceLevel = "ample";
   #changedAtMs = 0;
   /** At the last check. */
-  #freeBytes = 0;
+  #free: FreeSpace = { bytes: 0, inodes: 0 };
   #derivedAtRoomBytes = Number.NEGATIVE_INFINITY;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
@@ -52,6 +59,7 @@ export class DiskWatch {
   private constructor(options: DiskWatchOptions) {
     this.#options = options;
     this.#reserve = new ReserveFile(options.dataDirectory);
+    this.#inodeReserve = new InodeReserve(options.dataDirectory);
   }
 
   /** Called before the node opens anything: on a full disk it frees the space for that. */
@@ -75,7 +83,9 @@ export class DiskWatch {
   }
 
   async #makeRoomForStart(): Promise<void> {
-    if ((await freeBytesAt(this.#options.dataDirectory)) < START_BYTES) await this.#reserve.resize(0, 0);
+    const { bytes, inodes } = await freeSpaceAt(this.#options.dataDirectory);
+    if (bytes < START_BYTES) await this.#reserve.resize(0, 0);
+    if (inodes !== undefined && inodes * INODE_BYTES < START_BYTES) await this.#inodeReserve.resize(0);
   }
 
   #checkAgain(afterMs: number): void {
@@ -98,28 +108,38 @@ export class DiskWatch {
   /** @returns the milliseconds until the next check */
   async #check(): Promise<number> {
     const { dataDirectory, holdsFile, status } = this.#options;
-    const [freeBytes, heldBytes] = await Promise.all([freeBytesAt(dataDirectory), this.#reserve.size()]);
+    const [free, heldBytes, heldInodes] = await Promise.all([
+      freeSpaceAt(dataDirectory),
+      this.#reserve.size(),
+      this.#inodeReserve.size(),
+    ]);
+    const freeBytes = free.bytes;
     await this.#deriveReserve(freeBytes + heldBytes);
     const limits = { reserveBytes: this.#reserveBytes, holdsFile };
-    const isShrinking = freeBytes < this.#freeBytes - STEADY_BYTES;
-    this.#freeBytes = freeBytes;
-    const { level, holdBytes } = evaluateDiskSpace(
-      {
-        freeBytes,
-        heldBytes,
-        isShrinking,
-        wantedBytes: status.get("diskWanted"),
-        levelAgeMs: performance.now() - this.#changedAtMs,
-      },
-      limits,
-      this.#level,
-    );
+    const common = {
+      wantedBytes: status.get("diskWanted"),
+      levelAgeMs: performance.now() - this.#changedAtMs,
+    };
+    const isShrinking = freeBytes < this.#free.bytes - STEADY_BYTES;
+    const ofBytes = evaluateDiskSpace({ ...common, freeBytes, heldBytes, isShrinking }, limits, this.#level);
+    const ofInodes = this.#evaluateInodes(free.inodes, { ...common, heldInodes });
+    this.#free = free;
+    const level = byRoom(ofBytes.level, ofInodes.level) > 0 ? ofBytes.level : ofInodes.level;
     status.set("diskRoom", diskSpaceNumber(level));
-    if (level !== this.#level) this.#changed(level, freeBytes);
-    const isTooSmall = holdBytes > heldBytes;
-    if (isTooSmall ? this.#growth === "allowed" : holdBytes < heldBytes)
-      await this.#resize(heldBytes, holdBytes);
+    if (level !== this.#level) this.#changed(level, free);
+    await this.#resize(heldBytes, ofBytes.holdBytes, (to) => this.#reserve.resize(heldBytes, to));
+    await this.#resize(heldInodes, ofInodes.holdInodes, (to) => this.#inodeReserve.resize(to));
+    const isTooSmall = ofBytes.holdBytes > heldBytes;
     return isTooSmall && this.#growth !== "failed" ? SOONEST_MS : this.#pauseMs(freeBytes);
+  }
+
+  #evaluateInodes(
+    freeInodes: number | undefined,
+    figures: Omit<InodeFigures, "freeInodes" | "isShrinking">,
+  ): ReturnType<typeof evaluateInodes> {
+    if (freeInodes === undefined) return { level: "ample", holdInodes: 0 };
+    const isShrinking = freeInodes < (this.#free.inodes ?? 0) - STEADY_INODES;
+    return evaluateInodes({ ...figures, freeInodes, isShrinking }, this.#options.holdsFile, this.#level);
   }
 
   /** Skipped while nothing is written, since it has to check the files of the state. */
@@ -130,9 +150,10 @@ export class DiskWatch {
     this.#derivedAtRoomBytes = roomBytes;
   }
 
-  async #resize(from: number, to: number): Promise<void> {
+  async #resize(from: number, to: number, resize: (to: number) => Promise<void>): Promise<void> {
+    if (to === from || (to > from && this.#growth !== "allowed")) return;
     try {
-      await this.#reserve.resize(from, to);
+      await resize(to);
     } catch (error) {
       if (!isNoSpace(error)) throw error;
       // On a disk that is nearly full, another write has taken the space meanwhile.
@@ -147,11 +168,15 @@ export class DiskWatch {
     }
   }
 
-  #changed(level: DiskSpaceLevel, freeBytes: number): void {
+  #changed(level: DiskSpaceLevel, { bytes, inodes }: FreeSpace): void {
     const { logger, dataDirectory } = this.#options;
     this.#level = level;
     this.#changedAtMs = performance.now();
-    const fields = { directory: dataDirectory, free_mib: Math.floor(freeBytes / MIB) };
+    const fields = {
+      directory: dataDirectory,
+      free_mib: Math.floor(bytes / MIB),
+      ...(inodes !== undefined && { free_inodes: inodes }),
+    };
     if (level === "ample") {
       logger.info("the disk has free space again: this node accepts writes", fields);
       return;

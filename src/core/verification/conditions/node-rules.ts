@@ -39,6 +39,8 @@ export interface StorageFacts {
   readonly level: DiskSpaceLevel;
   readonly isRestoreWaiting: boolean;
   readonly freeBytes: number;
+  /** Set if inodes, not bytes, limit `freeBytes`. */
+  readonly freeInodes?: number | undefined;
   readonly dataBytes: number;
   readonly isDamaged: boolean;
   readonly repairedAtMs: number | undefined;
@@ -135,12 +137,14 @@ function ofStorage(facts: StorageFacts): Finding[] {
   ];
 }
 
-function ofDisk({ level, isRestoreWaiting, freeBytes, dataBytes }: StorageFacts): Finding[] {
-  if (level === "ample" && !isRestoreWaiting) return ofFreeSpace(freeBytes, dataBytes);
+function ofDisk({ level, isRestoreWaiting, freeBytes, freeInodes, dataBytes }: StorageFacts): Finding[] {
+  const left = `the data disk has ${freeInodes === undefined ? `${mib(freeBytes)} MiB` : `${freeInodes} inodes`} left`;
+  if (level === "ample" && !isRestoreWaiting)
+    return freeInodes === undefined
+      ? ofFreeSpace(freeBytes, dataBytes)
+      : [finding("disk-low", { cause: left })];
   const what = level === "ample" ? "the restored snapshot" : REJECTED[level];
-  return [
-    finding("disk-full", { cause: `the data disk has ${mib(freeBytes)} MiB left, too little for ${what}` }),
-  ];
+  return [finding("disk-full", { cause: `${left}, too little for ${what}` })];
 }
 
 export function ofFreeSpace(freeBytes: number, dataBytes: number): Finding[] {

@@ -11,7 +11,7 @@ import type {
 import { QUEUE_NAMES } from "#lib/queues/queue-observer.ts";
 import { SHAMIR } from "#seals/shamir-seal.ts";
 import { diskSpaceOf } from "#storage/disk/disk-space.ts";
-import { freeBytesAt, sizeOfFiles } from "#storage/disk/free-bytes.ts";
+import { freeRoomAt, sizeOfFiles } from "#storage/disk/free-bytes.ts";
 import { damagedStateDirectory, stateDirectory } from "#storage/disk/state-directory.ts";
 import { WHY_READS_ARE_UNVERIFIED } from "#storage/level/read-protection.ts";
 import { hostSkewMs } from "#storage/shared/log-time.ts";
@@ -68,7 +68,7 @@ export class NodeFactReader {
     if (clock.monotonicMs() - this.#size.atMs > SIZE_MS)
       this.#size = { atMs: clock.monotonicMs(), bytes: await sizeOfFiles(stateDirectory(dataDirectory)) };
     return {
-      freeBytes: await freeBytesAt(dataDirectory),
+      ...(await freeRoomAt(dataDirectory)),
       dataBytes: this.#size.bytes,
       fault: describeFault(storageType, status.get("storeFault")),
       durabilityRisks: status.get("durabilityRisks"),
