@@ -58,6 +58,7 @@ export const revocationListPath = definePath<Cert>()(listFields, {
     read: reads(showList, { summary: "Read the serial numbers in a CRL." }),
     update: writes(changeList, {
       summary: "Upload a CRL or set its URL. Replaces an existing CRL.",
+      freesSpace: true,
     }),
     delete: writes(removeList, { summary: "Delete a CRL. Its certificates can log in again." }),
   },

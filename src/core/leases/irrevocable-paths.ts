@@ -49,7 +49,7 @@ export function irrevocablePaths(leases: Leases): AnyPath<unknown>[] {
       pattern: "leases/tidy",
       writeEffect: "destroys",
       summary: "Retry the revocation of leases that could not be revoked.",
-      operations: { update: systemWrites((call) => tidy(leases, call)) },
+      operations: { update: systemWrites((call) => tidy(leases, call), { freesSpace: true }) },
     }),
   ];
 }

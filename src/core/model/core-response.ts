@@ -21,6 +21,8 @@ export interface MintedToken {
   numUses: number;
   /** There is no token yet: the login still needs MFA validation. */
   mfaRequirement?: JsonObject;
+  /** The policies that such a login gets after its validation. Clients do not see them. */
+  pendingPolicies?: readonly string[];
   warnings?: readonly string[];
 }
 

@@ -254,8 +254,10 @@ export class Attempt {
   }
 
   /** Decides up to which level of a full disk the request is served. */
-  get writeKind(): WriteKind {
-    if (this.operation === "delete" || this.#authorized?.declaration.freesSpace) return "cleanup";
+  writeKindOf({ response }: CoreResponse): WriteKind {
+    const { declaration, fields, operation } = this.#authorization;
+    const { freesSpace } = declaration;
+    if (operation === "delete" || freesSpace === true || freesSpace?.(fields, response)) return "cleanup";
     return this.#givesToken ? "login" : "data";
   }
 

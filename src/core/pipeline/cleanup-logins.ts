@@ -24,8 +24,7 @@ export class CleanupLogins {
 
   /** Whether the request that returns `token` counts as cleanup. */
   async admit(request: Request, token: MintedToken, nowMs: number): Promise<boolean> {
-    // A login that awaits MFA has no policies yet. Its validation is checked again.
-    if (!token.mfaRequirement && !(await this.#isAdministrator(request, token))) return false;
+    if (!(await this.#isAdministrator(request, token.pendingPolicies ?? token.policies))) return false;
     if (nowMs >= this.#periodEndsAtMs) {
       this.#logins.clear();
       this.#periodEndsAtMs = nowMs + PERIOD_MS;
@@ -37,7 +36,7 @@ export class CleanupLogins {
     return true;
   }
 
-  async #isAdministrator(request: Request, { policies }: MintedToken): Promise<boolean> {
+  async #isAdministrator(request: Request, policies: readonly string[]): Promise<boolean> {
     // Only the holder of a root token gets one, and needs no other.
     if (policies.includes(ROOT_POLICY)) return false;
     const credential = { name: "login", policies, current: () => undefined };

@@ -423,7 +423,8 @@ export class Pipeline {
     if (result.begun) await this.handover.enter(attempt);
     const { proposer, spaceForWrites } = this.#dependencies;
     const space = attempt.transaction.hasWrites ? spaceForWrites?.() : undefined;
-    if (space && !accepts(space.level, attempt.writeKind)) await this.#requireExempt(space, attempt, result);
+    if (space && !accepts(space.level, attempt.writeKindOf(result)))
+      await this.#requireExempt(space, attempt, result);
     const proposed = attempt.toCommit(result);
     if (!attempt.transaction.hasWrites) return result;
     const committed = await commitAttempt(proposer, attempt, proposed);
@@ -432,11 +433,12 @@ export class Pipeline {
   }
 
   /** @throws VaultError disk_full, except for the login of an administrator */
-  async #requireExempt(space: SpaceForWrites, attempt: Attempt, { auth }: CoreResponse): Promise<void> {
-    const { request, transaction, writeKind } = attempt;
+  async #requireExempt(space: SpaceForWrites, attempt: Attempt, result: CoreResponse): Promise<void> {
+    const { request, transaction } = attempt;
+    const { auth } = result;
     const mayBeExempt = auth !== undefined && accepts(space.level, "cleanup");
     if (mayBeExempt && (await this.#cleanupLogins.admit(request, auth, transaction.nowMs))) return;
-    requireSpace(space, writeKind);
+    requireSpace(space, attempt.writeKindOf(result));
   }
 
   /** Authorizes the request again, and commits the outcome of its external call. */

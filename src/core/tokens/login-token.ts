@@ -105,7 +105,11 @@ function displayName({ mount }: LoginOrigin, name: string): string {
 }
 
 /** The result of a login that must still complete MFA. */
-export function noTokenYet(entityId: string, mfaRequirement: JsonObject): MintedToken {
+export function noTokenYet(
+  entityId: string,
+  mfaRequirement: JsonObject,
+  pendingPolicies: readonly string[],
+): MintedToken {
   return {
     clientToken: "",
     accessor: "",
@@ -120,6 +124,7 @@ export function noTokenYet(entityId: string, mfaRequirement: JsonObject): Minted
     orphan: false,
     numUses: 0,
     mfaRequirement,
+    pendingPolicies,
     warnings: [
       "A login request was issued that is subject to MFA validation. Please make sure to validate the login by sending another request to mfa/validate endpoint.",
     ],

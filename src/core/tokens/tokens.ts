@@ -216,7 +216,8 @@ export class Tokens implements TokenService {
     const issue = (warnings?: readonly string[]): MaybePromise<IssuedLogin> =>
       andThen(identities.missingMfa(transaction, { grant, origin, identity }), (lacking) => {
         if (lacking && "rejection" in lacking) return lacking;
-        if (lacking) return { minted: noTokenYet(entityId, lacking.requirement) };
+        if (lacking)
+          return { minted: noTokenYet(entityId, lacking.requirement, [...spec.policies, ...policies]) };
         const token = this.#issuer.issue(transaction, { ...spec, entityId });
         if (warnings) token.warnings = [...(token.warnings ?? []), ...warnings];
         return { minted: withIdentity(token, policies) };

@@ -39,7 +39,13 @@ export const messagePath = definePath<KmipMount>()(fields, {
         await save?.(call);
         return response;
       },
-      { summary: "Process a message and commit its changes in one transaction." },
+      {
+        summary: "Process a message and commit its changes in one transaction.",
+        freesSpace: ({ operations }) =>
+          String(operations)
+            .split("-")
+            .every((name) => name === "revoke" || name === "destroy"),
+      },
     ),
   },
 });

@@ -128,8 +128,13 @@ interface OperationOptions {
   summary?: string;
   /** Overrides the access of the path. */
   access?: Access;
-  /** The operation frees space or stops its use, so it is served on nearly full disks, like `delete`. */
-  freesSpace?: true;
+  /**
+   * The operation frees space, stops its use or revokes something, so it is served on nearly full disks, like
+   * `delete`. A function selects the requests for which that holds.
+   */
+  freesSpace?:
+    | true
+    | ((fields: Readonly<Record<string, unknown>>, response: Response | undefined) => boolean);
   /** It only writes where the existence check finds nothing: otherwise it is served like a read. */
   writesOnlyNew?: true;
   /** A read that signs or computes something current with a key, which a snapshot's old data must not do. */

@@ -14,6 +14,7 @@ import {
   OPERATION,
   type OperationName,
   onlyReads,
+  operationName,
   textOf,
 } from "#integrations/kmip/message/vocabulary.ts";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
@@ -64,9 +65,11 @@ export async function send(
   { core, certificate, intermediates = [] }: Client,
   message: Uint8Array,
 ): Promise<Uint8Array> {
-  const path = "kmip/message/7/any";
+  const { operations } = readRequest(message);
+  const names = new Set(operations.map(({ number }) => operationName(number) ?? "unknown"));
+  const path = `kmip/message/7/${[...names].join("-")}`;
   const parameters = { message: encodeBase64(message) };
-  const isRead = onlyReads(readRequest(message).operations);
+  const isRead = onlyReads(operations);
   const common = {
     path,
     certificates: [certificate, ...intermediates],

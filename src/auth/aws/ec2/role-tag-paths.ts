@@ -124,7 +124,7 @@ export const deniedTagPaths: AnyPath<AwsLogin>[] = ["roletag-denylist", "roletag
       summary: "A denied role tag: no instance can log in with it.",
       operations: {
         read: reads(showDenied),
-        update: writes(denyTag, { summary: "Deny the role tag." }),
+        update: writes(denyTag, { summary: "Deny the role tag.", freesSpace: true }),
         delete: writes((_aws, { storage, fields }) => void storage.delete(keyOf(valueIn(fields))), {
           summary: "Allow the role tag again.",
         }),

@@ -26,12 +26,16 @@ export function sitePaths(sites: SiteOperations): AnyPath<unknown>[] {
     }),
     systemPath(RETIRE, {
       pattern: "site/retire",
+      writeEffect: "destroys",
       access: "sudo",
       summary: "Reject all later failovers by the removed nodes of a site.",
       operations: {
-        update: systemWrites(async ({ transaction, fields: { site = "" } }) => ({
-          data: { nodes: await sites.retire(transaction, site) },
-        })),
+        update: systemWrites(
+          async ({ transaction, fields: { site = "" } }) => ({
+            data: { nodes: await sites.retire(transaction, site) },
+          }),
+          { freesSpace: true },
+        ),
       },
     }),
   ];

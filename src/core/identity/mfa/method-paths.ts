@@ -133,15 +133,18 @@ function userPath(
     changesAccess: true,
     summary,
     operations: {
-      update: systemWrites((call) => {
-        const { methods } = mfaSettingsFor(call.transaction, call.request.namespacePath);
-        const method = methods.find(({ id }) => id === call.fields.method_id);
-        if (!method) throwInvalid("method_id does not match an MFA method");
-        const user = userOf(identity, call, action === "generate");
-        const authenticators = new Authenticators(call.transaction, call.request.namespace);
-        if (action === "admin-destroy") return void authenticators.remove(user, method.id);
-        return enrol(call, authenticators, user, method);
-      }),
+      update: systemWrites(
+        (call) => {
+          const { methods } = mfaSettingsFor(call.transaction, call.request.namespacePath);
+          const method = methods.find(({ id }) => id === call.fields.method_id);
+          if (!method) throwInvalid("method_id does not match an MFA method");
+          const user = userOf(identity, call, action === "generate");
+          const authenticators = new Authenticators(call.transaction, call.request.namespace);
+          if (action === "admin-destroy") return void authenticators.remove(user, method.id);
+          return enrol(call, authenticators, user, method);
+        },
+        action === "admin-destroy" ? { freesSpace: true } : {},
+      ),
     },
   });
 }

@@ -104,7 +104,7 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
         access: "sudo",
         writeEffect: "destroys",
         summary: "Lock the API of a namespace and its descendants.",
-        operations: { update: systemWrites(lock) },
+        operations: { update: systemWrites(lock, { freesSpace: true }) },
       }),
       systemPath(UNLOCK_FIELDS, {
         pattern: `namespaces/api-lock/unlock${path}`,

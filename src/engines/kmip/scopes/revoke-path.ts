@@ -40,7 +40,10 @@ export const revokePath = definePath<KmipMount>()(fields, {
   writeEffect: "destroys",
   summary: "Revocation of a client certificate.",
   operations: {
-    update: writes(revoke, { summary: "Revoke a certificate. This takes effect immediately." }),
+    update: writes(revoke, {
+      summary: "Revoke a certificate. This takes effect immediately.",
+      freesSpace: true,
+    }),
   },
 });
 

@@ -119,6 +119,7 @@ export const checkInPaths = [
 function checkIn(isForAll: boolean): OperationDeclaration<LdapMount, CheckInFields> {
   return {
     summary: "The account's password is rotated.",
+    freesSpace: true,
     writes: true,
     isExternal: true,
     run(mount, call) {

@@ -62,6 +62,11 @@ const OPEN_HANDLERS: readonly (readonly [path: string, summary: string, handler:
 ];
 type OpenHandler = (directory: Directory, isHead: boolean) => AcmeResponse;
 
+/** A rejected request needs no credential and still stores its nonce, so it could fill the disk. */
+const REVOKES = {
+  freesSpace: (_fields: unknown, response: Response | undefined) => response?.status === 200,
+};
+
 export const acmePaths = PREFIXES.flatMap((prefix) => [
   ...OPEN_HANDLERS.map(([path, summary, handler]) =>
     definePath<PkiMount>()(fieldsOf(prefix, jwsFields), {
@@ -102,7 +107,10 @@ export const acmePaths = PREFIXES.flatMap((prefix) => [
       writeEffect: path === "revoke-cert" ? "destroys" : "ordinary",
       summary,
       operations: {
-        update: writes((mount, call) => handleSigned(mount, call, handler)),
+        update: writes(
+          (mount, call) => handleSigned(mount, call, handler),
+          path === "revoke-cert" ? REVOKES : {},
+        ),
       },
     }),
   ),

@@ -36,7 +36,7 @@ export const managedAccountPaths = [
     summary: "An ACME account with its orders.",
     operations: {
       read: reads(showAccount, { summary: "Read an account." }),
-      update: writes(changeStatus, { summary: "Revoke an account, or allow it again." }),
+      update: writes(changeStatus, { summary: "Revoke an account, or allow it again.", freesSpace: true }),
     },
   }),
 ];

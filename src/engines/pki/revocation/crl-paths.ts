@@ -81,13 +81,16 @@ const rotatePaths = [
     pattern,
     summary: "Rebuild each CRL at its next read.",
     operations: {
-      read: writes(async (mount, { cachedStorage, storage, warn }) => {
-        await requireHsmSigners(mount, cachedStorage);
-        if (kind === "delta" && !crlConfigOf(cachedStorage).enable_delta)
-          warn("No CRL was built: config/crl has enable_delta = false");
-        rotateLists(storage, kind);
-        return { data: { success: true } };
-      }),
+      read: writes(
+        async (mount, { cachedStorage, storage, warn }) => {
+          await requireHsmSigners(mount, cachedStorage);
+          if (kind === "delta" && !crlConfigOf(cachedStorage).enable_delta)
+            warn("No CRL was built: config/crl has enable_delta = false");
+          rotateLists(storage, kind);
+          return { data: { success: true } };
+        },
+        { freesSpace: true },
+      ),
     },
   }),
 );

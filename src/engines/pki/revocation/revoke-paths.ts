@@ -52,7 +52,7 @@ const revokePath = definePath<PkiMount>()(revokeFields, {
   writeEffect: "destroys",
   summary: "Revoke a certificate.",
   operations: {
-    update: writes((mount, call) => revoke(mount, call, certificateFor(call))),
+    update: writes((mount, call) => revoke(mount, call, certificateFor(call)), { freesSpace: true }),
   },
 });
 
@@ -61,11 +61,14 @@ const revokeWithKeyPath = definePath<PkiMount>()(withKeyFields, {
   writeEffect: "destroys",
   summary: "Revoke a certificate by proving possession of its private key.",
   operations: {
-    update: writes((mount, call) => {
-      const certificate = certificateFor(call);
-      requireItsKey(certificate, call.fields.private_key ?? "");
-      return revoke(mount, call, certificate);
-    }),
+    update: writes(
+      (mount, call) => {
+        const certificate = certificateFor(call);
+        requireItsKey(certificate, call.fields.private_key ?? "");
+        return revoke(mount, call, certificate);
+      },
+      { freesSpace: true },
+    ),
   },
 });
 
@@ -76,6 +79,7 @@ const revokeIssuerPath = definePath<PkiMount>()(issuerField, {
   operations: {
     update: writes(revokeIssuer, {
       summary: "It can no longer issue certificates, and is added to the CRL of its parent CA in this mount.",
+      freesSpace: true,
     }),
   },
 });

@@ -14,11 +14,13 @@ import type { TestResponse } from "#test/core-harness/test-response.ts";
 const TOTP = { algorithm: "SHA1", digits: 6, periodSeconds: 30 } as const;
 const ADA = "auth/staff/users/ada";
 
-async function validateAfter(change: (core: TestCore) => Promise<TestResponse>): Promise<TestResponse> {
+/** `login` begins a login of Ada's, and `validate` completes it. */
+async function withMfa() {
   const paths: AnyPath<unknown>[] = [];
   const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
   const core = await aCore({
     engines: [userpassEngine, system],
+    policies: { admin: { "sys/leases/*": ["update", "sudo"] } },
     mounts: [
       { path: "sys/", type: "system" },
       { path: "identity/", type: "identity" },
@@ -34,11 +36,23 @@ async function validateAfter(change: (core: TestCore) => Promise<TestResponse>):
   const { url } = (await core.post("identity/mfa/method/totp/admin-generate", { method_id, entity_id })).data;
   const enforcement = { mfa_method_ids: method_id, auth_method_types: "userpass" };
   await core.post("identity/mfa/login-enforcement/staff", enforcement);
-  const { mfa_request_id } = (await login()).auth.mfa_requirement;
-  assert.ok((await change(core)).status < 300);
   const secret = decodeBase32(new URL(url).searchParams.get("secret") ?? "") ?? assert.fail(url);
-  const mfa_payload = { [method_id]: [codeOf(secret, stepAt(core.clock.wallMs(), TOTP), TOTP)] };
-  return core.post("sys/mfa/validate", { mfa_request_id, mfa_payload }, null);
+  const validate = ({ auth }: TestResponse) => {
+    const mfa_payload = { [method_id]: [codeOf(secret, stepAt(core.clock.wallMs(), TOTP), TOTP)] };
+    return core.post(
+      "sys/mfa/validate",
+      { mfa_request_id: auth.mfa_requirement.mfa_request_id, mfa_payload },
+      null,
+    );
+  };
+  return { core, login, validate, entity_id };
+}
+
+async function validateAfter(change: (core: TestCore) => Promise<TestResponse>): Promise<TestResponse> {
+  const { core, login, validate } = await withMfa();
+  const pending = await login();
+  assert.ok((await change(core)).status < 300);
+  return validate(pending);
 }
 
 const CHANGES: Readonly<Record<string, (core: TestCore) => Promise<TestResponse>>> = {
@@ -59,4 +73,18 @@ for (const [what, change] of Object.entries(CHANGES)) {
 test("a change to another user does not affect a pending login", async () => {
   const { auth } = await validateAfter((core) => core.post("auth/staff/users/ben", { password: "another" }));
   assert.deepEqual(auth.policies, ["default", "finance"]);
+});
+
+test("while the disk is reserved for cleanup, only an administrator begins a login", async () => {
+  const { core, login, validate, entity_id } = await withMfa();
+  const { space } = core.thread;
+  const reserved = { level: "reserved", fullDisk: "the disk" } as const;
+  core.thread.space = reserved;
+  assert.equal((await login()).status, 423);
+  core.thread.space = space;
+  await core.post(`identity/entity/id/${entity_id}`, { policies: "admin" });
+  core.thread.space = reserved;
+  const pending = await login();
+  assert.doesNotMatch(JSON.stringify(pending.body), /admin/);
+  assert.deepEqual((await validate(pending)).auth.identity_policies, ["admin"]);
 });

@@ -20,7 +20,7 @@ function aGate() {
 test("only a caller who may revoke tokens logs in, also through MFA", async () => {
   const admit = aGate();
   assert.equal(await admit({}), true);
-  assert.equal(await admit({ policies: [], mfaRequirement: {} }), true);
+  assert.equal(await admit({ policies: [], mfaRequirement: {}, pendingPolicies: ["admin"] }), true);
   assert.equal(await admit({ policies: ["app"] }), false);
   assert.equal(await admit({ policies: ["root", "admin"] }), false);
 });
@@ -31,4 +31,13 @@ test("an administrator's loop gets ten logins an hour, and keeps no other admini
   assert.equal(admitted.filter(Boolean).length, 10);
   assert.equal(await admit({ entityId: "other" }), true);
   assert.equal(await admit({}, 3_600_000), true);
+});
+
+test("pending MFA logins of other users leave the allowance to administrators", async () => {
+  const admit = aGate();
+  const pending = { policies: [], mfaRequirement: {} };
+  for (let user = 0; user < 300; user++)
+    await admit({ ...pending, entityId: `${user}`, pendingPolicies: ["app"] });
+  assert.equal(await admit({}), true);
+  assert.equal(await admit({ ...pending, entityId: "other", pendingPolicies: ["admin"] }), true);
 });
