@@ -27,7 +27,7 @@ const NOTHING = { index: 0, term: 0 };
 
 export class LogState implements ItemVisitor {
   #hardState: HardState = EMPTY_HARD_STATE;
-  /** The previous commit index, while none of the entries that the last hard state commits has followed it. */
+  /** The previous commit index, while the written one lies beyond the log and no entry has followed it. */
   #commitLimit = Number.POSITIVE_INFINITY;
   #compacted = NOTHING;
   #checkpoint = 0;

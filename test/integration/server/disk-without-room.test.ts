@@ -10,6 +10,9 @@ import { withoutPatchedBinding as skip } from "#test/level/patched-binding.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { until } from "#test/until.ts";
 
+/** Work then waits as soon as the disk is full, as it does once a reserve is used up. */
+const NO_RESERVE = "disk_reserve = 0";
+
 test("without free inodes, a node rejects new data, serves deletes, starts, and recovers", (t) =>
   onVolume(t, async (server, volumes) => {
     const { root } = server;
@@ -28,23 +31,20 @@ test("without free inodes, a node rejects new data, serves deletes, starts, and 
   }));
 
 test("SIGTERM ends a node whose last checkpoint waits for space, and it starts again", (t) =>
-  onVolume(t, async (server, volumes) => {
-    const { root, process } = server;
-    // The table of this is larger than what is left of the reserve.
-    for (let key = 0; key < 12; key++)
-      (await root.put(`/v1/kv/${key}`, { a: "x".repeat(500_000) })).expect(204);
-    await until("the reserve is exhausted", () => {
+  onVolume(
+    t,
+    async (server, volumes) => {
+      const { root, process } = server;
+      (await root.put("/v1/kv/last", { a: 1 })).expect(204);
       volumes.fill();
-      return process.output.includes("reserve is exhausted");
-    });
-    const filling = setInterval(() => volumes.fill(), 20);
-    const code = await process.end("SIGTERM").finally(() => clearInterval(filling));
-    assert.equal(code, 0);
-    assert.match(process.output, /stopping without a checkpoint/);
-    volumes.removeForeignFiles();
-    await server.restart();
-    for (const key of ["kept", "11"]) (await root.get(`/v1/kv/${key}`)).expect(200);
-  }));
+      assert.equal(await process.end("SIGTERM"), 0);
+      assert.match(process.output, /stopping without a checkpoint/);
+      volumes.removeForeignFiles();
+      await server.restart();
+      for (const key of ["kept", "last"]) (await root.get(`/v1/kv/${key}`)).expect(200);
+    },
+    NO_RESERVE,
+  ));
 
 test("SIGTERM ends a node whose state waits for an inode in the middle of a write", { skip }, (t) =>
   onVolume(
@@ -73,7 +73,7 @@ test("SIGTERM ends a node whose state waits for an inode in the middle of a writ
       await server.restart();
       (await root.get(`/v1/kv/${stored - 1}`)).expect(200);
     },
-    "disk_reserve = 0",
+    NO_RESERVE,
   ),
 );
 

@@ -1,5 +1,5 @@
-// Watches the free bytes and inodes of the data directory's disk, shrinks their reserves when they run out, and
-// notifies all threads. The less space is left, the sooner it checks again.
+// Watches the free bytes and inodes of the data directory's disk, shrinks their reserves when they run out,
+// and notifies all threads. The less space is left, the sooner it checks again.
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";

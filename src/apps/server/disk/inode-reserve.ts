@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
-/** Empty files that take up inodes in the data directory, and are deleted when others have used up the rest. */
+/** Empty files that take up inodes in the data directory, until others have used up the rest. */
 export class InodeReserve {
   readonly #path: string;
 
