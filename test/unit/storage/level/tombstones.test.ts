@@ -19,10 +19,11 @@ async function compactedAfterDeleting(keys: readonly string[], hasRoom = true): 
   );
   await database.write(deletions, (write) => write());
   const ranges: string[][] = [];
-  const compact = async (...range: string[]): Promise<void> => {
+  const compact = async (...range: string[]): Promise<boolean> => {
     ranges.push(range);
     // Skips the rest after the compaction.
     void tombstones.close();
+    return true;
   };
   const tombstones = new Tombstones(
     { iterator: (walk) => database.iterator(walk), compact },
