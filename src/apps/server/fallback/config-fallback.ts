@@ -65,8 +65,8 @@ export class ConfigFallback {
 
   /** Reads the files again. If they match what is in effect, as after a rollback, the fallback ends. */
   compareFiles(): FilesState {
-    const files = this.#options.load();
-    if (!files.config) return "invalid";
+    const files = this.#readFiles();
+    if (!files?.config) return "invalid";
     if (this.#isInEffect(files)) {
       if (this.reason !== undefined) this.noteReload(files);
       return "in-effect";
@@ -74,13 +74,9 @@ export class ConfigFallback {
     return this.#saved && whyNotStart(files, this.#saved) !== undefined ? "failed" : "changed";
   }
 
-  /** Never throws: a node that lacks descriptors to read them must keep serving. */
   hasChangedFiles(): boolean {
-    try {
-      return !this.#isInEffect(this.#options.load());
-    } catch {
-      return false;
-    }
+    const files = this.#readFiles();
+    return files !== undefined && !this.#isInEffect(files);
   }
 
   noteFailure(reason: string): void {
@@ -125,6 +121,15 @@ export class ConfigFallback {
     this.#inEffect = tree;
     this.reason = undefined;
     if (this.#hasServed) this.noteServing();
+  }
+
+  /** A node that lacks descriptors to read them must keep running. */
+  #readFiles(): LoadedConfig | undefined {
+    try {
+      return this.#options.load();
+    } catch {
+      return undefined;
+    }
   }
 
   #isInEffect({ tree }: LoadedConfig): boolean {

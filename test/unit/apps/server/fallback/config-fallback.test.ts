@@ -171,3 +171,12 @@ test("a new VAULT_TOKEN is not combined with the saved address", (t) => {
   assert.equal(start(transit("", "other") + TYPO).loaded.config, undefined);
   assert.match(warnings.join(), /credentials have changed/);
 });
+
+test("a node on its saved configuration survives a lack of descriptors", (t) => {
+  const { start, file } = podWith(t, GOOD);
+  const fallback = start(TYPO);
+  Object.defineProperty(file, "text", {
+    get: () => assert.fail("EMFILE: too many open files"),
+  });
+  assert.deepEqual([fallback.compareFiles(), fallback.hasChangedFiles()], ["invalid", false]);
+});
