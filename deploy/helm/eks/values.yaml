@@ -56,7 +56,7 @@ server:
         service_registration "kubernetes" {}
   # The chart does not look for a seal in that configuration, and would choose OnDelete.
   updateStrategyType: RollingUpdate
-  # The data is in MySQL. This volume keeps the last configuration that worked.
+  # The data is in MySQL. This volume keeps the last configuration that worked, and the cluster's ID.
   dataStorage: { size: 1Gi }
   extraSecretEnvironmentVars:
     - { envName: VAULT_MYSQL_PASSWORD, secretName: vault-setup, secretKey: mysql-password }

@@ -29,6 +29,7 @@ import { beginConsulRegistration } from "./registration/consul-registration.ts";
 import { beginRegistration } from "./registration/kubernetes-registration.ts";
 import { podDeparture } from "./registration/pod-departure.ts";
 import type { PodState } from "./registration/pod-labels.ts";
+import { servedClusterPath } from "./self-init/served-cluster.ts";
 import { parseServerFlags, type ServerFlags, serverHelp } from "./server-flags.ts";
 import { createSharedMemory, type SharedMemory } from "./threads/shared-memory.ts";
 
@@ -99,7 +100,7 @@ async function serve({ flags, dev, loaded, config, fallback }: Started): Promise
     server = await startServer({
       settings,
       memory,
-      ...configuredParts({ config, loaded }),
+      ...configuredParts({ config, loaded, fallback, dev }),
       fail: (reason, abandon) => endFailed(directory, reason, abandon),
       logger: log.logger,
       reportFailure: failure.report,
@@ -149,13 +150,16 @@ function withReadinessWithheld(memory: SharedMemory, fallback: ConfigFallback): 
 function configuredParts({
   config,
   loaded,
-}: Pick<Started, "config" | "loaded">): Pick<
+  fallback,
+  dev,
+}: Omit<Started, "flags">): Pick<
   Parameters<typeof startServer>[0],
-  "config" | "configuration" | "openSeals"
+  "config" | "configuration" | "openSeals" | "earlier"
 > {
   return {
     config,
     configuration: sanitizedConfig(config, loaded),
+    earlier: { path: dev ? undefined : servedClusterPath(process.env), savedStorage: fallback.savedStorage },
     openSeals: (logger) => openSeals(config, logger),
   };
 }
@@ -193,13 +197,13 @@ function endFailed(directory: DataDirectory, reason: string, abandon: () => Prom
 }
 
 function startReport(
-  { sealManager, status }: RunningServer,
+  { sealManager, status, cluster }: RunningServer,
   { config, dev, logger }: Pick<Started, "config" | "dev"> & { logger: Logger },
 ): StartReportOptions {
   return {
     sealManager,
     status,
-    hasJoinTargets: (config.storage.cluster?.retryJoin ?? []).length > 0,
+    expectsCluster: (config.storage.cluster?.retryJoin ?? []).length > 0 || cluster.served.hasServed,
     isDev: dev !== undefined,
     logger,
     sinceStartMs: () => performance.now(),

@@ -40,6 +40,8 @@ export interface SealManagerOptions extends Pick<CoreThread, "store" | "status" 
   /** This node's DR site. */
   site?: string | undefined;
   migration: SealMigration;
+  /** Why this node must not open the state that it has. */
+  whyStaySealed?: () => string | undefined;
   /** Resolves when no thread uses the keys. Rejects if one does not respond: the process must then exit. */
   quiesce(): Promise<void>;
 }
@@ -137,6 +139,8 @@ export class SealManager {
       decodeKeyBytes(keyText).fill(0);
       return;
     }
+    const obstacle = this.#options.whyStaySealed?.();
+    if (obstacle !== undefined) throwInvalid(obstacle);
     if (use !== "recover") this.#requireMode(config, use === "migrate");
     if (config.threshold < 1) {
       throwInvalid(
@@ -266,6 +270,8 @@ export class SealManager {
     if (!this.isSealed) return undefined;
     if (!seal) return "it is unsealed manually with unseal keys";
     if (!config) return "it is not initialized";
+    const obstacle = this.#options.whyStaySealed?.();
+    if (obstacle !== undefined) return obstacle;
     const copies = (await this.#rootKeyCopies()).filter(({ value }) => mayOpen(seal, value));
     if (config.type === SHAMIR.type || copies.length === 0) {
       return `the root key is encrypted by a ${config.type} seal, but the configuration has a ${seal.type} seal`;

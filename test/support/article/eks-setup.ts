@@ -1,6 +1,6 @@
 // Follows docs/kubernetes/eks.md, and then breaks each thing that the setup depends on.
 import assert from "node:assert/strict";
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { HttpClient } from "#test/http-client/http-client.ts";
@@ -40,6 +40,7 @@ export async function runOnEks(options: EksOptions): Promise<void> {
   try {
     await followGuide(options, aws);
     await breakThings(options, aws);
+    await changeCluster(options);
   } catch (error) {
     options.say(await run(DIAGNOSIS));
     throw error;
@@ -81,7 +82,7 @@ export VAULT_ADDR=${await serviceAddress("vault-active")} VAULT_CACERT=ca.crt VA
   say("the application has its files");
 }
 
-async function breakThings({ mysql, say }: EksOptions, aws: MockAws): Promise<void> {
+async function breakThings({ directory, mysql, say }: EksOptions, aws: MockAws): Promise<void> {
   using pipeline = await logInAsPipeline();
   const [first = ""] = await applicationPods();
   const read = await filesOf(first);
@@ -122,10 +123,42 @@ async function breakThings({ mysql, say }: EksOptions, aws: MockAws): Promise<vo
     const second = (await applicationPods()).find((pod) => pod !== first) ?? "";
     await application.requireSame(await filesOf(second));
   });
+  await application.survives("upgrade with a wrong table, and roll back", () => nameWrongTable(directory));
   await application.finish();
   assert.equal(await containers(), before, "the application or its agent restarted");
   const restarts = await release.kubectl(`get pods ${PODS.join(" ")} -o jsonpath='{..restartCount}'`);
   assert.equal(restarts, "0 0 0", "a server exited");
+}
+
+/** @returns the chart and the guide's values with another table, for `helm` in `directory` */
+function withOtherTable(directory: string): string {
+  const values = readFileSync(join(ROOT, "deploy/helm/eks/values.yaml"), "utf8");
+  const changed = values.replace(/^( *)database +=.*$/m, '$&\n$1table = "valut"');
+  assert.notEqual(changed, values);
+  writeFileSync(join(directory, "other-table.yaml"), changed);
+  return "vault deploy/helm/coffer -n vault -f other-table.yaml";
+}
+
+async function nameWrongTable(directory: string): Promise<void> {
+  const others = await release.containers("vault-0 vault-1");
+  const upgrade = run(`helm upgrade ${withOtherTable(directory)} --wait --timeout=60s`, directory);
+  await assert.rejects(upgrade, /UPGRADE FAILED/);
+  const hasRefused = async () => (await release.kubectl("logs vault-2")).includes("but its storage is empty");
+  await eventually("vault-2 to name the cause", hasRefused);
+  assert.match(await release.kubectl("exec vault-2 -- vault operator health || true"), /wrong-storage/);
+  assert.deepEqual(await release.readyPods(), ["vault-0", "vault-1"]);
+  await release.helm("rollback vault --wait");
+  await release.restored();
+  assert.equal(await release.containers("vault-0 vault-1"), others, "the rollout went on");
+}
+
+/** The steps of "Change to another cluster" in docs/operate/storage-backends.md. */
+async function changeCluster({ directory, say }: EksOptions): Promise<void> {
+  await release.helm("uninstall vault --wait");
+  await release.kubectl(`delete pvc ${PODS.map((pod) => `data-${pod}`).join(" ")}`);
+  await run(`helm install ${withOtherTable(directory)} --wait`, directory);
+  await allReady();
+  say("with new volumes, the pods have created another cluster");
 }
 
 async function serviceAddress(name: string): Promise<string> {

@@ -1,6 +1,6 @@
 // Conditions of disks, clocks, seals, external storage, sites and versions.
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { FakedClocks } from "#test/cluster/faked-clocks.ts";
 import { UnsealPeer } from "#test/cluster/unseal-peer.ts";
@@ -117,6 +117,7 @@ export class StoreWorld extends HealthyWorld {
     return await world.start({
       nodes: 2,
       sharedStorage: `storage "postgresql" { connection_url = "${url}" }`,
+      envOf: (name) => ({ COFFER_SERVED_CLUSTER: join(world.folder, `${name}-served`) }),
     });
   }
 }
@@ -125,6 +126,19 @@ export const OF_STORES: Trials<StoreWorld> = {
   async "storage-unavailable"({ database }) {
     await database.kill();
     return { remedy: () => database.startAgain(), lingersMs: 15_000 };
+  },
+  async "wrong-storage"({ cluster, folder }) {
+    const node = cluster.node(1);
+    const record = join(folder, `${node.name}-served`);
+    await node.end("SIGTERM");
+    writeFileSync(record, "another-cluster\n");
+    await node.start();
+    const remedy = async (): Promise<void> => {
+      await node.end("SIGTERM");
+      rmSync(record);
+      await node.start();
+    };
+    return { through: node, remedy };
   },
   async "storage-not-durable"({ database, cluster }) {
     const restartWith = async (setting: string): Promise<void> => {

@@ -41,6 +41,8 @@ export type MainMethods = QuorumMethods & {
   rootKeyLost(): Promise<void>;
   /** Creates a cluster and its first records. */
   prepareInit(argument: { request: InitRequest }): Promise<Initialization>;
+  /** Whether the storage lacks the cluster that this node has served. */
+  hasWrongStorage(): boolean;
   selfInitVote(): SelfInitVote | undefined;
   join(target: JoinTarget): Promise<boolean>;
   /** This node's DR failover steps (cluster/membership/own-membership.ts). */

@@ -69,6 +69,7 @@ export function mainMethods(server: OpenedServer, options: MainMethodOptions): M
     lead: (lineage) => server.cluster.membership.lead(lineage),
     sealJoinSecret: () => server.joining.sealJoinSecret(),
     prepareInit: ({ request }) => server.firstRecords.prepare(request),
+    hasWrongStorage: () => server.cluster.served.mismatch !== undefined,
     selfInitVote: () => server.selfInit?.vote,
     initialized: () => server.firstRecords.committed(),
   };

@@ -13,8 +13,8 @@ import type { NodeSettings } from "./node-settings.ts";
 export interface StartReportOptions {
   readonly sealManager: Pick<SealManager, "isSealed" | "config">;
   readonly status: Pick<NodeStatus, "get" | "announcements" | "changed">;
-  /** The configuration names members to join. */
-  readonly hasJoinTargets: boolean;
+  /** The configuration names members to join, or the node has served a cluster before. */
+  readonly expectsCluster: boolean;
   /** The server initializes and unseals itself. */
   readonly isDev: boolean;
   readonly logger: Logger;
@@ -30,7 +30,7 @@ export async function reportStart(options: StartReportOptions, stopping: AbortSi
   }
 }
 
-function reportWait({ sealManager, hasJoinTargets, logger }: StartReportOptions): void {
+function reportWait({ sealManager, expectsCluster, logger }: StartReportOptions): void {
   if (!sealManager.isSealed) return;
   let config: ReturnType<typeof sealManager.config>;
   try {
@@ -43,7 +43,7 @@ function reportWait({ sealManager, hasJoinTargets, logger }: StartReportOptions)
   if (config === undefined) {
     const hint =
       'this node is new: run "operator init" to create a cluster, or "operator raft join" to join one';
-    if (!hasJoinTargets) logger.info(hint);
+    if (!expectsCluster) logger.info(hint);
     return;
   }
   // A seal that unseals automatically reports its own problems.

@@ -8,6 +8,7 @@ import { nodeFiles } from "#config/files/file-access.ts";
 import type { DeviceRequest } from "#core/audit/device-record.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
 import { LoginFailures } from "#core/lockout/login-failures.ts";
+import { SEAL_CONFIG_KEY } from "#core/sealing/seal-records.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import { isSelfInitPending } from "#core/sealing/self-init-record.ts";
 import type { HostPort } from "#lib/address/host-port.ts";
@@ -30,6 +31,7 @@ import {
 } from "../observability/threads/main-observability.ts";
 import { sizeReader } from "../registration/stateful-set.ts";
 import { SelfInitializer } from "../self-init/self-initializer.ts";
+import { ServedCluster, type ServedClusterOptions } from "../self-init/served-cluster.ts";
 import { systemClock } from "../system-clock.ts";
 import { failureOf } from "../threads/thread-failure.ts";
 import { hsmCaller } from "../token-modules.ts";
@@ -54,6 +56,8 @@ const CLEANUP_MS = 5000;
 export interface StartOptions extends Omit<RequestThreadInput, "identity" | "startTls"> {
   /** Opens the configured seals that unseal automatically. @throws when one cannot be opened */
   readonly openSeals: (logger: Logger) => Promise<OpenedSeals>;
+  /** What earlier processes have left outside the storage. */
+  readonly earlier: Pick<ServedClusterOptions, "path" | "savedStorage">;
   /** A thread failed: reports the reason, stops the others with `abandon`, and exits the process. */
   readonly fail: (reason: string, abandon: () => Promise<void>) => void;
   readonly logger: Logger;
@@ -95,9 +99,9 @@ export async function startServer(
   try {
     store = await threads.openState(() => openStateStore(dataDirectory, memory.state));
     const opened = { identity, status, seals, auditDevices, threads, store, observability, fail, announcer };
-    const created = createParts(options, opened);
-    const selfInit = createSelfInit(options, opened, { ...created, targets });
-    const parts = { dataDirectory, memory, disk, threads, observability, selfInit, ...created };
+    const created = createParts(options, opened, readServedCluster(options, opened));
+    const initializers = createInitializers(options, opened, { ...created, targets });
+    const parts = { dataDirectory, memory, disk, threads, observability, ...initializers, ...created };
     const directoryWatch = config.storage.path ? watchForEmptying(dataDirectory, fail) : undefined;
     const server = new RunningServer({ ...parts, directoryWatch }, config.kmsLibraries);
     await threads.serve({
@@ -148,6 +152,8 @@ function beginMembership(
   targets: readonly JoinTarget[],
   announcer: CrashAnnouncer,
 ): void {
+  // A member that has lost its data may be about to get it from these addresses.
+  if (targets.length === 0) cluster.served.report();
   joining.begin(targets);
   selfInit?.start();
   cluster.membership.rotateCertificate(async () => {
@@ -175,18 +181,9 @@ interface OpenedState {
 /** The parts that read or change the state. */
 function createParts(
   { config, settings, memory, logger }: StartOptions,
-  {
-    identity,
-    status,
-    seals,
-    auditDevices,
-    threads,
-    store,
-    observability: { meter },
-    fail,
-    announcer,
-  }: OpenedState,
-): Pick<ServerParts, "seal" | "quorum" | "sealManager" | "cluster" | "joining" | "firstRecords"> {
+  { identity, status, seals, threads, store, observability: { meter }, fail, announcer }: OpenedState,
+  served: ServedCluster,
+): Pick<ServerParts, "seal" | "quorum" | "sealManager" | "cluster" | "joining"> {
   const commit = (proposal: SealedProposal) => threads.commitSealed(proposal);
   const { site } = settings;
   const seal = new NodeSeal({
@@ -207,7 +204,10 @@ function createParts(
     return threads.forgetKeys();
   };
   const guarding = { store, keys, status, seal: seal.seal, site, migration: seal.migration, quiesce };
-  const sealManager = new MeteredSealManager({ ...guarding, logger: logger.named("core") }, meter);
+  const sealManager = new MeteredSealManager(
+    { ...guarding, whyStaySealed: () => served.whyStaySealed, logger: logger.named("core") },
+    meter,
+  );
   const cluster = new NodeCluster({
     settings,
     identity,
@@ -218,6 +218,7 @@ function createParts(
     seal: () => sealManager.seal(),
     sealIfForeign: () => sealManager.sealIfForeign(),
     unseal: () => seal.unsealAgain(),
+    served,
     clusterChanged: (view) => announcer.setView(view),
     fail,
     logger: logger.named("cluster"),
@@ -233,22 +234,62 @@ function createParts(
     status,
     logger: logger.named("join"),
   });
+  return { seal, quorum, sealManager, cluster, joining };
+}
+
+function readServedCluster(
+  { config, earlier, logger }: StartOptions,
+  { identity, store }: OpenedState,
+): ServedCluster {
+  const isShared = config.storage.sharedStore !== undefined;
+  // Storage in memory is empty at every start.
+  const path = isShared || config.storage.path ? earlier.path : undefined;
+  if (isShared && config.selfInit && path === undefined)
+    logger.warn("without COFFER_SERVED_CLUSTER, this node initializes a new cluster in any empty storage");
+  return new ServedCluster({
+    path,
+    savedStorage: earlier.savedStorage,
+    isShared,
+    hasState: () => store.get(SEAL_CONFIG_KEY) !== undefined,
+    createdId: () => identity.record.cluster?.clusterId,
+    logger,
+  });
+}
+
+/** The parts that create a cluster. */
+function createInitializers(
+  options: StartOptions,
+  opened: OpenedState,
+  {
+    seal,
+    sealManager,
+    cluster,
+    targets,
+  }: Pick<ServerParts, "seal" | "sealManager" | "cluster"> & { targets: readonly JoinTarget[] },
+): Pick<ServerParts, "firstRecords" | "selfInit"> {
   const firstRecords = new FirstRecords({
     membership: cluster.membership,
     sealManager,
     seal: seal.seal,
-    clusterName: config.node.clusterName,
-    auditDevices,
-    logTimeMs: () => logTimeNow(status, systemClock),
-    logger,
+    clusterName: options.config.node.clusterName,
+    auditDevices: opened.auditDevices,
+    logTimeMs: () => logTimeNow(opened.status, systemClock),
+    logger: options.logger,
   });
-  return { seal, quorum, sealManager, cluster, joining, firstRecords };
+  return {
+    firstRecords,
+    selfInit: createSelfInit(options, opened, { firstRecords, targets, served: cluster.served }),
+  };
 }
 
 function createSelfInit(
   { config, settings, logger }: StartOptions,
   { identity, store, threads }: OpenedState,
-  { firstRecords, targets }: { firstRecords: FirstRecords; targets: readonly JoinTarget[] },
+  {
+    firstRecords,
+    targets,
+    served,
+  }: { firstRecords: FirstRecords; targets: readonly JoinTarget[]; served: ServedCluster },
 ): SelfInitializer | undefined {
   if (!config.selfInit || config.selfInit.isDev || config.storage.cluster?.joinsAsNonVoter) return undefined;
   return new SelfInitializer({
@@ -258,6 +299,7 @@ function createSelfInit(
     identity,
     site: settings.site,
     store,
+    served,
     inputs: { environment: process.env, files: nodeFiles },
     initialize: async (request) => threads.commitInit(await firstRecords.prepare(request, { selfInit: {} })),
     logger: logger.named("self-init"),

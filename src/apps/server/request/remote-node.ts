@@ -71,6 +71,10 @@ export class RemoteNode implements NodePort, JoiningPort {
     return isSelfInitPending(this.#options.thread.store);
   }
 
+  hasWrongStorage(): Promise<boolean> {
+    return this.#options.main.call("hasWrongStorage");
+  }
+
   selfInitVote(): Promise<SelfInitVote | undefined> {
     return this.#options.main.call("selfInitVote");
   }

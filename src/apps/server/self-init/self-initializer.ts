@@ -15,6 +15,7 @@ import { pause, systemClock } from "../system-clock.ts";
 import { decideElection } from "./election.ts";
 import { checkInputs, type NodeInputs, readInputFile } from "./evaluate-request.ts";
 import { probePeer } from "./probe-peer.ts";
+import type { ServedCluster } from "./served-cluster.ts";
 
 export interface SelfInitializerOptions {
   readonly declared: SelfInitOptions;
@@ -25,6 +26,7 @@ export interface SelfInitializerOptions {
   readonly identity: Pick<OwnIdentity, "record">;
   readonly site: string | undefined;
   readonly store: KvReader;
+  readonly served: Pick<ServedCluster, "hasServed" | "mismatch">;
   readonly inputs: NodeInputs;
   /** Creates the cluster and stores its first records. @throws VaultError */
   readonly initialize: (request: InitRequest) => Promise<void>;
@@ -48,8 +50,8 @@ export class SelfInitializer {
   }
 
   get vote(): SelfInitVote {
-    const { identity, site } = this.#options;
-    const hasCluster = identity.record.cluster !== undefined || this.#hasState;
+    const { identity, site, served } = this.#options;
+    const hasCluster = identity.record.cluster !== undefined || this.#hasState || served.hasServed;
     return { hasCluster, site, candidate: hasCluster ? undefined : this.#candidate };
   }
 
@@ -88,7 +90,8 @@ export class SelfInitializer {
 
   /** @returns what this node waits for @throws if its inputs are missing, or the initialization fails */
   async #round(): Promise<string | undefined> {
-    const { declared, peers, identity, site, inputs, initialize, readSize } = this.#options;
+    const { declared, peers, identity, site, inputs, initialize, readSize, served } = this.#options;
+    if (served.hasServed) return served.mismatch;
     const probes = await Promise.all(peers.map(probePeer));
     if (this.#isDone) return undefined;
     const { incarnation, nodeId, cluster } = identity.record;

@@ -20,6 +20,13 @@ export const CONDITIONS = {
     meaning: "the node has not initialized or joined a cluster yet",
     remedy: "Run `vault operator init` for a new cluster, or read in the node's log why it cannot join.",
   },
+  "wrong-storage": {
+    severity: "fail",
+    isPublic: true,
+    meaning: "the node has served a cluster, but its storage is empty or may hold another one",
+    remedy:
+      "Correct or roll back the storage configuration, or to change clusters, stop all nodes and delete their files `served-cluster` and `saved-config`.",
+  },
   removed: {
     severity: "fail",
     isPublic: true,

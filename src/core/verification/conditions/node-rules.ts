@@ -6,7 +6,13 @@ import { UNVERIFIED_READS } from "#storage/storage-errors.ts";
 import { type Finding, finding } from "./condition.ts";
 
 /** The first that applies. */
-export type NodeStanding = "removed" | "uninitialized" | "sealed" | "leaderless" | "serving";
+export type NodeStanding =
+  | "removed"
+  | "wrong-storage"
+  | "uninitialized"
+  | "sealed"
+  | "leaderless"
+  | "serving";
 
 export interface NodeFacts {
   readonly nowMs: number;
@@ -74,6 +80,7 @@ const OVERLOAD_MS = 30_000;
 
 const OF_STANDING: Readonly<Record<NodeStanding, readonly Finding[]>> = {
   removed: [finding("removed")],
+  "wrong-storage": [finding("wrong-storage")],
   uninitialized: [finding("uninitialized")],
   sealed: [finding("sealed")],
   leaderless: [finding("no-leader")],

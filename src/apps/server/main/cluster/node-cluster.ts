@@ -14,8 +14,10 @@ import { scrubTables } from "../../disk/table-scrub.ts";
 import type { Voter } from "../../fallback/restart-turn.ts";
 import type { NodeMethods } from "../../links/cluster-messages.ts";
 import { Rpc } from "../../links/rpc.ts";
+import type { ServedCluster } from "../../self-init/served-cluster.ts";
 import { systemClock } from "../../system-clock.ts";
 import type { NodeSettings } from "../node-settings.ts";
+import { serves } from "../start-report.ts";
 
 const CACHE_BYTES = 1 << 20;
 
@@ -32,6 +34,7 @@ export interface NodeClusterOptions {
   readonly sealIfForeign: () => Promise<boolean>;
   /** Unseals with the configured seal, if that needs no keys from operators. */
   readonly unseal: () => void;
+  readonly served: ServedCluster;
   readonly clusterChanged: (view: ClusterView) => void;
   /** Exits the process. */
   readonly fail: (reason: string) => void;
@@ -55,10 +58,13 @@ export class NodeCluster {
   #isForeign = false;
 
   constructor(options: NodeClusterOptions) {
-    const { settings, port, logger, fail, unseal } = options;
+    const { settings, port, logger, fail, unseal, served, status } = options;
     this.#options = options;
     const methods: NodeMethods = {
-      clusterChanged: options.clusterChanged,
+      clusterChanged: (view) => {
+        served.found(view.ids?.clusterId);
+        options.clusterChanged(view);
+      },
       replaceState: ({ directory }) => this.#replaceState(directory),
       stateReplaced: () => {
         if (this.#isForeign) unseal();
@@ -74,6 +80,7 @@ export class NodeCluster {
     this.store.current.onDamage = (reason) =>
       void this.#consensus.call("stateDamaged", { reason }).catch(() => {});
     void scrubTables(() => this.store.current, this.#closing.signal);
+    void serves(status, this.#closing.signal).then((isServing) => isServing && served.noteServing());
     this.membership = new OwnMembership({
       ...options,
       dataDirectory: settings.dataDirectory,
@@ -81,6 +88,10 @@ export class NodeCluster {
       consensus: this.#consensus,
       clock: systemClock,
     });
+  }
+
+  get served(): ServedCluster {
+    return this.#options.served;
   }
 
   get store(): ReplaceableStore<LevelStore> {

@@ -107,6 +107,7 @@ function configurationOf(status: NodeStatus): NodeFacts["configuration"] {
 
 async function standingOf(node: RemoteNode, isReadable: boolean): Promise<NodeStanding> {
   if (node.removedFromCluster()) return "removed";
+  if (node.isSealed() && isReadable && (await node.hasWrongStorage())) return "wrong-storage";
   if (isReadable && !(await isClusterInitialized(node))) return "uninitialized";
   if (node.isSealed()) return "sealed";
   const { isSelf, isReachable, apiAddress } = node.leader();
