@@ -50,7 +50,7 @@ import { isLocked, type PlacingDependencies, resolveNamespace, withOwnToken } fr
 import { tokenAgain } from "./routed-request.ts";
 import { requireSpace, type SpaceForWrites } from "./space-for-writes.ts";
 import { TokenCharge } from "./token-charge.ts";
-import { isTransactional } from "./transactional-routes.ts";
+import { actsOnItsOwn, isTransactional } from "./transactional-routes.ts";
 
 interface PipelineDependencies extends AttemptDependencies, PlacingDependencies, CallerRecorders {
   audit: AuditLog;
@@ -310,6 +310,7 @@ export class Pipeline {
       if (attempt.onlyReads && !attempt.hasStarted && attempt.isOutdated)
         attempt = await onCurrentState(attempt);
       result = await this.#perform(attempt);
+      if (actsOnItsOwn(pending.route, pending.request)) progress.record("own-action");
       // Auditing must not abandon a response that had an effect.
       result.hasEffect = progress.hasEffect;
       await this.#recordResponse(pending, result, trail);

@@ -19,6 +19,12 @@ export function isTransactional(route: Route | undefined, request: Request): boo
   return route.match.path.isTransactional ?? engine.isTransactional ?? false;
 }
 
+/** Whether a success may have changed the cluster without a commit of the request's transaction. */
+export function actsOnItsOwn(route: Route | undefined, request: Request): boolean {
+  const isSystemWrite = route?.mount.engine.type === "system" && !isReadOperation(request.operation);
+  return isSystemWrite && !isTransactional(route, request);
+}
+
 /** Whether an operation other than a read only reads, such as a lookup by POST. */
 export function readsDespiteMethod(route: Route | undefined, request: Request): boolean {
   if (!route || request.wrapTtlSeconds !== undefined) return false;

@@ -14,6 +14,8 @@ export const REQUEST_EFFECTS = {
   "sub-request": { rank: 2, isCommit: false, text: "the request was partly executed" },
   unknown: { rank: 3, isCommit: false, text: "write outcome unknown" },
   "external-call": { rank: 4, isCommit: false, text: EXECUTED },
+  /** A change that the request's transaction does not carry, such as the removal of a member. */
+  "own-action": { rank: 4, isCommit: false, text: EXECUTED },
   commit: { rank: 4, isCommit: true, text: EXECUTED },
 } as const;
 
@@ -39,7 +41,7 @@ export class RequestProgress {
 
   /** Whether the handler's work is done, whatever happens to the response. */
   get isExecuted(): boolean {
-    return this.#effect === "commit" || this.#effect === "external-call";
+    return this.#effect === "commit" || this.#effect === "external-call" || this.#effect === "own-action";
   }
 
   /** Whether a client's request has only consumed a token use, so that another leader may resume it. */
