@@ -109,9 +109,10 @@ export function bestGuessOf(poll: Poll, knownMs: number): Reading {
   if (majority?.isDecided) return majority;
   const among = (readings: readonly Reading[]) => majorityOf({ readings, members: readings.length });
   const possible = poll.readings.filter(({ latestMs }) => latestMs + SKEW_MS >= knownMs);
-  const isMinorityIgnored = 2 * (poll.readings.length - possible.length) < poll.members;
+  const behind = poll.readings.length - possible.length;
+  // One wrong clock must not decide, even where it is half of all.
+  const areIgnored = behind === 1 || 2 * behind < poll.members;
   return (
-    (isMinorityIgnored && among(possible)) ||
-    among(poll.readings) || { earliestMs: knownMs, latestMs: knownMs }
+    (areIgnored && among(possible)) || among(poll.readings) || { earliestMs: knownMs, latestMs: knownMs }
   );
 }

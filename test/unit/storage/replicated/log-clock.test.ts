@@ -7,6 +7,7 @@ import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 
 const HOUR = 3_600_000;
 const ALONE = { ...EMPTY_MEMBERSHIP, voters: [1] };
+const TWO = { ...EMPTY_MEMBERSHIP, voters: [1, 2] };
 const THREE = { ...EMPTY_MEMBERSHIP, voters: [1, 2, 3] };
 
 /** Its state has log time 1000, and its wall clock shows 5000. */
@@ -52,14 +53,15 @@ test("between two clocks, a new leader waits for a third, then takes the earlier
   assert.deepEqual([clock.open(THREE), clock.nowMs(), status.get("clocksUndecided")], [true, HOUR, 1]);
 });
 
-test("a clock that is behind the saved time does not hide an outage", () => {
-  const { clock, time } = aClock({ saved: { logTimeMs: HOUR, offset: NO_OFFSET } });
-  clock.lead();
-  time.monotonicMs += 5000;
-  clock.heard(2, cold(3 * HOUR), false);
-  clock.open(THREE);
-  assert.equal(clock.nowMs(), 3 * HOUR);
-});
+for (const membership of [TWO, THREE])
+  test(`a clock that is behind the saved time does not hide an outage of ${membership.voters.length} voters`, () => {
+    const { clock, time } = aClock({ saved: { logTimeMs: HOUR, offset: NO_OFFSET } });
+    clock.lead();
+    time.monotonicMs += 5000;
+    clock.heard(2, cold(3 * HOUR), false);
+    clock.open(membership);
+    assert.equal(clock.nowMs(), 3 * HOUR);
+  });
 
 test("delayed notes do not look like clocks that stepped back", () => {
   const { clock, time, status } = aClock();
