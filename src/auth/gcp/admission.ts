@@ -26,6 +26,8 @@ export interface Candidate {
 }
 
 const COMPUTE = "https://compute.googleapis.com/compute/v1/projects";
+/** An identity token outlives the stop of its instance. Vault admits the same states. */
+const ACTIVE: readonly string[] = ["PROVISIONING", "STAGING", "RUNNING"];
 
 /** @throws VaultError invalid_request if the principal is not admitted, upstream_failed */
 export async function admit(
@@ -67,16 +69,14 @@ function requireAccount({ accounts }: Role, { id, email }: Account): void {
   throwInvalid(`service account ${email} (id: ${id}) is not authorized for role`);
 }
 
-/** A recreated machine has a different ID and creation time. */
+/** A recreated machine has a different ID. */
 async function requireMachine(google: GoogleApi, role: Role, machine: Machine): Promise<void> {
-  const { projectId, zone, instanceName, instanceId, createdAt } = machine;
+  const { projectId, zone, instanceName, instanceId } = machine;
   const place = `${COMPUTE}/${encodeURIComponent(projectId)}/zones/${encodeURIComponent(zone)}`;
   const url = `${place}/instances/${encodeURIComponent(instanceName)}`;
-  const { id, creationTimestamp, labels, selfLink } = await google.call({ method: "GET", url });
-  const isSame =
-    String(id) === instanceId &&
-    Math.floor(Date.parse(String(creationTimestamp)) / 1000) === Number(createdAt);
-  if (!isSame) throwInvalid("the instance of the token no longer exists");
+  const { id, status, labels, selfLink } = await google.call({ method: "GET", url });
+  if (String(id) !== instanceId) throwInvalid("the instance of the token no longer exists");
+  if (!ACTIVE.includes(String(status))) throwInvalid(`the instance is not running: its status is ${status}`);
   const region = zone.replace(/-[^-]*$/, "");
   for (const [key, value] of Object.entries(role.labels)) {
     if ((labels as Record<string, unknown> | undefined)?.[key] !== value)

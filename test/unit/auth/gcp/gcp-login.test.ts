@@ -115,7 +115,7 @@ test("a machine logs in while it exists, by its place, labels and groups", async
   const selfLink = `https://www.googleapis.com/compute/v1/projects/web/zones/${MACHINE.zone}/instances/vm1`;
   const instance = {
     id: MACHINE.instance_id,
-    creationTimestamp: new Date(MACHINE.instance_creation_timestamp * 1000).toISOString(),
+    status: "RUNNING",
     labels: { tier: "web" },
     selfLink,
   };
@@ -148,12 +148,42 @@ test("a machine logs in while it exists, by its place, labels and groups", async
   assert.match((await login(core, jwt)).errors[0] ?? "", /no longer exists/);
 });
 
+const INSTANCE = `compute.googleapis.com/compute/v1/projects/web/zones/${MACHINE.zone}/instances/vm1`;
+
+test("a stopped instance neither logs in nor renews its token", async () => {
+  const core = await configured();
+  await core.post("auth/gcp/role/web", { type: "gce", bound_projects: "web" });
+  const jwt = await google.signedForMachine();
+  google.things.set(INSTANCE, { id: MACHINE.instance_id, status: "RUNNING" });
+  const token = (await login(core, jwt)).auth?.client_token ?? assert.fail();
+  for (const [status, expected] of Object.entries({
+    PROVISIONING: 200,
+    STAGING: 200,
+    STOPPING: 400,
+    SUSPENDED: 400,
+    TERMINATED: 400,
+    RUNNING: 200,
+  })) {
+    google.things.set(INSTANCE, { id: MACHINE.instance_id, status });
+    const renewal = await core.request({ method: "POST", path: "auth/token/renew-self", token });
+    assert.deepEqual([(await login(core, jwt)).status, renewal.status], [expected, expected], status);
+  }
+});
+
+test("an instance logs in although its token has another creation time", async () => {
+  const core = await configured();
+  await core.post("auth/gcp/role/web", { type: "gce", bound_projects: "web" });
+  const creationTimestamp = new Date((MACHINE.instance_creation_timestamp - 1) * 1000).toISOString();
+  google.things.set(INSTANCE, { id: MACHINE.instance_id, status: "RUNNING", creationTimestamp });
+  assert.equal((await login(core, await google.signedForMachine())).status, 200);
+});
+
 test("the region of a machine is known by its zone, whatever that is called", async () => {
   const core = await configured();
   const machine = { ...MACHINE, zone: "us-south1-ai1b" };
   google.things.set("compute.googleapis.com/compute/v1/projects/web/zones/us-south1-ai1b/instances/vm1", {
     id: machine.instance_id,
-    creationTimestamp: new Date(machine.instance_creation_timestamp * 1000).toISOString(),
+    status: "RUNNING",
   });
   await core.post("auth/gcp/role/web", { type: "gce", bound_regions: "us-south1" });
   const jwt = await google.signedForMachine({ google: { compute_engine: machine } });
