@@ -95,14 +95,19 @@ async function opened(
   }
 }
 
-/** AWS and Google return bytes, the others strings. */
+/** Vault stores the wrapped key as bytes, except for Alibaba Cloud and, in old versions, Azure. */
 async function dataKey(
   seal: EnvelopeSeal<unknown>,
   { encryptedKey, keyId }: WrappedKey,
   options: SealOptions,
 ): Promise<Uint8Array> {
-  if (options.type === "azurekeyvault")
-    return seal.decryptForeign({ ciphertext: utf8Text(encryptedKey), keyId: `${options.keyName}/${keyId}` });
+  if (options.type === "azurekeyvault") {
+    const stored = Buffer.from(encryptedKey);
+    // An RSA ciphertext has at least 256 random bytes, so it never looks like text.
+    const isText = /^[\w-]+$/.test(stored.toString("latin1"));
+    const ciphertext = stored.toString(isText ? "latin1" : "base64url");
+    return seal.decryptForeign({ ciphertext, keyId: `${options.keyName}/${keyId}` });
+  }
   if (options.type !== "alicloudkms")
     return seal.decryptForeign({ ciphertext: encodeBase64(encryptedKey), keyId });
   const response = await seal.decryptForeign({ ciphertext: utf8Text(encryptedKey), keyId });

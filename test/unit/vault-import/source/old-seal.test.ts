@@ -6,6 +6,7 @@ import { openSeal } from "#apps/server/main/open-seals.ts";
 import { concatBytes, encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { SILENT_LOGGER } from "#lib/base/logger.ts";
 import { seal } from "#lib/crypto/aes-gcm.ts";
+import { CLIENT_SECRET, FakeAzure } from "#test/azure/fake-azure.ts";
 import { PIN, SoftHsm, withoutSoftHsm } from "#test/pkcs11/soft-hsm.ts";
 import { wrappedRootKeys } from "#vault-import/reader/root-key.ts";
 import { rootKeyOfSeal } from "#vault-import/source/old-seal.ts";
@@ -121,5 +122,30 @@ test("a seal block can have any name that Vault accepts", async () => {
     const old = { type: "static", text: staticSeal(key.toHex()).replace("seal", name) };
     const opened = await rootKeyOfSeal(wrapped, old, () => assert.fail());
     assert.deepEqual(opened && Buffer.from(opened), rootKey, name);
+  }
+});
+
+test("an Azure seal opens a wrapped key that Vault stored as bytes or as text", async () => {
+  await using azure = await FakeAzure.start();
+  const [name, key] = [...azure.keys][0] ?? assert.fail();
+  const [dataKey, rootKey, empty] = [Buffer.alloc(32, 1), Buffer.alloc(32, 3), new Uint8Array()];
+  const ciphertext = seal(dataKey, utf8(JSON.stringify([encodeBase64(rootKey)])), empty);
+  const bytes = Buffer.from(seal(key, dataKey, empty));
+  const text = `seal "azurekeyvault" {
+    vault_name        = "keys"
+    key_name          = "coffer"
+    endpoint          = "${azure.address}"
+    authority         = "${azure.address}"
+    tenant_id         = "tenant"
+    client_id         = "application"
+    client_secret     = "${CLIENT_SECRET}"
+    metadata_endpoint = "off"
+  }`;
+  for (const encryptedKey of [bytes, utf8(bytes.toString("base64url"))]) {
+    const wrapped = [{ ciphertext, keyId: name.replace("coffer/", ""), encryptedKey }];
+    const opened = await rootKeyOfSeal(wrapped, { type: "azurekeyvault", text }, (named) =>
+      openSeal(named, SILENT_LOGGER),
+    );
+    assert.deepEqual(opened && Buffer.from(opened), rootKey);
   }
 });
