@@ -87,9 +87,8 @@ export class EtcdStore implements SharedStore {
     const { kvs = [] } = await this.#request("kv/range", {
       key: this.#keyAfter(after),
       range_end: this.#key(before),
+      // Keys ascend by default. With a `sort_order`, etcd would load the whole range for each page.
       limit: String(limit),
-      sort_target: "KEY",
-      sort_order: "ASCEND",
     });
     return kvs.map((record) => ({
       key: utf8Text(decoded(record.key)).slice(this.#root.length),
