@@ -10,26 +10,30 @@ import type { DynamodbStoreOptions } from "./dynamodb/dynamodb-settings.ts";
 import type { S3StoreOptions } from "./objects/s3-settings.ts";
 import { locationOf } from "./plain-credentials.ts";
 import type { Revealed, StoreAccess } from "./store-settings.ts";
+import { throughProxy } from "./through-proxy.ts";
 
-export async function openS3(
-  settings: Revealed<S3StoreOptions>,
-  { isReadOnly, context }: StoreAccess,
-): Promise<SharedStore> {
+export async function openS3(settings: Revealed<S3StoreOptions>, access: StoreAccess): Promise<SharedStore> {
+  const { isReadOnly, context } = access;
   const { S3Bucket } = await import("./objects/s3-bucket.ts");
   const { ObjectStore } = await import("./objects/object-store.ts");
   const { address, kmsKeyId, path } = settings;
-  const bucket = new S3Bucket({ ...accountOf(settings, context), address, kmsKeyId });
-  return ObjectStore.open(bucket, { path, pause: context.pause, isReadOnly });
+  return throughProxy(address, access, (proxy) => {
+    const bucket = new S3Bucket({ ...accountOf(settings, context), proxy, address, kmsKeyId });
+    return ObjectStore.open(bucket, { path, pause: context.pause, isReadOnly });
+  });
 }
 
 export async function openDynamodb(
   settings: Revealed<DynamodbStoreOptions>,
-  { isReadOnly, context }: StoreAccess,
+  access: StoreAccess,
 ): Promise<SharedStore> {
+  const { isReadOnly, context } = access;
   const { DynamodbStore } = await import("./dynamodb/dynamodb-store.ts");
   const address =
     settings.endpoint ?? endpointOf({ service: "dynamodb", region: settings.region }, settings.credentials);
-  return DynamodbStore.open({ ...settings, ...accountOf(settings, context), address, isReadOnly });
+  return throughProxy(address, access, (proxy) =>
+    DynamodbStore.open({ ...settings, ...accountOf(settings, context), proxy, address, isReadOnly }),
+  );
 }
 
 type AwsSettings = Revealed<Pick<S3StoreOptions, "region" | "maxConnections" | "credentials">>;

@@ -6,24 +6,25 @@ import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
 import { locationOf } from "../plain-credentials.ts";
 import type { Revealed, StoreAccess } from "../store-settings.ts";
+import { throughProxy } from "../through-proxy.ts";
 import type { AzureStoreOptions } from "./azure-settings.ts";
 import { BlobContainer } from "./blob-container.ts";
 import { ObjectStore } from "./object-store.ts";
 
 type AzureSettings = Revealed<AzureStoreOptions>;
 
-export function openAzureStore(
-  settings: AzureSettings,
-  { isReadOnly, context }: StoreAccess,
-): Promise<SharedStore> {
+export function openAzureStore(settings: AzureSettings, access: StoreAccess): Promise<SharedStore> {
+  const { isReadOnly, context } = access;
   const credentials = credentialsIn(settings, context);
   const { endpoint, accountName, container, maxConnections, path } = settings;
   const account = { endpoint, accountName, maxConnections, tls: {}, credentials, context };
-  return ObjectStore.open(new BlobContainer({ ...account, container }), {
-    path,
-    pause: context.pause,
-    isReadOnly,
-  });
+  return throughProxy(endpoint, access, (proxy) =>
+    ObjectStore.open(new BlobContainer({ ...account, proxy, container }), {
+      path,
+      pause: context.pause,
+      isReadOnly,
+    }),
+  );
 }
 
 function credentialsIn(

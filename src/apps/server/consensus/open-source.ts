@@ -32,8 +32,10 @@ export async function openSource(options: SourceOptions): Promise<LogSource> {
     const { SharedSource } = await import("./shared-source.ts");
     return new SharedSource({
       ...context,
-      store: await openStore(data.sharedStore, (reason) =>
-        logger.warn(`storage ${type} is not responding yet`, { reason }),
+      store: await openStore(
+        data.sharedStore,
+        (reason) => logger.warn(`storage ${type} is not responding yet`, { reason }),
+        (message) => logger.warn(`storage ${type}: ${message}`),
       ),
       type,
       telemetry,

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import type { ConsulStoreOptions } from "#physical/consul/consul-settings.ts";
 import { openSharedStore, type SharedStoreOptions, type SharedStoreSettings } from "#physical/store-types.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
@@ -40,21 +41,26 @@ const NO_RESPONSE = /timeout|connection terminated|connection (was )?(closed|los
 
 /** Tries once, and needs no write access. */
 export function inspectStore(settings: SharedStoreSettings): Promise<SharedStore> {
-  return open(settings, true);
+  return open(settings, true, () => {});
 }
 
-function open(settings: SharedStoreSettings, isReadOnly = false): Promise<SharedStore> {
+function open(
+  settings: SharedStoreSettings,
+  isReadOnly: boolean,
+  warn: (message: string) => void,
+): Promise<SharedStore> {
   // Programs that only open a store wait for it.
   const context = { ...cloudContext(), pause: (ms: number) => delay(ms) };
-  return openSharedStore(settings, { isReadOnly, context });
+  return openSharedStore(settings, { isReadOnly, context, proxy: proxyOfEnvironment(process.env), warn });
 }
 
 /** @param notStarted called once if the store does not respond at first. @throws Error with its reason */
 export function openStore(
   settings: SharedStoreSettings,
   notStarted: (reason: string) => void,
+  warn: (message: string) => void = () => {},
 ): Promise<SharedStore> {
-  return whileStarting(settings.kind, () => open(settings), notStarted);
+  return whileStarting(settings.kind, () => open(settings, false, warn), notStarted);
 }
 
 /** Retries a step while the store is unreachable or drops connections. @throws Error with its reason */
