@@ -29,6 +29,8 @@ export interface CredentialSource<C> {
 const EARLY_MS = 5 * 60_000;
 /** After a renewal failed, the old ones are used for this long before the next attempt. */
 const RETRY_MS = 10_000;
+/** A slower renewal continues in the background, since stalled storage would cost the leadership. */
+const RENEWAL_WAIT_MS = 1000;
 
 interface Held<C> extends Granted<C> {
   readonly fingerprint: string;
@@ -83,17 +85,18 @@ export class CloudAccount<C> {
     const nowMs = this.#context.wallMs();
     if (held && nowMs < held.renewAtMs && held.fingerprint === fileFingerprint(this.#source.files))
       return held.value;
-    const obtaining = this.#obtaining ?? this.#obtain(this.#source);
-    this.#obtaining = obtaining;
+    this.#obtaining ??= this.#obtainOnce();
+    const obtaining = this.#obtaining;
+    if (!held || (held.endsAtMs ?? Infinity) <= nowMs) return await obtaining;
     try {
-      return await obtaining;
+      const isSameSource = held.fingerprint === fileFingerprint(this.#source.files);
+      if (!isSameSource || (await settlesWithin(RENEWAL_WAIT_MS, obtaining))) return await obtaining;
     } catch (error) {
-      if (!held || held !== this.#held || (held.endsAtMs ?? Infinity) <= nowMs) throw error;
-      held.renewAtMs = nowMs + RETRY_MS;
-      return held.value;
-    } finally {
-      if (this.#obtaining === obtaining) this.#obtaining = undefined;
+      if (held !== this.#held) throw error;
     }
+    if (held !== this.#held) return await obtaining;
+    held.renewAtMs = nowMs + RETRY_MS;
+    return held.value;
   }
 
   /** Replaces the source of credentials. */
@@ -109,6 +112,13 @@ export class CloudAccount<C> {
     this.#held = undefined;
   }
 
+  #obtainOnce(): Promise<C> {
+    const obtaining = this.#obtain(this.#source).finally(() => {
+      if (this.#obtaining === obtaining) this.#obtaining = undefined;
+    });
+    return obtaining;
+  }
+
   async #obtain(source: CredentialSource<C>): Promise<C> {
     // Taken first: a file that changes while it is read is read again.
     const fingerprint = fileFingerprint(source.files);
@@ -119,4 +129,15 @@ export class CloudAccount<C> {
     this.#held = { value, endsAtMs, fingerprint, renewAtMs: nowMs + lifeMs - Math.min(EARLY_MS, lifeMs / 4) };
     return value;
   }
+}
+
+function settlesWithin(ms: number, work: Promise<unknown>): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, ms, false);
+    const settled = (): void => {
+      clearTimeout(timer);
+      resolve(true);
+    };
+    work.then(settled, settled);
+  });
 }

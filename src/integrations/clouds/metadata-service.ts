@@ -9,6 +9,9 @@ import {
 } from "#sdk/logical/egress.ts";
 import { ServiceRejection } from "./service-call.ts";
 
+/** These services are local, but fetch their tokens remotely. One that is absent accepts no connection. */
+export const IDENTITY_SERVICE = { isNearby: true, connectTimeoutMs: 1000, timeoutMs: 20_000 } as const;
+
 export interface MetadataSession {
   /** The session token header. Its TTL header has the suffix `-ttl-seconds`. */
   readonly header: string;

@@ -1,5 +1,5 @@
-// Calls a cloud service, and retries transient failures as the vendors' clients do: three attempts, each
-// signed again, with randomized exponential backoff that honors throttling and Retry-After.
+// Calls a cloud service, and retries transient failures as the vendors' clients do: several attempts,
+// each signed again, with randomized exponential backoff that honors throttling and Retry-After.
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
@@ -69,6 +69,8 @@ export interface ServiceCall {
   readonly isRepeatable: boolean;
   /** Whether an error is transient although its status does not say so. */
   readonly mayPass?: (rejection: ServiceRejection) => boolean;
+  /** Whether a transient error tends to last for seconds, and so gets more attempts. */
+  readonly mayLast?: (rejection: ServiceRejection) => boolean;
   /** Receives the time of the successful response, by the service's clock. */
   readonly onDate?: ((serviceMs: number) => void) | undefined;
 }
@@ -79,18 +81,19 @@ export interface ServiceClock {
 }
 
 const ATTEMPTS = 3;
+const LASTING_ATTEMPTS = 6;
 const FIRST_WAIT_MS = 100;
 const FIRST_THROTTLED_WAIT_MS = 500;
 /** A service that demands a longer wait would reject, and count, every attempt until then. */
 const LONGEST_WAIT_MS = 10_000;
 const THROTTLED =
-  /throttl|throughputexceeded|toomanyrequests|requestlimitexceeded|slowdown|serverbusy|resource_exhausted|conditionalrequestconflict|operationaborted/i;
+  /throttl|throughputexceeded|toomanyrequests|requestlimitexceeded|slowdown|serverbusy|resource_exhausted|conditionalrequestconflict|operationaborted|concurrencyviolation/i;
 /** Signatures are valid for 15 minutes on either side; clocks that differ by less are left alone. */
 const NOTABLE_SKEW_MS = 4 * 60_000;
 
 /** @returns the response; the caller wipes secrets. @throws ServiceRejection, EgressError, as `request` */
 export async function callService(
-  { request, rejectionOf, isRepeatable, mayPass = () => false, onDate }: ServiceCall,
+  { request, rejectionOf, isRepeatable, mayPass = () => false, mayLast, onDate }: ServiceCall,
   { egress, pause, wallMs }: CloudContext,
   clock: ServiceClock = { skewMs: 0 },
 ): Promise<EgressExchangeResponse> {
@@ -115,10 +118,21 @@ export async function callService(
     }
     const isWorthIt =
       isPassing(failure, isRepeatable) || (failure instanceof ServiceRejection && mayPass(failure));
-    if (attempt === ATTEMPTS || !isWorthIt || askedMs > LONGEST_WAIT_MS) throw failure;
-    const firstMs = isThrottled(failure) ? FIRST_THROTTLED_WAIT_MS : FIRST_WAIT_MS;
+    const isLasting = failure instanceof ServiceRejection && mayLast?.(failure) === true;
+    const { attempts, firstMs } = patienceFor(failure, isLasting);
+    if (attempt >= attempts || !isWorthIt || askedMs > LONGEST_WAIT_MS) throw failure;
     await pause(askedMs + Math.random() * firstMs * 2 ** (attempt - 1), made.signal);
   }
+}
+
+function patienceFor(
+  failure: ServiceRejection | EgressError,
+  isLasting: boolean,
+): { attempts: number; firstMs: number } {
+  return {
+    attempts: isLasting ? LASTING_ATTEMPTS : ATTEMPTS,
+    firstMs: isLasting || isThrottled(failure) ? FIRST_THROTTLED_WAIT_MS : FIRST_WAIT_MS,
+  };
 }
 
 /** The response's Retry-After (RFC 9110 §10.2.3). */

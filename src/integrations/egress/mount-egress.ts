@@ -13,7 +13,7 @@ import { proxyFor } from "#lib/client/proxy.ts";
 import type { ProxySettings } from "#lib/client/proxy-settings.ts";
 import { readBody } from "#lib/client/response.ts";
 import { parseServerAddress } from "#lib/client/server-address.ts";
-import { TransportError, type WireResponse } from "#lib/client/transport.ts";
+import { TransportError, type WireRequest, type WireResponse } from "#lib/client/transport.ts";
 import { RUNNING_PER_MOUNT } from "#lib/queues/admission-queue.ts";
 import { HandlerQueue, type WaitOptions } from "#lib/queues/handler-queue.ts";
 import { QueueHost } from "#lib/queues/queue-host.ts";
@@ -144,13 +144,19 @@ export class MountEgress implements Egress {
     };
     return this.#inTurn(wait, async () => {
       const timeout = AbortSignal.timeout(timeoutMs);
-      const { signal: caller } = request;
+      const { signal: caller, connectTimeoutMs } = request;
+      const connecting = connectTimeoutMs === undefined ? undefined : connectLimit(connectTimeoutMs);
+      const limits = [timeout, caller, connecting?.signal].filter((one) => one !== undefined);
       try {
-        return await this.#follow(request, caller ? AbortSignal.any([timeout, caller]) : timeout);
+        return await this.#follow(request, {
+          ...connecting,
+          signal: limits.length > 1 ? AbortSignal.any(limits) : timeout,
+        });
       } catch (error) {
         if (caller?.aborted) throw new EgressError("given up", `the request to ${place} was aborted`);
-        if (!timeout.aborted) throw egressErrorOf(error, place);
-        throw new EgressError("timed out", `${place} did not respond within ${timeoutMs / 1000} s`);
+        if (!limits.some(({ aborted }) => aborted)) throw egressErrorOf(error, place);
+        const waitedMs = timeout.aborted ? timeoutMs : (connectTimeoutMs ?? 0);
+        throw new EgressError("timed out", `${place} did not respond within ${waitedMs / 1000} s`);
       }
     });
   }
@@ -213,11 +219,11 @@ export class MountEgress implements Egress {
     }
   }
 
-  async #follow(request: EgressExchangeRequest, signal: AbortSignal): Promise<EgressExchangeResponse> {
+  async #follow(request: EgressExchangeRequest, limit: Limit): Promise<EgressExchangeResponse> {
     let url = request.url;
     const { namedBy = request.url } = request;
     for (let redirects = 0; ; redirects++) {
-      const response = await this.#send({ ...request, url, namedBy }, signal);
+      const response = await this.#send({ ...request, url, namedBy }, limit);
       const { location } = response.headers;
       if (response.status < 300 || response.status >= 400 || typeof location !== "string") {
         const { method, maxResponseBytes = MAX_RESPONSE_BYTES } = request;
@@ -232,7 +238,7 @@ export class MountEgress implements Egress {
     }
   }
 
-  #send(request: EgressExchangeRequest, signal: AbortSignal): Promise<WireResponse> {
+  #send(request: EgressExchangeRequest, limit: Limit): Promise<WireResponse> {
     const { origin, pathname, search, hostname } = new URL(request.url);
     const address = parseServerAddress(origin);
     const isElsewhere = isOnAnotherHost(hostname, request.namedBy);
@@ -248,7 +254,7 @@ export class MountEgress implements Egress {
       target: pathname + search,
       headers: Object.entries({ "user-agent": USER_AGENT, ...request.headers }),
       body: request.body,
-      signal,
+      ...limit,
     });
   }
 
@@ -281,6 +287,19 @@ export class MountEgress implements Egress {
     }
     return pool;
   }
+}
+
+type Limit = Pick<WireRequest, "signal" | "isWanted">;
+
+/** Aborts a request that has no connection in time. */
+function connectLimit(ms: number): Limit {
+  const controller = new AbortController();
+  const timer = setTimeout(() => controller.abort(), ms).unref();
+  const isWanted = (): boolean => {
+    clearTimeout(timer);
+    return true;
+  };
+  return { signal: controller.signal, isWanted };
 }
 
 function isOnAnotherHost(hostname: string, namedBy: string | undefined): boolean {

@@ -55,6 +55,8 @@ export interface EgressExchangeRequest extends Omit<EgressRequest, "method" | "b
   readonly maxResponseBytes?: number;
   /** Default 10 s, or 1 s with `isNearby`. */
   readonly timeoutMs?: number;
+  /** A shorter limit for connecting, which tells an absent server from a slow one. */
+  readonly connectTimeoutMs?: number;
   /** Aborts the request. The server may already have received it. */
   readonly signal?: AbortSignal | undefined;
 }

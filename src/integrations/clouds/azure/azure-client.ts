@@ -64,9 +64,11 @@ export function azureClient(
   const base = azureCloud(environment)[part] + (part === "graph" ? "/v1.0" : "");
   return async ({ method, path, body, isRepeatable = method !== "POST" }) => {
     const request = { method, url: base + path, ...(signal && { signal }), service: "Azure", isRepeatable };
-    const { bytes } = await account.call((token) =>
-      bearerCall(token, { ...request, ...(body && { body: () => utf8(JSON.stringify(body)) }) }),
-    );
+    const { bytes } = await account.call((token) => ({
+      ...bearerCall(token, { ...request, ...(body && { body: () => utf8(JSON.stringify(body)) }) }),
+      // Graph rejects a write while another client changes the same object.
+      mayLast: ({ code }) => code === "Directory_ConcurrencyViolation",
+    }));
     return responseObject("Azure", bytes);
   };
 }

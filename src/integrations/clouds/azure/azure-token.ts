@@ -6,6 +6,7 @@ import { CredentialError, pathsOf, readCredentialText } from "#sdk/framework/sec
 import type { EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import { grantedToken, isAboutToken, jsonRejection } from "../bearer-token.ts";
 import type { CredentialSource, Granted } from "../cloud-account.ts";
+import { IDENTITY_SERVICE } from "../metadata-service.ts";
 import { type CloudContext, callService, type ServiceCall } from "../service-call.ts";
 import type { AzureCredentialSettings, IdentityService } from "./azure-settings.ts";
 
@@ -44,7 +45,7 @@ async function fromIdentityService(
   }
   // Azure Arc: the caller proves that it can read a file that the response names.
   const question = { ...wanted, url, version: "2019-11-01", headers: { Metadata: "true" } };
-  const { status, headers } = await context.egress.exchange({ ...requestOf(question), isNearby: true });
+  const { status, headers } = await context.egress.exchange(requestOf(question));
   const path = /^Basic realm=(.+)$/i.exec(String(headers["www-authenticate"] ?? ""))?.[1] ?? "";
   if (status !== 401 || dirname(path) !== keyFolder || extname(path) !== ".key") {
     throw new CredentialError(`the identity service at ${new URL(url).host} names no key in ${keyFolder}`);
@@ -57,10 +58,12 @@ async function fromIdentityService(
 async function tokenFor(question: Question, context: CloudContext): Promise<Granted<string>> {
   const place = `the identity service at ${new URL(question.url).host}`;
   const call: ServiceCall = {
-    request: async () => ({ ...requestOf(question), isNearby: true }),
+    request: async () => requestOf(question),
     rejectionOf: (response: EgressExchangeResponse) => jsonRejection(place, response),
     isRepeatable: true,
     mayPass: ({ status }) => PASSING.includes(status),
+    // Other clouds have a service at the same address, which always returns 404.
+    mayLast: ({ status }) => status !== 404,
   };
   const { bytes } = await callService(call, context);
   return grantedToken("the identity service", bytes, context.wallMs());
@@ -73,7 +76,7 @@ function requestOf({ url, version, resource, clientId, objectId, headers }: Ques
     ...(clientId !== undefined && { client_id: clientId }),
     ...(objectId !== undefined && { object_id: objectId }),
   });
-  return { method: "GET", url: `${url}?${query}`, headers } as const;
+  return { method: "GET", url: `${url}?${query}`, headers, ...IDENTITY_SERVICE } as const;
 }
 
 const ASSERTION = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";

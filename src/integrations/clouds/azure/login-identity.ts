@@ -1,6 +1,6 @@
 // Builds the parameters of an "azure" login: an access token, and the machine that roles may be bound to.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { fetchLocal, jsonObjectOf } from "../metadata-service.ts";
+import { fetchLocal, IDENTITY_SERVICE, jsonObjectOf } from "../metadata-service.ts";
 import type { CloudContext } from "../service-call.ts";
 import type { AzureCredentialSettings } from "./azure-settings.ts";
 import { azureTokenSource } from "./azure-token.ts";
@@ -13,7 +13,8 @@ export async function proveAzureLogin(
   const { value: jwt } = await azureTokenSource(settings, context).obtain();
   if (settings.metadataAddress === undefined) return { jwt };
   const url = `${withoutLastSlashes(settings.metadataAddress)}/metadata/instance?api-version=2018-02-01`;
-  const text = await fetchLocal(context.egress, { method: "GET", url, headers: { Metadata: "true" } });
+  const headers = { Metadata: "true" };
+  const text = await fetchLocal(context.egress, { method: "GET", url, headers, ...IDENTITY_SERVICE });
   const machine: Readonly<Record<string, unknown>> = Object(jsonObjectOf(text).compute);
   return {
     jwt,

@@ -111,7 +111,12 @@ export async function exchangeToken(
 
 /** The other provider's token, from a file or an address. */
 async function subjectToken({ credential_source: source }: Fields, context: CloudContext): Promise<string> {
-  const { file, url, headers, format } = objectOf(source);
+  const { file, url, headers, format, environment_id: environment } = objectOf(source);
+  // The `url` of such a source returns the name of an AWS role, and no token.
+  if (environment !== undefined)
+    throw new CredentialError(
+      "credential_source: `environment_id` (federation with AWS) is not supported: use a `file` or `url` with a token",
+    );
   const text =
     typeof file === "string"
       ? readCredentialText({ kind: "file", path: file }, "subject token")

@@ -10,7 +10,7 @@ import {
 } from "#sdk/framework/secret-location.ts";
 import { grantedToken, isAboutToken, jsonRejection } from "../bearer-token.ts";
 import type { CredentialSource, Granted } from "../cloud-account.ts";
-import { jsonObjectOf } from "../metadata-service.ts";
+import { IDENTITY_SERVICE, jsonObjectOf } from "../metadata-service.ts";
 import { type CloudContext, callService, type ServiceCall } from "../service-call.ts";
 import { fromFederation, textAt } from "./gcp-federation.ts";
 
@@ -127,15 +127,18 @@ async function signed(
     .sign(key);
 }
 
-async function fromInstance(address: string, { egress, wallMs }: CloudContext): Promise<Granted<string>> {
+async function fromInstance(address: string, context: CloudContext): Promise<Granted<string>> {
   const url = `${withoutLastSlashes(address)}/computeMetadata/v1/instance/service-accounts/default/token`;
-  const response = await egress.exchange({
-    method: "GET",
-    url,
-    headers: { "Metadata-Flavor": "Google" },
-    isNearby: true,
-  });
-  const rejection = jsonRejection(`the metadata service at ${new URL(url).host}`, response);
-  if (rejection) throw rejection;
-  return grantedToken("the instance", response.bytes, wallMs());
+  const call: ServiceCall = {
+    request: async () => ({
+      method: "GET",
+      url,
+      headers: { "Metadata-Flavor": "Google" },
+      ...IDENTITY_SERVICE,
+    }),
+    rejectionOf: (response) => jsonRejection(`the metadata service at ${new URL(url).host}`, response),
+    isRepeatable: true,
+  };
+  const { bytes } = await callService(call, context);
+  return grantedToken("the instance", bytes, context.wallMs());
 }

@@ -6,7 +6,7 @@ import { cleanPem } from "#lib/base/pem.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import { bearerCall } from "../bearer-token.ts";
-import { fetchLocal, jsonObjectOf } from "../metadata-service.ts";
+import { fetchLocal, IDENTITY_SERVICE, jsonObjectOf } from "../metadata-service.ts";
 import { type CloudContext, callService } from "../service-call.ts";
 import { ACCOUNT_SERVICE, exchangeToken, JSON_WEB_TOKEN, TOKEN_SERVICE, textAt } from "./gcp-federation.ts";
 
@@ -112,7 +112,7 @@ export async function askMachine(
   { egress }: CloudContext,
 ): Promise<string> {
   const url = `${withoutLastSlashes(metadataAddress)}/computeMetadata/v1/${path}`;
-  const text = await fetchLocal(egress, { method: "GET", url, headers: FLAVOR });
+  const text = await fetchLocal(egress, { method: "GET", url, headers: FLAVOR, ...IDENTITY_SERVICE });
   if (text) return text;
   throw new CredentialError(`the machine's metadata service has no ${path.split("?")[0]}`);
 }

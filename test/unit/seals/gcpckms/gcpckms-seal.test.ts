@@ -98,5 +98,5 @@ test("a federated identity or a gcloud login needs no key file", async () => {
   }
   writeFileSync(path, gcp.federationFile({ environment_id: "aws1" }));
   const reason = await reasonOf(openSeal(gcp, { accountKey: { kind: "file", path } }));
-  assert.match(reason, /credential_source: only `file` and `url` are supported/);
+  assert.match(reason, /credential_source: `environment_id` .* is not supported/);
 });
