@@ -7,6 +7,7 @@ import { ROOT_ROWS, STATIC_ROWS } from "#test/accounts/counterparts-with-logins.
 import { ENGINES } from "#test/all-engines.ts";
 import { seededRandom } from "#test/seeded-random.ts";
 import { ACCOUNTS_CASES, LOANS_CASES, PASSWORDS_CASES } from "./accounts-contract.ts";
+import "./accounts-contract-clouds.ts";
 import { ROOT_CASES, STATIC_CASES } from "./accounts-contract-rotations.ts";
 
 const SEED = 7;

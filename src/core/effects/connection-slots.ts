@@ -59,6 +59,12 @@ export class ConnectionSlots {
     return release;
   }
 
+  /** Waits until no other call has this turn. @returns as `take` */
+  async takeTurn(name: string, signal: AbortSignal): Promise<(() => void) | undefined> {
+    const cell = GROUP_CELLS + cellOf(name);
+    return (await this.#enter(cell, 1, signal)) ? () => this.#leave(cell) : undefined;
+  }
+
   #enter(cell: number, width: number, signal: AbortSignal): Promise<boolean> {
     if (signal.aborted) return Promise.resolve(false);
     const { promise, resolve } = Promise.withResolvers<boolean>();

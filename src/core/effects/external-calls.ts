@@ -9,6 +9,7 @@ import {
   EXTERNAL_CALL_MS,
   type ExternalCallConditions,
   type ExternalCallRunner,
+  SLOW_CREATION_MS,
 } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -47,21 +48,26 @@ export class ExternalCalls implements ExternalCallRunner {
     if (held !== undefined) throw new EgressError("busy", held);
     const limits = new ExternalCallLimits(this.#options, conditions);
     const server = `${mount.entry.accessor}/${where.connection}`;
+    const { slots } = this.#options;
+    const { turn, clientWaitsMs } = conditions;
+    const usualMs = clientWaitsMs && mount.engine.awaitsReplication ? SLOW_CREATION_MS : EXTERNAL_CALL_MS;
+    const endTurn = turn === undefined ? undefined : await slots.takeTurn(`${server} ${turn}`, limits.signal);
     try {
-      const give = await this.#options.slots.take(
+      const give = await slots.take(
         server,
         where.width ?? DEFAULT_WIDTH,
         limits.signal,
         conditions.slowGroup,
       );
       try {
-        limits.begin(conditions);
+        limits.begin(conditions.timeoutMs ?? usualMs, clientWaitsMs);
         // The engine may ignore the signal, and the external system may never respond.
         return await Promise.race([work(this.#createCall(mount, limits)), limits.aborted]);
       } finally {
         give?.();
       }
     } finally {
+      endTurn?.();
       limits.end();
     }
   }
@@ -104,7 +110,7 @@ class ExternalCallLimits {
   }
 
   /** Starts the timeout. @throws EgressError if the wait for a slot has outlasted the client or the leader */
-  begin({ timeoutMs = EXTERNAL_CALL_MS, clientWaitsMs }: ExternalCallConditions): void {
+  begin(timeoutMs: number, clientWaitsMs: (() => number) | undefined): void {
     const ms = Math.min(timeoutMs, clientWaitsMs?.() ?? timeoutMs);
     if (ms <= 0) throw new EgressError("busy", "the request ended before a connection was free");
     if (this.signal.aborted) throw new EgressError("busy", String(this.signal.reason.message));

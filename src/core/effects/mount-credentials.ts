@@ -171,6 +171,12 @@ export class MountCredentials implements Credentials {
     return entry.repeatAtMs === undefined && (entry.dueAtMs ?? 0) > this.nowMs;
   }
 
+  /** Keeps the running change to `value` from counting as abandoned. */
+  postpone(kind: string, name: string, value: string): void {
+    const entry = this.entry(kind, name);
+    if (entry?.next === value) this.write(kind, name, { ...entry, dueAtMs: this.nowMs + ABANDONED_AFTER_MS });
+  }
+
   /** Records that the outcome of the change to `value` is unknown, so that it is retried. */
   doubt(kind: string, name: string, value: string, isRejected = false): void {
     const entry = this.entry(kind, name);

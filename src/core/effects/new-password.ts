@@ -1,10 +1,12 @@
 // Changes a password in an external system, once its next value is recorded. If the outcome is unknown, the
 // leader completes the change.
+import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { CommitOutcome, CoreResponse, StartedEffect } from "../model/core-response.ts";
+import { ABANDONED_AFTER_MS } from "../model/external-work.ts";
 import type { EffectOrigin } from "../model/services.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { pathFromRoot } from "../state/mount-entry.ts";
@@ -44,14 +46,13 @@ export class NewPassword implements StartedEffect {
     const { effect, origin, kind, change, entry } = this.#started;
     const { openMount: mount, clientWaitsMs } = origin;
     let completed: CompletedChange;
+    const hold = new AbortController();
+    if (mount.engine.awaitsReplication) void this.#holdChange(hold.signal);
     try {
       const conditions = { clientWaitsMs, purpose: "change" } as const;
-      completed = await this.#options.externalCalls.run(
-        mount,
-        change,
-        (call) => this.#send(call),
-        conditions,
-      );
+      completed = await this.#options.externalCalls
+        .run(mount, change, (call) => this.#send(call), conditions)
+        .finally(() => hold.abort(PAUSE_ABORTED));
     } catch (error) {
       if (error instanceof IneffectiveChange) return this.#keepOlder(error, commit);
       throw failureOf(error, await this.#isUndone(error, commit));
@@ -69,6 +70,20 @@ export class NewPassword implements StartedEffect {
     } catch (error) {
       await this.#doubt();
       throw failureOf(error, false);
+    }
+  }
+
+  /** The request may run for longer than the leader waits before it repeats the change. */
+  async #holdChange(signal: AbortSignal): Promise<void> {
+    const { transactor, pause } = this.#options;
+    const { kind, change, entry } = this.#started;
+    for (;;) {
+      await pause(ABANDONED_AFTER_MS / 2, signal);
+      if (signal.aborted) return;
+      // Without this commit, the leader only repeats the change early.
+      await transactor
+        .run((now) => this.#credentials(now).postpone(kind, change.name, entry.next ?? ""))
+        .catch(() => undefined);
     }
   }
 

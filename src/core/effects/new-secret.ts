@@ -6,7 +6,7 @@ import type { NewAccount } from "#sdk/logical/effects/intent.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { CommitOutcome, CoreResponse, GrantedLease, StartedEffect } from "../model/core-response.ts";
-import { dropAccount, mayBeSlow } from "../model/drop-account.ts";
+import { dropAccount, externalSecretOf, mayBeSlow, turnOf } from "../model/drop-account.ts";
 import {
   ABANDONED_AFTER_MS,
   EXTERNAL_CALL_MS,
@@ -69,6 +69,7 @@ export class NewSecret implements StartedEffect {
         {
           clientWaitsMs,
           purpose: "create",
+          turn: turnOf(mount, secret, account.internal),
           ...(mayBeSlow(mount, secret) && { timeoutMs: SLOW_CREATION_MS }),
         },
       );
@@ -79,7 +80,8 @@ export class NewSecret implements StartedEffect {
     }
     try {
       return await commit(async (call, transaction) => {
-        leases.commitOutcome(transaction, namespace, lease.id);
+        const internal = externalSecretOf(mount, secret).identified?.(account.internal, received);
+        leases.commitOutcome(transaction, namespace, lease.id, internal);
         return {
           response: await effect.commitOutcome(mount.instance, received, call),
           lease: this.#remainingLease(),
@@ -147,6 +149,7 @@ export class NewSecret implements StartedEffect {
           {
             isCleanup: true,
             purpose: "revoke",
+            turn: turnOf(mount, secret, account.internal),
           },
         );
         isGone = true;

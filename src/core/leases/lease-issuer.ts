@@ -1,4 +1,5 @@
 // Issues leases: in one step for secrets in the mount's storage, in two for accounts in external systems.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
@@ -55,7 +56,9 @@ export class LeaseIssuer {
       secret: kind,
       internal,
       // The name of the account is not known here.
-      ...(connection !== undefined && { server: { connection, account: id } }),
+      ...(connection !== undefined && {
+        server: { connection, account: id, ...(secret.width && { width: secret.width }) },
+      }),
     };
     const [key, source] = [leaseKey(origin.namespace, id), sourceOf(origin)];
     const rejection = countLease(transaction, key, source) ? undefined : quotaExceeded(source);
@@ -103,13 +106,17 @@ export class LeaseIssuer {
   }
 
   /** Makes the lease live, once the account exists. @throws VaultError when it was revoked in the meantime */
-  commitOutcome(transaction: Transaction, namespace: string, id: string): void {
+  commitOutcome(transaction: Transaction, namespace: string, id: string, internal?: JsonObject): void {
     const entry = findLease(transaction, namespace, id);
     if (entry?.state !== "making") {
       throw new VaultError("permission_denied", "the lease was revoked while its secret was being created");
     }
     const { dueAtMs: _, ...live } = entry;
-    changeLease(transaction, { namespace, id, entry }, { ...live, state: "live" });
+    changeLease(
+      transaction,
+      { namespace, id, entry },
+      { ...live, ...(internal && { internal }), state: "live" },
+    );
   }
 
   #stored(origin: LeaseOrigin): LeaseOrigin {

@@ -1,5 +1,5 @@
 import { type ExternalCall, RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
-import { dropAccount, externalSecretOf, knownAfterMs, mayBeSlow } from "../model/drop-account.ts";
+import { dropAccount, externalSecretOf, knownAfterMs, mayBeSlow, turnOf } from "../model/drop-account.ts";
 import {
   bumpWorkGeneration,
   type ExternalCallRunner,
@@ -138,7 +138,8 @@ export class LeaseWork implements ExternalWorker {
       dropAccount(mount, { secret, internal, mayBeAbsent, isOurs, ageMs }, externalCall);
     const isSlow = mayBeSlow(mount, secret) && !entry.isForced;
     const slow = isSlow && { timeoutMs: SLOW_REVOCATION_MS, slowGroup: groupOf(work), stopped };
-    await this.#options.externalCalls.run(mount, server, drop, { purpose: "revoke", ...slow });
+    const turn = turnOf(mount, secret, internal);
+    await this.#options.externalCalls.run(mount, server, drop, { purpose: "revoke", turn, ...slow });
     return LATE_MS + knownAfterMs(mount, secret);
   }
 

@@ -1,5 +1,6 @@
 // The lease service, through which other modules issue, renew and revoke the leased secrets of engines.
 
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { NewAccount } from "#sdk/logical/effects/intent.ts";
 import type { SecretGrant } from "#sdk/logical/grants.ts";
@@ -97,8 +98,8 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
     return this.#issuer.prepare(transaction, wanted, origin);
   }
 
-  commitOutcome(transaction: Transaction, namespace: string, id: string): void {
-    this.#issuer.commitOutcome(transaction, namespace, id);
+  commitOutcome(transaction: Transaction, namespace: string, id: string, internal?: JsonObject): void {
+    this.#issuer.commitOutcome(transaction, namespace, id, internal);
   }
 
   async abandon(namespace: string, id: string, { isGone = false } = {}): Promise<void> {

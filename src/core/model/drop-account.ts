@@ -51,6 +51,10 @@ export function knownAfterMs(mount: OpenMount, secret: string): number {
   return externalSecretOf(mount, secret).knownAfterMs ?? KNOWN_AFTER_MS;
 }
 
+export function turnOf(mount: OpenMount, secret: string, internal: JsonObject): string | undefined {
+  return externalSecretOf(mount, secret).turnOf?.(internal);
+}
+
 export function mayBeSlow(mount: OpenMount, secret: string): boolean {
   return externalSecretOf(mount, secret).mayBeSlow === true;
 }

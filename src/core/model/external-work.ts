@@ -105,7 +105,7 @@ export async function* waitingServers(
 
 /** The timeout of an external call. It starts once the call has a slot. */
 export const EXTERNAL_CALL_MS = 30_000;
-/** For an operator's own statements. A creation must end before the second check for a late account. */
+/** For an operator's statements, and replication. It must end before the second check for a late account. */
 export const SLOW_CREATION_MS = 90_000;
 export const SLOW_REVOCATION_MS = 300_000;
 /** After this time a call counts as abandoned: a healthy leader would have committed its outcome. */
@@ -122,6 +122,8 @@ export interface ExternalCallConditions {
   readonly timeoutMs?: number;
   /** For a call that may be slow: its `groupOf`. Such calls leave slots for other groups and for clients. */
   readonly slowGroup?: string;
+  /** Calls with the same turn run one at a time. Not for slow calls. */
+  readonly turn?: string | undefined;
   /** Ends a slow call, so that a shutdown does not wait for it. */
   readonly stopped?: AbortSignal | undefined;
   /** Continues after this node stops leading, to drop an account that it has just created. */

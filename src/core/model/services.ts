@@ -165,8 +165,11 @@ export interface AccountLeases extends LeaseService {
   ): GrantedLease;
   /** Keeps a creation from counting as abandoned. @returns false if its lease was revoked */
   postpone(namespace: string, id: string): Promise<boolean>;
-  /** Called once the account exists. @throws VaultError when the lease was revoked in the meantime */
-  commitOutcome(transaction: Transaction, namespace: string, id: string): void;
+  /**
+   * Called once the account exists. @param internal replaces the engine's data in the lease
+   * @throws VaultError when the lease was revoked in the meantime
+   */
+  commitOutcome(transaction: Transaction, namespace: string, id: string, internal?: JsonObject): void;
 }
 
 export interface EffectOrigin extends LeaseOrigin {

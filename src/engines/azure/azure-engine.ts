@@ -14,6 +14,9 @@ import { AZURE, AzureMount, configFields, configPath, rootCredential } from "./a
 import { applicationPassword, leaseTerms, lifetimeOf, MARK, servicePrincipal } from "./new-credentials.ts";
 import { type AzureGroup, type AzureRole, type RoleRecord, rolePaths, storedRoles } from "./role-paths.ts";
 
+/** A creation keeps its slot while it waits for replication, and revocations need slots too. */
+const WIDTH = 16;
+
 const fields = { role: text("Name of the role.") };
 type CredsFields = typeof fields;
 
@@ -31,6 +34,7 @@ const makePrincipal = makesSecret(servicePrincipal, {
       plan: { role, endsAtMs: facts.endsAtMs },
     };
   },
+  commitOutcome: (_mount, { data }) => ({ data }),
 });
 
 const addPassword = makesSecret(applicationPassword, {
@@ -102,6 +106,7 @@ export const azureEngine = defineEngine<AzureMount>({
   type: "azure",
   kind: "secret",
   isTransactional: true,
+  awaitsReplication: true,
   paths: [
     configPath,
     rotateRootPath(rootCredential, { connection: AZURE, pattern: "rotate-root", idMember: "" }),
@@ -121,7 +126,13 @@ function requireRole({ cachedStorage, fields: { role = "" } }: ReadCall<CredsFie
 function newCredential(mount: AzureMount, call: ReadCall<CredsFields>) {
   const role = requireRole(call);
   const displayName = `${MARK}${randomUuid()}`;
-  const terms = { connection: AZURE, ...leaseTerms(role), renewable: true, account: displayName };
+  const terms = {
+    connection: AZURE,
+    width: WIDTH,
+    ...leaseTerms(role),
+    renewable: true,
+    account: displayName,
+  };
   return { role, terms, facts: { role: call.fields.role ?? "", displayName, ...lifetimeOf(mount, role) } };
 }
 

@@ -3,13 +3,14 @@
 import { addPassword, passwordsOf, removePassword } from "#integrations/clouds/azure/application.ts";
 import { type AzureClient, filterFor, listAzure } from "#integrations/clouds/azure/azure-client.ts";
 import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
-import { eventually } from "#integrations/clouds/eventually.ts";
+import { firstFailureOf } from "#integrations/clouds/cleanup.ts";
+import { BRIEF_WAIT_MS, eventually } from "#integrations/clouds/eventually.ts";
 import { explained, explainedToSender } from "#integrations/clouds/rejected-call.ts";
-import { unlessAbsent } from "#integrations/clouds/service-call.ts";
+import { type ServiceRejection, unlessAbsent } from "#integrations/clouds/service-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { renewalRole } from "#sdk/framework/imported-lease.ts";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
-import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { defineExternalSecret, type LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { AZURE, type AzureMount } from "./azure-mount.ts";
@@ -18,9 +19,9 @@ import { type RoleRecord, storedRoles } from "./role-paths.ts";
 /** Stored with the lease. */
 export interface PrincipalFacts extends JsonObject {
   readonly role: string;
-  /** Azure assigns the application's ID, so it is looked up by this name. */
+  /** Finds the application while its ID is unknown. */
   readonly displayName: string;
-  /** Application ID, for imported leases. */
+  /** The application's object ID. Absent during its creation, and in leases of earlier releases. */
   readonly application?: string;
   /** Paths of the role assignments, whose IDs Coffer chooses. */
   readonly assignments: readonly string[];
@@ -33,6 +34,12 @@ export interface PrincipalFacts extends JsonObject {
 export interface PrincipalPlan {
   readonly role: RoleRecord;
   readonly endsAtMs: number;
+}
+
+export interface NewPrincipal {
+  /** The application's object ID. */
+  readonly id: string;
+  readonly data: JsonObject;
 }
 
 /** Prefix of application and password names. */
@@ -60,8 +67,8 @@ export const servicePrincipal = defineExternalSecret<AzureMount>()({
     );
     const [appId, id] = [String(application.appId), String(application.id)];
     return await afterFirstStep(async () => {
-      const post = (path: string, body: object) =>
-        soon(mount, externalCall, () => graph({ method: "POST", path, body }));
+      const post = (path: string, body: object, given?: string) =>
+        soon(mount, externalCall, () => graph({ method: "POST", path, body }), given);
       const principal = await explained(
         "creating a service principal",
         post("/servicePrincipals", { appId }),
@@ -82,15 +89,18 @@ export const servicePrincipal = defineExternalSecret<AzureMount>()({
       const { graph: origin } = azureCloud(config.environment);
       for (const { object_id: group } of role.groups) {
         const member = { "@odata.id": `${origin}/v1.0/directoryObjects/${principalId}` };
-        await explained("adding a member to a group", post(`/groups/${group}/members/$ref`, member));
+        await explained("adding a member to a group", post(`/groups/${group}/members/$ref`, member, group));
       }
       const { secret } = await explained(
         "adding a password",
         soon(mount, externalCall, () => addPassword(graph, id, { displayName, endsAtMs })),
       );
-      return { client_id: appId, client_secret: secret };
+      return { id, data: { client_id: appId, client_secret: secret } };
     });
   },
+  // A name can be changed, or given to another application.
+  identified: (facts, { id }: NewPrincipal) => ({ ...facts, application: id }),
+  detectsAbsence: true,
   async exists(mount, facts, externalCall) {
     const { graph } = mount.clients(externalCall);
     const ids = await explained("finding the application", idsIn(graph, "/applications", facts));
@@ -109,45 +119,57 @@ export const servicePrincipal = defineExternalSecret<AzureMount>()({
     },
   },
   async revoke(mount, facts, externalCall) {
-    const { assignments, isDeletedForGood } = facts;
     const { graph, manager } = mount.clients(externalCall);
-    for (const path of assignments) {
-      const call = { method: "DELETE", path: `${path}?${AUTHORIZATION_VERSION}` } as const;
-      await explained("removing a role assignment", unlessAbsent(manager(call)));
-    }
     // Deleting an application also deletes its service principal.
     const ids = await explained("finding the application", idsIn(graph, "/applications", facts));
     let wasThere = false;
     for (const id of ids) {
       const call = { method: "DELETE", path: pathOf("/applications", id) } as const;
-      wasThere = await explained("deleting the application", unlessAbsent(graph(call)));
+      if (await explained("deleting the application", unlessAbsent(graph(call)))) wasThere = true;
     }
-    const deleted = isDeletedForGood
-      ? await explained("finding the deleted application", idsIn(graph, DELETED, facts))
-      : [];
-    for (const id of new Set(isDeletedForGood ? [...ids, ...deleted] : [])) {
-      const call = { method: "DELETE", path: pathOf(DELETED, id) } as const;
-      await explained(
-        "permanently deleting the application",
-        soon(mount, externalCall, () => graph(call)),
-      );
-    }
-    return wasThere || deleted.length > 0 ? undefined : "absent";
+    const unassign = (path: string) => () => {
+      const call = { method: "DELETE", path: `${path}?${AUTHORIZATION_VERSION}` } as const;
+      return explained("removing a role assignment", unlessAbsent(manager(call)));
+    };
+    const purge = async (): Promise<void> => {
+      const deleted = await explained("finding the deleted application", idsIn(graph, DELETED, facts));
+      wasThere ||= deleted.length > 0;
+      for (const id of new Set([...ids, ...deleted])) {
+        const call = { method: "DELETE", path: pathOf(DELETED, id) } as const;
+        await explained(
+          "permanently deleting the application",
+          soon(mount, externalCall, () => graph(call)),
+        );
+      }
+    };
+    const failure = await firstFailureOf([
+      ...facts.assignments.map(unassign),
+      ...(facts.isDeletedForGood ? [purge] : []),
+    ]);
+    if (!failure) return wasThere ? undefined : "absent";
+    const reason = `the application ${wasThere ? "was deleted" : "no longer exists"}, but its cleanup failed: ${failure.message}`;
+    throw new RejectedCallError(wasThere ? "not kept" : "refused", reason, { cause: failure });
   },
 });
 
-const soon = <T>({ context }: AzureMount, externalCall: ExternalCall, ask: () => Promise<T>): Promise<T> =>
-  eventually(
-    {
-      context,
-      externalCall,
-      isEarly: ({ status, message }) => status === 404 || NOT_YET_KNOWN.test(message),
-    },
-    ask,
-  );
+/** @param given the ID of a group in the role, which may be wrong */
+function soon<T>(
+  { context }: AzureMount,
+  externalCall: ExternalCall,
+  ask: () => Promise<T>,
+  given?: string,
+): Promise<T> {
+  const isEarly = ({ status, code, message }: ServiceRejection, waitedMs: number): boolean => {
+    const mayBeTypo = ABOUT_THE_ROLE.test(code) || (given !== undefined && message.includes(given));
+    return (status === 404 || NOT_YET_KNOWN.test(message)) && (!mayBeTypo || waitedMs < BRIEF_WAIT_MS);
+  };
+  return eventually({ context, externalCall, isEarly }, ask);
+}
 
 const NOT_YET_KNOWN =
   /not ?found|not exist|could not find|valid application|local tenant|propagation|try again/i;
+/** Resource Manager's codes for a scope or role definition that does not exist. */
+const ABOUT_THE_ROLE = /^(Subscription|Resource|ResourceGroup)NotFound$|^RoleDefinitionDoesNotExist$/;
 const DELETED = "/directory/deletedItems/microsoft.graph.application";
 
 function pathOf(folder: string, id: string): string {
@@ -187,6 +209,7 @@ interface PasswordPlan {
 
 export const applicationPassword = defineExternalSecret<AzureMount>()({
   name: "static_service_principal",
+  turnOf: ({ application }: PasswordFacts) => application,
   terms(_mount, facts: PasswordFacts, cachedStorage) {
     return renewalTerms(facts, cachedStorage);
   },

@@ -1,6 +1,6 @@
 // gcp: leased service account keys, and access tokens.
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
-import { eventually } from "#integrations/clouds/eventually.ts";
+import { BRIEF_WAIT_MS, eventually } from "#integrations/clouds/eventually.ts";
 import { federationOfVault } from "#integrations/clouds/gcp/federation-fields.ts";
 import {
   createKey,
@@ -33,16 +33,18 @@ import {
   type Account,
   accountRecord,
   findAccount,
+  isReplicating,
   KEY,
   ROLESETS,
   readAccount,
   STATIC_ACCOUNTS,
   secretOf,
   TOKEN,
+  wasDeleted,
   whyNoAccount,
 } from "./accounts/account-state.ts";
 import type { Bindings } from "./bindings.ts";
-import { configPath, GCP, GcpMount, readConfig, rootCredential } from "./gcp-mount.ts";
+import { configPath, GCP, GcpMount, readConfig, rootCredential, WIDTHS } from "./gcp-mount.ts";
 import { callsOf } from "./iam-resource.ts";
 import { IMPERSONATED, impersonatedPaths, impersonatedRecord } from "./impersonated-paths.ts";
 import { tokenPaths } from "./token-paths.ts";
@@ -152,6 +154,7 @@ export const gcpEngine = defineEngine<GcpMount>({
   type: "gcp",
   kind: "secret",
   isTransactional: true,
+  awaitsReplication: true,
   paths: [
     configPath,
     rotateRootPath(rootCredential, { connection: GCP, idMember: "private_key_id" }),
@@ -171,12 +174,14 @@ function keyPath(pattern: string, folder: string): AnyPath<GcpMount> {
   const operation = delegates<GcpMount, KeyFields, Given>(
     {
       async ask(mount, call, externalCall) {
-        const { owner, account } = requireAccount(call, folder);
+        const { owner, stored } = requireAccount(call, folder);
+        const account = stored.email;
         const { key_algorithm: algorithm, key_type: type } = call.fields;
         const make = () =>
           createKey(mount.google(externalCall), account, { algorithm, type, signal: externalCall.signal });
-        // A new account takes seconds to propagate.
-        const isEarly = ({ status }: { status: number }) => status === 404;
+        const isNew = isReplicating(stored, mount.context.wallMs());
+        const isEarly = ({ status }: ServiceRejection, waitedMs: number) =>
+          status === 404 && (isNew || waitedMs < BRIEF_WAIT_MS);
         const making = eventually({ context: mount.context, externalCall, isEarly }, make);
         const key = await explainedToSender("creating a key", making);
         return { key, facts: { owner, account, id: key.id } };
@@ -188,6 +193,7 @@ function keyPath(pattern: string, folder: string): AnyPath<GcpMount> {
           secret: {
             kind: accountKey.name,
             connection: GCP,
+            width: WIDTHS.keys,
             ttlSeconds: sent.ttl || ttlSeconds,
             maxTtlSeconds,
             renewable: true,
@@ -212,7 +218,7 @@ function keyPath(pattern: string, folder: string): AnyPath<GcpMount> {
 function requireAccount(
   { cachedStorage, credentials, fields: { name = "" } }: ReadCall<KeyFields>,
   folder: string,
-): { owner: string; account: string } {
+): { owner: string; stored: Account } {
   const kind = folder === ROLESETS ? "role set" : "static account";
   const owner = folder + name;
   const record = readAccount(cachedStorage, owner);
@@ -221,9 +227,9 @@ function requireAccount(
     throwInvalid(
       `${kind} "${name}" cannot generate service account keys (has secret type ${record.secretType})`,
     );
-  const account = findAccount(credentials, owner)?.email;
-  return account
-    ? { owner, account }
+  const stored = findAccount(credentials, owner);
+  return stored?.email
+    ? { owner, stored }
     : throwInvalid(`${kind} "${name}" has no service account: ${whyNoAccount(credentials, owner)}`);
 }
 
@@ -238,7 +244,7 @@ async function endKey(
   } catch (error) {
     // Google also returns 403 for deleted accounts, whose keys are gone too.
     const isForbidden = error instanceof ServiceRejection && error.status === 403;
-    if (isForbidden && findAccount(externalCall.credentials, owner)?.email !== account) return undefined;
+    if (isForbidden && wasDeleted(externalCall.credentials, owner, account)) return undefined;
     return await explained("deleting a key", Promise.reject(error));
   }
 }

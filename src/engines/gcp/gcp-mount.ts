@@ -31,6 +31,8 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 /** Egress queue name. */
 export const GCP = "gcp";
+/** Changes of accounts keep their slots while they wait for replication, so revocations of keys get more. */
+export const WIDTHS = { accounts: 10, keys: 16 };
 
 export class GcpMount {
   readonly context: MountContext;

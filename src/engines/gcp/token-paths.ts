@@ -1,6 +1,6 @@
 // Access tokens of role sets and static accounts. They expire after an hour and cannot be revoked.
 import type { Granted } from "#integrations/clouds/cloud-account.ts";
-import { eventually } from "#integrations/clouds/eventually.ts";
+import { BRIEF_WAIT_MS, eventually } from "#integrations/clouds/eventually.ts";
 import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
 import { explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -11,6 +11,7 @@ import { type AnyPath, definePath, type ReadCall } from "#sdk/logical/path.ts";
 import { type NameFields, nameFields } from "./accounts/account-operations.ts";
 import {
   findAccount,
+  isReplicating,
   ROLESETS,
   readAccount,
   STATIC_ACCOUNTS,
@@ -30,12 +31,13 @@ function tokenPath(pattern: string, folder: string): AnyPath<GcpMount> {
   const operation = queriesExternal<GcpMount, NameFields, JsonObject>(
     {
       async ask(mount, call, externalCall) {
-        const { file, scopes } = requireKey(call, folder);
+        const { file, scopes, madeAtMs } = requireKey(call, folder);
         const accountKey = { kind: "value", secret: Secret.ofText(file) } as const;
         const { context } = mount;
         const source = gcpTokenSource({ accountKey, metadataAddress: undefined }, scopes.join(" "), context);
-        // A new key takes seconds to propagate.
-        const isEarly = ({ code }: { code: string }) => code === "invalid_grant";
+        const isNew = isReplicating({ madeAtMs }, context.wallMs());
+        const isEarly = ({ code }: { code: string }, waitedMs: number) =>
+          code === "invalid_grant" && (isNew || waitedMs < BRIEF_WAIT_MS);
         const granted = explainedToSender(
           "creating a token",
           eventually({ context, externalCall, isEarly }, () => source.obtain()),
@@ -64,15 +66,15 @@ export function describeToken({ value, endsAtMs = 0 }: Granted<string>, nowMs: n
 function requireKey(
   { cachedStorage, credentials, fields: { name = "" } }: ReadCall<NameFields>,
   folder: string,
-): { file: string; scopes: readonly string[] } {
+): { file: string; scopes: readonly string[]; madeAtMs: number | undefined } {
   const kind = folder === ROLESETS ? "role set" : "static account";
   const record = readAccount(cachedStorage, folder + name);
   if (!record) throwInvalid(`${kind} '${name}' does not exists`);
   const { secretType, scopes } = record;
   if (secretType !== TOKEN)
     throwInvalid(`${kind} '${name}' cannot generate access tokens (has secret type ${secretType})`);
-  const key = findAccount(credentials, folder + name)?.key;
+  const { key, madeAtMs } = findAccount(credentials, folder + name) ?? {};
   return key
-    ? { file: key.file, scopes }
+    ? { file: key.file, scopes, madeAtMs }
     : throwInvalid(`${kind} '${name}' has no key: ${whyNoAccount(credentials, folder + name)}`);
 }

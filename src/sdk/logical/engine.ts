@@ -26,6 +26,8 @@ export interface Engine<E = unknown> {
    * that writes, and change external systems only by returning an `Effect`.
    */
   isTransactional?: true;
+  /** Its external system can need over a minute to replicate a new account, so requests get more time. */
+  awaitsReplication?: true;
   paths: readonly AnyPath<E>[];
   open(context: MountContext): E;
   /** Renews a token that this auth method issued. `undefined`: the login would no longer succeed. */

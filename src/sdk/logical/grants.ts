@@ -45,6 +45,8 @@ export interface SecretGrant {
   kind: string;
   /** Its server, as in `Connection`. Absent: it is in the mount's storage. */
   connection?: string;
+  /** As in `Connection`. */
+  width?: number;
   /** The role's TTL; undefined: the mount's. */
   ttlSeconds?: number | undefined;
   maxTtlSeconds?: number | undefined;

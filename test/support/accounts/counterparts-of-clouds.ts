@@ -65,6 +65,7 @@ export const azure = overHttp(
       const wanted = /'(.+)'/.exec(given.get("$filter") ?? "")?.[1];
       return [200, { value: things.has(account(wanted)) ? [{ id: wanted, displayName: wanted }] : [] }];
     }
+    if (method === "GET") return keep(question, things, account(id));
     if (method === "POST") {
       things.set(account(sent.displayName), {});
       return [201, { id: sent.displayName, appId: `app-${sent.displayName}` }];

@@ -48,7 +48,9 @@ export function overHttp(
   });
 }
 
-function questionOf(request: Pick<EgressExchangeRequest, "method" | "url" | "body" | "headers">): Question {
+export function questionOf(
+  request: Pick<EgressExchangeRequest, "method" | "url" | "body" | "headers">,
+): Question {
   const { method, url, body, headers } = request;
   const authorization = headers?.Authorization ?? "";
   const { host, pathname: path, searchParams } = new URL(url);

@@ -97,7 +97,7 @@ export class FakeDirectory {
       case "DELETE applications":
         return this.#delete(id);
       case "GET directory":
-        return named(this.deleted.values());
+        return action.includes(".") ? named(this.deleted.values()) : found(this.deleted.get(action));
       case "DELETE directory":
         return this.deleted.delete(action) ? { status: 204 } : undefined;
       case "POST servicePrincipals": {
@@ -127,6 +127,7 @@ export class FakeDirectory {
   #asKnown(id: string): Application | undefined {
     const application = this.applications.get(id);
     if (!application || !this.isLate) return application;
+    if (id !== "own") return undefined;
     return { ...application, passwordCredentials: application.passwordCredentials.slice(0, 1) };
   }
 

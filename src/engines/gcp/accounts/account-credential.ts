@@ -1,22 +1,20 @@
 // Creates service accounts with their roles and keys, and removes what a change leaves behind.
-import { eventually } from "#integrations/clouds/eventually.ts";
-import type { GoogleApi } from "#integrations/clouds/gcp/google-api.ts";
+import { BRIEF_WAIT_MS, eventually } from "#integrations/clouds/eventually.ts";
 import {
   createAccount,
   createKey,
-  deleteAccount,
-  deleteKey,
+  deleteKnownAccount,
   findAccount,
 } from "#integrations/clouds/gcp/service-accounts.ts";
 import { asInvalid, explained } from "#integrations/clouds/rejected-call.ts";
-import { isAbsent, ServiceRejection } from "#integrations/clouds/service-call.ts";
+import { isAbsent, type ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { defineCredential } from "#sdk/logical/effects/credential-kind.ts";
-import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError, UNSENT_FAILURES } from "#sdk/logical/egress.ts";
-import { type Bindings, without } from "../bindings.ts";
+import { without } from "../bindings.ts";
 import type { GcpMount } from "../gcp-mount.ts";
-import { callsOf } from "../iam-resource.ts";
+import { removeAll } from "./account-removal.ts";
 import {
   ACCOUNT,
   type Account,
@@ -29,6 +27,7 @@ import {
   stateOf,
   unusedBy,
 } from "./account-state.ts";
+import { changeGrants, type GoogleWork } from "./grants.ts";
 
 export const accountCredential = defineCredential<GcpMount>({
   name: ACCOUNT,
@@ -41,8 +40,8 @@ export const accountCredential = defineCredential<GcpMount>({
     const isRestored = spec.id === "";
     if (spec.wish === "have")
       return secretOf(await changed({ mount, google, externalCall, isRestored }, before, spec.wanted));
-    await removeEach(google, before.remainders, externalCall);
-    if (spec.wish === "end" && before.account) await remove(google, wholeOf(before.account), externalCall);
+    const ended = spec.wish === "end" && before.account ? [wholeOf(before.account)] : [];
+    await removeAll({ mount, google, externalCall }, [...ended, ...before.remainders]);
     return secretOf({
       ...(spec.wish === "tidy" && before.account && { account: before.account }),
       remainders: [],
@@ -65,16 +64,13 @@ export const requestedAccount = defineCredential<GcpMount>({
   },
 });
 
-interface Work {
-  readonly mount: GcpMount;
-  readonly google: GoogleApi;
-  readonly externalCall: ExternalCall;
+interface Work extends GoogleWork {
   /** The stored state is that of a snapshot, so the account may have lost its roles since. */
   readonly isRestored: boolean;
 }
 
 async function changed(work: Work, before: AccountState, wanted: DesiredAccount): Promise<AccountState> {
-  const { google, externalCall, isRestored } = work;
+  const { mount, google, externalCall, isRestored } = work;
   const { own, bindings } = wanted;
   if (own) await explained("creating a service account", createAccount(google, own, externalCall.signal));
   const found = own
@@ -86,15 +82,18 @@ async function changed(work: Work, before: AccountState, wanted: DesiredAccount)
     const change = { email: found.email, added, skipsAbsent: isRestored };
     await explained(
       "binding roles",
-      soon(work, () => changeGrants(google, change, externalCall.signal)),
+      soon(work, found.email, () => changeGrants(work, change)),
     );
     const key = wanted.needsKey
       ? await explained(
           "creating a key",
-          soon(work, () => newKey(work, found.email)),
+          eventually({ context: mount.context, externalCall, isEarly: isAbsent }, () =>
+            newKey(work, found.email),
+          ),
         )
       : undefined;
-    const account: Account = { ...found, isOwn: own !== undefined, bindings, ...(key && { key }) };
+    const madeAtMs = kept && !key ? kept.madeAtMs : mount.context.wallMs();
+    const account: Account = { ...found, isOwn: own !== undefined, bindings, ...(key && { key }), madeAtMs };
     const earlier = before.remainders.map((remainder) => unusedBy(account, remainder));
     return { account, remainders: [...earlier, ...leftBy(before.account, account)] };
   } catch (error) {
@@ -102,12 +101,30 @@ async function changed(work: Work, before: AccountState, wanted: DesiredAccount)
     const isUnsent = error instanceof EgressError && UNSENT_FAILURES.has(error.failure);
     if (!(error instanceof RejectedCallError || isUnsent)) throw error;
     const begun = { email: found.email, bindings: kept ? without(bindings, kept.bindings) : bindings };
-    const isWholeAccount = own !== undefined && !kept;
-    await remove(google, { ...begun, isWholeAccount }, externalCall).catch((failure: unknown) => {
-      if (!(failure instanceof EgressError)) throw failure;
-      throw new RejectedCallError("half done", failure.message, { cause: failure });
-    });
+    await takeBack(work, { ...begun, isWholeAccount: own !== undefined && !kept }, error);
     throw error;
+  }
+}
+
+/** @throws RejectedCallError "half done", which keeps the change pending, so that its account is not lost */
+async function takeBack(work: Work, begun: Remainder, reason: Error): Promise<void> {
+  const { mount, google, externalCall } = work;
+  const { email, isWholeAccount } = begun;
+  try {
+    if (isWholeAccount) {
+      // The account was just created, so a server that does not find it is behind.
+      const patience = { context: mount.context, externalCall, isEarly: isAbsent };
+      const ended = eventually(patience, () => deleteKnownAccount(google, email, externalCall.signal));
+      await explained("deleting the new service account", ended);
+    }
+    await removeAll(work, [
+      isWholeAccount ? { ...begun, isWholeAccount: false, isUnconfirmed: true } : begun,
+    ]);
+  } catch (failure) {
+    const isUnfinished =
+      failure instanceof EgressError || (isWholeAccount && failure instanceof RejectedCallError);
+    if (!isUnfinished) throw failure;
+    throw new RejectedCallError("half done", `${reason.message}; ${failure.message}`, { cause: failure });
   }
 }
 
@@ -116,10 +133,15 @@ async function newKey({ google, externalCall }: Work, email: string): Promise<Ac
   return { id, file: Buffer.from(data, "base64").toString() };
 }
 
-/** A new account takes seconds to propagate. */
-function soon<T>({ mount: { context }, externalCall }: Work, ask: () => Promise<T>): Promise<T> {
-  const isEarly = ({ status, message }: { status: number; message: string }) =>
-    status === 404 || (status === 400 && message.includes("does not exist"));
+/** A new account can take over a minute to propagate. A missing role or resource is more often a typo. */
+function soon<T>(
+  { mount: { context }, externalCall }: Work,
+  email: string,
+  ask: () => Promise<T>,
+): Promise<T> {
+  const isEarly = ({ status, message }: ServiceRejection, waitedMs: number) =>
+    (status === 404 || (status === 400 && message.includes("does not exist"))) &&
+    (message.includes(email) || waitedMs < BRIEF_WAIT_MS);
   return eventually({ context, externalCall, isEarly }, ask);
 }
 
@@ -129,144 +151,11 @@ function leftBy(before: Account | undefined, now: Account): Remainder[] {
   const bindings = without(before.bindings, now.bindings);
   const keyId = before.key?.id;
   const isNothing = keyId === undefined && Object.keys(bindings).length === 0;
-  return isNothing ? [] : [{ email: now.email, bindings, keyId, isWholeAccount: false }];
+  return isNothing
+    ? []
+    : [{ email: now.email, bindings, keyId, isWholeAccount: false, madeAtMs: before.madeAtMs }];
 }
 
-function wholeOf({ email, bindings, key, isOwn }: Account): Remainder {
-  return { email, bindings, keyId: key?.id, isWholeAccount: isOwn };
-}
-
-/** Continues after a rejection, so that one inaccessible resource does not keep other roles and keys. */
-async function removeEach(
-  google: GoogleApi,
-  remainders: readonly Remainder[],
-  externalCall: ExternalCall,
-): Promise<void> {
-  let rejection: RejectedCallError | undefined;
-  for (const part of remainders.flatMap(partsOf)) {
-    try {
-      await remove(google, part, externalCall);
-    } catch (error) {
-      if (!(error instanceof RejectedCallError)) throw error;
-      rejection ??= error;
-    }
-  }
-  if (rejection) throw rejection;
-}
-
-function partsOf(remainder: Remainder): Remainder[] {
-  if (remainder.isWholeAccount) return [remainder];
-  const grants = Object.entries(remainder.bindings).map(([resource, roles]) => ({
-    ...remainder,
-    bindings: { [resource]: roles },
-    keyId: undefined,
-  }));
-  return [...grants, { ...remainder, bindings: {} }];
-}
-
-async function remove(google: GoogleApi, remainder: Remainder, { signal }: ExternalCall): Promise<void> {
-  const { email, bindings, keyId, isWholeAccount, isUnconfirmed = false } = remainder;
-  // Deleting the account revokes its access, so one unreadable policy must not keep it alive.
-  const change = { email, removed: bindings, skipsUnreadable: isUnconfirmed || isWholeAccount };
-  await explained("removing roles", changeGrants(google, change, signal));
-  if (isWholeAccount) await explained("deleting a service account", deleteAccount(google, email, signal));
-  else if (keyId !== undefined)
-    await explained("deleting a key", deleteKey(google, { account: email, id: keyId }, signal));
-}
-
-interface Binding {
-  readonly role: string;
-  readonly members?: readonly string[];
-  readonly condition?: object;
-}
-
-interface Change {
-  /** The service account's email. */
-  readonly email: string;
-  readonly added?: Bindings;
-  readonly removed?: Bindings;
-  /** Whether to skip the added roles of deleted resources. */
-  readonly skipsAbsent?: boolean;
-  /** Whether to skip policies that cannot be read. Google returns 403 for a project that does not exist. */
-  readonly skipsUnreadable?: boolean;
-}
-
-const ATTEMPTS = 10;
-
-async function changeGrants(
-  google: GoogleApi,
-  { email, added = {}, removed = {}, skipsAbsent = false, skipsUnreadable = false }: Change,
-  signal: AbortSignal,
-): Promise<void> {
-  const member = `serviceAccount:${email}`;
-  for (const resource of new Set([...Object.keys(added), ...Object.keys(removed)])) {
-    const [more = [], less = []] = [added[resource], removed[resource]];
-    try {
-      await changePolicy(google, resource, {
-        signal,
-        skipsUnreadable,
-        change: (bindings) => changedPolicy(bindings, member, { more, less }),
-      });
-    } catch (error) {
-      // A deleted resource has no roles to revoke.
-      if ((more.length > 0 && !skipsAbsent) || !isAbsent(error)) throw error;
-    }
-  }
-}
-
-async function changePolicy(
-  google: GoogleApi,
-  resource: string,
-  {
-    change,
-    signal,
-    skipsUnreadable,
-  }: {
-    change: (bindings: readonly Binding[]) => Binding[] | undefined;
-    signal: AbortSignal;
-    skipsUnreadable: boolean;
-  },
-): Promise<void> {
-  const { read, write } = callsOf(resource);
-  for (let attempt = 1; ; attempt++) {
-    const policy = await google.call({ ...read, signal }).catch((error: unknown) => {
-      const isUnreadable =
-        error instanceof ServiceRejection && (error.status === 400 || error.status === 403);
-      if (!skipsUnreadable || !isUnreadable) throw error;
-    });
-    if (!policy) return;
-    const bindings = change((policy.bindings ?? []) as Binding[]);
-    if (!bindings) return;
-    try {
-      // The etag rejects the write after a concurrent change or an earlier attempt.
-      await google.call({ ...write({ ...policy, bindings }), signal, isRepeatable: true });
-      return;
-    } catch (error) {
-      const isLate = error instanceof ServiceRejection && (error.status === 409 || error.status === 412);
-      if (!isLate || attempt === ATTEMPTS) throw error;
-    }
-  }
-}
-
-/** @returns `undefined` when nothing changes */
-function changedPolicy(
-  bindings: readonly Binding[],
-  member: string,
-  { more, less }: { more: readonly string[]; less: readonly string[] },
-): Binding[] | undefined {
-  const has = ({ members = [] }: Binding) => members.includes(member);
-  const isPlain = ({ condition }: Binding) => condition === undefined;
-  const missing = more.filter(
-    (role) => !bindings.some((one) => one.role === role && isPlain(one) && has(one)),
-  );
-  const isTaken = (one: Binding) => less.includes(one.role) && isPlain(one) && has(one);
-  if (missing.length === 0 && !bindings.some(isTaken)) return undefined;
-  const kept = bindings.map((one) => {
-    const { role, members = [] } = one;
-    if (isTaken(one)) return { ...one, members: members.filter((other) => other !== member) };
-    return isPlain(one) && missing.includes(role) ? { ...one, members: [...members, member] } : one;
-  });
-  const fresh = missing.filter((role) => !bindings.some((one) => one.role === role && isPlain(one)));
-  const made = fresh.map((role) => ({ role, members: [member] }));
-  return [...kept.filter(({ members = [] }) => members.length > 0), ...made];
+function wholeOf({ email, bindings, key, isOwn, madeAtMs }: Account): Remainder {
+  return { email, bindings, keyId: key?.id, isWholeAccount: isOwn, madeAtMs };
 }

@@ -6,10 +6,11 @@ import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
+import { KNOWN_AFTER_MS } from "#sdk/logical/effects/leased-secret.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type Bindings, without } from "../bindings.ts";
-import { GCP } from "../gcp-mount.ts";
+import { GCP, WIDTHS } from "../gcp-mount.ts";
 
 /** Credentials of this kind are named like the paths of their accounts: `roleset/web`. */
 export const ACCOUNT = "account";
@@ -28,6 +29,8 @@ export interface Account {
   readonly bindings: Bindings;
   /** Used to generate tokens. */
   readonly key?: AccountKey;
+  /** The wall-clock time at which it was stored, or got its key. Absent: long ago. */
+  readonly madeAtMs?: number | undefined;
 }
 
 /** What a change left in Google Cloud, to be removed. */
@@ -36,6 +39,8 @@ export interface Remainder {
   readonly bindings: Bindings;
   readonly keyId?: string | undefined;
   readonly isWholeAccount: boolean;
+  /** As in `Account`. */
+  readonly madeAtMs?: number | undefined;
   /** Of a canceled change, which may not have granted these roles. */
   readonly isUnconfirmed?: true;
 }
@@ -84,6 +89,17 @@ export function specOf(secret: Secret): AccountSpec {
 
 export function findAccount(credentials: ReadCredentials, name: string): Account | undefined {
   return stateOf(credentials.find(ACCOUNT, name)?.current).account;
+}
+
+/** Whether some of Google's servers may not know the account or its key yet. */
+export function isReplicating({ madeAtMs }: Pick<Account, "madeAtMs">, wallMs: number): boolean {
+  return madeAtMs !== undefined && Math.abs(wallMs - madeAtMs) < KNOWN_AFTER_MS;
+}
+
+/** Whether the mount has created this service account for `name`, and deleted it since. */
+export function wasDeleted(credentials: ReadCredentials, name: string, email: string): boolean {
+  const { account, remainders } = stateOf(credentials.find(ACCOUNT, name)?.current);
+  return name.startsWith(ROLESETS) && ![account, ...remainders].some((one) => one?.email === email);
 }
 
 /** The pending change, unless it only reapplies the current state. */
@@ -148,7 +164,7 @@ export function accountChange(
   cancelPending(credentials, name);
   const credential = credentials.find(ACCOUNT, name);
   if (credential?.next && !credential.isReplaceable) throwInProgress();
-  return { name, connection: GCP, next: secretOf({ ...spec, id: randomUuid() }) };
+  return { name, connection: GCP, width: WIDTHS.accounts, next: secretOf({ ...spec, id: randomUuid() }) };
 }
 
 export const TOKEN = "access_token";

@@ -49,8 +49,22 @@ export async function findAccount(
   return { email: String(email), project: String(projectId) };
 }
 
-export async function deleteAccount(google: GoogleApi, account: string, signal: AbortSignal): Promise<void> {
-  await unlessAbsent(google.call({ method: "DELETE", url: urlOf(account), signal, isRepeatable: true }));
+/** @returns whether it existed */
+export async function deleteAccount(
+  google: GoogleApi,
+  account: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  return await unlessAbsent(deleteKnownAccount(google, account, signal));
+}
+
+/** @throws ServiceRejection also if it is not found */
+export async function deleteKnownAccount(
+  google: GoogleApi,
+  account: string,
+  signal: AbortSignal,
+): Promise<void> {
+  await google.call({ method: "DELETE", url: urlOf(account), signal, isRepeatable: true });
 }
 
 export async function createKey(

@@ -30,7 +30,7 @@ export type Rejection =
   | "taken"
   /** The account may not have replicated to this server yet; the call is retried until it would have. */
   | "not yet known"
-  /** The account was dropped but would return after a server restart, so it must be dropped again. */
+  /** The account must be dropped again: its cleanup has failed, or a server restart would restore it. */
   | "not kept";
 
 /**

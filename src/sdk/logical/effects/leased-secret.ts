@@ -69,6 +69,10 @@ export interface ExternalSecret<E, I extends JsonObject = JsonObject, P = unknow
   terms?(engine: E, internal: I, cachedStorage: ReadStorageView): LeaseTerms | undefined;
   /** Called once for each lease. @throws RejectedCallError */
   create(engine: E, wanted: { internal: I; plan: P } & Validity, externalCall: ExternalCall): Promise<M>;
+  /** What the lease stores from now on, such as the ID that the server has assigned. Absent: `internal`. */
+  identified?(internal: I, made: M): I;
+  /** Names the object that `create` and `revoke` change, if the server rejects concurrent changes of it. */
+  turnOf?(internal: I): string;
   /**
    * Called before a revocation is retried, when a creation may have failed, and to reconcile leases with
    * accounts. "unknown": it cannot be checked, and counts as existing.

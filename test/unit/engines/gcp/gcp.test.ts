@@ -1,6 +1,7 @@
 // Role sets, static and impersonated accounts, with a fake that verifies signatures and rejects policies that are out of date.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { KNOWN_AFTER_MS } from "#sdk/logical/effects/leased-secret.ts";
 import { EgressError, type EgressExchangeRequest } from "#sdk/logical/egress.ts";
 import { asTimePasses, whileTimePasses } from "#test/core-harness/as-time-passes.ts";
 import { restoredEngineCore } from "#test/core-harness/engine-core.ts";
@@ -65,6 +66,7 @@ test("after a restore, a static account can be deleted although its service acco
   original.startLeaderTasks();
   const path = "gcp/static-account/robot";
   await slowly(original, path, { service_account_email: ROBOT, token_scopes: SCOPE });
+  original.clock.advanceMs(KNOWN_AFTER_MS);
   const store = original.store.restored();
   await original.delete(path);
   iam.accounts.delete(ROBOT);
@@ -140,6 +142,7 @@ test("a role set whose account was deleted manually can be deleted too", async (
   const core = await configured();
   const roleset = { project: "web", bindings: PUBLISHER, secret_type: "service_account_key" };
   assert.equal((await slowly(core, "gcp/roleset/web", roleset)).status, 204);
+  core.clock.advanceMs(KNOWN_AFTER_MS);
   iam.accounts.delete((await core.get("gcp/roleset/web")).body.data.service_account_email);
   const { status, errors } = await core.delete("gcp/roleset/web");
   assert.equal(status, 204, errors.join());
