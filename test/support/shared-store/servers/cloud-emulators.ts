@@ -1,7 +1,7 @@
 // Programs that speak the API of a cloud's store, and keep what they were given when they end. The gate goes without them: the tests
 // there have moto and fakes.
 //   DynamoDB: `npm install --prefix ~/.cache/coffer-tests/dynalite dynalite` (https://github.com/architect/dynalite)
-//   Azure Blob Storage: `npm install --prefix ~/.cache/coffer-tests/azurite azurite` (https://github.com/Azure/Azurite)
+//   Azure Blob Storage: `.ci/install --nightly` (https://github.com/Azure/Azurite)
 //   Google Cloud Storage: ~/.cache/coffer-tests/fake-gcs-server (https://github.com/fsouza/fake-gcs-server)
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
@@ -26,8 +26,8 @@ interface Emulator {
 const INSTALLED = join(homedir(), ".cache/coffer-tests");
 const BUCKET = "secrets";
 /** Everybody knows it (https://learn.microsoft.com/azure/storage/common/storage-connect-azurite). */
-const AZURITE_ACCOUNT = "devstoreaccount1";
-const AZURITE_KEY =
+export const AZURITE_ACCOUNT = "devstoreaccount1";
+export const AZURITE_KEY =
   "Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1OUzFT50uSRZ6IFsuFq2UVErCz4I6tq/K1SZFPTOtr/KBHBeksoGMGw==";
 
 const EMULATORS = {
