@@ -1,26 +1,18 @@
 // The vendors' libraries judge which identity, region and endpoint Coffer chooses in real environments. Both
 // sides use their default addresses, so they run in a network namespace that contains only mocks.
 import assert from "node:assert/strict";
-import { execFile, spawnSync } from "node:child_process";
-import { mkdtempDisposableSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { before, describe, test } from "node:test";
-import { promisify } from "node:util";
 import type { Choices } from "#test/clouds/credential-chain/choices.ts";
 import { ENVIRONMENTS } from "#test/clouds/credential-chain/environments.ts";
+import { inOwnNetwork, withoutOwnNetwork } from "#test/own-network.ts";
 
 const PROGRAM = join(import.meta.dirname, "../support/clouds/credential-chain/choices.ts");
-const FLAGS = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-user"];
-const env = { PATH: `${process.env.PATH}:/usr/sbin:/sbin` };
-const isAllowed = spawnSync("unshare", [...FLAGS, "ip", "link", "set", "lo", "up"], { env }).status === 0;
 
-describe("the credential chain", { skip: !isAllowed && "cannot create a network namespace" }, () => {
+describe("the credential chain", { skip: withoutOwnNetwork() }, () => {
   let choices: Choices;
   before(async () => {
-    using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-chain-"));
-    const command = [...FLAGS, process.execPath, "--no-warnings", PROGRAM, folder.path];
-    choices = JSON.parse((await promisify(execFile)("unshare", command, { env, timeout: 300_000 })).stdout);
+    choices = await inOwnNetwork(PROGRAM);
   });
 
   for (const { cloud, name, identity, kept } of ENVIRONMENTS)

@@ -19,13 +19,19 @@ export function vaultProgram(): string | undefined {
   return undefined;
 }
 
+interface FreshOptions {
+  /** Further blocks of the configuration. */
+  readonly config?: string;
+  readonly env?: Readonly<Record<string, string>>;
+}
+
 /** A server of `program`, uninitialised and with Raft. Takes Coffer's launcher as well. */
 export class FreshServer implements AsyncDisposable {
   readonly address: string;
   readonly #folder: string;
   readonly #process: PrintingProcess;
 
-  private constructor(program: string, port: number) {
+  private constructor(program: string, port: number, { config: more = "", env }: FreshOptions) {
     this.address = `http://127.0.0.1:${port}`;
     this.#folder = mkdtempSync(join(tmpdir(), "coffer-compare-"));
     const data = join(this.#folder, "data");
@@ -37,13 +43,14 @@ export class FreshServer implements AsyncDisposable {
        listener "tcp" { address = "127.0.0.1:${port}" cluster_address = "127.0.0.1:${port + 1}" tls_disable = true }
        api_addr = "${this.address}"
        cluster_addr = "https://127.0.0.1:${port + 1}"
-       disable_mlock = true`,
+       disable_mlock = true
+       ${more}`,
     );
-    this.#process = new PrintingProcess(program, ["server", `-config=${config}`], { cwd: this.#folder });
+    this.#process = new PrintingProcess(program, ["server", `-config=${config}`], { cwd: this.#folder, env });
   }
 
-  static async start(program: string): Promise<FreshServer> {
-    const server = new FreshServer(program, await freePort());
+  static async start(program: string, options: FreshOptions = {}): Promise<FreshServer> {
+    const server = new FreshServer(program, await freePort(), options);
     using client = new HttpClient({ address: server.address });
     const endsAt = Date.now() + START_MS;
     while (!(await client.get("/v1/sys/health").catch(() => undefined))) {
