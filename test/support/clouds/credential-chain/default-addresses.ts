@@ -1,18 +1,17 @@
 // Mocks at the clouds' default addresses, for a process in an empty network namespace. Each source of
 // credentials issues a key whose ID names that source.
-import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import dns from "node:dns";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import { createServer as createSecureServer } from "node:https";
-import { syncBuiltinESMExports } from "node:module";
-import { networkInterfaces } from "node:os";
 import { text } from "node:stream/consumers";
 import { createSecureContext, setDefaultCACertificates } from "node:tls";
 import { issue, TestAuthority } from "#test/certificates/test-authority.ts";
+import { enterOwnNetwork } from "#test/own-network.ts";
 import { cloudTime } from "../api-limits.ts";
+import type { ModelResponse } from "../models/model.ts";
 import { FILES } from "./environments.ts";
+import { resolveToLoopback } from "./loopback-names.ts";
 
 const LOCAL_SERVICES = ["169.254.169.254", "169.254.170.2", "169.254.170.23", "100.100.100.200"];
 const YEAR_MS = 365 * 86_400_000;
@@ -31,10 +30,11 @@ export class DefaultAddresses {
     this.caPem = caPem;
   }
 
-  /** The servers last until the process exits. */
-  static async start(): Promise<DefaultAddresses> {
-    assert.deepEqual(Object.keys(networkInterfaces()), [], "this must run in a new network namespace");
-    execFileSync("ip", ["link", "set", "lo", "up"]);
+  /** The servers last until the process exits. @param model responds instead of AWS and Alibaba Cloud */
+  static async start(
+    model?: (request: IncomingMessage, body: string) => ModelResponse,
+  ): Promise<DefaultAddresses> {
+    enterOwnNetwork();
     for (const address of LOCAL_SERVICES) execFileSync("ip", ["address", "add", address, "dev", "lo"]);
     resolveToLoopback();
     const validity = { notBefore: new Date(0), notAfter: new Date(Date.now() + YEAR_MS) };
@@ -44,8 +44,10 @@ export class DefaultAddresses {
     );
     const mocks = new DefaultAddresses(authority.own.pem);
     const listener: RequestListener = async (request, response) => {
-      const content = mocks.#respond(request, await text(request));
-      response.writeHead(content === undefined ? 404 : 200, { Connection: "close" });
+      const body = await text(request);
+      const own = model ? undefined : mocks.#respond(request, body);
+      const [status, content, headers] = model?.(request, body) ?? [own === undefined ? 404 : 200, own];
+      response.writeHead(status, { Connection: "close", ...headers });
       response.end(typeof content === "object" ? JSON.stringify(content) : content);
     };
     const secure = createSecureServer(
@@ -104,12 +106,4 @@ export class DefaultAddresses {
       Expiration: cloudTime(Date.now() + 3_600_000),
     };
   }
-}
-
-/** The system's resolver may use a Unix socket, which would lead out of the namespace. */
-function resolveToLoopback(): void {
-  const { lookup } = dns;
-  dns.lookup = ((name: string, ...rest: unknown[]) =>
-    Reflect.apply(lookup, dns, [/^[\d.]+$/.test(name) ? name : "127.0.0.1", ...rest])) as typeof lookup;
-  syncBuiltinESMExports();
 }
