@@ -65,6 +65,11 @@ export function stagesOf(profile: Profile): Stage[] {
     stage("packages", "npm test -- --packages", missing("docker", "mmdebstrap", "rpm")),
     ...beside("packages", [stage("fresh-clone", "npm test -- --fresh-clone")]),
     simulation("sim", `npm run sim -- --seeds ${size(2000, 100)}`),
+    simulation("sim-cluster", `npm run sim -- cluster --seeds ${size(1000, 40)}`),
+    simulation(
+      "sim-cluster-bugs",
+      `npm run sim -- cluster --seeds 300 --bug ${profile === "long" ? "all" : "CSN"}`,
+    ),
     simulation("sim-effects", `npm run sim -- effects --seeds ${size(10_000, 500)}`),
     simulation("sim-disks", `npm run sim -- disks --seeds ${size(100, 5)}`),
     simulation("sim-clocks", `npm run sim -- clocks --seeds ${size(300, 15)}`),

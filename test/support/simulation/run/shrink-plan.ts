@@ -1,8 +1,11 @@
 // Leaves out whatever a failing plan does not need (Zeller's ddmin over its actions): what is left tells the story.
-import type { Plan } from "../plan/draw-plan.ts";
+
+interface Plan {
+  readonly actions: readonly unknown[];
+}
 
 /** @param actions which of the seed's actions are done, by their place in the plan */
-export function onlyActions(plan: Plan, actions: readonly number[]): Plan {
+export function onlyActions<P extends Plan>(plan: P, actions: readonly number[]): P {
   const wanted = new Set(actions);
   return { ...plan, actions: plan.actions.filter((_, at) => wanted.has(at)) };
 }
@@ -13,9 +16,9 @@ export interface Shrunk {
 }
 
 /** @param fails whether the run with so little trouble still breaks the same invariant */
-export async function shrinkPlan(
-  plan: Plan,
-  fails: (smaller: Plan) => Promise<boolean>,
+export async function shrinkPlan<P extends Plan>(
+  plan: P,
+  fails: (smaller: P) => Promise<boolean>,
   mostAttempts = 150,
 ): Promise<Shrunk> {
   let actions = plan.actions.map((_, at) => at);

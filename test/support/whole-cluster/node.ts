@@ -1,0 +1,126 @@
+// One server on its machine, as a service manager and an operator see it.
+import type { ConsensusThreadData } from "#apps/server/main/thread-data.ts";
+import { NodeStatus } from "#storage/shared/node-status.ts";
+import { randomTorn } from "#test/simulated-disk/crash-policy.ts";
+import { Violation } from "#test/simulation/world/violation.ts";
+import { DATA_DIRECTORY } from "./platform/file-system.ts";
+import type { Machine } from "./platform/machine.ts";
+import { Process } from "./platform/process.ts";
+import type { Program } from "./platform/program.ts";
+import { runServer } from "./platform/runtime.ts";
+
+export const API_PORT = 8200;
+export const AUDIT_FILE = "/var/log/audit.log";
+const CONFIG_FILE = "/etc/coffer.hcl";
+
+export interface NodeOptions {
+  readonly machine: Machine;
+  readonly program: Program;
+  readonly peers: readonly string[];
+  readonly requestThreads: number;
+  readonly onOutput: (text: string) => void;
+}
+
+export class Node {
+  readonly machine: Machine;
+  readonly #options: NodeOptions;
+  #process: Process | undefined;
+  #replacements = 0;
+  #lastOutput = "";
+
+  constructor(options: NodeOptions) {
+    this.#options = options;
+    this.machine = options.machine;
+  }
+
+  get name(): string {
+    return this.machine.name;
+  }
+
+  get nodeId(): string {
+    return this.#replacements === 0 ? this.name : `${this.name}-${this.#replacements}`;
+  }
+
+  /** `undefined` while it is down. */
+  get process(): Process | undefined {
+    return this.#process?.isAlive ? this.#process : undefined;
+  }
+
+  /** For aiming faults. The models never look inside a node. */
+  get leads(): boolean {
+    const data = this.process?.threads.find(({ name }) => name === "consensus-thread")?.data;
+    return data !== undefined && new NodeStatus((data as ConsensusThreadData).memory.status).isOpenLeader;
+  }
+
+  start(): void {
+    if (this.process) return;
+    const { machine, program, onOutput } = this.#options;
+    machine.world.note(`${this.name} starts`);
+    machine.hasPower = true;
+    machine.files.install(CONFIG_FILE, this.#configuration());
+    this.#process = new Process(machine);
+    this.#process.onOutput = (text) => {
+      this.#lastOutput = text;
+      onOutput(text);
+    };
+    this.#process.onExit = (code) => this.#exited(code);
+    runServer(this.#process, program, [`-config=${CONFIG_FILE}`]);
+  }
+
+  kill(): void {
+    this.machine.world.note(`${this.name} is killed`);
+    this.process?.kill();
+  }
+
+  losePower(): void {
+    const { machine } = this;
+    machine.world.note(`${this.name} loses power`);
+    machine.hasPower = false;
+    this.process?.kill();
+    machine.files.losePower(randomTorn(machine.world.random(`${this.name} ${machine.starts} crash`).next()));
+  }
+
+  /** Resolves when the process has ended. */
+  async stop(): Promise<void> {
+    const { process, machine } = this;
+    machine.world.note(`${this.name} gets SIGTERM`);
+    process?.main.after(0, () => process.main.events.emit("SIGTERM") || process.kill());
+    while (process?.isAlive) await machine.world.sleep(100);
+  }
+
+  /** The next start is that of a new member with an empty disk. */
+  replace(): void {
+    this.kill();
+    this.machine.files.remove(DATA_DIRECTORY);
+    this.#replacements++;
+  }
+
+  #exited(code: number): void {
+    const { world } = this.machine;
+    world.note(`${this.name} exits with ${code}`);
+    const isExcused = /the disk that holds \S+ is full/.test(this.#lastOutput);
+    if (code !== 0 && !isExcused)
+      world.fail(new Violation("no node fails", `${this.name}: ${this.#lastOutput}`));
+  }
+
+  #configuration(): string {
+    const { machine, peers, requestThreads } = this.#options;
+    const joins = peers.map((peer) => `retry_join { leader_api_addr = "http://${peer}:${API_PORT}" }`);
+    return `
+      api_addr = "http://${machine.address}:${API_PORT}"
+      cluster_addr = "https://${machine.address}:8201"
+      request_threads = ${requestThreads}
+      listener "tcp" {
+        address = "${machine.address}:${API_PORT}"
+        tls_disable = true
+      }
+      storage "raft" {
+        path = "${DATA_DIRECTORY}"
+        node_id = "${this.nodeId}"
+        ${joins.join("\n")}
+      }
+      audit "file" "file" {
+        options { file_path = "${AUDIT_FILE}" }
+      }`;
+  }
+}

@@ -1,0 +1,66 @@
+// An operator's routine: initializing, unsealing and restarting.
+import type { Actor } from "./actor.ts";
+import type { Keys } from "./cluster.ts";
+import { field, text } from "./exchange.ts";
+import type { Node } from "./node.ts";
+
+export const KEY_COUNTS = { secret_shares: 2, secret_threshold: 2 };
+export const SERVES = "the cluster serves again";
+
+export async function foundCluster(actor: Actor): Promise<void> {
+  const { cluster } = actor;
+  const [first] = cluster.nodes;
+  first.start();
+  const made = await actor.must({ method: "PUT", path: "sys/init", body: KEY_COUNTS }, first);
+  cluster.rootToken = text(made, "root_token");
+  cluster.keySets.push(field(made, "keys") as Keys);
+  await bringUp(actor, first);
+  const body = { server_stabilization_time: "1s" };
+  await actor.must({ method: "PUT", path: "sys/storage/raft/autopilot/configuration", body }, first);
+  await actor.onAllNodes((node) => bringUp(actor, node));
+  await untilAllVote(actor);
+}
+
+export function untilAllVote(actor: Actor): Promise<void> {
+  return actor.until(SERVES, "three voters", async () => {
+    const members = await actor.send({ method: "GET", path: "sys/storage/raft/configuration" });
+    const servers = (field(members, "data.config.servers") ?? []) as { voter: boolean }[];
+    return servers.filter(({ voter }) => voter).length === actor.cluster.nodes.length;
+  });
+}
+
+/** @returns whether the node is unsealed afterward */
+export async function enterKeys(actor: Actor, node: Node, keys: Keys): Promise<boolean> {
+  for (const body of [{ reset: true }, ...keys.map((key) => ({ key }))]) {
+    const response = await actor.send({ method: "PUT", path: "sys/unseal", body }, node);
+    if (response.outcome !== "succeeded") return false;
+    if (field(response, "sealed") === false) return true;
+  }
+  return false;
+}
+
+/** Starts and unseals the node. It gets older keys too, since it may not have heard of a rekey yet. */
+export function bringUp(actor: Actor, node: Node): Promise<void> {
+  return actor.alone(`bring up ${node.name}`, () =>
+    actor.until(SERVES, `${node.name} to unseal`, async () => {
+      if (actor.cluster.inProgress.has(`down ${node.name}`)) return false;
+      if (!node.process) {
+        node.start();
+        await actor.pause(300);
+      }
+      const { process } = node;
+      const status = await actor.send({ method: "GET", path: "sys/seal-status" }, node);
+      let isUnsealed = field(status, "sealed") === false;
+      if (status.outcome === "succeeded")
+        for (const keys of actor.cluster.keySets.toReversed())
+          isUnsealed ||= await enterKeys(actor, node, keys);
+      return isUnsealed && node.process === process;
+    }),
+  );
+}
+
+/** The node stays down until `outage` has ended. */
+export async function withNodeDown(actor: Actor, node: Node, outage: () => Promise<void>): Promise<void> {
+  await actor.alone(`down ${node.name}`, outage);
+  await bringUp(actor, node);
+}

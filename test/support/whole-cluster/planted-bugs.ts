@@ -1,0 +1,167 @@
+// Bugs above Raft that the simulation of the whole cluster must find. The first three undo security fixes.
+import type { Patch, PlantedBug } from "#test/mutants/planted-bug.ts";
+
+function patch(file: string, find: string, replace: string): Patch {
+  return { file: `src/${file}.ts`, find, replace };
+}
+
+function bug(name: string, story: string, ...patches: Patch[]): PlantedBug {
+  return { name, story, patches };
+}
+
+const FORWARDING = "cluster/forwarding/serve-or-forward";
+
+export const CLUSTER_BUGS: readonly PlantedBug[] = [
+  bug(
+    "CSN-29",
+    "after an outage, a standby serves reads to tokens that have expired meanwhile",
+    patch("storage/replicated/replicated-node", "this.isWhole && this.clock.isWarm &&", "this.isWhole &&"),
+    patch(
+      "storage/shared/log-time",
+      'status.get("logTimeWarm") === 1 ||',
+      'status.get("leaderHeardAtMs") > 0 ||',
+    ),
+  ),
+  bug(
+    "CSN-46",
+    "an abandoned rekey replaces newer keys when its node leads again",
+    patch("core/sealing/quorum/mandate", "get holds(): boolean {", "get holds(): boolean { return true;"),
+    patch("core/sealing/quorum/mandate", "return { ...proposal,", "return proposal ?? { ...proposal,"),
+  ),
+  bug(
+    "CSN-47",
+    "a queued signature is made after its token was revoked",
+    patch("lib/queues/handler-queue", "caller.authority?.authorizeAfterWait();", ""),
+  ),
+  bug(
+    "standby reads unconfirmed",
+    "a standby reads its own state without asking the leader",
+    patch("apps/server/request/forwarding/standby-reads", "if (await gate())", "if (true)"),
+  ),
+  bug(
+    "leader reads unconfirmed",
+    "a deposed leader serves reads",
+    patch(
+      "core/pipeline/proof-of-leadership",
+      "readGate: () => consensus.readGate()",
+      "readGate: () => status.isOpenLeader",
+    ),
+  ),
+  bug(
+    "cached token outlives revocation",
+    "a thread keeps the records of tokens that have changed",
+    patch(
+      "core/state/state-cache",
+      "if (this.#drop(key)) this.tally.drops++;",
+      "if (!key.startsWith(TOKENS)) this.#drop(key);",
+    ),
+  ),
+  bug(
+    "cached ACL outlives policy",
+    "a changed policy does not reach the compiled ACLs",
+    patch(
+      "core/state/state-cache",
+      "if (key.startsWith(area)) changed(key);",
+      'if (key.startsWith(area) && area !== "policy/") changed(key);',
+    ),
+  ),
+  bug(
+    "cache outlives restore",
+    "a thread keeps its cache when the whole state is replaced",
+    patch("core/state/state-cache", "if (isComplete && generation === this.#generation) return;", "return;"),
+  ),
+  bug(
+    "reads are not checked at commit",
+    "concurrent requests overwrite each other",
+    patch(
+      "core/state/transaction",
+      "checks.push({ key, version });",
+      'if (!key.startsWith("logical/")) checks.push({ key, version });',
+    ),
+  ),
+  bug(
+    "batch token outlives parent",
+    "a batch token works after its parent was revoked",
+    patch("core/tokens/token-identifier", "if (!entry.parent) return identified;", "return identified;"),
+  ),
+  bug(
+    "token use not counted",
+    "a token with several uses never runs out",
+    patch("core/tokens/token-uses", "usesLeft: entry.usesLeft - 1", "usesLeft: entry.usesLeft"),
+  ),
+  bug(
+    "secret ID use not counted",
+    "a single-use secret ID logs in twice",
+    patch("auth/approle/approle-engine", "spendUse(call, found, call.nowMs);", ""),
+  ),
+  bug(
+    "tokens outlive auth method",
+    "disabling an auth method leaves its tokens valid",
+    patch("apps/server/request/assemble", "dependents: [tokens.mountLogins],", "dependents: [],"),
+    patch("core/tokens/token-lineage", "token.expiresAtMs > 0 &&", "false &&"),
+  ),
+  bug(
+    "expired tokens stay",
+    "no leader task revokes expired tokens",
+    patch(
+      "core/tokens/expired-tokens",
+      "(isExpired(entry, nowMs) || entry.isLastUse === true)",
+      "entry.isLastUse === true",
+    ),
+  ),
+  bug(
+    "forwarded write repeated",
+    "a standby resends a write whose outcome it does not know",
+    patch(
+      FORWARDING,
+      "return isUnexecuted(error) || (",
+      "return error instanceof ForwardError || isUnexecuted(error) || (",
+    ),
+  ),
+  bug(
+    "unknown outcome reported as not executed",
+    "a client is told that a write had no effect although it may have one",
+    patch(FORWARDING, 'new VaultError("outcome_unknown", `write', 'new VaultError("not_executed", `write'),
+  ),
+  bug(
+    "own removal reported as not executed",
+    "a leader that removes itself is sealed before it has audited that, and invites a retry",
+    patch("core/pipeline/pipeline", 'progress.record("own-action");', ";"),
+  ),
+  bug(
+    "outage not counted",
+    "tokens outlive their TTL by the time that the cluster was down",
+    patch(
+      "storage/replicated/log-clock",
+      "reconciled(before, walls, 0)",
+      "{ ...before, offset: { ...before.offset, ms: before.logTimeMs - walls.earliestMs } }",
+    ),
+  ),
+  bug(
+    "response not audited",
+    "only the request has an audit entry",
+    patch(
+      "core/pipeline/audit-trail",
+      "await this.#audit.response(this.#subject, { response: result });",
+      "",
+    ),
+  ),
+  bug(
+    "token in the log",
+    "a rejected token is written to the server's log",
+    patch(
+      "core/tokens/token-identifier",
+      'if (!known) throw invalidToken("unknown token");',
+      'if (!known) { process.stderr.write(new TextDecoder().decode(id)); throw invalidToken("unknown token"); }',
+    ),
+  ),
+  bug(
+    "rekey without effect",
+    "a rekey is acknowledged, but the old keys stay in force",
+    patch(
+      "core/sealing/root-key-change",
+      "let outcome = await dependencies.commit(proposal);",
+      'let outcome = "committed";',
+    ),
+  ),
+];

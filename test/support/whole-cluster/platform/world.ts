@@ -1,0 +1,81 @@
+// The event loop of a simulation. It runs one event at a time, with all promise callbacks that follow from
+// it, so at any moment exactly one simulated thread is running.
+import { crc32 } from "node:zlib";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
+import { Trace } from "#test/simulation/world/trace.ts";
+import { VirtualTime } from "#test/simulation/world/virtual-time.ts";
+import type { Thread } from "./thread.ts";
+
+/** Node runs ticks and microtasks between two immediates, so a batch needs only one turn of its loop. */
+const BATCH = 512;
+
+export class World {
+  readonly seed: number;
+  readonly time = new VirtualTime();
+  readonly trace: Trace;
+  /** The thread whose code is running; `undefined`: the simulator's own. */
+  current: Thread | undefined;
+  events = 0;
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(seed: number, keepsLines = false) {
+    this.seed = seed;
+    this.trace = new Trace(keepsLines);
+  }
+
+  get nowMs(): number {
+    return this.time.nowMs;
+  }
+
+  /** Each name has its own source, so that leaving out one action does not shift the draws of others. */
+  random(name: string): SeededRandom {
+    return new SeededRandom(crc32(`${this.seed} ${name}`));
+  }
+
+  note(text: string): void {
+    this.trace.text(text);
+    this.trace.line(() => `${(this.nowMs / 1000).toFixed(3).padStart(8)} ${text}`);
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.time.after(ms, resolve));
+  }
+
+  /** Ends the run. The first failure counts. */
+  fail(error: unknown): void {
+    this.#failure ??= { error };
+  }
+
+  /** Runs events until `story` has ended. It may wait only for events of this world. @throws its failure */
+  async run(story: () => Promise<void>): Promise<void> {
+    let isOver = false;
+    const uncaught = (error: unknown): void => (this.current ? this.current.fail(error) : this.fail(error));
+    const step = (): void => {
+      if (isOver || this.#failure) return;
+      this.current = undefined;
+      const event = this.time.next(Number.MAX_SAFE_INTEGER);
+      if (event === undefined) {
+        this.fail(new Error("the story waits for something that cannot happen"));
+        return;
+      }
+      this.events++;
+      this.trace.number(event.atMs);
+      void event.run();
+    };
+    process.on("uncaughtException", uncaught).on("unhandledRejection", uncaught);
+    this.time.after(0, () =>
+      story().then(
+        () => {
+          isOver = true;
+        },
+        (error) => this.fail(error),
+      ),
+    );
+    while (!isOver && !this.#failure) {
+      for (let count = 0; count < BATCH; count++) setImmediate(step);
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    process.off("uncaughtException", uncaught).off("unhandledRejection", uncaught);
+    if (this.#failure) throw this.#failure.error;
+  }
+}

@@ -1,0 +1,137 @@
+// What goes wrong. Each fault ends by itself.
+import type { Actor, Story } from "../actor.ts";
+import type { Node } from "../node.ts";
+import { withNodeDown } from "../operator.ts";
+import { Socket } from "../platform/socket.ts";
+
+const MIB = 2 ** 20;
+
+/** The leader, more often than not. */
+export function victim({ cluster, random }: Actor): Node {
+  return random.chance(0.5) ? cluster.leader(random) : random.pick(cluster.nodes);
+}
+
+async function cut(actor: Actor, links: readonly (readonly [Node, Node])[]): Promise<void> {
+  const heals = links.map(([from, to]) => actor.cluster.network.cut(from.machine, to.machine));
+  actor.note(`cuts ${links.map(([from, to]) => `${from.name}→${to.name}`).join(" ")}`);
+  await actor.pause(300, 6000);
+  for (const heal of heals) heal();
+  actor.note("heals");
+}
+
+function linksOf({ cluster }: Actor, node: Node): [Node, Node][] {
+  return cluster.others(node).flatMap((other): [Node, Node][] => [
+    [node, other],
+    [other, node],
+  ]);
+}
+
+/** Calls `strike` just before the node's next sync, when a write is in progress. */
+async function atNextSync(actor: Actor, { machine }: Node, strike: () => void): Promise<void> {
+  const struck = Promise.withResolvers<void>();
+  machine.files.beforeSync = () => {
+    machine.files.beforeSync = () => {};
+    strike();
+    struck.resolve();
+  };
+  await Promise.race([struck.promise, actor.pause(2000)]);
+  machine.files.beforeSync = () => {};
+}
+
+function crash(end: (node: Node, actor: Actor) => unknown, choose = victim): Story {
+  return (actor) => {
+    const node = choose(actor);
+    return withNodeDown(actor, node, async () => {
+      await end(node, actor);
+      await actor.pause(0, 4000);
+    });
+  };
+}
+
+/**
+ * One wrong clock must change nothing. A clock that is behind by less than an outage cannot be told from a
+ * shorter outage (docs/decisions/time.md), so `npm run sim -- clocks` has that case, and several wrong clocks.
+ */
+function stepClock(actor: Actor): Promise<void> {
+  return actor.alone("clock step", async () => {
+    const { machine } = victim(actor);
+    machine.clockErrorMs = actor.random.pick([-7_200_000, -600_000, 5000, 60_000, 7_200_000]);
+    actor.note(`steps the clock of ${machine.name} by ${machine.clockErrorMs} ms`);
+    await actor.pause(2000, 10_000);
+    machine.clockErrorMs = 0;
+    actor.note(`corrects the clock of ${machine.name}`);
+  });
+}
+
+export const FAULTS: Readonly<Record<string, Story>> = {
+  isolation: (actor) => cut(actor, linksOf(actor, victim(actor))),
+  "one-way-cut": (actor) =>
+    cut(
+      actor,
+      linksOf(actor, victim(actor)).filter(() => actor.random.chance(0.5)),
+    ),
+  async "slow-link"(actor) {
+    const [from, to, ms] = [victim(actor), actor.anyNode(), actor.random.between(20, 600)];
+    const end = actor.cluster.network.delay(from.machine, to.machine, ms);
+    actor.note(`delays ${from.name}→${to.name} by ${ms} ms`);
+    await actor.pause(1000, 6000).then(end);
+  },
+  async "connection-reset"(actor) {
+    const node = victim(actor);
+    await atNextSync(actor, actor.anyNode(), () => {
+      actor.note(`resets the connections of ${node.name}`);
+      for (const thread of node.process?.threads ?? [])
+        for (const socket of thread.resources)
+          if (socket instanceof Socket) thread.after(0, () => socket.destroy());
+    });
+  },
+  kill: crash((node) => node.kill()),
+  restart: crash((node) => node.stop()),
+  "power-loss": crash((node, actor) => atNextSync(actor, node, () => node.losePower())),
+  "kill-in-commit": crash(
+    (node, actor) => atNextSync(actor, actor.anyNode(), () => node.kill()),
+    ({ cluster, random }) => cluster.leader(random),
+  ),
+  async outage(actor) {
+    const downMs = actor.random.between(500, 12_000);
+    const outage = actor.onAllNodes((node) =>
+      withNodeDown(actor, node, () => {
+        node.losePower();
+        return actor.pause(downMs, downMs + actor.random.pick([0, 500, 8000]));
+      }),
+    );
+    // A machine may start with a wrong clock.
+    await Promise.all([outage, actor.random.chance(0.5) && actor.pause(downMs).then(() => stepClock(actor))]);
+  },
+  async pause(actor) {
+    const [node, ms] = [victim(actor), actor.random.between(200, 4000)];
+    actor.note(`pauses ${node.name} for ${ms} ms`);
+    for (const thread of node.process?.threads ?? []) thread.stall(ms);
+    await actor.pause(ms);
+  },
+  async "stalled-thread"(actor) {
+    const [node, ms] = [victim(actor), actor.random.between(50, 3000)];
+    const threads = node.process?.threads ?? [];
+    const thread = threads[actor.random.below(threads.length)];
+    actor.note(`stalls the ${thread?.name} of ${node.name} for ${ms} ms`);
+    thread?.stall(ms);
+    await actor.pause(ms);
+  },
+  async "slow-disk"(actor) {
+    const [{ machine }, ms] = [victim(actor), actor.random.between(20, 300)];
+    actor.note(`slows the disk of ${machine.name} by ${ms} ms`);
+    machine.diskMs += ms;
+    await actor.pause(1000, 6000);
+    machine.diskMs -= ms;
+  },
+  async "full-disk"(actor) {
+    const { files, name } = victim(actor).machine;
+    const bytes = Math.max(0, files.freeBytes - actor.random.pick([0, 2, 8]) * MIB);
+    actor.note(`fills the disk of ${name}`);
+    files.foreignBytes += bytes;
+    await actor.pause(1000, 6000);
+    files.foreignBytes -= bytes;
+    actor.note(`frees the disk of ${name}`);
+  },
+  "clock-step": stepClock,
+};
