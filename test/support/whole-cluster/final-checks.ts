@@ -3,7 +3,6 @@ import { Violation } from "#test/simulation/world/violation.ts";
 import { type Actor, succeeded } from "./actor.ts";
 import type { Snapshot } from "./cluster.ts";
 import { field, type Interval } from "./exchange.ts";
-import type { Node } from "./node.ts";
 import { bringUp, enterKeys, SERVES, untilAllVote } from "./operator.ts";
 
 /** @throws Violation */
@@ -21,10 +20,26 @@ export async function checkHealedCluster(actor: Actor): Promise<void> {
   cluster.secrecy.check();
 }
 
+/** A node that lags seals itself only when it reaches a restore, so it is unsealed in every round. */
+async function untilCaughtUp(actor: Actor): Promise<void> {
+  let committed = 0;
+  await actor.until(SERVES, "all nodes to catch up", async () => {
+    const states = await actor.onAllNodes(async (node) => {
+      await bringUp(actor, node);
+      await actor.pause(300);
+      return actor.send({ method: "GET", path: "sys/leader" }, node);
+    });
+    if (states.some(({ outcome }) => outcome !== "succeeded")) return false;
+    committed ||= Math.max(...states.map((state) => Number(field(state, "raft_committed_index"))));
+    return states.every((state) => Number(field(state, "raft_applied_index")) >= committed);
+  });
+}
+
 async function untilAllServe(actor: Actor): Promise<void> {
+  await untilCaughtUp(actor);
   await actor.onAllNodes(async (node) => {
-    await bringUp(actor, node);
-    await actor.must({ method: "PUT", path: "kv1/healed", body: { by: node.name } }, node);
+    const write = () => actor.send({ method: "PUT", path: "kv1/healed", body: { by: node.name } }, node);
+    succeeded(await actor.untilAnswered(() => bringUp(actor, node).then(write)));
   });
   await untilAllVote(actor);
 }
@@ -41,16 +56,7 @@ async function checkExpiredTokens(actor: Actor): Promise<void> {
 /** Restarts the whole cluster, so that the checks after it see what is on the disks. */
 async function checkKeys(actor: Actor, state?: Interval): Promise<void> {
   const { nodes, keySets, currentKeys, clients } = actor.cluster;
-  const indexAt = async (node: Node, name: string) =>
-    Number(field(await actor.must({ method: "GET", path: "sys/leader" }, node), `raft_${name}_index`));
-  const committed = Math.max(...(await actor.onAllNodes((node) => indexAt(node, "committed"))));
-  await actor.onAllNodes((node) =>
-    actor.until(
-      SERVES,
-      `${node.name} to catch up`,
-      async () => (await indexAt(node, "applied")) >= committed,
-    ),
-  );
+  await untilCaughtUp(actor);
   for (const node of nodes) node.kill();
   for (const node of nodes) node.start();
   const now = clients.next();
