@@ -97,7 +97,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "unit/core/policies/{hostile,large-policies,oracle,policies,restricted-lists,shared-rules}",
     "unit/core/tokens/{revocation-commit,revocation-job,token-forest}",
     "unit/engines/{many-records,scan}",
-    "unit/engines/database/{accounts,postgresql-logins,proxies,revocation}",
+    "unit/engines/database/{accounts,locking,postgresql-logins,proxies,revocation}",
     "unit/engines/pki/{acme,authorities,bad-inputs,judges,many-issuers}",
     "unit/engines/ssh/{certificates,password-revocation,sshd}",
     "unit/engines/transit/{bad-inputs,many-versions,moving-keys,signatures}",

@@ -31,6 +31,7 @@ export function readNode(root: Stanza<TopLevelKey>) {
     /** `undefined`: only in a cluster without DR sites. */
     staleReadsWithoutQuorum: root.flag("stale_reads_without_quorum"),
     kmipNamespacePorts: readKmipNamespacePorts(root),
+    pausesBackgroundWork: root.flag("pause_background_work") ?? false,
     isInspectable: root.flag("introspection_endpoint") ?? false,
   };
 }

@@ -94,6 +94,10 @@ const NODE_KEYS = {
   stale_reads_without_quorum: used("Whether stale_reads also applies outside a DR secondary.", {
     defaultValue: "true, unless a member has a site",
   }),
+  pause_background_work: used(
+    "Run no revocations, rotations, jobs or scheduled snapshots while this node leads. Use it only during an incident.",
+    { defaultValue: "false" },
+  ),
   kmip_namespace_ports: used(
     'Ports that KMIP mounts outside the root namespace may listen on, such as ["5700-5799"]. [] allows none.',
     { defaultValue: '["1-65535"]' },

@@ -7,6 +7,7 @@ import type { NodeStatus } from "#storage/shared/node-status.ts";
 import {
   ABANDONED_AFTER_MS,
   EXTERNAL_WORK_PREFIX,
+  type ExternalWork,
   type ExternalWorker,
   parseWorkKey,
   rejectionIn,
@@ -15,7 +16,8 @@ import {
   workPrefix,
 } from "../model/external-work.ts";
 import type { CoreThread } from "../state/core-thread.ts";
-import { RunningTasks, taskOf } from "./running-tasks.ts";
+import { SET_ASIDE, UNGUARDED, type WorkGuard } from "../state/work-guard.ts";
+import { guardedWorkOf, RunningTasks, taskOf } from "./running-tasks.ts";
 
 const CHECK_INTERVAL_MS = 1000;
 /** Changes that follow each other quickly are handled together. */
@@ -65,6 +67,7 @@ export class ExternalWorkQueues {
   readonly #respondedAtMs = new Map<string, number>();
   readonly #silentAtMs = new Map<string, number>();
   #stopped: AbortSignal | undefined;
+  #guard: WorkGuard = UNGUARDED;
   #hasNewWork = false;
   #hasTakenOver = false;
   /** Applied index at which there was no work at all. */
@@ -79,9 +82,10 @@ export class ExternalWorkQueues {
   }
 
   /** Runs on the leader until `signal` aborts. Never rejects. */
-  async run(signal: AbortSignal): Promise<void> {
-    const { logger, prepare } = this.#options;
+  async run(signal: AbortSignal, guard: WorkGuard = UNGUARDED): Promise<void> {
+    const { logger } = this.#options;
     this.#stopped = signal;
+    this.#guard = guard;
     this.#outages.clear();
     this.#hasTakenOver = false;
     for (const times of [this.#failedTasks, this.#respondedAtMs, this.#silentAtMs]) times.clear();
@@ -94,11 +98,8 @@ export class ExternalWorkQueues {
         if (held !== undefined && held !== logged)
           logger.warn("changes in external systems are on hold", { reason: held });
         logged = held;
-        if (held === undefined) {
-          await prepare();
-          if (!this.#hasTakenOver) await this.#takeOver();
+        if (held === undefined && (await guard.search(() => this.#prepare(), signal)) !== SET_ASIDE)
           await this.#check(signal);
-        }
       } catch (error) {
         if (!signal.aborted)
           logger.warn("cannot list the tasks for external systems", { error: String(error) });
@@ -107,6 +108,11 @@ export class ExternalWorkQueues {
     }
     await Promise.all(this.#running.values());
     await this.#tasks.finished();
+  }
+
+  async #prepare(): Promise<void> {
+    await this.#options.prepare();
+    if (!this.#hasTakenOver) await this.#takeOver();
   }
 
   /** Runs once per term. If it fails, interrupted work is still retried when it is due. */
@@ -208,8 +214,13 @@ export class ExternalWorkQueues {
     if (due.length < 2) return;
     for (const work of this.#tasks.newlyDelayed(queue, due, ANTICIPATED).map(parseWorkKey)) {
       if (signal.aborted) return;
+      const guarded = guardedWorkOf(work, this.#options.logTimeMs());
+      // Surviving this part would clear a suspect.
+      if (this.#guard.standingOf(guarded) !== "ordinary") continue;
       // The task itself reports a rejection.
-      await this.#workers.get(work.kind)?.anticipate?.(work).catch(rejectionIn);
+      await this.#guard.run([guarded], async () =>
+        this.#workers.get(work.kind)?.anticipate?.(work).catch(rejectionIn),
+      );
     }
   }
 
@@ -279,7 +290,7 @@ export class ExternalWorkQueues {
     const work = parseWorkKey(key);
     const task = queue + taskOf(work);
     try {
-      await this.#workers.get(work.kind)?.perform(work, this.#stopped);
+      if (!(await this.#performGuarded(work))) return "postponed";
       note(this.#respondedAtMs, queue, monotonicMs());
       this.#silentAtMs.delete(task);
       return "completed";
@@ -291,6 +302,19 @@ export class ExternalWorkQueues {
       logger.error("a task in an external system failed; will retry", { id: work.id, error: reason });
       return "postponed";
     }
+  }
+
+  /** Forced work that is set aside is dropped, which lets an operator end it. @returns whether it ran */
+  async #performGuarded(work: ExternalWork): Promise<boolean> {
+    const worker = this.#workers.get(work.kind);
+    const guarded = guardedWorkOf(work, this.#options.logTimeMs());
+    const outcome = await this.#guard.run([guarded], async () => worker?.perform(work, this.#stopped));
+    if (outcome !== SET_ASIDE) return true;
+    if (work.atMs === 0 && work.kind === "lease") {
+      await worker?.abandon(work, "a leader stopped while revoking it");
+      this.#guard.forget(guarded);
+    }
+    return false;
   }
 
   /** Whether the server has responded to other tasks since this one last timed out. */

@@ -1,9 +1,35 @@
 // The leader's running tasks in external systems, and which others may start beside them.
-import { type ExternalWork, groupOf, parseWorkKey } from "../model/external-work.ts";
+import {
+  ABANDONED_AFTER_MS,
+  type ExternalWork,
+  groupOf,
+  parseWorkKey,
+  queuePrefix,
+} from "../model/external-work.ts";
+import type { Work } from "../state/work-guard.ts";
 
 /** Identifies a task in its queue. Its key changes whenever it is rescheduled. */
 export function taskOf({ kind, id }: ExternalWork): string {
   return `${kind}/${id}`;
+}
+
+const SUBJECTS: Readonly<Record<ExternalWork["kind"], (work: ExternalWork) => string>> = {
+  lease: ({ id }) => `the revocation of the lease ${id}`,
+  credential: ({ id }) => `the rotation of ${id}`,
+  retry: ({ connection }) => `the retry of what ${connection} has rejected`,
+};
+
+export function guardedWorkOf(work: ExternalWork, nowMs: number): Work {
+  const { namespace, accessor, kind, atMs } = work;
+  const queue = queuePrefix(work);
+  return {
+    id: queue + taskOf(work),
+    family: queue + groupOf(work),
+    // Forced work has no time of its own, and must not wait.
+    dueAtMs: atMs === 0 ? nowMs : atMs,
+    postponesMs: atMs === 0 || kind === "credential" ? ABANDONED_AFTER_MS : 0,
+    name: () => ({ subject: SUBJECTS[kind]?.(work) ?? taskOf(work), place: { namespace, accessor } }),
+  };
 }
 
 export class RunningTasks {

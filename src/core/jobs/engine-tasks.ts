@@ -12,6 +12,7 @@ import { type MountEntry, mountKey, storedAt } from "../state/mount-entry.ts";
 import { beginMountJob } from "../state/mount-job.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
+import { SET_ASIDE, type Work, type WorkGuard } from "../state/work-guard.ts";
 
 const EVERY_MS = 60_000;
 /** Tasks run concurrently, since some wait for external systems. */
@@ -66,7 +67,8 @@ export class EngineTasks extends PeriodicLeaderTask {
     super({
       name: "listing the mounts with periodic tasks",
       everyMs: EVERY_MS,
-      work: (isFirst, signal) => this.#runAll(isFirst, signal),
+      work: (isFirst, signal, guard) => this.#runAll(isFirst, signal, guard),
+      hasItems: true,
       logger,
       pause,
     });
@@ -90,21 +92,23 @@ export class EngineTasks extends PeriodicLeaderTask {
   }
 
   /** Starts the tasks that are due in this round, unless their last run has not finished. */
-  async #runAll(isFirst: boolean, signal: AbortSignal): Promise<void> {
+  async #runAll(isFirst: boolean, signal: AbortSignal, guard: WorkGuard): Promise<void> {
     // A task that ran under another leader must not wait for its turn here.
     if (isFirst) {
       this.#empty.clear();
       this.#memories.clear();
     }
-    const { all, punctual } = await this.#mountsWithTasks();
-    const { due = [], others = [] } = Object.groupBy(all, ({ uuid }) =>
-      punctual.has(uuid) && !this.#empty.has(uuid) ? "due" : "others",
-    );
+    const listed = await guard.search(() => this.#mountsWithTasks(), signal);
+    if (listed === SET_ASIDE) return;
+    const { due = [], others = [] } = Object.groupBy(listed.all, (entry) => {
+      const isPunctual = listed.punctual.has(entry.uuid) && !this.#empty.has(entry.uuid);
+      return guard.standingOf(workOf(entry)) !== "ordinary" || isPunctual ? "due" : "others";
+    });
     for (const entry of [...due, ...this.#nextShare(others)]) {
       if (this.#running.has(entry.uuid)) continue;
       if (this.#running.size >= AT_ONCE) await Promise.race(this.#running.values());
       if (signal.aborted) return;
-      const run = this.#runFor(entry, signal).finally(() => this.#running.delete(entry.uuid));
+      const run = this.#runFor(entry, signal, guard).finally(() => this.#running.delete(entry.uuid));
       this.#running.set(entry.uuid, run);
     }
   }
@@ -139,9 +143,9 @@ export class EngineTasks extends PeriodicLeaderTask {
     return share;
   }
 
-  async #runFor(entry: MountEntry, signal: AbortSignal): Promise<void> {
+  async #runFor(entry: MountEntry, signal: AbortSignal, guard: WorkGuard): Promise<void> {
     try {
-      await this.#runSteps(entry, signal);
+      await guard.run([workOf(entry)], () => this.#runSteps(entry, signal));
     } catch (error) {
       if (signal.aborted) return;
       const fields = { mount: entry.path, error: String(error) };
@@ -194,4 +198,13 @@ export class EngineTasks extends PeriodicLeaderTask {
     else if (changes === this.#settingsChanges) this.#empty.add(uuid);
     return hasData;
   }
+}
+
+function workOf(entry: MountEntry): Work {
+  const { uuid, type, accessor } = entry;
+  const name = () => ({
+    subject: "the periodic task",
+    place: { namespace: storedAt(entry).namespace, accessor },
+  });
+  return { id: uuid, family: type, name };
 }

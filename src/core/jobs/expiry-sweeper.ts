@@ -8,6 +8,7 @@ import { REJECTIONS } from "../model/external-work.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { type Expiring, type ExpiryHandler, expiryHorizon, parseExpiryKey } from "../state/expiry.ts";
 import { PeriodicLeaderTask } from "../state/leader-task.ts";
+import { SET_ASIDE, UNGUARDED, type Work, type WorkGuard } from "../state/work-guard.ts";
 
 /** A fixed interval, because Node timers of more than 2^31 ms fire immediately. */
 const EVERY_MS = 1000;
@@ -22,6 +23,8 @@ const REST = 3;
 const LATE_MS = 5000;
 const RETRY_MS = 60_000;
 const MAX_FAILED = 10_000;
+/** The IDs of other kinds than leases are hashes, which only need to be told apart. */
+const SHOWN_CHARACTERS = 8;
 /** Sorts after all keys of the index. */
 const NEVER = `${EXPIRY_PREFIX}~`;
 
@@ -53,13 +56,15 @@ export class ExpirySweeper extends PeriodicLeaderTask {
   readonly #failed = new Map<string, number>();
   /** The next key to expire, as of an applied index. */
   #next: { readonly appliedIndex: number; readonly key: string } | undefined;
+  #guard: WorkGuard = UNGUARDED;
 
   constructor(options: ExpirySweeperOptions) {
     const { logger, pause } = options;
     super({
       name: "removing expired tokens and leases",
       everyMs: EVERY_MS,
-      work: (isFirst, signal) => this.#sweep(isFirst, signal),
+      work: (isFirst, signal, guard) => this.#sweep(isFirst, signal, guard),
+      hasItems: true,
       logger,
       pause,
     });
@@ -67,8 +72,9 @@ export class ExpirySweeper extends PeriodicLeaderTask {
     this.#handlers = new Map(options.handlers.map((handler) => [handler.kind, handler]));
   }
 
-  async #sweep(isFirst: boolean, signal: AbortSignal): Promise<void> {
+  async #sweep(isFirst: boolean, signal: AbortSignal, guard: WorkGuard): Promise<void> {
     const { store, logTimeMs, status } = this.#options;
+    this.#guard = guard;
     if (isFirst) this.#failed.clear();
     const horizon = expiryHorizon(logTimeMs());
     const appliedIndex = status.get("appliedIndex");
@@ -78,7 +84,11 @@ export class ExpirySweeper extends PeriodicLeaderTask {
     let netRemoved = 0;
     for (let after: string | undefined; !signal.aborted; ) {
       const countBefore = status.get("expiring");
-      const keys = await store.keys({ prefix: EXPIRY_PREFIX, limit: PAGE, after });
+      const keys = await guard.search(
+        () => store.keys({ prefix: EXPIRY_PREFIX, limit: PAGE, after }),
+        signal,
+      );
+      if (keys === SET_ASIDE) return;
       const due = keys.filter((key) => key < horizon);
       if (after === undefined && due.length === 0) this.#next = { appliedIndex, key: keys[0] ?? NEVER };
       await this.#expirePage(due, this.#paceFor(due, netRemoved), signal);
@@ -107,14 +117,19 @@ export class ExpirySweeper extends PeriodicLeaderTask {
 
   async #expireAll(keys: readonly string[], { maxRestMs }: Pace, signal: AbortSignal): Promise<void> {
     const { monotonicMs, pause } = this.#options;
-    for (const [kind, due] of Map.groupBy(this.#expected(keys), (expiring) => expiring.kind)) {
+    for (const [kind, all] of Map.groupBy(this.#expected(keys), (expiring) => expiring.kind)) {
       const handler = this.#handlers.get(kind);
-      for (let from = 0; handler && from < due.length && !signal.aborted; ) {
+      if (!handler) continue;
+      const { ordinary: due = [], suspect = [] } = Object.groupBy(all, (one) =>
+        this.#guard.standingOf(workOf(one)),
+      );
+      for (let from = 0; from < due.length && !signal.aborted; ) {
         const startedMs = monotonicMs();
         from += await this.#expireSome(handler, due.slice(from, from + BATCH));
         const restMs = Math.min(REST * (monotonicMs() - startedMs), maxRestMs);
         if (from < due.length) await pause(restMs, signal);
       }
+      for (const one of suspect) if (!signal.aborted) await this.#expireSome(handler, [one]);
     }
   }
 
@@ -132,9 +147,12 @@ export class ExpirySweeper extends PeriodicLeaderTask {
     const { transactor, monotonicMs, onEnded } = this.#options;
     const startedMs = monotonicMs();
     try {
-      const { result } = await transactor.run((transaction) => handler.expire(transaction, due));
-      onEnded?.(handler.kind, result, monotonicMs() - startedMs);
-      return Math.max(1, result);
+      const committed = await this.#guard.run(due.map(workOf), () =>
+        transactor.run((transaction) => handler.expire(transaction, due)),
+      );
+      if (committed === SET_ASIDE) return due.length;
+      onEnded?.(handler.kind, committed.result, monotonicMs() - startedMs);
+      return Math.max(1, committed.result);
     } catch (error) {
       // This node is sealed or no longer leads: the next sweep, here or on the new leader, handles the rest.
       if (error instanceof VaultError && !REJECTIONS.has(error.code)) throw error;
@@ -153,4 +171,17 @@ export class ExpirySweeper extends PeriodicLeaderTask {
       error: String(error),
     });
   }
+}
+
+function workOf({ key, atMs, kind, namespace, id }: Expiring): Work {
+  const isLease = kind === "lease";
+  return {
+    id: key,
+    family: isLease ? `${namespace}/${id.slice(0, id.lastIndexOf("/"))}` : kind,
+    dueAtMs: atMs,
+    name: () =>
+      isLease
+        ? { subject: `the expiry of the lease ${id}`, place: { namespace, path: id } }
+        : { subject: `the removal of the expired ${kind} ${id.slice(0, SHOWN_CHARACTERS)}` },
+  };
 }

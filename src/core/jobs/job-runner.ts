@@ -4,9 +4,18 @@
 // jobs take turns, because one may be long or wait for another. A failed job is retried later without
 // blocking the others.
 import type { CoreThread } from "../state/core-thread.ts";
-import { JOB_PREFIX, type JobKind, JobPostponed, jobKey, jobRecord } from "../state/job-record.ts";
+import {
+  JOB_PREFIX,
+  type JobEntry,
+  type JobKind,
+  JobPostponed,
+  jobKey,
+  jobRecord,
+} from "../state/job-record.ts";
 import { LeaderTask } from "../state/leader-task.ts";
+import { MOUNT_JOB, type MountJobState } from "../state/mount-job.ts";
 import type { Transaction } from "../state/transaction.ts";
+import { SET_ASIDE, UNGUARDED, type Work, type WorkGuard } from "../state/work-guard.ts";
 
 /** Short pause, so that several changes in a row are handled together. */
 const CHECK_INTERVAL_MS = 20;
@@ -23,6 +32,7 @@ const FIRST_DELAY_MS = 100;
 /** A job that keeps failing is unlikely to succeed soon, and each attempt may call an external system. */
 const MAX_DELAY_MS = 3_600_000;
 const MAX_WAIT_MS = 5000;
+const SET_ASIDE_CHECK_MS = 500;
 const PROGRESS_EVERY_MS = 10_000;
 
 export interface JobRunnerOptions
@@ -61,9 +71,10 @@ export class JobRunner extends LeaderTask {
   /** For the rest: jobs of engines, whose IDs begin with a mount accessor, and jobs of unknown kinds. */
   readonly #defaultQueue: Queue = { prefix: JOB_PREFIX, running: 0 };
   #hasNewJobs = true;
+  #guard: WorkGuard = UNGUARDED;
 
   constructor(options: JobRunnerOptions) {
-    super((signal) => this.#watch(signal));
+    super((signal, guard) => this.#watch(signal, guard));
     this.#options = options;
     this.#kinds = new Map(options.kinds.map((kind) => [kind.name, kind]));
     this.#kindQueues = [...this.#kinds.keys()].sort().map((name) => ({ prefix: jobKey(name), running: 0 }));
@@ -72,9 +83,10 @@ export class JobRunner extends LeaderTask {
     });
   }
 
-  async #watch(signal: AbortSignal): Promise<void> {
+  async #watch(signal: AbortSignal, guard: WorkGuard): Promise<void> {
     const { monotonicMs, pause, cache, logger } = this.#options;
     let checkedAtMs = Number.NEGATIVE_INFINITY;
+    this.#guard = guard;
     this.#failed.clear();
     while (!signal.aborted) {
       cache.refresh();
@@ -105,7 +117,9 @@ export class JobRunner extends LeaderTask {
   async #startJobs(signal: AbortSignal): Promise<void> {
     const unseen = new Set(this.#failed.keys());
     let isComplete = true;
-    for (const queue of await this.#queuesWithJobs()) {
+    const queues = await this.#guard.search(() => this.#queuesWithJobs(), signal);
+    if (queues === SET_ASIDE) return;
+    for (const queue of queues) {
       queue.isFull = !(await this.#startQueue(queue, unseen, signal));
       if (queue.isFull) isComplete = false;
     }
@@ -170,30 +184,40 @@ export class JobRunner extends LeaderTask {
   }
 
   async #work(key: string, queue: Queue, signal: AbortSignal): Promise<void> {
+    const { monotonicMs, transactor } = this.#options;
+    try {
+      const { result: job } = await transactor.run((transaction) => transaction.read(jobRecord, key));
+      const outcome =
+        job && (await this.#guard.run([workOf(key, job)], () => this.#takeTurn(key, queue, signal)));
+      if (outcome !== SET_ASIDE) return;
+      const failures = this.#failed.get(key)?.failures ?? 0;
+      this.#failed.set(key, { failures, untilMs: monotonicMs() + SET_ASIDE_CHECK_MS });
+    } catch (error) {
+      this.#postpone(key, error, signal);
+    }
+  }
+
+  async #takeTurn(key: string, queue: Queue, signal: AbortSignal): Promise<void> {
     const { monotonicMs, logger, transactor } = this.#options;
     const job = key.slice(JOB_PREFIX.length);
     const startedMs = monotonicMs();
     let loggedMs = startedMs;
-    try {
-      while (!signal.aborted) {
-        const { result } = await transactor.run((transaction) => this.#advance(key, transaction));
-        this.#failed.delete(key);
-        if (!result) return;
-        const { isDone, steps, ms } = result;
-        if (isDone) {
-          logger.info("job done", { job, steps, ms });
-          return;
-        }
-        if (queue.isFull && monotonicMs() - startedMs >= TURN_MS) {
-          this.#hasNewJobs = true;
-          return;
-        }
-        if (monotonicMs() - loggedMs < PROGRESS_EVERY_MS) continue;
-        loggedMs = monotonicMs();
-        logger.info("job continues", { job, steps });
+    while (!signal.aborted) {
+      const { result } = await transactor.run((transaction) => this.#advance(key, transaction));
+      this.#failed.delete(key);
+      if (!result) return;
+      const { isDone, steps, ms } = result;
+      if (isDone) {
+        logger.info("job done", { job, steps, ms });
+        return;
       }
-    } catch (error) {
-      this.#postpone(key, error, signal);
+      if (queue.isFull && monotonicMs() - startedMs >= TURN_MS) {
+        this.#hasNewJobs = true;
+        return;
+      }
+      if (monotonicMs() - loggedMs < PROGRESS_EVERY_MS) continue;
+      loggedMs = monotonicMs();
+      logger.info("job continues", { job, steps });
     }
   }
 
@@ -221,4 +245,16 @@ export class JobRunner extends LeaderTask {
     const job = key.slice(JOB_PREFIX.length);
     this.#options.logger.warn("job failed; will retry", { job, failures, delayMs, error: String(error) });
   }
+}
+
+function workOf(key: string, { kind, state, startedAtMs }: JobEntry): Work {
+  const subject = `the job ${key.slice(JOB_PREFIX.length)}`;
+  if (kind !== MOUNT_JOB) return { id: key, family: kind, dueAtMs: startedAtMs, name: () => ({ subject }) };
+  const { namespace, accessor, name } = state as MountJobState;
+  return {
+    id: key,
+    family: name,
+    dueAtMs: startedAtMs,
+    name: () => ({ subject, place: { namespace, accessor } }),
+  };
 }

@@ -9,7 +9,10 @@ import { waitUntil } from "../state/wait-until.ts";
 
 const PAGE = 1000;
 
-export type JobsOptions = Pick<CoreThread, "store" | "monotonicMs" | "pause">;
+export interface JobsOptions extends Pick<CoreThread, "store" | "monotonicMs" | "pause"> {
+  /** No job runs during an operator's pause, so nothing waits for one. */
+  isPaused?(): boolean;
+}
 
 export class Jobs implements JobService {
   readonly #options: JobsOptions;
@@ -23,10 +26,13 @@ export class Jobs implements JobService {
   }
 
   async finished(id: string, timeoutMs: number, { thenKind }: { thenKind?: string } = {}): Promise<boolean> {
-    const { store, monotonicMs, pause } = this.#options;
+    const { store, monotonicMs, pause, isPaused } = this.#options;
     const deadlineMs = monotonicMs() + timeoutMs;
     const isDeleted = (key: string): Promise<boolean> =>
-      waitUntil(() => !store.get(key), { pause, leftMs: () => deadlineMs - monotonicMs() });
+      waitUntil(() => !store.get(key), {
+        pause,
+        leftMs: () => (isPaused?.() ? 0 : deadlineMs - monotonicMs()),
+      });
     if (!(await isDeleted(jobKey(id)))) return false;
     if (thenKind === undefined) return true;
     for (let after: string | undefined; ; ) {

@@ -4,15 +4,20 @@ import { EgressError } from "#sdk/logical/egress.ts";
 import { type ExternalCallRunner, type FindMountOf, retryRejected } from "../model/external-work.ts";
 import type { Wait } from "../model/lease.ts";
 import type { CoreThread } from "../state/core-thread.ts";
+import { isPaused } from "../state/pause-record.ts";
 import { waitUntil } from "../state/wait-until.ts";
 import { type LeaseEntry, leaseKey, leaseRecord } from "./lease-entry.ts";
 
 /** After this time the wait probes the server, because the lease does not record failed connections. */
 const CHECK_SERVER_AFTER_MS = 1000;
 const PAGE = 100;
+const PAUSED = "an operator has paused background work";
 
 export interface LeaseWaitsOptions
-  extends Pick<CoreThread, "store" | "barrier" | "transactor" | "monotonicMs" | "pause"> {
+  extends Pick<
+    CoreThread,
+    "store" | "barrier" | "transactor" | "monotonicMs" | "pause" | "status" | "cache"
+  > {
   findMount: FindMountOf;
   externalCalls: ExternalCallRunner;
 }
@@ -47,7 +52,9 @@ export class LeaseWaits {
     });
     return async (timeoutMs) => {
       const startedMs = this.#options.monotonicMs();
-      if (!(await marked(timeoutMs))) return false;
+      const isMarked = await marked(timeoutMs);
+      if (!isMarked && isPaused(this.#options)) throw failed(PAUSED);
+      if (!isMarked) return false;
       return isOver(timeoutMs - (this.#options.monotonicMs() - startedMs));
     };
   }
@@ -73,6 +80,7 @@ export class LeaseWaits {
       let isUnchecked = true;
       const isOver = async () => {
         const entry = await findWaiting();
+        if (entry && isPaused(this.#options)) throw failed(PAUSED);
         if (entry && isUnchecked && waitedMs() >= CHECK_SERVER_AFTER_MS) {
           isUnchecked = false;
           await this.#requireResponse(namespace, entry);

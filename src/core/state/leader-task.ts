@@ -1,24 +1,27 @@
 // Work that runs only while this node is the leader, once or at an interval.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { CoreThread } from "./core-thread.ts";
+import { UNGUARDED, type WorkGuard } from "./work-guard.ts";
+
+type TaskWork = (signal: AbortSignal, guard: WorkGuard) => Promise<void>;
 
 /** Runs never overlap, however fast leadership changes. */
 export class LeaderTask {
-  readonly #work: (signal: AbortSignal) => Promise<void>;
+  readonly #work: TaskWork;
   #current: AbortController | undefined;
   /** Resolves when all earlier runs have returned. */
   #stopped: Promise<void> = Promise.resolve();
 
-  /** @param work must return soon after the signal aborts, and never reject */
-  constructor(work: (signal: AbortSignal) => Promise<void>) {
+  /** @param work must return soon after the signal aborts, never reject, and do everything under the guard */
+  constructor(work: TaskWork) {
     this.#work = work;
   }
 
-  start(): void {
+  start(guard: WorkGuard = UNGUARDED): void {
     if (this.#current) return;
     this.#current = new AbortController();
     const { signal } = this.#current;
-    this.#stopped = this.#stopped.then(() => (signal.aborted ? undefined : this.#work(signal)));
+    this.#stopped = this.#stopped.then(() => (signal.aborted ? undefined : this.#work(signal, guard)));
   }
 
   /** Resolves when the work has returned. */
@@ -33,21 +36,28 @@ export interface PeriodicLeaderTaskOptions extends Pick<CoreThread, "logger" | "
   name: string;
   everyMs: number;
   /** @param isFirst the first run since this node became the leader */
-  work(isFirst: boolean, signal: AbortSignal): Promise<void>;
+  work(isFirst: boolean, signal: AbortSignal, guard: WorkGuard): Promise<void>;
+  /** The work uses the guard for each of its items. Otherwise, each run is guarded as a whole. */
+  hasItems?: true;
 }
 
 /** Repeats work while this node leads, starting immediately. Failures are logged and retried. */
 export class PeriodicLeaderTask extends LeaderTask {
   constructor(options: PeriodicLeaderTaskOptions) {
-    super((signal) => repeat(options, signal));
+    super((signal, guard) => repeat(options, signal, guard));
   }
 }
 
-async function repeat(options: PeriodicLeaderTaskOptions, signal: AbortSignal): Promise<void> {
-  const { name, pause, everyMs, logger } = options;
+async function repeat(
+  options: PeriodicLeaderTaskOptions,
+  signal: AbortSignal,
+  guard: WorkGuard,
+): Promise<void> {
+  const { name, pause, everyMs, logger, hasItems } = options;
   for (let isFirst = true; !signal.aborted; isFirst = false) {
     try {
-      await options.work(isFirst, signal);
+      const work = (): Promise<void> => options.work(isFirst, signal, guard);
+      await (hasItems ? work() : guard.round(work, signal));
     } catch (error) {
       if (isFailure(error, signal)) logger.warn(`${name} failed; will retry`, { error: String(error) });
     }

@@ -1,6 +1,7 @@
 // Counts tokens, leases and secrets for metrics, on one thread of the leader. It reads page by page with a
 // pause after each, so that counting a million tokens takes minutes but delays no request. Changes during a
 // count may or may not be included.
+
 import { VaultError } from "#lib/base/vault-error.ts";
 import { EXPIRY_PREFIX, type KeyArea, storageKey } from "#storage/key-areas.ts";
 import { entryPages } from "#storage/kv-store.ts";
@@ -9,6 +10,7 @@ import { eventNamespace } from "../state/event-record.ts";
 import { parseExpiryKey } from "../state/expiry.ts";
 import { MAX_MOUNTS, type MountEntry, pathFromRoot, storedAt, storedMounts } from "../state/mount-entry.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
+import { SET_ASIDE, UNGUARDED, type WorkGuard } from "../state/work-guard.ts";
 import { ttlBucket } from "./ttl-bucket.ts";
 
 /** At most 5,000 decrypted records or 50,000 listed keys a second. */
@@ -45,13 +47,13 @@ export class UsageCount {
   }
 
   /** Counts until the signal aborts. Never rejects. */
-  async run(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal, guard: WorkGuard = UNGUARDED): Promise<void> {
     const { periodMs, monotonicMs, pause, logger, onCounted } = this.#options;
     while (!signal.aborted) {
       const startedAtMs = monotonicMs();
       try {
-        const counted = await this.#count(signal);
-        if (counted === undefined) break;
+        const counted = await guard.round(() => this.#count(signal), signal);
+        if (counted === undefined || counted === SET_ASIDE) break;
         this.#latest = counted;
         onCounted(counted.endedAtMs - counted.startedAtMs, counted);
       } catch (error) {

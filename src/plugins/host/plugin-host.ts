@@ -18,6 +18,9 @@ import type { PluginProgram } from "../program/plugin-process.ts";
 import { removeStaleDirs } from "../program/socket-dir.ts";
 import { ProcessPool } from "./process-pool.ts";
 
+/** Runs a mount's background work, unless that is set aside. Never rejects. */
+export type Guarded = (mount: HostedMount, work: () => Promise<unknown>) => Promise<unknown>;
+
 export interface HostedMount extends MountId {
   readonly uuid: string;
   /** Plugins may use it in the names of their records. */
@@ -173,7 +176,7 @@ export class PluginHost implements PluginPort {
   }
 
   /** Keeps the plugins of all mounts running until the signal; never rejects. For a leader only. */
-  async run(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal, guarded: Guarded = (_mount, work) => work()): Promise<void> {
     this.#isLeading = true;
     this.#leading.resolve();
     let dataId = this.#options.dataId();
@@ -181,7 +184,7 @@ export class PluginHost implements PluginPort {
       try {
         if (dataId !== this.#options.dataId()) await this.#killAll();
         dataId = this.#options.dataId();
-        if (this.#options.holdReason() === undefined) await this.#checkMounts(signal);
+        if (this.#options.holdReason() === undefined) await this.#checkMounts(signal, guarded);
       } catch (error) {
         if (!signal.aborted)
           this.#options.logger.warn("cannot list the mounts of plugins", { error: String(error) });
@@ -193,6 +196,12 @@ export class PluginHost implements PluginPort {
     await this.#killAll();
   }
 
+  /** Starts the periodic work and the rotations of running plugins, where they are due. */
+  startDueWork(guarded: Guarded): void {
+    for (const opened of this.#open.values())
+      void guarded(opened.mount, () => Promise.all([this.#runPeriodicWork(opened), this.#rotate(opened)]));
+  }
+
   #killAll(): Promise<void> {
     this.#open.clear();
     this.#failed.clear();
@@ -200,7 +209,7 @@ export class PluginHost implements PluginPort {
     return this.#pool.killAll();
   }
 
-  async #checkMounts(signal: AbortSignal): Promise<void> {
+  async #checkMounts(signal: AbortSignal, guarded: Guarded): Promise<void> {
     const mounts = await this.#options.mounts();
     const known = new Set(mounts.map(({ uuid }) => uuid));
     for (const [uuid, opened] of this.#open) {
@@ -212,19 +221,16 @@ export class PluginHost implements PluginPort {
     );
     for (const mount of missing) this.#waiting.set(mount.uuid, mount);
     // Several start in parallel, so that a plugin that hangs does not block the others.
-    while (this.#starters < MAX_PARALLEL_STARTS && this.#waiting.size > 0) void this.#startWaiting(signal);
+    while (this.#starters < MAX_PARALLEL_STARTS && this.#waiting.size > 0)
+      void this.#startWaiting(signal, guarded);
     void this.#databases.closeIdle();
-    for (const opened of this.#open.values()) {
-      void this.#runPeriodicWork(opened);
-      void this.#rotate(opened);
-    }
   }
 
-  async #startWaiting(signal: AbortSignal): Promise<void> {
+  async #startWaiting(signal: AbortSignal, guarded: Guarded): Promise<void> {
     this.#starters++;
     for (const [uuid, mount] of this.#waiting) {
       this.#waiting.delete(uuid);
-      if (!signal.aborted) await this.#tryOpen(mount);
+      if (!signal.aborted) await guarded(mount, () => this.#tryOpen(mount));
     }
     this.#starters--;
   }

@@ -95,6 +95,8 @@ const CELLS = [
   "usesSavedConfig",
   /** 1: this pod's configuration files have changed since it read them. */
   "hasChangedFiles",
+  /** 1: this node was started with `pause_background_work`. */
+  "pausedAtStart",
   /** Number of tokens and leases with an expiry time. */
   "expiring",
   /** Number of leases that could not be revoked, as of the last count. */

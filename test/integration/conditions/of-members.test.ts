@@ -1,5 +1,13 @@
-import { OF_MEMBERS, OF_MEMBERSHIP, startMembers, startWithStaleReads } from "#test/conditions/of-members.ts";
+import {
+  CrashWorld,
+  OF_CRASHES,
+  OF_MEMBERS,
+  OF_MEMBERSHIP,
+  startMembers,
+  startWithStaleReads,
+} from "#test/conditions/of-members.ts";
 import { runTrials } from "#test/conditions/trial.ts";
 
 runTrials(startMembers, OF_MEMBERS);
 runTrials(startWithStaleReads, OF_MEMBERSHIP);
+runTrials(CrashWorld.start, OF_CRASHES);

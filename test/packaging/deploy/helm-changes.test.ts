@@ -37,6 +37,17 @@ describe("a change to a Helm release", { skip }, () => {
     assert.deepEqual(podIn(five, "StatefulSet"), pod);
   });
 
+  test("pauses background work without a rollout, also with a configuration of the user's own", () => {
+    const server = { ha: { raft: { config: 'storage "raft" { path = "/vault/data" }' } } };
+    const [running = [], paused = []] = [false, true].map((pauseBackgroundWork) =>
+      manifestsWith({ server: { ...server, pauseBackgroundWork } }),
+    );
+    const sets = [running, paused].map((all) => all.find(({ kind }) => kind === "StatefulSet"));
+    assert.deepEqual(sets[1], sets[0]);
+    const { data } = paused.find(({ metadata }) => metadata.name === "vault-config") ?? {};
+    assert.equal(data["pause.hcl"], "pause_background_work = true\n");
+  });
+
   test("renames every rendered Job that it changes", () => {
     const jobsWith = (server: object) => manifestsWith({ server }, []).filter(({ kind }) => kind === "Job");
     const names = jobsWith({}).map(({ metadata }) => metadata.name);

@@ -53,6 +53,10 @@ export const OF_DATA: Trials<HealthyWorld> = {
       },
     };
   },
+  async "work-paused"({ root }) {
+    (await root.put("/v1/sys/leases/pause", {})).expect(200);
+    return { remedy: async () => (await root.delete("/v1/sys/leases/pause")).expect(204) };
+  },
   async "on-hold"(world) {
     await using original = await startOneNode();
     const file = join(world.folder, "other.snap");

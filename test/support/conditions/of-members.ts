@@ -8,6 +8,7 @@ import { tablesOf } from "#storage/level/live-tables.ts";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { retryJoin } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
+import { PlantedCrashes } from "#test/crashes/planted-crashes.ts";
 import { until } from "#test/until.ts";
 import type { Caused, Trials } from "./trial.ts";
 import { HealthyWorld, SEAL } from "./world.ts";
@@ -201,5 +202,28 @@ export const OF_MEMBERSHIP: Trials<HealthyWorld> = {
     await node.start();
     const leader_api_addr = world.cluster.node(0).address;
     return { through: node, remedy: () => node.client.put("/v1/sys/storage/raft/join", { leader_api_addr }) };
+  },
+};
+
+const JOB_STEP = { after: "async #advance(key, transaction) {" };
+
+export class CrashWorld extends HealthyWorld {
+  readonly crashes = this.parts.use(new PlantedCrashes([JOB_STEP]));
+
+  static start(): Promise<CrashWorld> {
+    const world = new CrashWorld();
+    return world.start({ nodes: 3, envOf: world.crashes.envOf });
+  }
+}
+
+export const OF_CRASHES: Trials<CrashWorld> = {
+  async "work-set-aside"(world) {
+    const { cluster, crashes } = world;
+    const [leader, { through }] = [await cluster.leader(), await aStandby(world)];
+    crashes.arm(JOB_STEP, "throw");
+    await cluster.root(through).put("/v1/auth/token/tidy", {});
+    await until("the leader has exited", () => !leader.isRunning);
+    crashes.disarm();
+    return { through, remedy: () => leader.start() };
   },
 };

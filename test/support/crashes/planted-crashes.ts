@@ -11,7 +11,7 @@ export interface CrashSite {
 }
 
 /** The first two end the thread. `kill` ends the process without warning, as the kernel's OOM killer does. */
-export type CrashKind = "throw" | "out-of-memory" | "kill";
+export type CrashKind = "throw" | "out-of-memory" | "kill" | "hang";
 
 /** Small, so that a thread exhausts it quickly. */
 const HEAP_MIB = 128;

@@ -46,6 +46,8 @@ server:
     disruptionBudget: { enabled: true, maxUnavailable: 1 }
   # HCL that is added to the configuration.
   extraConfig: ""
+  # For an incident: pods that start with it run no revocations, rotations, jobs or scheduled snapshots.
+  pauseBackgroundWork: false
   # Check the image and the configuration in the hook Job, before anything is applied.
   checkConfig: "-" # if the chart generates a Secret, and so needs the Job anyway
   tls:

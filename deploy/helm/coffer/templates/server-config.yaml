@@ -24,6 +24,11 @@ metadata:
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 data:
 {{- include "coffer.configFiles" . | trimSuffix "\n" }}
+{{- if .Values.server.pauseBackgroundWork }}
+  # Starts no rollout, which could not proceed in a failing cluster. Each pod reads it at its next start.
+  pause.hcl: |
+    pause_background_work = true
+{{- end }}
 {{- if $initialize.enabled }}
   initialize.hcl: | {{- include "coffer.initialize" . | nindent 4 }}
 {{- with $initialize.recovery.pgpKeys }}

@@ -5,6 +5,8 @@ import { CrashReports } from "#cluster/forwarding/crash-reports.ts";
 import type { ClusterView } from "#cluster/membership/cluster-view.ts";
 import { type NodeCredentials, openCredentials } from "#cluster/membership/network/node-credentials.ts";
 import type { NodeRecord } from "#cluster/membership/node-file.ts";
+import { RunningWork } from "#core/jobs/running-work.ts";
+import { encodeMarks } from "#core/jobs/work-report.ts";
 import { systemClock } from "../system-clock.ts";
 import type { SharedMemory } from "../threads/shared-memory.ts";
 import { sendCrashNotice } from "./crash-notice.ts";
@@ -12,7 +14,7 @@ import { sendCrashNotice } from "./crash-notice.ts";
 interface CrashAnnouncerOptions {
   readonly dataDirectory: string;
   readonly record: Pick<NodeRecord, "incarnation" | "nodeId">;
-  readonly memory: Pick<SharedMemory, "crashes">;
+  readonly memory: Pick<SharedMemory, "crashes" | "runningWork">;
 }
 
 export class CrashAnnouncer {
@@ -35,18 +37,22 @@ export class CrashAnnouncer {
     this.#credentials = await openCredentials(dataDirectory, record.nodeId);
   }
 
-  /** Resolves when this node's connections may close. Never rejects. */
-  announce(): Promise<void> {
-    this.#announced ??= this.#announce();
+  /**
+   * Resolves when this node's connections may close. Never rejects.
+   * @param hasTasks whether the failed thread is the one that runs the leader's tasks
+   */
+  announce(hasTasks: boolean): Promise<void> {
+    this.#announced ??= this.#announce(hasTasks);
     return this.#announced;
   }
 
-  async #announce(): Promise<void> {
+  async #announce(hasTasks: boolean): Promise<void> {
     const { record, memory } = this.#options;
     const [self, credentials] = [record.incarnation, this.#credentials];
     // This node's remaining threads must not pass the request on either.
     new CrashReports(memory.crashes).add(self);
+    const work = encodeMarks(hasTasks ? RunningWork.read(memory.runningWork) : []);
     if (credentials)
-      await sendCrashNotice({ self, view: this.#view, credentials, wallMs: systemClock.wallMs() });
+      await sendCrashNotice({ self, view: this.#view, credentials, work, wallMs: systemClock.wallMs() });
   }
 }

@@ -6,7 +6,6 @@ import type { ClusterView, MemberView } from "#cluster/membership/cluster-view.t
 import { MemberDialer } from "#cluster/membership/network/member-dialer.ts";
 import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
 import { parseMemberAddress } from "#lib/address/host-port.ts";
-import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
 
 /** How long a member that does not respond delays the exit. */
@@ -18,6 +17,8 @@ export interface CrashNoticeOptions {
   readonly view: ClusterView;
   readonly credentials: NodeCredentials;
   readonly wallMs: number;
+  /** The background work that may have caused the crash, from `encodeMarks`. */
+  readonly work: Uint8Array;
 }
 
 /** Resolves when the connected members have the notice, or after a time limit. Never rejects. */
@@ -26,6 +27,7 @@ export async function sendCrashNotice({
   view,
   credentials,
   wallMs,
+  work,
 }: CrashNoticeOptions): Promise<void> {
   const dialer = new MemberDialer();
   for (const route of view.routes ?? []) dialer.suggest(route);
@@ -37,7 +39,7 @@ export async function sendCrashNotice({
     const { promise, resolve } = Promise.withResolvers<unknown>();
     const session = new GrpcSession({ socket, maxMessageBytes: 0, onClose: () => resolve(undefined) });
     const call = session.call(CRASH_NOTICE_PATH, { onMessage: resolve, onEnd: resolve });
-    call.send(EMPTY_BYTES);
+    call.send(work);
     call.end();
     await promise;
     session.destroy();

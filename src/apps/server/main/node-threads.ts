@@ -35,7 +35,7 @@ export interface NodeThreadsOptions extends RequestThreadInput {
   /** Reports the reason and exits the process. */
   readonly fail: (reason: string) => void;
   /** The same after a thread has failed, which a request may have caused. */
-  readonly crash: (reason: string) => void;
+  readonly crash: (reason: string, hasTasks: boolean) => void;
 }
 
 export interface ServeOptions {
@@ -100,7 +100,8 @@ export class NodeThreads {
     this.#consensus = this.#startConsensus(port2);
     const countBytes = options.config.listeners.length * Int32Array.BYTES_PER_ELEMENT;
     this.#openConnections = new Int32Array(new SharedArrayBuffer(countBytes));
-    this.#load(0, (error) => this.#threadEnded(error));
+    // The first request thread runs the leader's tasks.
+    this.#load(0, (error) => this.#threadEnded(error, true));
   }
 
   /** Waits for the consensus thread to open the state, then opens it here. @throws if that fails */
@@ -129,9 +130,9 @@ export class NodeThreads {
     return this.#phase === "running";
   }
 
-  #threadEnded(error: Error): void {
+  #threadEnded(error: Error, hasTasks = false): void {
     if (this.#phase === "starting") this.#failedStart.reject(error);
-    else if (this.#phase !== "stopping") this.#options.crash(error.stack ?? error.message);
+    else if (this.#phase !== "stopping") this.#options.crash(error.stack ?? error.message, hasTasks);
   }
 
   /** Settles when all request threads have dropped what they decrypted. */

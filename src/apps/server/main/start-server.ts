@@ -117,7 +117,7 @@ export async function startServer(
         if (!identity.isRemoved) await parts.seal.begin(parts.sealManager);
       },
     });
-    process.on("uncaughtException", (error) => crash(failureOf(error).stack ?? String(error)));
+    process.on("uncaughtException", (error) => crash(failureOf(error).stack ?? String(error), false));
     if (!identity.isRemoved) beginMembership(parts, targets, announcer);
     return server;
   } catch (error) {
@@ -139,8 +139,8 @@ async function startThreads(
   });
   await announcer.readCredentials();
   const fail = (reason: string): void => options.fail(reason, () => threads.abandon());
-  const crash = (reason: string): void => {
-    const announced = announcer.announce();
+  const crash = (reason: string, hasTasks: boolean): void => {
+    const announced = announcer.announce(hasTasks);
     options.fail(reason, () => announced.then(() => threads.abandon()));
   };
   const threads = new NodeThreads({ ...options, fail, crash });

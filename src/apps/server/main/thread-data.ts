@@ -97,6 +97,7 @@ export function requestThreadData(
     /** Maximum age of reads at a node without a leader; 0: no stale reads. */
     staleReadsMs: config.node.staleReadsMs,
     staleReadsWithoutQuorum: config.node.staleReadsWithoutQuorum,
+    pausesBackgroundWork: config.node.pausesBackgroundWork,
     kmipNamespacePorts: config.node.kmipNamespacePorts,
     storageType: config.storage.type,
     telemetry: config.telemetry,

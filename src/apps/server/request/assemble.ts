@@ -44,6 +44,7 @@ import { Router } from "#core/router/router.ts";
 import { applyProgressOf } from "#core/state/consistent-reads.ts";
 import { type MountEntry, storedAt } from "#core/state/mount-entry.ts";
 import { partWriter } from "#core/state/part-writer.ts";
+import { isPaused } from "#core/state/pause-record.ts";
 import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";
 import { Tokens, tokenEngine } from "#core/tokens/tokens.ts";
 import { ResponseWrapping } from "#core/wrapping/response-wrapping.ts";
@@ -91,7 +92,7 @@ export function assemble(options: AssembleOptions): ServerServices {
     contextOf: (entry) =>
       mountContext({ ...options, mounts, passwords, databases, tokensOf, managedKeys }, entry),
   });
-  const jobs = new Jobs(thread);
+  const jobs = new Jobs({ ...thread, isPaused: () => isPaused(thread) });
   const idHasher = new TokenIdHasher(cache);
   const identity = createIdentity(options, mounts, idHasher);
   const tokensOf = identityTokens(thread, oidcOptions(options, identity));

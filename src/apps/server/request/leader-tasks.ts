@@ -16,12 +16,47 @@ import { PolicySweeper } from "#core/policies/policy-sweeper.ts";
 import { EncryptionCounter } from "#core/sealing/encryption-counter.ts";
 import { CHECK_INTERVAL_MS, KeyRotation } from "#core/sealing/key-rotation.ts";
 import { type KeyHolders, UpgradeSweeper } from "#core/sealing/upgrade-sweeper.ts";
-import { LeaderTask, PeriodicLeaderTask } from "#core/state/leader-task.ts";
+import { LeaderTask, PeriodicLeaderTask, type PeriodicLeaderTaskOptions } from "#core/state/leader-task.ts";
 import { compareAccounts, verifyDaily } from "#core/verification/verification-paths.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
-import { type BackgroundTask, internal } from "./leader-task-runner.ts";
+import type { BackgroundTask, DeclaredTask, Stop } from "./leader-task-runner.ts";
+import type { PluginTasks } from "./plugins/plugin-tasks.ts";
 import type { ServerServices } from "./server-services.ts";
+
+/**
+ * Every task, and what stops it. The names identify suspects in storage, so they are stable. Each task needs
+ * a row in the test of planted crashes.
+ */
+export const LEADER_TASKS = {
+  "external work": ["hold", "pause"],
+  "engine tasks": ["hold", "pause"],
+  "plugin tasks": ["hold", "pause"],
+  "scheduled snapshots": ["hold", "pause"],
+  // These reach external systems only by external calls, which check the hold themselves.
+  jobs: ["pause"],
+  expiry: ["pause"],
+  "account comparison": ["pause"],
+  "password check": ["pause"],
+  "upgrade records": ["pause"],
+  "barrier key rotation": ["pause"],
+  "abandoned restores": ["pause"],
+  "expired policies": ["pause"],
+  "daily integrity check": ["pause"],
+  "usage count": ["pause"],
+  // Requests, joining nodes or alerts depend on the rest.
+  "plugin starts": ["hold"],
+  "self-initialization": ["hold"],
+  "restore completion": [],
+  "identity mount": [],
+  "audit salts": [],
+  autopilot: [],
+  admission: [],
+  "version record": [],
+  "snapshot metrics": [],
+} as const satisfies Record<string, readonly Stop[]>;
+
+export type LeaderTaskName = keyof typeof LEADER_TASKS;
 
 export interface LeaderTasksOptions {
   readonly thread: CoreResources;
@@ -30,15 +65,38 @@ export interface LeaderTasksOptions {
   readonly telemetry: RequestTelemetry;
   readonly autopilot: Autopilot;
   readonly holders: KeyHolders;
-  /** Absent: this node runs none. */
-  readonly plugins?: readonly BackgroundTask[];
+  /** Absent: plugins are disabled. */
+  readonly plugins: PluginTasks | undefined;
   /** Admits nodes that become members without joining. */
   readonly admission: BackgroundTask;
+  readonly selfInit: BackgroundTask;
   readonly schedules: { readonly task: BackgroundTask; readonly metricsTask: BackgroundTask };
 }
 
-export function leaderTasks(options: LeaderTasksOptions): readonly BackgroundTask[] {
-  const { thread, parts, audit, telemetry, autopilot, holders } = options;
+export function leaderTasks(options: LeaderTasksOptions): readonly DeclaredTask[] {
+  const { thread, telemetry, holders, plugins, schedules } = options;
+  const logger = thread.logger.named("duties");
+  const tasks: Record<LeaderTaskName, BackgroundTask | undefined> = {
+    ...queuedWork(options),
+    ...maintenance(options),
+    "plugin starts": plugins?.starts,
+    "plugin tasks": plugins?.periodicWork,
+    "scheduled snapshots": schedules.task,
+    "snapshot metrics": schedules.metricsTask,
+    "upgrade records": new UpgradeSweeper({ ...thread, logger, holders }),
+    "usage count": telemetry.tasks.counting,
+    "version record": telemetry.tasks.noting,
+    "self-initialization": options.selfInit,
+    autopilot: options.autopilot,
+    admission: options.admission,
+  };
+  return Object.entries(LEADER_TASKS).flatMap(([name, stoppedBy]) => {
+    const task = tasks[name as LeaderTaskName];
+    return task ? [{ name, task, stoppedBy }] : [];
+  });
+}
+
+function queuedWork({ thread, parts, telemetry }: LeaderTasksOptions) {
   const { tokens, removal, move, upgrade, namespaceRemoval, leavingMembers, mounts, router, effectServices } =
     parts;
   const logger = thread.logger.named("duties");
@@ -52,9 +110,9 @@ export function leaderTasks(options: LeaderTasksOptions): readonly BackgroundTas
   const kinds = [...tokens.jobKinds, ...leases.jobKinds, ...own, ofMounts as (typeof own)[number]];
   const { onEnded } = telemetry.instruments;
   const handlers = [tokens.expiry, leases, expiredWaitingLogins, expiredLocks];
-  const external = [
-    new LeaderTask((signal) => queues.run(signal)),
-    new EngineTasks({
+  return {
+    "external work": new LeaderTask((signal, guard) => queues.run(signal, guard)),
+    "engine tasks": new EngineTasks({
       ...thread,
       logger,
       mounts: {
@@ -63,36 +121,9 @@ export function leaderTasks(options: LeaderTasksOptions): readonly BackgroundTas
         find: (...at) => router.findMount(...at),
       },
     }),
-    ...(options.plugins ?? []),
-    options.schedules.task,
-  ];
-  const withoutExternalEffects = [
-    // Jobs, expiry and the comparison reach external systems only by external calls, which check the hold.
-    new JobRunner({ ...thread, logger, kinds }),
-    new ExpirySweeper({ ...thread, logger, handlers, onEnded }),
-    new UpgradeSweeper({ ...thread, logger, holders }),
-    telemetry.tasks,
-    new PeriodicLeaderTask({
-      ...thread,
-      logger,
-      name: "comparing accounts with leases",
-      everyMs: SECOND_MS,
-      work: (_isFirst, signal) => compareAccounts(thread, () => checkExternalSystems(effectServices, signal)),
-    }),
-    new PeriodicLeaderTask({
-      ...thread,
-      logger,
-      name: "checking the passwords of mounts",
-      everyMs: HOUR_MS,
-      // Later, the daily integrity check does.
-      work: async (isFirst, signal) => (isFirst ? effectServices.fallbacks.probe(signal) : undefined),
-    }),
-    ...maintenance(thread, parts, audit),
-    autopilot,
-    options.admission,
-    options.schedules.metricsTask,
-  ];
-  return [...external, ...withoutExternalEffects.map(internal)];
+    jobs: new JobRunner({ ...thread, logger, kinds }),
+    expiry: new ExpirySweeper({ ...thread, logger, handlers, onEnded }),
+  };
 }
 
 async function checkExternalSystems(
@@ -109,46 +140,54 @@ const HOUR_MS = 60 * MINUTE_MS;
 /** Short, because a device without a salt records nothing. */
 const SALTS_MS = 250;
 
-function maintenance(
-  thread: CoreResources,
-  { policies, effectServices }: ServerServices,
-  audit: AuditBroker,
-): readonly BackgroundTask[] {
+function maintenance({ thread, parts: { policies, effectServices }, audit }: LeaderTasksOptions) {
   const { transactor, pause, memory, logTimeMs, clock } = thread;
   const logger = thread.logger.named("duties");
-  const rotation = new KeyRotation({
-    transactor,
-    logTimeMs,
-    counter: new EncryptionCounter(memory.encryptions),
-    logger,
-  });
+  const counter = new EncryptionCounter(memory.encryptions);
+  const rotation = new KeyRotation({ transactor, logTimeMs, counter, logger });
   const policySweeper = new PolicySweeper({ ...thread, policies });
-  const every = (everyMs: number, name: string, work: (isFirst: boolean) => Promise<void>) =>
+  const every = (everyMs: number, name: string, work: PeriodicLeaderTaskOptions["work"]) =>
     new PeriodicLeaderTask({ name, everyMs, work, logger, pause });
-  return [
-    every(CHECK_INTERVAL_MS, "rotating the barrier key", (isFirst) => rotation.check(isFirst)),
-    restoreCompletionTask({ ...thread, logger }, effectServices.effectsOwner),
-    every(5 * SECOND_MS, "deleting an unfinished restore", () =>
+  return {
+    "account comparison": every(SECOND_MS, "comparing accounts with leases", (_isFirst, signal) =>
+      compareAccounts(thread, () => checkExternalSystems(effectServices, signal)),
+    ),
+    // Later, the daily integrity check does.
+    "password check": every(HOUR_MS, "checking the passwords of mounts", async (isFirst, signal) =>
+      isFirst ? effectServices.fallbacks.probe(signal) : undefined,
+    ),
+    "barrier key rotation": every(CHECK_INTERVAL_MS, "rotating the barrier key", (isFirst) =>
+      rotation.check(isFirst),
+    ),
+    "restore completion": restoreCompletionTask({ ...thread, logger }, effectServices.effectsOwner),
+    "abandoned restores": every(5 * SECOND_MS, "deleting an unfinished restore", () =>
       deleteAbandonedPieces({ ...thread, logger }),
     ),
-    every(MINUTE_MS, "adding the identity mount", async () => {
+    "identity mount": every(MINUTE_MS, "adding the identity mount", async () => {
       await transactor.run(addIdentityMount);
     }),
-    every(MINUTE_MS, "deleting expired policies", async () => {
+    "expired policies": every(MINUTE_MS, "deleting expired policies", async () => {
       const removed = await policySweeper.sweep();
       if (removed > 0) logger.info("deleted expired policies", { removed });
     }),
-    every(HOUR_MS, "starting the daily integrity check", async (isFirst) => {
+    "daily integrity check": every(HOUR_MS, "starting the daily integrity check", async (isFirst) => {
       await transactor.run((transaction) => verifyDaily(transaction, clock.wallMs(), isFirst));
     }),
-    every(SALTS_MS, "storing salts of declared audit devices", async () => {
-      const { mismatch } = audit;
-      if (!audit.lacksSalts && !mismatch) return;
-      if (mismatch?.missing.length)
-        logger.warn("audit devices are disabled: the active node's configuration no longer declares them", {
-          devices: mismatch.missing.join(", "),
-        });
-      await transactor.run((transaction) => storeDeclaredSalts(transaction, audit.declared, secureRandom));
-    }),
-  ];
+    "audit salts": every(SALTS_MS, "storing salts of declared audit devices", () =>
+      storeSalts(thread, audit),
+    ),
+  };
+}
+
+async function storeSalts(thread: CoreResources, audit: AuditBroker): Promise<void> {
+  const { transactor, logger } = thread;
+  const { mismatch } = audit;
+  if (!audit.lacksSalts && !mismatch) return;
+  if (mismatch?.missing.length)
+    logger
+      .named("duties")
+      .warn("audit devices are disabled: the active node's configuration no longer declares them", {
+        devices: mismatch.missing.join(", "),
+      });
+  await transactor.run((transaction) => storeDeclaredSalts(transaction, audit.declared, secureRandom));
 }

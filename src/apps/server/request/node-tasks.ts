@@ -6,6 +6,7 @@ import { admissionTask, StoreApplication } from "#cluster/membership/joining/sto
 import { ownRecordTask } from "#cluster/membership/own-record.ts";
 import { nodeFiles } from "#config/files/file-access.ts";
 import { LeaderTask } from "#core/state/leader-task.ts";
+import { isPaused } from "#core/state/pause-record.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
@@ -48,6 +49,7 @@ export class NodeTasks {
     const { data, peers, core, askAsNode, writeAsNode } = options;
     const { thread, verifier, membership, parts, node, telemetry, audit } = core;
     const { changes } = membership;
+    thread.status.set("pausedAtStart", data.pausesBackgroundWork ? 1 : 0);
     const admission = admissionOptions(thread, { data, peers }, { changes, verifier });
     if (data.sharesStore) this.#application = new StoreApplication(admission);
     else telemetry.instruments.meter.gauges(() => memberGauges(peers.members.members));
@@ -127,11 +129,14 @@ export class NodeTasks {
       telemetry,
       autopilot,
       holders: forwarding,
+      selfInit: selfInitTask(data, core),
       plugins: plugins.serve({ thread, parts, cluster }),
     });
     return new LeaderTaskRunner({
       thread,
-      tasks: [...tasks, selfInitTask(data, core)],
+      tasks,
+      crashGuard: core.crashGuard,
+      isPaused: () => isPaused(thread),
       copyReason: () => parts.effectServices.effectsOwner.copyReason(),
     });
   }
@@ -165,7 +170,7 @@ function selfInitTask(data: RequestThreadData, { thread, parts }: ThreadCore): B
     send: requestSender(parts.pipeline, thread, data.addresses),
     logger: thread.logger.named("self-init"),
   });
-  return new LeaderTask((signal) => requests.run(signal));
+  return new LeaderTask((signal, guard) => requests.run(signal, guard));
 }
 
 function createSchedules(data: RequestThreadData, core: ThreadCore): SnapshotSchedules {

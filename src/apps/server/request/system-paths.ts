@@ -22,6 +22,7 @@ import { bookmarksPath } from "#core/identity/bookmarks-path.ts";
 import { type Entity, shownName } from "#core/identity/entity.ts";
 import type { IdentityRecords } from "#core/identity/identity-records.ts";
 import { validatePath } from "#core/identity/mfa/validate-path.ts";
+import { pausePath } from "#core/jobs/pause-path.ts";
 import { irrevocablePaths, releasePath } from "#core/leases/irrevocable-paths.ts";
 import { leasePaths } from "#core/leases/lease-paths.ts";
 import { lockoutPaths } from "#core/lockout/lockout-paths.ts";
@@ -106,6 +107,7 @@ function clusterWidePaths(options: AssembleOptions, parts: SystemPathServices): 
       writesTestEntry: options.isAudited,
     }),
     releasePath(parts.effectServices.effectsOwner),
+    pausePath(thread.status, () => options.membership.ofOtherVersions()),
     ...verificationPaths(
       (transaction) => allClusterFacts({ ...options, effectServices: parts.effectServices }, transaction),
       () => thread.clock.wallMs(),

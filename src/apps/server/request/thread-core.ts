@@ -46,6 +46,7 @@ import { createAuditBroker } from "./audit.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
 import { ClusterFigures } from "./cluster-figures.ts";
 import { ClusterConditions } from "./conditions/cluster-conditions.ts";
+import { createCrashGuard } from "./crash-guard-wiring.ts";
 import { confirmedStateOf } from "./forwarding/confirmed-state.ts";
 import { SiteSteps } from "./forwarding/failover-steps.ts";
 import { RequestForwarding } from "./forwarding/request-forwarding.ts";
@@ -171,6 +172,7 @@ export function createThreadCore(options: ThreadCoreOptions) {
     slotShares,
     parts,
     loaded,
+    ...createCrashGuard({ thread, data, peers, conditions }),
     keyThreads,
     verifier,
     forwarding,

@@ -12,6 +12,7 @@ import {
   selfInitRecord,
 } from "#core/sealing/self-init-record.ts";
 import type { Transaction } from "#core/state/transaction.ts";
+import { UNGUARDED, type WorkGuard } from "#core/state/work-guard.ts";
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { isMembers } from "#lib/base/json/merge-patch.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -59,12 +60,12 @@ export class DeclaredRequests {
   }
 
   /** Returns when self-initialization has finished, or on the signal. */
-  async run(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal, guard: WorkGuard = UNGUARDED): Promise<void> {
     const { store, pause, logger } = this.#options;
     for (let attempt = 0; !signal.aborted && isSelfInitPending(store); attempt++) {
       try {
         if (attempt === 0) await this.#logRecoveryKeys();
-        await this.#resume(signal);
+        await guard.round(() => this.#resume(signal), signal);
         return;
       } catch (error) {
         if (signal.aborted) return;

@@ -6,6 +6,7 @@ import { openCredentials } from "#cluster/membership/network/node-credentials.ts
 import { CORS_KEY, corsRecord, corsRulesOf } from "#core/configuration/cors.ts";
 import { CurrentSetting } from "#core/configuration/current-setting.ts";
 import { UI_HEADERS_KEY, uiHeadersRecord } from "#core/configuration/ui-headers.ts";
+import { blameCurrentWork } from "#core/jobs/running-work.ts";
 import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { BLOCK_CACHE_BYTES, LevelStore } from "#storage/level/level-store.ts";
@@ -140,7 +141,10 @@ const listeners = new ListenerSet({
 });
 core.telemetry.showListeners(listeners);
 reportLiveness(memory.liveness, data.index);
-process.on("uncaughtException", (error) => haltThread(failureOf(error)));
+process.on("uncaughtException", (error) => {
+  blameCurrentWork();
+  haltThread(failureOf(error));
+});
 collectWhenIdle();
 parentPort?.postMessage("ready");
 // Stores the compiled code for the next start now, since a killed process would not.

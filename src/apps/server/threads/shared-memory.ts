@@ -5,6 +5,8 @@ import { DescriptorSink } from "#core/audit/devices/descriptor-sink.ts";
 import { FileRotation } from "#core/audit/devices/file-rotation.ts";
 import { KEY_MEMORY_BYTES } from "#core/barrier/key-memory.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
+import { RunningWork } from "#core/jobs/running-work.ts";
+import { WorkReports } from "#core/jobs/work-report.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
 import { ENCRYPTION_COUNTER_BYTES } from "#core/sealing/encryption-counter.ts";
 import { SharedSlots } from "#lib/base/shared-slots.ts";
@@ -36,6 +38,10 @@ export function createSharedMemory({ cryptoSlots = 1, keyGenerationSlots = 1 } =
     receipts: new SharedArrayBuffer(RECEIPT_RING_BYTES),
     /** The nodes that have exited because of their own error. */
     crashes: CrashReports.memory(),
+    /** The background work that runs on this node. */
+    runningWork: RunningWork.memory(),
+    /** The background work that ran on a leader that has crashed. */
+    workReport: WorkReports.memory(),
     /** Log levels by logger, and the levels that monitors listen to. */
     logLevels: new SharedArrayBuffer(LOG_LEVELS_BYTES),
     /** The number of the log file in use, which rotation increases. */

@@ -32,7 +32,7 @@ export interface ForwardingServiceOptions {
   readonly openingMs: number;
   readonly onLeave?: () => void;
   /** This member exits because of its own error. */
-  readonly onCrash?: (member: number) => void;
+  readonly onCrash?: (member: number, work: Uint8Array) => void;
   readonly rejected: (caller: number, reason: string) => void;
   readonly clock: Pick<Clock, "monotonicMs">;
 }
@@ -54,9 +54,9 @@ export class ForwardingService {
     server.addService(DEFINITION, {
       requests: (stream: ForwardingStream) => this.#accept(stream),
       // Needs no proof of the keys: a member can only keep requests that it received from being resent.
-      crashed: ({ metadata }: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>) => {
+      crashed: ({ metadata, request }: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>) => {
         const member = callerOf(metadata)?.member;
-        if (member !== undefined) this.#options.onCrash?.(member);
+        if (member !== undefined) this.#options.onCrash?.(member, request);
         respond(null, Buffer.alloc(0));
       },
     });

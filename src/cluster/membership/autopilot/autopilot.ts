@@ -1,6 +1,8 @@
 // Runs autopilot on the leader's first request thread: promotes members, removes dead and departing ones,
 // moves the votes to another site, records the primary site, and updates the records of members that report a
 // new name, site, address or certificate.
+import { LeaderTask } from "#core/state/leader-task.ts";
+import { SET_ASIDE, type WorkGuard } from "#core/state/work-guard.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { MemberView } from "../cluster-view.ts";
 import type { ClusterDependencies, MembershipDependencies } from "../dependencies.ts";
@@ -44,40 +46,30 @@ type Step = AutopilotStep | SiteMoveStep | ScaleDownStep;
 /** Interval of the rounds while a member waits for its vote. */
 const SHORT_INTERVAL_MS = 100;
 
-export class Autopilot {
+export class Autopilot extends LeaderTask {
   readonly #options: AutopilotOptions;
   readonly #scaleDown: ScaleDown | undefined;
-  #timer: NodeJS.Timeout | undefined;
-  #isRunning = false;
   /** The member and the name of the last logged conflict of names. */
   #loggedConflict = "";
-  #round: Promise<void> = Promise.resolve();
 
   constructor(options: AutopilotOptions) {
+    super((signal, guard) => this.#repeat(signal, guard));
     this.#options = options;
     const { readSize } = options;
     this.#scaleDown = readSize && new ScaleDown({ ...options, readSize });
   }
 
-  start(): void {
-    this.#isRunning = true;
-    this.#schedule(SHORT_INTERVAL_MS);
+  async #repeat(signal: AbortSignal, guard: WorkGuard): Promise<void> {
+    const { pause } = this.#options.thread;
+    let restMs: number | typeof SET_ASIDE = SHORT_INTERVAL_MS;
+    while (restMs !== SET_ASIDE) {
+      await pause(restMs, signal);
+      restMs = signal.aborted ? SET_ASIDE : await guard.round(() => this.#run(), signal);
+    }
   }
 
-  async stop(): Promise<void> {
-    this.#isRunning = false;
-    clearTimeout(this.#timer);
-    await this.#round;
-  }
-
-  #schedule(ms: number): void {
-    if (!this.#isRunning) return;
-    this.#timer = setTimeout(() => {
-      this.#round = this.#run();
-    }, ms);
-  }
-
-  async #run(): Promise<void> {
+  /** @returns the time until the next round */
+  async #run(): Promise<number> {
     const { cluster, logger, intervalMs } = this.#options;
     let isMoving = false;
     let isUrgent = false;
@@ -95,7 +87,7 @@ export class Autopilot {
     const isVoteDue = this.#candidates(cluster.members.members).some(
       ({ isVoter, wantsVote }) => !isVoter && wantsVote,
     );
-    this.#schedule(isVoteDue || isMoving || isUrgent ? SHORT_INTERVAL_MS : intervalMs);
+    return isVoteDue || isMoving || isUrgent ? SHORT_INTERVAL_MS : intervalMs;
   }
 
   async #nextStep(): Promise<Step | undefined> {

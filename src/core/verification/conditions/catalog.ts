@@ -227,6 +227,18 @@ export const CONDITIONS = {
     meaning: "revocations and rotations are on hold after a restore or an import",
     remedy: "Stop the original cluster, then run `vault write -f sys/leases/release`.",
   },
+  "work-set-aside": {
+    severity: "warn",
+    meaning: "background work waits for a retry, because a leader stopped while running it",
+    remedy:
+      "Start and unseal every node, and report the error in the stopped node's log. If nodes keep stopping, run `vault write -f sys/leases/pause`.",
+  },
+  "work-paused": {
+    severity: "fail",
+    meaning: "background work is paused, so expired credentials in external systems keep working",
+    remedy:
+      "Once the cause is fixed, run `vault delete sys/leases/pause`, or remove `pause_background_work` and restart the nodes one at a time.",
+  },
   "no-snapshots": {
     severity: "warn",
     meaning: "no snapshots are scheduled",

@@ -6,6 +6,7 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import { LeaderTask } from "#core/state/leader-task.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
+import type { WorkGuard } from "#core/state/work-guard.ts";
 import { activityPaths } from "#core/telemetry/activity-paths.ts";
 import { ClientActivity } from "#core/telemetry/client-activity.ts";
 import { counterPaths } from "#core/telemetry/counter-paths.ts";
@@ -46,30 +47,20 @@ class TelemetryTasks {
   readonly #thread: CoreResources;
   readonly #data: RequestThreadData;
   readonly #count: UsageCount | undefined;
-  readonly #counting: LeaderTask;
-  readonly #noting: LeaderTask;
+  readonly counting: LeaderTask;
+  readonly noting: LeaderTask;
 
   constructor(thread: CoreResources, data: RequestThreadData, meter: Meter) {
     this.#thread = thread;
     this.#data = data;
     this.#count = this.#makeCount(meter);
-    this.#counting = new LeaderTask(async (signal) => this.#count?.run(signal));
-    this.#noting = new LeaderTask((signal) => this.#noteVersion(signal));
+    this.counting = new LeaderTask(async (signal, guard) => this.#count?.run(signal, guard));
+    this.noting = new LeaderTask((signal, guard) => this.#noteVersion(signal, guard));
   }
 
   /** Undefined: not counted, or not on this node. */
   get latest(): UsageFigures | undefined {
     return this.#count?.latest;
-  }
-
-  /** This node leads. */
-  start(): void {
-    this.#counting.start();
-    this.#noting.start();
-  }
-
-  async stop(): Promise<void> {
-    await Promise.all([this.#counting.stop(), this.#noting.stop()]);
   }
 
   #makeCount(meter: Meter): UsageCount | undefined {
@@ -90,12 +81,12 @@ class TelemetryTasks {
     });
   }
 
-  async #noteVersion(signal: AbortSignal): Promise<void> {
+  async #noteVersion(signal: AbortSignal, guard: WorkGuard): Promise<void> {
     const { transactor, logger, pause } = this.#thread;
     const { vaultVersion: version, buildDate } = this.#data.facts;
     while (!signal.aborted) {
       try {
-        await noteVersion(transactor, { version, buildDate });
+        await guard.round(() => noteVersion(transactor, { version, buildDate }), signal);
         return;
       } catch (error) {
         logger.debug("could not record the version; will retry", { error: String(error) });

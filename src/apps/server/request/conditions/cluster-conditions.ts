@@ -68,15 +68,24 @@ export class ClusterConditions implements ConditionSource {
     };
   }
 
+  /** Whether the member's first request thread responds, in any version. */
+  async responds(member: MemberView): Promise<boolean> {
+    return (await this.#query(member)) !== undefined;
+  }
+
   /** @returns `undefined` if the member does not report */
-  async #ask({ incarnation, apiAddr, isSealed }: MemberView): Promise<NodeList | undefined> {
+  async #ask(member: MemberView): Promise<NodeList | undefined> {
+    const list = await this.#query(member);
+    return Array.isArray(list?.conditions) ? list : undefined;
+  }
+
+  async #query({ incarnation, apiAddr, isSealed }: MemberView): Promise<NodeList | undefined> {
     const { forwarding, thread } = this.#options;
     // It cannot prove that it holds the root key.
     if (isSealed) return undefined;
     const to = { id: incarnation, apiAddress: apiAddr };
     const untilMs = thread.clock.monotonicMs() + TIMEOUT_MS;
     const query = queryMember(forwarding, thread.clock, { to, question: QUESTION, untilMs });
-    const list = (await Promise.race([query.catch(() => {}), pause(TIMEOUT_MS)])) as NodeList | undefined;
-    return Array.isArray(list?.conditions) ? list : undefined;
+    return (await Promise.race([query.catch(() => {}), pause(TIMEOUT_MS)])) as NodeList | undefined;
   }
 }

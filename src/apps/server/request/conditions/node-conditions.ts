@@ -17,6 +17,7 @@ import type { ThreadCore } from "../thread-core.ts";
 import { NodeFactReader } from "./node-facts.ts";
 import { storedFacts } from "./stored-facts.ts";
 import { ThrottledScan } from "./throttled-scan.ts";
+import { workFindings } from "./work-findings.ts";
 
 /** Only to learn when a condition began: every reader gets current facts. */
 const POLL_MS = 10_000;
@@ -83,7 +84,7 @@ export class NodeConditions {
     const own = nodeFindings(facts).map((one) => ({ ...one, node: this.#name }));
     const judgesMembers = node.leader().isSelf || facts.standing === "leaderless";
     const ofMembers = judgesMembers ? memberFindings(membership.withClusterPort) : [];
-    return this.#starts.follow([...own, ...ofMembers], facts.nowMs);
+    return this.#starts.follow([...own, ...ofMembers, ...workFindings(this.#core, this.#name)], facts.nowMs);
   }
 
   async #ofStoredData(): Promise<readonly Condition[]> {

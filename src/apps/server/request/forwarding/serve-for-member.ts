@@ -3,6 +3,7 @@ import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
 import type { SiteStep } from "#cluster/membership/lineage/failover.ts";
+import type { WorkReports } from "#core/jobs/work-report.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { writeInTurn } from "#http-api/vault-api.ts";
 import { writeError } from "#http-api/write-response.ts";
@@ -24,6 +25,7 @@ import type { RequestForwarding } from "./request-forwarding.ts";
 interface MemberServiceParts {
   readonly thread: CoreResources;
   readonly forwarding: RequestForwarding;
+  readonly workReports: Pick<WorkReports, "add">;
   readonly siteSteps: SiteSteps;
   readonly activity: ActivitySearch;
   readonly figures: ClusterFigures;
@@ -61,7 +63,8 @@ export function serveMembers(parts: MemberServiceParts): ForwardingService {
     onLeave: () => {
       forwarding.isStopping = true;
     },
-    onCrash: (member) => {
+    onCrash: (member, work) => {
+      parts.workReports.add(member, work, thread.logTimeMs());
       forwarding.crashes.add(member);
       logger.error("a member is exiting because of an internal error: its requests are not resent", {
         member: forwarding.nameOf(member),

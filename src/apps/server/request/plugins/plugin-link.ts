@@ -1,7 +1,6 @@
 // Connects all request threads to the plugin host on the first one. Only that thread loads its code.
 import type { MessagePort } from "node:worker_threads";
 import type { PluginOptions } from "#config/plugins.ts";
-import { LeaderTask } from "#core/state/leader-task.ts";
 import type { PluginFacts, PluginPrograms, RegisteredPlugin } from "#core/state/plugin-registration.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -11,8 +10,8 @@ import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
 import { RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
 import { EgressError, type EgressFailure } from "#sdk/logical/egress.ts";
 import { Rpc } from "../../links/rpc.ts";
-import type { BackgroundTask } from "../leader-task-runner.ts";
 import type { HostedMountsInput } from "./hosted-services.ts";
+import { type PluginTasks, pluginTasks } from "./plugin-tasks.ts";
 
 /** Thrown errors would reach another thread as internal errors. */
 type Outcome<T> =
@@ -90,9 +89,9 @@ export class PluginLink implements PluginPort, PluginPrograms {
   }
 
   /** On the first thread: hosts the plugins while this node leads. */
-  serve(input: HostedMountsInput): BackgroundTask[] {
+  serve(input: HostedMountsInput): PluginTasks | undefined {
     const { plugins: options, ports } = this.#options;
-    if (options === undefined) return [];
+    if (options === undefined) return undefined;
     const logger: Logger = input.thread.logger.named("plugin");
     const folder = import("#plugins/program/plugin-users.ts").then(({ findPluginUsers }) => {
       const { directory, user, files } = options;
@@ -125,7 +124,7 @@ export class PluginLink implements PluginPort, PluginPrograms {
       };
       return watchFiles(watched, this.#closing.signal);
     });
-    return [new LeaderTask(async (signal) => (await host).run(signal))];
+    return pluginTasks(host, { ...input.thread, logger });
   }
 
   close(): void {

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { type TestContext, test } from "node:test";
 import { Autopilot, type AutopilotOptions } from "#cluster/membership/autopilot/autopilot.ts";
 import { changeAutopilot } from "#cluster/membership/autopilot/autopilot-config.ts";
@@ -18,17 +19,18 @@ const [ZURICH, BERN] = [{ site: "zurich" }, { site: "bern", ...LEARNER }];
 async function aPilot(t: TestContext, described: Described[], readSize?: AutopilotOptions["readSize"]) {
   const leader = await aLeader(...described);
   const handOver = async (id?: number) => void leader.changed.push(`hand over to ${id}`);
-  const autopilot = new Autopilot({ ...leader.parts, handOver, intervalMs: 2000, readSize });
+  const pause = t.mock.fn(async (_ms: number, _signal?: AbortSignal) => {});
+  const thread = { ...leader.parts.thread, pause };
+  const autopilot = new Autopilot({ ...leader.parts, thread, handOver, intervalMs: 2000, readSize });
   /** Runs one round. @returns its changes, and the wait for the next one */
   const round = async () => {
     const scheduled = Promise.withResolvers<number>();
-    const timers = t.mock.method(globalThis, "setTimeout", (run: () => void, ms: number) => {
-      if (timers.mock.callCount() === 0) queueMicrotask(run);
-      else scheduled.resolve(ms);
-    });
+    pause.mock.mockImplementationOnce(async (ms, signal) => {
+      scheduled.resolve(ms);
+      if (signal) await once(signal, "abort");
+    }, pause.mock.callCount() + 1);
     autopilot.start();
     const waitMs = await scheduled.promise;
-    timers.mock.restore();
     await autopilot.stop();
     return [...leader.changed.splice(0), waitMs];
   };
@@ -161,17 +163,14 @@ test("a member whose record has not arrived is left alone", async (t) => {
 
 test("a round that is in progress when autopilot stops is the last", async (t) => {
   const { parts } = await aLeader({});
-  const autopilot = new Autopilot({
-    ...parts,
-    handOver: async () => {},
-    intervalMs: 2000,
-    readSize: undefined,
+  const stopped = Promise.withResolvers<void>();
+  const readSize = t.mock.fn(async () => {
+    stopped.resolve(autopilot.stop());
+    return { name: "coffer", replicas: 1 };
   });
-  const rounds: (() => void)[] = [];
-  const timers = t.mock.method(globalThis, "setTimeout", (run: () => void) => void rounds.push(run));
+  const thread = { ...parts.thread, pause: async () => {} };
+  const autopilot = new Autopilot({ ...parts, thread, handOver: async () => {}, intervalMs: 2000, readSize });
   autopilot.start();
-  rounds[0]?.();
-  await autopilot.stop();
-  timers.mock.restore();
-  assert.equal(rounds.length, 1);
+  await stopped.promise;
+  assert.equal(readSize.mock.callCount(), 1);
 });

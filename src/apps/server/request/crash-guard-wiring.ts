@@ -1,0 +1,45 @@
+// Connects the crash guard to the node's shared memory and to the other members.
+import { canSpareLeader, presentVoters } from "#cluster/membership/spare-leader.ts";
+import { CrashGuard, type Survey } from "#core/jobs/crash-guard.ts";
+import { WorkReports } from "#core/jobs/work-report.ts";
+import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import type { RequestThreadData } from "../main/thread-data.ts";
+import type { ClusterEndpoint } from "./cluster-endpoint.ts";
+import type { ClusterConditions } from "./conditions/cluster-conditions.ts";
+
+interface CrashGuardParts {
+  readonly thread: CoreResources;
+  readonly data: Pick<RequestThreadData, "origin" | "memory" | "sharesStore" | "record">;
+  readonly peers: Pick<ClusterEndpoint, "consensus" | "members">;
+  readonly conditions: Pick<ClusterConditions, "responds">;
+}
+
+export function createCrashGuard(parts: CrashGuardParts): {
+  readonly crashGuard: CrashGuard;
+  readonly workReports: WorkReports;
+} {
+  const { thread, data } = parts;
+  const workReports = new WorkReports(data.memory.workReport);
+  const crashGuard = new CrashGuard({
+    ...thread,
+    self: { member: data.record.incarnation, origin: data.origin },
+    memory: data.memory.runningWork,
+    logger: thread.logger.named("duties"),
+    survey: () => survey(parts),
+    takeReport: () => workReports.take(),
+  });
+  return { crashGuard, workReports };
+}
+
+/** Asks each member, because one whose request thread hangs still votes. */
+async function survey({ peers, conditions, data: { sharesStore } }: CrashGuardParts): Promise<Survey> {
+  const status = await peers.consensus.call("clusterStatus");
+  const present = presentVoters(status, peers.members.members, sharesStore);
+  const responses = await Promise.all(present.map((member) => conditions.responds(member)));
+  const serving = new Set(present.filter((_, at) => responses[at]).map(({ incarnation }) => incarnation));
+  const progress = status.progress.filter(({ incarnation }) => serving.has(incarnation));
+  return {
+    canSpareLeader: canSpareLeader(status, serving.size, sharesStore),
+    servingForMs: new Map(progress.map(({ incarnation, connectedMs }) => [incarnation, connectedMs])),
+  };
+}

@@ -1,0 +1,44 @@
+// sys/leases/pause: an operator stops the leader's background work. `sys/leases/release` does not resume it,
+// because that would also release the hold on a restored copy.
+import type { AnyPath } from "#sdk/logical/path.ts";
+import type { NodeStatus } from "#storage/shared/node-status.ts";
+import { systemPath, systemReads, systemWrites } from "../model/system-path.ts";
+import { PAUSE_KEY, pauseRecord } from "../state/pause-record.ts";
+
+const DELAYS =
+  "Expired and revoked credentials in external systems keep working until you delete sys/leases/pause.";
+const STILL_PAUSED =
+  "Background work stays paused, because the leader was started with pause_background_work. Remove that setting, and restart the nodes one at a time.";
+
+export function pausePath(status: NodeStatus, otherVersions: () => readonly string[]): AnyPath<unknown> {
+  const isPausedAtStart = (): boolean => status.get("pausedAtStart") === 1;
+  const ofVersions = (): string[] => {
+    const names = otherVersions().join(", ");
+    return names
+      ? [`These members run another version, and one before 0.7 ignores the pause if it leads: ${names}.`]
+      : [];
+  };
+  return systemPath({
+    pattern: "leases/pause",
+    access: "sudo",
+    writeEffect: "destroys",
+    summary: "Pause the leader's background work, such as revocations and rotations. Delete it to resume.",
+    operations: {
+      read: systemReads(({ transaction }) => ({
+        data: { paused: isPausedAtStart() || transaction.has(PAUSE_KEY) },
+      })),
+      update: systemWrites(
+        ({ transaction }) => {
+          if (!transaction.has(PAUSE_KEY))
+            transaction.write(pauseRecord, PAUSE_KEY, { sinceWallMs: transaction.wallOf(transaction.nowMs) });
+          return { warnings: [DELAYS, ...ofVersions()] };
+        },
+        { freesSpace: true },
+      ),
+      delete: systemWrites(({ transaction }) => {
+        transaction.delete(PAUSE_KEY);
+        return isPausedAtStart() ? { warnings: [STILL_PAUSED] } : undefined;
+      }),
+    },
+  });
+}

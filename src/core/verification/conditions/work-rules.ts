@@ -1,0 +1,38 @@
+// The conditions of background work. Pure.
+import { formatDurationShort } from "#lib/base/duration.ts";
+import { type Finding, finding } from "./condition.ts";
+
+export interface WaitingWork {
+  readonly subject: string;
+  readonly mount: string | undefined;
+  /** It waits only because of similar work. */
+  readonly isRelative: boolean;
+  readonly retryInMs: number;
+}
+
+export function ofSetAside({ subject, mount, isRelative, retryInMs }: WaitingWork): Finding {
+  const what = isRelative
+    ? `${subject} and similar work are set aside, because leaders stopped during several such items`
+    : `${subject} is set aside, because a leader stopped while running it`;
+  const when =
+    retryInMs > 0
+      ? `the next try is in ${formatDurationShort(1000 * Math.ceil(retryInMs / 1000))}`
+      : "it is tried by itself when the cluster can spare a node";
+  return finding("work-set-aside", { subject, mount, cause: `${what}; ${when}` });
+}
+
+export function ofPauseByCommand(sinceMs: number): Finding {
+  return finding("work-paused", {
+    sinceMs,
+    remedy: "Once the cause is fixed, run `vault delete sys/leases/pause`.",
+  });
+}
+
+export function ofPauseAtStart(node: string): Finding {
+  return finding("work-paused", {
+    node,
+    cause:
+      "the node runs no background work while it leads, so expired credentials in external systems keep working",
+    remedy: "Once the cause is fixed, remove `pause_background_work`, and restart the nodes one at a time.",
+  });
+}

@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { ClusterStatus, MemberView } from "#cluster/membership/cluster-view.ts";
+import { canSpareLeader, presentVoters } from "#cluster/membership/spare-leader.ts";
+
+type Other = "up" | "down" | "sealed" | "silent";
+
+function canSpare(others: readonly Other[], { sharesStore = false, leadingMs = 400 } = {}): boolean {
+  const states = ["up", ...others];
+  const progress = states.map((state, at) => ({
+    incarnation: at + 1,
+    match: 1,
+    connectedMs: state === "down" ? 0 : 60_000,
+    heardMsAgo: state === "down" || state === "silent" ? 1e6 : 10,
+  }));
+  const membership = { voters: progress.map(({ incarnation }) => incarnation) };
+  const status = { leader: 1, leadingMs, membership, progress } as unknown as ClusterStatus;
+  const members = states.map((state, at) => ({ incarnation: at + 1, isSealed: state === "sealed" }));
+  return canSpareLeader(
+    status,
+    presentVoters(status, members as MemberView[], sharesStore).length,
+    sharesStore,
+  );
+}
+
+const CASES: [readonly Other[], boolean][] = [
+  [[], true],
+  [["up"], true],
+  [["up", "up"], true],
+  [["up", "down"], false],
+  [["up", "sealed"], false],
+  [["up", "silent"], false],
+  [["up", "up", "up", "down"], true],
+  [["up", "up", "down", "down"], false],
+];
+
+for (const [others, expected] of CASES)
+  test(`a leader beside [${others}] can${expected ? "" : "not"} be spared`, () => {
+    assert.equal(canSpare(others), expected);
+  });
+
+test("with external storage, the leader waits a minute at most for a member", () => {
+  assert.equal(canSpare(["down"], { sharesStore: true }), false);
+  assert.equal(canSpare(["down"], { sharesStore: true, leadingMs: 61_000 }), true);
+});
