@@ -22,6 +22,7 @@ import { statementsOf } from "../statements/statement-list.ts";
 import { type AccountPlan, account, createUnnamed } from "./account.ts";
 import { accountName } from "./account-name.ts";
 import type { AccountFacts } from "./revocation.ts";
+import { usesPassword } from "./statement-intent.ts";
 
 /** Allows for clock skew. */
 const SPARE_MS = 5000;
@@ -111,6 +112,7 @@ async function prepare(
     role: name,
     isRandom,
     revocation: role.revocation,
+    setsPassword: usesPassword(role.creation),
     ...(role.locking !== "" && { locking: role.locking }),
     ...(scopes && { scopes }),
   };

@@ -1,5 +1,6 @@
 // Decides how a revocation denies logins if its statements fail or wait.
-import { endsLogin, keepsLogin, type RoleStatements } from "./statement-intent.ts";
+import { isGeneratedName } from "#sdk/framework/generated-name.ts";
+import { endsLogin, keepsLogin, onlyChangesPrivileges, type RoleStatements } from "./statement-intent.ts";
 
 export interface LoginDenial {
   /** A lock outlasts the lease, whereas a removed password is set again by the account's next lease. */
@@ -8,19 +9,25 @@ export interface LoginDenial {
 }
 
 export interface RevokedAccount extends RoleStatements {
+  readonly username: string;
   /** See `AccountName.isRandom`. */
   readonly isRandom: boolean;
+  /** False: the password belongs to the account's owner. */
+  readonly setsPassword: boolean;
   /** The role's `lock_on_revocation`. */
   readonly locking: string;
 }
 
-/** @returns undefined if only the statements may change the account */
+/**
+ * An account is locked if no later lease can use it: its statements end the login, or its name is random.
+ * @returns undefined if only the statements may change the account
+ */
 export function denialOf(account: RevokedAccount): LoginDenial | undefined {
-  const { isRandom, locking, creation, revocation } = account;
+  const { username, isRandom, setsPassword, locking } = account;
   if (locking === "never") return undefined;
-  if (locking === "always") return { by: "lock", when: "first" };
-  if (isRandom) return { by: "lock", when: keepsLogin(account) ? "after a failure" : "first" };
-  // A role that only grants privileges leaves the password to the account's owner.
-  if (revocation.length > 0 && !creation.some((one) => one.includes("{{password}}"))) return undefined;
-  return { by: "password removal", when: endsLogin(account) ? "first" : "after a failure" };
+  if (locking === "always" || endsLogin(account)) return { by: "lock", when: "first" };
+  if (!isRandom) return setsPassword ? { by: "password removal", when: "after a failure" } : undefined;
+  // For compatibility, REVOKE ALL ends the login only of a name in the default format.
+  const isKept = isGeneratedName(username) ? keepsLogin(account) : onlyChangesPrivileges(account);
+  return { by: "lock", when: isKept ? "after a failure" : "first" };
 }

@@ -12,9 +12,9 @@ import { promptly } from "../plugins/session-pool.ts";
 import { type RoleRecord, storedRoles } from "../roles/role.ts";
 import { STANDARD_SQL, syntaxOf } from "../statements/sql-syntaxes.ts";
 import { statementsOf } from "../statements/statement-list.ts";
-import { accountName } from "./account-name.ts";
+import { isDefaultName } from "./account-name.ts";
 import { denialOf, type LoginDenial, type RevokedAccount } from "./login-denial.ts";
-import { isAccount, type RoleStatements } from "./statement-intent.ts";
+import { isAccount, type RoleStatements, usesPassword } from "./statement-intent.ts";
 
 /** Stored with the lease. */
 export interface AccountFacts extends JsonObject {
@@ -23,6 +23,8 @@ export interface AccountFacts extends JsonObject {
   readonly role: string;
   /** See `AccountName.isRandom`. Imported leases and those of 0.6.0 and earlier do not record it. */
   readonly isRandom?: boolean;
+  /** Whether the creation statements used the password. The same leases lack it. */
+  readonly setsPassword?: boolean;
   /** Fallbacks if the role is deleted. */
   readonly revocation: readonly string[];
   readonly locking?: string;
@@ -46,7 +48,7 @@ export async function lockAccount(
   facts: AccountFacts,
   call: ExternalCall,
 ): Promise<void> {
-  const account = await revokedAccount(mount, facts, call);
+  const account = revokedAccount(facts, call);
   const denial = denialOf(account);
   if (denial?.when === "first")
     await mount.withDatabase(facts.connection, call, (session) =>
@@ -78,7 +80,7 @@ export async function revokeAccount(
   call: ExternalCall,
 ): Promise<"absent" | undefined> {
   const { username, connection } = facts;
-  const account = await revokedAccount(mount, facts, call);
+  const account = revokedAccount(facts, call);
   const denial = denialOf(account);
   const origin = originOf(facts, account);
   let isDenied = false;
@@ -106,33 +108,21 @@ export async function revokeAccount(
   }
 }
 
-function originOf({ scopes }: AccountFacts, account: RevokedAccount): AccountOrigin {
-  const { creation, revocation, isRandom } = account;
+function originOf({ scopes, isRandom }: AccountFacts, account: RevokedAccount): AccountOrigin {
+  const { creation, revocation } = account;
   return { scopes, creation, revocation, isRandom, staysUsable: denialOf(account)?.by !== "lock" };
 }
 
-async function revokedAccount(
-  mount: DatabaseMount,
-  facts: AccountFacts,
-  call: ExternalCall,
-): Promise<RevokedAccount> {
-  const locking = (roleOf(facts, call) ?? facts).locking ?? "";
-  const isRandom = facts.isRandom ?? (await issuesRandomNames(mount, facts, call));
-  return { ...statementsFor(facts, call), isRandom, locking };
-}
-
-/** For a lease without the fact. If the role now issues random names, no later lease gets this account. */
-function issuesRandomNames(
-  { context }: DatabaseMount,
-  { connection, role }: AccountFacts,
-  call: ExternalCall,
-): Promise<boolean> {
-  const record = requireKnown(call.cachedStorage, connection);
-  return accountName(record, { displayName: "token", role }, context.wallMs()).then(
-    ({ isRandom }) => isRandom,
-    // A template that fails must not prevent the revocation.
-    () => false,
-  );
+function revokedAccount(facts: AccountFacts, call: ExternalCall): RevokedAccount {
+  const { username } = facts;
+  const role = roleOf(facts, call);
+  return {
+    ...statementsFor(facts, call),
+    username,
+    isRandom: facts.isRandom ?? isDefaultName(username, facts.role),
+    setsPassword: facts.setsPassword ?? (!role || usesPassword(role.creation)),
+    locking: (role ?? facts).locking ?? "",
+  };
 }
 
 /** @returns undefined also if the role changed its connection, since it then describes another database */

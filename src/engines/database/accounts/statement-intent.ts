@@ -11,10 +11,11 @@ export interface RoleStatements {
 const NAME = /\{\{(?:user)?name\}\}/;
 const ACCOUNT_STATEMENT =
   /\b(?:CREATE|DROP)\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}(?:["'`\]\s;]|$)/i;
-const NO_LOGIN = /\{\{(?:user)?name\}\}"?\s+(?:WITH\s+)?NOLOGIN\b/i;
-/** Changes an account's privileges or records its name, but is not meant to end its access. */
-const KEEPS_LOGIN =
-  /^\s*(?:GRANT|REVOKE(?!\s+(?:IF\s+EXISTS\s+)?(?:\w+\s*,\s*)*(?:ALL|CONNECT)\b)|REASSIGN|COMMENT|INSERT|UPDATE)\b/i;
+const DROPS = /\bDROP\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}(?!\w)/i;
+const LOCKS = /\{\{(?:user)?name\}\}(?!\w)[^;]{0,80}\b(?:NOLOGIN|ACCOUNT\s+LOCK|DISABLE)\b/i;
+/** Changes an account's privileges or records its name. */
+const CHANGES_PRIVILEGES = /^\s*(?:GRANT|REVOKE|REASSIGN|COMMENT|INSERT|UPDATE)\b/i;
+const REVOKES_ALL = /^\s*REVOKE\s+(?:IF\s+EXISTS\s+)?(?:\w+\s*,\s*)*(?:ALL|CONNECT)\b/i;
 
 /** Whether the credential is an account with the lease's username, and not, for example, a table row. */
 export function isAccount({ creation, revocation, syntax }: RoleStatements): boolean {
@@ -22,16 +23,30 @@ export function isAccount({ creation, revocation, syntax }: RoleStatements): boo
   return [...creation, ...revocation].some((statement) => ACCOUNT_STATEMENT.test(bare(statement, syntax)));
 }
 
-/** Whether the statements leave the account usable. Any other use of its name may drop it, as in a call. */
-export function keepsLogin({ revocation, syntax }: RoleStatements): boolean {
-  const each = revocation.flatMap((statement) => bare(statement, syntax).split(";"));
-  return revocation.length > 0 && each.every((one) => !NAME.test(one) || KEEPS_LOGIN.test(one));
+/** Any other use of the account's name may drop it, as in a call. */
+export function onlyChangesPrivileges(role: RoleStatements): boolean {
+  return role.revocation.length > 0 && namingAccount(role).every((one) => CHANGES_PRIVILEGES.test(one));
+}
+
+/** Whether the statements leave the account some of its access. */
+export function keepsLogin(role: RoleStatements): boolean {
+  return onlyChangesPrivileges(role) && !namingAccount(role).some((one) => REVOKES_ALL.test(one));
+}
+
+function namingAccount({ revocation, syntax }: RoleStatements): string[] {
+  return revocation
+    .flatMap((statement) => bare(statement, syntax).split(";"))
+    .filter((one) => NAME.test(one));
+}
+
+export function usesPassword(creation: readonly string[]): boolean {
+  return creation.some((statement) => statement.includes("{{password}}"));
 }
 
 /** Whether the statements visibly drop or lock the account. */
 export function endsLogin({ revocation, syntax }: RoleStatements): boolean {
   const text = revocation.map((statement) => bare(statement, syntax)).join(";");
-  return revocation.length === 0 || ACCOUNT_STATEMENT.test(text) || NO_LOGIN.test(text);
+  return revocation.length === 0 || DROPS.test(text) || LOCKS.test(text);
 }
 
 /** Removes comments, and the semicolons in quotes. Other quoted text stays, since it may be dynamic SQL. */

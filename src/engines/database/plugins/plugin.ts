@@ -101,8 +101,8 @@ export interface AccountOrigin {
   /** The role's current statements, which may have changed since. */
   readonly creation?: readonly string[];
   readonly revocation?: readonly string[];
-  /** The name has a random part, so every account with it belongs to this lease. */
-  readonly isRandom?: boolean;
+  /** The name has a random part, so every account with it belongs to this lease. Absent: not recorded. */
+  readonly isRandom?: boolean | undefined;
   /** The account is not locked, so a later lease may rely on its privileges. */
   readonly staysUsable?: boolean;
 }

@@ -39,7 +39,7 @@ const fields = {
     "locking",
     choice(
       LOCKINGS,
-      'Whether a revocation first locks the account: "auto", "always" or "never". The default, auto, locks accounts with random names.',
+      'Whether a revocation first locks the account: "auto", "always" or "never". The default, auto, locks accounts that have random names or are to be dropped.',
     ),
     { take: lockingIn, show: unlessEmpty },
   ),

@@ -47,6 +47,15 @@ function testLocks(server: () => Server, permanent: Statements): void {
     });
   });
 
+  test("a fixed name is locked if its statements fail before the drop, also after its role is deleted", async () => {
+    const role = { ...permanent, revocation_statements: `${FAILING}; DROP USER "{{name}}"` };
+    await withLease(named(server(), "dropped"), { role }, async ({ core, login, revoke }) => {
+      await core.delete("database/roles/app");
+      assert.match(await revoke(), /the account is locked$/);
+      assert.equal(await logsIn(server(), login), false);
+    });
+  });
+
   for (const [template, lock_on_revocation, isLocked] of [
     ["{{.DisplayName | truncate 8}}-{{random 12}}", "", true],
     ["u{{uuid | truncate 18}}", "auto", true],
@@ -80,14 +89,45 @@ describe("locks in PostgreSQL", { skip: postgresqlMissing() }, () => {
 
   testLocks(() => server, permanent);
 
-  test("a permanent account that cannot be dropped loses only its password", async () => {
-    const role = { creation_statements: permanent.creation_statements };
-    await withLease(named(server, "owner"), { role }, async ({ core, login, revoke }) => {
-      await server.query("CREATE TABLE owned (); ALTER TABLE owned OWNER TO owner");
+  test("a permanent account loses only its password, also after its role is deleted", async () => {
+    const role = { ...permanent, revocation_statements: FAILING };
+    await withLease(named(server, "kept"), { role }, async ({ core, login, revoke }) => {
+      await core.delete("database/roles/app");
       assert.match(await revoke(), /the account's password is removed$/);
       assert.equal(await logsIn(server, login), false);
-      await server.query("ALTER ROLE owner PASSWORD 'later'");
-      assert.ok(await logsIn(server, { username: "owner", password: "later" }));
+      await server.query("ALTER ROLE kept PASSWORD 'later'");
+      assert.ok(await logsIn(server, { username: "kept", password: "later" }));
+    });
+  });
+
+  test("a deleted role that only grants leaves the owner's password", async () => {
+    await server.query("CREATE ROLE guest LOGIN PASSWORD 'own'");
+    const role = {
+      creation_statements: 'GRANT USAGE ON SCHEMA shop TO "{{name}}"',
+      revocation_statements: FAILING,
+    };
+    await withLease(named(server, "guest"), { role }, async ({ core, revoke }) => {
+      await core.delete("database/roles/app");
+      assert.match(await revoke(), /missing/);
+      assert.ok(await logsIn(server, { username: "guest", password: "own" }));
+    });
+  });
+
+  test("a custom random name stays usable after REVOKE ALL", async () => {
+    const role = { ...permanent, revocation_statements: 'REVOKE ALL ON SCHEMA shop FROM "{{name}}"' };
+    await withLease(named(server, "c{{random 12}}"), { role }, async ({ login, revoke }) => {
+      assert.deepEqual([await revoke(), await logsIn(server, login)], ["revoked", true]);
+    });
+  });
+
+  test("an account with its own password is locked if it cannot be dropped", async () => {
+    const role = { creation_statements: 'CREATE ROLE "{{name}}" LOGIN' };
+    await withLease(named(server, "owner"), { role }, async ({ core, revoke }) => {
+      await server.query(
+        "ALTER ROLE owner PASSWORD 'own'; CREATE TABLE owned (); ALTER TABLE owned OWNER TO owner",
+      );
+      assert.match(await revoke(), /the account is locked$/);
+      assert.equal(await logsIn(server, { username: "owner", password: "own" }), false);
       const { errors } = await core.post("database/roles/app", { lock_on_revocation: "true" });
       assert.deepEqual(errors, ['lock_on_revocation: expected "auto", "always" or "never"']);
     });

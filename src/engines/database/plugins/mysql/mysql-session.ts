@@ -223,9 +223,10 @@ export class MysqlSession extends StatementSession {
     hosts: readonly string[],
     origin: AccountOrigin,
   ): Promise<ReadonlySet<string>> {
-    // A name without a random part may belong to another user at another host. Only if the statements hide
-    // the hosts does the default format count too, so that names with a timestamp can still be dropped.
-    const isOwn = origin.isRandom || (origin.scopes === undefined && isGeneratedName(name));
+    // A name without a random part may belong to another user at another host. The default format counts only
+    // if the lease lacks one of the facts, so that such accounts can still be dropped.
+    const lacksFact = origin.isRandom === undefined || origin.scopes === undefined;
+    const isOwn = origin.isRandom || (lacksFact && isGeneratedName(name));
     const listed = isOwn
       ? await this.#visibleRows("SELECT host AS host FROM mysql.user WHERE user = ?", name)
       : [];
