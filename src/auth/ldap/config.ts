@@ -1,5 +1,6 @@
 // auth/<mount>/config: the directory, how users and groups are found in it, and the settings of tokens.
 import type { Logger } from "#lib/base/logger.ts";
+import type { BindOrder } from "#sdk/framework/directory/bind-order.ts";
 import { keepBindPassword } from "#sdk/framework/directory/bind-password.ts";
 import {
   DIRECTORY_DEFAULTS,
@@ -144,4 +145,5 @@ export interface Ldap {
   readonly requireUpgraded: MountContext["requireUpgraded"];
   /** Caches directory lookups across the attempts of one request. */
   readonly asked: OncePerRequest;
+  readonly bindOrder: BindOrder;
 }

@@ -3,6 +3,7 @@ import { withoutAccents } from "#lib/base/accents.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { BindOrder } from "#sdk/framework/directory/bind-order.ts";
 import { bindCredential, rotateBindPath, withBindPasswords } from "#sdk/framework/directory/bind-password.ts";
 import { type SearchedDirectory, withSomeServer } from "#sdk/framework/directory/server.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
@@ -69,7 +70,7 @@ async function grantFor(ldap: Ldap, call: ReadCall, credentials: Credentials): P
   if (password.includes("\0") || Math.max(username.length, password.length) > MAX_BYTES) throw wrong();
   const { token } = config;
   const directory = {
-    ...withBindPasswords(call.credentials, config.directory),
+    ...withBindPasswords(call.credentials, config.directory, ldap.bindOrder),
     loginCompatibility: config.loginCompatibility,
   };
   const ask = () => findUser(ldap.egress, directory, credentials);
@@ -146,6 +147,7 @@ export const ldapEngine = defineEngine<Ldap>({
     logger,
     makePassword,
     requireUpgraded,
+    bindOrder: new BindOrder(),
     asked: new OncePerRequest(),
   }),
   renew: renewLogin,

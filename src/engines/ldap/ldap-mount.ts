@@ -1,6 +1,7 @@
 // Per-thread mount state: settings and directory access.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { BindOrder } from "#sdk/framework/directory/bind-order.ts";
 import {
   bindCredential,
   type DirectoryConfig,
@@ -45,6 +46,7 @@ export const ownCredential = bindCredential<LdapMount>(readConfig);
 
 export class LdapMount {
   readonly context: MountContext;
+  readonly #bindOrder = new BindOrder();
 
   constructor(context: MountContext) {
     this.context = context;
@@ -69,7 +71,11 @@ export class LdapMount {
     work: (directory: Directory, config: ConfigRecord) => Promise<T>,
   ): Promise<T> {
     const config = requireConfig(act.cachedStorage);
-    const settings = withBindPasswords(act.credentials, withinTime(config.directory, act.remainingMs()));
+    const settings = withBindPasswords(
+      act.credentials,
+      withinTime(config.directory, act.remainingMs()),
+      this.#bindOrder,
+    );
     return orRejected(
       withSomeServer(this.egress, settings, async (directory) => {
         await bindAccount(directory, settings);

@@ -10,6 +10,7 @@ import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type AnyPath, definePath, type WriteCall } from "#sdk/logical/path.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { nextRotationMs, type RotationSchedule } from "../rotation-schedule.ts";
+import type { BindOrder } from "./bind-order.ts";
 import { changeBindPassword, type PasswordSchema, withinTime } from "./password.ts";
 import { type SearchedDirectory, withSomeServer } from "./server.ts";
 import { type DirectorySettings, serversOf } from "./settings.ts";
@@ -38,7 +39,7 @@ export function bindCredential<M extends DirectoryMount>(readConfig: ReadConfig)
     async apply({ egress }, _name, credential, externalCall) {
       const { next, current } = credential;
       const { directory } = readConfig(externalCall.cachedStorage) ?? {};
-      if (!next || !directory)
+      if (!next || !directory || !hasAccount(directory))
         throw new RejectedCallError("refused", "the directory is no longer configured");
       const passwords = valuesOf(credential, directory);
       const change = { passwords, next: textOf(next), timeMs: externalCall.remainingMs() };
@@ -64,7 +65,7 @@ export function bindCredential<M extends DirectoryMount>(readConfig: ReadConfig)
       Secret.ofText(makePassword(readConfig(cachedStorage)?.directory.password_policy ?? "")),
     nextChange(_mount, _name, { cachedStorage, changedAtWallMs, wallMs }) {
       const { rotation, directory } = readConfig(cachedStorage) ?? {};
-      if (!rotation || directory?.disable_automated_rotation) return undefined;
+      if (!rotation || !hasAccount(directory) || directory?.disable_automated_rotation) return undefined;
       return nextRotationMs(rotation, { changedAtMs: changedAtWallMs, nowMs: wallMs });
     },
   };
@@ -120,17 +121,23 @@ export function keepBindPassword(
   before: DirectoryConfig | undefined,
   given: string | undefined,
 ): void {
-  const isKnown = credentials.find(BIND, BIND) !== undefined;
-  if (directory.binddn === "" || directory.bindpass === "") {
+  const known = credentials.find(BIND, BIND);
+  const isUsed = hasAccount(directory);
+  // Rotated passwords are retained while the mount has no account, since nobody else knows them.
+  if (!isUsed && !(known?.previous || known?.next || known?.retained)) {
     credentials.delete(BIND, BIND);
     return;
   }
-  if (given !== undefined || !isKnown) {
+  if (given !== undefined || !known || isUsed !== hasAccount(before?.directory)) {
     const login = before && { before: targetOf(before.directory), after: targetOf(directory) };
-    const value = Secret.ofText(directory.bindpass);
+    const value = Secret.ofText(isUsed ? directory.bindpass : "");
     credentials.put(BIND, BIND, { connection: DIRECTORY, value, ...(login && { login }) });
   }
   credentials.reschedule(BIND, BIND);
+}
+
+function hasAccount(directory: DirectorySettings | undefined): boolean {
+  return directory !== undefined && directory.binddn !== "" && directory.bindpass !== "";
 }
 
 function targetOf(directory: DirectorySettings): LoginTarget {
@@ -141,9 +148,11 @@ function targetOf(directory: DirectorySettings): LoginTarget {
 export function withBindPasswords(
   credentials: ReadCredentials,
   directory: DirectorySettings,
+  bindOrder: BindOrder,
 ): SearchedDirectory {
   return {
     ...directory,
+    bindOrder,
     bindPasswords: valuesOf(credentials.find(BIND, BIND), directory),
     onOtherPassword: (accepted) => credentials.reportLogin?.(BIND, BIND, accepted),
   };
@@ -153,7 +162,7 @@ export function withBindPasswords(
 function valuesOf(credential: Credential | undefined, { bindpass }: DirectorySettings): string[] {
   const { current, next, previous, retained = [] } = credential ?? {};
   const others = [next, previous, ...retained].flatMap((password) => (password ? textOf(password) : []));
-  return [...new Set([current ? textOf(current) : bindpass, ...others])];
+  return [...new Set([(current && textOf(current)) || bindpass, ...others])];
 }
 
 function textOf(password: Secret): string {

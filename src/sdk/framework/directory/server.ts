@@ -1,6 +1,7 @@
 // Connects to a directory's servers and binds as the Bind DN.
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import { type Directory, type DirectoryServer, type Egress, EgressError } from "#sdk/logical/egress.ts";
+import type { BindOrder } from "./bind-order.ts";
 import { fillFilter } from "./names.ts";
 import { addressesOf, DIRECTORY_DEFAULTS, type DirectorySettings } from "./settings.ts";
 
@@ -9,6 +10,7 @@ const VERSIONS: Readonly<Record<string, "TLSv1.2" | "TLSv1.3">> = { tls12: "TLSv
 /** A directory and the Bind DN passwords that may be valid, most likely first. */
 export interface SearchedDirectory extends DirectorySettings {
   readonly bindPasswords: readonly string[];
+  readonly bindOrder: BindOrder;
   /** Called when a bind has needed another password than the first. */
   readonly onOtherPassword?: (accepted: string) => void;
 }
@@ -54,16 +56,15 @@ function timerMs(seconds: number): number {
 
 export async function bindAccount(
   directory: Directory,
-  { binddn, bindPasswords, onOtherPassword }: SearchedDirectory,
+  { binddn, bindPasswords, bindOrder, onOtherPassword }: SearchedDirectory,
 ): Promise<void> {
-  for (const password of bindPasswords) {
-    const isIn = await directory.bind(binddn, password).catch((error: unknown) => {
+  const accepted = await bindOrder
+    .find(bindPasswords, (password) => directory.bind(binddn, password))
+    .catch((error: unknown) => {
       throw isRejection(error) ? unusableAccount(error.message) : error;
     });
-    if (isIn && password !== bindPasswords[0]) onOtherPassword?.(password);
-    if (isIn) return;
-  }
-  throw unusableAccount("wrong name or password");
+  if (accepted === undefined) throw unusableAccount("wrong name or password");
+  if (accepted !== bindPasswords[0]) onOtherPassword?.(accepted);
 }
 
 function unusableAccount(reason: string): EgressError {

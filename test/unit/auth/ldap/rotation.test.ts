@@ -14,7 +14,7 @@ import { Slapd, slapdMissing } from "#test/ldap/slapd.ts";
 const PEOPLE = "ou=people,dc=example,dc=org";
 const person = (uid: string) =>
   `dn: uid=${uid},${PEOPLE}\nobjectClass: inetOrgPerson\nuid: ${uid}\ncn: ${uid}\nsn: ${uid}\nuserPassword: ${uid}-pw\n\n`;
-const LDIF = `dn: ${PEOPLE}\nobjectClass: organizationalUnit\nou: people\n\n${person("ann")}${person("searcher")}${["guest", "proxied11", "proxied52", "proxied80"].map(person).join("")}`;
+const LDIF = `dn: ${PEOPLE}\nobjectClass: organizationalUnit\nou: people\n\n${person("ann")}${person("searcher")}${["guest", "binddn", "bindpass", "proxied11", "proxied52", "proxied80"].map(person).join("")}`;
 /** Accounts change their own passwords, and nobody reads any. The guest may not. */
 const ACCESS = `access to dn.exact="uid=guest,${PEOPLE}" attrs=userPassword by anonymous auth by * none
 access to attrs=userPassword by self write by anonymous auth by * none
@@ -80,6 +80,17 @@ describe("the password of binddn", { skip: slapdMissing() }, () => {
     assert.equal((await core.post("auth/ldap/config/rotate-root")).status, 204, "once more");
     assert.equal(await login(await core.restarted()), 200);
   });
+
+  for (const field of ["binddn", "bindpass"] as const)
+    test(`is retained while ${field} is empty`, async () => {
+      const account = { binddn: `uid=${field},${PEOPLE}`, bindpass: `${field}-pw` };
+      const core = await withLdap(account);
+      assert.equal((await core.post("auth/ldap/config/rotate-root")).status, 204);
+      for (const value of ["", account[field]]) {
+        assert.equal((await core.post("auth/ldap/config", { [field]: value })).status, 204);
+        assert.equal(await login(core), 200);
+      }
+    });
 
   for (const code of [11, 52, 80])
     test(`is kept when a proxy reports result ${code} for a change that was applied`, async () => {
