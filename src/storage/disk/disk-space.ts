@@ -64,6 +64,8 @@ const RETURN_MS = 10_000;
 export const INODE_BYTES = MIB;
 /** Enough for the tables of a compaction's largest usual step. */
 const RESERVE_INODES = 32;
+/** With fewer inodes in total, the thresholds shrink in proportion, or no write would be accepted. */
+const SMALL_VOLUME_INODES = 256;
 
 export function accepts(level: DiskSpaceLevel, kind: WriteKind): boolean {
   return byRoom(level, LAST_LEVEL[kind]) <= 0;
@@ -95,21 +97,29 @@ export function evaluateDiskSpace(
 
 export interface InodeFigures extends Pick<DiskFigures, "isShrinking" | "wantedBytes" | "levelAgeMs"> {
   readonly freeInodes: number;
+  readonly totalInodes: number;
   /** Number of empty files in the reserve. */
   readonly heldInodes: number;
 }
 
 export function evaluateInodes(
-  { freeInodes, heldInodes, ...figures }: InodeFigures,
+  { freeInodes, totalInodes, heldInodes, ...figures }: InodeFigures,
   holdsFile: boolean,
   before: DiskSpaceLevel,
 ): { readonly level: DiskSpaceLevel; readonly holdInodes: number } {
+  const scale = Math.max(1, SMALL_VOLUME_INODES / totalInodes);
+  const each = Math.round(INODE_BYTES * scale);
   const { level, holdBytes } = evaluateDiskSpace(
-    { ...figures, freeBytes: freeInodes * INODE_BYTES, heldBytes: heldInodes * INODE_BYTES },
+    {
+      ...figures,
+      freeBytes: freeInodes * each,
+      heldBytes: heldInodes * each,
+      wantedBytes: figures.wantedBytes * scale,
+    },
     { reserveBytes: RESERVE_INODES * INODE_BYTES, holdsFile },
     before,
   );
-  return { level, holdInodes: Math.floor(holdBytes / INODE_BYTES) };
+  return { level, holdInodes: Math.floor(holdBytes / each) };
 }
 
 function levelOf(

@@ -7,6 +7,7 @@ export interface FreeSpace {
   readonly bytes: number;
   /** `undefined`: the file system does not limit the number of files. */
   readonly inodes: number | undefined;
+  readonly totalInodes: number;
 }
 
 /** More inodes than this limit nothing, because some file systems always report a small fixed number. */
@@ -19,6 +20,7 @@ export async function freeSpaceAt(directory: string): Promise<FreeSpace> {
   return {
     bytes: blocks === 0 ? Number.MAX_SAFE_INTEGER : bavail * bsize,
     inodes: isCounted ? ffree : undefined,
+    totalInodes: files,
   };
 }
 

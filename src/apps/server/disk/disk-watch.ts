@@ -49,7 +49,7 @@ export class DiskWatch {
   #level: DiskSpaceLevel = "ample";
   #changedAtMs = 0;
   /** At the last check. */
-  #free: FreeSpace = { bytes: 0, inodes: 0 };
+  #free: FreeSpace = { bytes: 0, inodes: 0, totalInodes: 0 };
   #derivedAtRoomBytes = Number.NEGATIVE_INFINITY;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
@@ -122,7 +122,11 @@ export class DiskWatch {
     };
     const isShrinking = freeBytes < this.#free.bytes - STEADY_BYTES;
     const ofBytes = evaluateDiskSpace({ ...common, freeBytes, heldBytes, isShrinking }, limits, this.#level);
-    const ofInodes = this.#evaluateInodes(free.inodes, { ...common, heldInodes });
+    const ofInodes = this.#evaluateInodes(free.inodes, {
+      ...common,
+      heldInodes,
+      totalInodes: free.totalInodes,
+    });
     this.#free = free;
     const level = byRoom(ofBytes.level, ofInodes.level) > 0 ? ofBytes.level : ofInodes.level;
     status.set("diskRoom", diskSpaceNumber(level));

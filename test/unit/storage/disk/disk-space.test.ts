@@ -4,6 +4,7 @@ import {
   type DiskSpaceLevel,
   defaultReserveBytes,
   evaluateDiskSpace,
+  evaluateInodes,
   isNoSpace,
 } from "#storage/disk/disk-space.ts";
 
@@ -101,4 +102,11 @@ test("want of space is known by number, name and LevelDB's words", () => {
   assert.ok(isNoSpace(Object.assign(new Error("write"), { code: "ENOSPC" })));
   assert.ok(isNoSpace(new Error("x", { cause: new Error("IO error: a.ldb: No space left on device") })));
   assert.ok(!isNoSpace(Object.assign(new Error("write"), { code: "EIO" })));
+});
+
+test("the thresholds for inodes shrink with a small volume", () => {
+  const steady = { heldInodes: 0, isShrinking: false, wantedBytes: 0, levelAgeMs: 0 };
+  const levelAt = (freeInodes: number, totalInodes: number) =>
+    evaluateInodes({ ...steady, freeInodes, totalInodes }, true, "ample").level;
+  assert.deepEqual([levelAt(38, 64), levelAt(6, 64), levelAt(38, 1000)], ["ample", "reserved", "short"]);
 });
