@@ -131,11 +131,14 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
       const entity = find(call);
       return entity && { data: describeEntity(identity, call, entity) };
     }),
-    update: systemWrites((call: WriteEntity) => {
-      // Throws if the policies deny the name as it is stored.
-      find(call);
-      return write(identity, call);
-    }),
+    update: systemWrites(
+      (call: WriteEntity) => {
+        // Throws if the policies deny the name as it is stored.
+        find(call);
+        return write(identity, call);
+      },
+      { freesSpace: onlyDisables },
+    ),
     delete: systemWrites(
       (call: WriteEntity) => {
         remove(recordsOf(identity, call).entities, find(call));
@@ -172,6 +175,14 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
       operations: operationsOf(byName),
     }),
   ];
+}
+
+/** Cuts off a user, as a revocation does. Only a new entity has a response. */
+function onlyDisables(
+  { disabled, metadata, policies }: Readonly<Record<string, unknown>>,
+  response: Response | undefined,
+): boolean {
+  return disabled === true && metadata === undefined && policies === undefined && response === undefined;
 }
 
 function remove(entities: IdentityRecords["entities"], entity: Entity | undefined): void {

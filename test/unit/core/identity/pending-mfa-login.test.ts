@@ -88,3 +88,13 @@ test("while the disk is reserved for cleanup, only an administrator begins a log
   assert.doesNotMatch(JSON.stringify(pending.body), /admin/);
   assert.deepEqual((await validate(pending)).auth.identity_policies, ["admin"]);
 });
+
+test("on a full disk, an entity can be disabled, but not created or extended", async () => {
+  const { core, entity_id } = await withMfa();
+  core.thread.space = { level: "reserved", fullDisk: "the disk" };
+  const write = async (path: string, body: Record<string, unknown>) =>
+    (await core.post(`identity/entity/${path}`, body)).status;
+  assert.equal(await write("name/new", { disabled: true }), 423);
+  assert.equal(await write(`id/${entity_id}`, { disabled: true, metadata: { a: "b" } }), 423);
+  assert.equal(await write(`id/${entity_id}`, { disabled: true }), 204);
+});
