@@ -97,7 +97,8 @@ export async function saveList(
   name: string,
   { source, split }: FetchedList,
 ): Promise<void> {
-  await storeParts(commitPart, views, partsOf(name), split);
+  const kind = views.cachedStorage.has(LISTS + name) ? undefined : "new data";
+  await storeParts((work) => commitPart(work, kind), views, partsOf(name), split);
   const { width, parts } = split;
   views.cachedStorage.write(listRecord, LISTS + name, {
     serials: { width, parts },

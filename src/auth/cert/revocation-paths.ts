@@ -34,6 +34,9 @@ const listFields = {
   url: text("URL of the CRL. It is fetched immediately and then every hour."),
 };
 
+/** The fields of writes that replace a list. Only they are cleanup: new names could fill the disk. */
+const replacements = new WeakSet<object>();
+
 export const revocationListsPath = definePath<Cert>()({
   pattern: "crls",
   summary: "Names of all CRLs.",
@@ -58,7 +61,7 @@ export const revocationListPath = definePath<Cert>()(listFields, {
     read: reads(showList, { summary: "Read the serial numbers in a CRL." }),
     update: writes(changeList, {
       summary: "Upload a CRL or set its URL. Replaces an existing CRL.",
-      freesSpace: true,
+      freesSpace: (fields) => replacements.has(fields),
     }),
     delete: writes(removeList, { summary: "Delete a CRL. Its certificates can log in again." }),
   },
@@ -93,6 +96,7 @@ async function changeList(cert: Cert, call: WriteCall<typeof listFields>): Promi
   const { name = "", crl, url } = call.fields;
   if (crl === undefined && url === undefined) throwInvalid("one of 'crl' or 'url' must be provided");
   if (crl !== undefined && url) throwInvalid("only one of 'crl' and 'url' may be provided");
+  if (call.cachedStorage.has(LISTS + name)) replacements.add(call.fields);
   if (crl === undefined) {
     if (!url) throwInvalid("empty CRL url");
     if (!isWebAddress(url)) throwInvalid("invalid CRL url: expected http or https");

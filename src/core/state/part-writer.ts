@@ -7,10 +7,16 @@ import { viewsOfMount } from "./mount-view.ts";
 
 interface PartWriterOptions extends Pick<CoreThread, "transactor" | "cache"> {
   readonly namespace: string;
+  /** @throws VaultError disk_full if new data is rejected */
+  requireRoom(): void;
 }
 
-export function partWriter({ transactor, cache, namespace }: PartWriterOptions, { path, uuid }: MountEntry) {
-  return async (work: (views: MountViews) => void): Promise<void> => {
+export function partWriter(
+  { transactor, cache, namespace, requireRoom }: PartWriterOptions,
+  { path, uuid }: MountEntry,
+) {
+  return async (work: (views: MountViews) => void, kind?: "new data"): Promise<void> => {
+    if (kind === "new data") requireRoom();
     await transactor.run((transaction) => {
       const key = mountKey(namespace, path);
       const { value, version } = cache.read(mountRecord, key);

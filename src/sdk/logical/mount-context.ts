@@ -66,8 +66,9 @@ export interface MountContext {
   /**
    * Commits part of a write that is too large for one log entry. Nothing reads the part until the request's
    * own writes refer to it. `work` is retried after a conflict.
+   * @param kind "new data": a full disk rejects the part, as it would the request
    */
-  commitPart(work: (views: MountViews) => void): Promise<void>;
+  commitPart(work: (views: MountViews) => void, kind?: "new data"): Promise<void>;
   /** Absent: the engine limits such work on its own thread only. */
   keyWork?: KeyWork;
   /** Counts a token that was renewed although its provider could not confirm the login. */

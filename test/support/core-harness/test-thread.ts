@@ -30,7 +30,7 @@ import { inItsNamespace, requireUnlocked } from "#core/mounts/namespaces/locate.
 import { NamespaceRemoval } from "#core/mounts/namespaces/namespace-removal.ts";
 import { LoginRenewals } from "#core/pipeline/login-renewals.ts";
 import { Pipeline } from "#core/pipeline/pipeline.ts";
-import type { SpaceForWrites } from "#core/pipeline/space-for-writes.ts";
+import { requireSpace, type SpaceForWrites } from "#core/pipeline/space-for-writes.ts";
 import { PasswordPolicies } from "#core/policies/passwords/password-policies.ts";
 import { Policies } from "#core/policies/policies.ts";
 import { quotasOfMounts } from "#core/quotas/mount-quotas.ts";
@@ -370,7 +370,15 @@ export class TestThread {
       egress: this.#options.egress(),
       ownIdentity: this.#options.ownIdentity,
       ...(this.#options.identityToken && { identityToken: this.#options.identityToken }),
-      commitPart: partWriter({ transactor: this.transactor, cache: this.cache, namespace }, entry),
+      commitPart: partWriter(
+        {
+          transactor: this.transactor,
+          cache: this.cache,
+          namespace,
+          requireRoom: () => requireSpace(this.space, "data"),
+        },
+        entry,
+      ),
     };
   }
 }

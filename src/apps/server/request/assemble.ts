@@ -33,7 +33,7 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import { LoginRenewals } from "#core/pipeline/login-renewals.ts";
 import { Pipeline } from "#core/pipeline/pipeline.ts";
-import { spaceForWrites } from "#core/pipeline/space-for-writes.ts";
+import { requireSpace, spaceForWrites } from "#core/pipeline/space-for-writes.ts";
 import { PasswordPolicies } from "#core/policies/passwords/password-policies.ts";
 import { Policies } from "#core/policies/policies.ts";
 import { quotasOfMounts } from "#core/quotas/mount-quotas.ts";
@@ -273,7 +273,10 @@ function mountContext(
     managedKey: (reference) => managedKeys.find(entry, reference),
     requireUpgraded: () => requireUpgraded(membership.below(KNOWS_V0_2)),
     databases,
-    commitPart: partWriter({ ...thread, namespace }, entry),
+    commitPart: partWriter(
+      { ...thread, namespace, requireRoom: () => requireSpace(spaceForWrites(thread.status, data), "data") },
+      entry,
+    ),
     keyWork: thread.keyWork,
     countUncheckedRenewal: thread.countUncheckedRenewal,
   };

@@ -89,3 +89,19 @@ test("limits the padded size of all serial numbers", () =>
   assert.rejects(copiesOfLongSerial(700_000), /exceed 80 MiB/));
 
 test("limits repeated serial numbers", () => assert.rejects(copiesOfLongSerial(10_000), /repeated serial/));
+
+test("a full disk stores no part of a new list", async (t) => {
+  const random = seededRandom(149);
+  const list = listOf(
+    Array.from({ length: 60_000 }, () => Uint8Array.of(1, ...random.bytes(SERIAL_BYTES - 1))),
+  );
+  const core = await aCore({ engines: [certEngine], mounts: [{ path: "auth/cert/", type: "cert" }] });
+  const upload = async () => (await core.post("auth/cert/crls/new", { crl: list.toBase64() })).status;
+  const parts = t.mock.method(core.thread.transactor, "run");
+  const { space } = core.thread;
+  core.thread.space = { level: "reserved", fullDisk: "the disk" };
+  assert.deepEqual([await upload(), parts.mock.callCount()], [423, 0]);
+  core.thread.space = space;
+  assert.equal(await upload(), 204);
+  assert.ok(parts.mock.callCount() > 0);
+});

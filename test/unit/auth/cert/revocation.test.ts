@@ -41,6 +41,15 @@ describe("revocation", () => {
     return (await core.request(request)).status;
   }
 
+  test("on a full disk, a CRL is replaced, but none is added", async () => {
+    const core = await withRole();
+    const list = { url: `${authority.url}/crl` };
+    assert.equal((await core.post("auth/cert/crls/known", list)).status, 204);
+    core.thread.space = { level: "reserved", fullDisk: "the disk" };
+    assert.equal((await core.post("auth/cert/crls/known", list)).status, 204);
+    assert.equal((await core.post("auth/cert/crls/new", list)).status, 423);
+  });
+
   test("an OCSP server decides, and is asked again when its answer ends (CVE-2024-2660)", async () => {
     const core = await withRole(ocsp());
     assert.deepEqual([await statusOf(core, good), await statusOf(core, revoked)], [200, 400]);
