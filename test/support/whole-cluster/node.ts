@@ -91,7 +91,7 @@ export class Node {
   /** The next start is that of a new member with an empty disk. */
   replace(): void {
     this.kill();
-    this.machine.files.remove(DATA_DIRECTORY);
+    if (this.machine.files.find(DATA_DIRECTORY)) this.machine.files.remove(DATA_DIRECTORY);
     this.#replacements++;
   }
 

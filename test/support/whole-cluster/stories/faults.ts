@@ -1,7 +1,7 @@
 // What goes wrong. Each fault ends by itself.
 import type { Actor, Story } from "../actor.ts";
 import type { Node } from "../node.ts";
-import { withNodeDown } from "../operator.ts";
+import { bringUp, withNodeDown } from "../operator.ts";
 import { Socket } from "../platform/socket.ts";
 
 const MIB = 2 ** 20;
@@ -26,10 +26,12 @@ function linksOf({ cluster }: Actor, node: Node): [Node, Node][] {
   ]);
 }
 
-/** Calls `strike` just before the node's next sync, when a write is in progress. */
-async function atNextSync(actor: Actor, { machine }: Node, strike: () => void): Promise<void> {
+/** Calls `strike` just before one of the node's next syncs, when a write is in progress. */
+async function atSync(actor: Actor, { machine }: Node, strike: () => void, skipped = 0): Promise<void> {
+  let left = skipped;
   const struck = Promise.withResolvers<void>();
   machine.files.beforeSync = () => {
+    if (left-- > 0) return;
     machine.files.beforeSync = () => {};
     strike();
     struck.resolve();
@@ -63,6 +65,26 @@ function stepClock(actor: Actor): Promise<void> {
   });
 }
 
+async function fillDisk(actor: Actor, { machine: { files, name } }: Node): Promise<void> {
+  const bytes = Math.max(0, files.freeBytes - actor.random.pick([0, 2, 8]) * MIB);
+  actor.note(`fills the disk of ${name}`);
+  files.foreignBytes += bytes;
+  await actor.pause(2000, 8000);
+  files.foreignBytes -= bytes;
+  actor.note(`frees the disk of ${name}`);
+}
+
+/** Takes the power at one of the node's next syncs, so also in the middle of a start or a join. */
+export async function losePowerSoon(actor: Actor, node: Node): Promise<void> {
+  let hasStruck = false;
+  const strike = (): void => {
+    node.losePower();
+    hasStruck = true;
+  };
+  await atSync(actor, node, strike, actor.random.below(12));
+  if (hasStruck) await withNodeDown(actor, node, () => actor.pause(0, 1000));
+}
+
 export const FAULTS: Readonly<Record<string, Story>> = {
   isolation: (actor) => cut(actor, linksOf(actor, victim(actor))),
   "one-way-cut": (actor) =>
@@ -78,7 +100,7 @@ export const FAULTS: Readonly<Record<string, Story>> = {
   },
   async "connection-reset"(actor) {
     const node = victim(actor);
-    await atNextSync(actor, actor.anyNode(), () => {
+    await atSync(actor, actor.anyNode(), () => {
       actor.note(`resets the connections of ${node.name}`);
       for (const thread of node.process?.threads ?? [])
         for (const socket of thread.resources)
@@ -87,9 +109,14 @@ export const FAULTS: Readonly<Record<string, Story>> = {
   },
   kill: crash((node) => node.kill()),
   restart: crash((node) => node.stop()),
-  "power-loss": crash((node, actor) => atNextSync(actor, node, () => node.losePower())),
+  "power-loss": crash((node, actor) => atSync(actor, node, () => node.losePower())),
+  async "crash-at-start"(actor) {
+    const node = victim(actor);
+    node.kill();
+    await Promise.all([losePowerSoon(actor, node), bringUp(actor, node)]);
+  },
   "kill-in-commit": crash(
-    (node, actor) => atNextSync(actor, actor.anyNode(), () => node.kill()),
+    (node, actor) => atSync(actor, actor.anyNode(), () => node.kill()),
     ({ cluster, random }) => cluster.leader(random),
   ),
   async outage(actor) {
@@ -125,13 +152,8 @@ export const FAULTS: Readonly<Record<string, Story>> = {
     machine.diskMs -= ms;
   },
   async "full-disk"(actor) {
-    const { files, name } = victim(actor).machine;
-    const bytes = Math.max(0, files.freeBytes - actor.random.pick([0, 2, 8]) * MIB);
-    actor.note(`fills the disk of ${name}`);
-    files.foreignBytes += bytes;
-    await actor.pause(1000, 6000);
-    files.foreignBytes -= bytes;
-    actor.note(`frees the disk of ${name}`);
+    const nodes = actor.random.chance(0.4) ? actor.cluster.nodes : [victim(actor)];
+    await Promise.all(nodes.map((node) => fillDisk(actor, node)));
   },
   "clock-step": stepClock,
 };

@@ -4,8 +4,8 @@ import type { Actor, Story } from "../actor.ts";
 import type { Keys } from "../cluster.ts";
 import { type Call, type Exchange, field, text } from "../exchange.ts";
 import type { Node } from "../node.ts";
-import { bringUp, KEY_COUNTS, SERVES, untilAllVote, withNodeDown } from "../operator.ts";
-import { FAULTS, victim } from "./faults.ts";
+import { bringUp, KEY_COUNTS, SERVES, untilAllVote } from "../operator.ts";
+import { FAULTS, losePowerSoon, victim } from "./faults.ts";
 
 /** New unseal keys that wait for their verification. */
 interface Pending {
@@ -104,7 +104,8 @@ export const OPERATIONS: Readonly<Record<string, Story>> = {
         return isGone || outcome === "succeeded";
       });
       node.replace();
-      await withNodeDown(actor, node, () => actor.pause(0, 2000));
+      await actor.pause(0, 2000);
+      await Promise.all([actor.random.chance(0.5) && losePowerSoon(actor, node), bringUp(actor, node)]);
       await untilAllVote(actor);
     }),
   async snapshot(actor) {
