@@ -5,7 +5,13 @@ import { findPrincipal, type SearchedDirectory } from "#sdk/framework/directory/
 import type { DirectorySettings } from "#sdk/framework/directory/settings.ts";
 import { type Directory, EgressError } from "#sdk/logical/egress.ts";
 import { groupsOf, WHOLE_ENTRY } from "./directory-groups.ts";
-import { type BoundUser, bindUser, type Credentials, type FoundUser } from "./directory-user.ts";
+import {
+  type BoundUser,
+  bindUser,
+  type Credentials,
+  type FoundUser,
+  requireFilterMatch,
+} from "./directory-user.ts";
 import type { LoginRules } from "./login-compatibility.ts";
 
 /** `undefined`: name or password is wrong. @throws EgressError "refused" if the entry is not usable */
@@ -20,6 +26,8 @@ export async function authenticateCompatibly(
   const bound = await bindUser(directory, { ...config, enable_samaccountname_login: false }, login, password);
   if (!bound) return undefined;
   const dn = config.upndomain === "" ? bound.bindName : await dnOfPrincipal(directory, config, login);
+  // Those servers ignore the filter here, which admits users that it excludes.
+  if (!bound.entry) await requireFilterMatch(directory, config, dn, login);
   const values = rules.alias === "entry" ? await userattrOf(directory, config, dn) : bound.values;
   const inDn = config.username_as_alias && rules.takesNameFromDn ? nameInDn(config, dn) : undefined;
   const name = inDn ?? login;

@@ -2,9 +2,9 @@
 import { comparable, escapeNameValue, fillFilter, groupNameOf } from "#sdk/framework/directory/names.ts";
 import { bindAccount, findPrincipal, type SearchedDirectory } from "#sdk/framework/directory/server.ts";
 import { DIRECTORY_DEFAULTS } from "#sdk/framework/directory/settings.ts";
-import type { Directory, DirectoryEntry } from "#sdk/logical/egress.ts";
+import { type Directory, type DirectoryEntry, EgressError } from "#sdk/logical/egress.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
-import { groupsOf } from "./directory-groups.ts";
+import { groupsOf, WHOLE_ENTRY } from "./directory-groups.ts";
 
 export interface Credentials {
   /** Normalized. */
@@ -34,6 +34,7 @@ export async function authenticate(
   const [dn = ""] = entry || upndomain === "" ? [bindName] : await findPrincipal(directory, config, bindName);
   // The whole domain can bind, and groups cannot be found without the entry.
   if (dn === "" && userdn !== "") return undefined;
+  if (!entry) await requireFilterMatch(directory, config, dn, username);
   const name = config.username_as_alias ? username : (values[0] ?? bindName);
   const alias = { name, metadata: { name: username } };
   // The directory's spelling of the name is authoritative.
@@ -68,6 +69,36 @@ export async function bindUser(
   if (!isRight || (isSearched && !entry)) return undefined;
   if (hasAccount) await bindAccount(directory, config);
   return { bindName, entry, values: entry?.attributes.get(userattr.toLowerCase()) ?? [] };
+}
+
+/**
+ * Applies `userfilter` to a user who bound without a search.
+ * @param dn "": unknown. @throws EgressError "refused" unless the entry is readable and matches
+ */
+export async function requireFilterMatch(
+  directory: Directory,
+  { userfilter, userattr, upndomain, enable_samaccountname_login }: SearchedDirectory,
+  dn: string,
+  username: string,
+): Promise<void> {
+  // The bind has proven the name, and users may not be allowed to read their entries.
+  if (userfilter === "" || userfilter === DIRECTORY_DEFAULTS.userfilter) return;
+  const filled = (UserAttr: string, Username: string): string => {
+    const text = fillFilter(userfilter, { UserAttr, Username }).trim();
+    return text.startsWith("(") ? text : `(${text})`;
+  };
+  const shortAttribute = enable_samaccountname_login ? "sAMAccountName" : "userPrincipalName";
+  // A filter that names its own attribute, such as sAMAccountName, expects the name without the domain.
+  const filter =
+    upndomain === ""
+      ? filled(userattr, username)
+      : `(|${filled("userPrincipalName", `${username}@${upndomain}`)}${filled(shortAttribute, username)})`;
+  const found = dn === "" ? [] : await directory.search(dn, { ...WHOLE_ENTRY, filter, attributes: ["1.1"] });
+  if (found.length === 0)
+    throw new EgressError(
+      "refused",
+      `${dn || username} does not match userfilter, or cannot read its own entry`,
+    );
 }
 
 /** Finds the single matching entry. */

@@ -50,7 +50,7 @@ function searchDifference(config: VaultRecord, serverVersion: string): string | 
   if (filter)
     return `${filter} has an attribute option, a numeric OID as an attribute name or **; rewrite it`;
   const isSearched = config.discoverdn || (config.binddn && config.bindpass);
-  const used = { userfilter: isSearched, groupfilter: config.groupdn && !config.use_token_groups };
+  const used = { userfilter: true, groupfilter: config.groupdn && !config.use_token_groups };
   for (const [name, isUsed] of Object.entries(used))
     if (isUsed && config[name] && !isWellFormed(config[name]))
       return `${name} is not a well-formed LDAP filter, so Coffer may allow other logins; check its parentheses and escapes`;

@@ -190,6 +190,14 @@ describe("ldap", { skip: slapdMissing() }, () => {
     assert.equal((await login(core, "ann", "bob-pw")).status, 400);
   });
 
+  for (const login_compatibility of ["", "vault-2.0.1"])
+    test(`userfilter applies without a search, with login_compatibility="${login_compatibility}"`, async () => {
+      const userfilter = "(&({{.UserAttr}}={{.Username}})(sn=ann))";
+      const core = await withLdap({ userfilter, login_compatibility });
+      assert.equal((await login(core, "ann", "ann-pw")).status, 200);
+      assert.deepEqual((await login(core, "bob", "bob-pw")).errors, ["invalid credentials"]);
+    });
+
   test("userfilter also restricts logins by sAMAccountName", async () => {
     const userfilter = "(&({{.UserAttr}}={{.Username}})(!(sn=dora)))";
     const core = await withLdap({

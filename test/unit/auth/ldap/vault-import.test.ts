@@ -46,7 +46,7 @@ for (const [stops, serverVersion, settings] of [
   [true, "vault-2.0.1", { groupfilter: "(2.5.4.31={{.UserDN}})" }],
   [false, "vault-2.0.1", { groupfilter: "(member:1.2.840.113556.1.4.1941:={{.UserDN}})" }],
   [true, "vault-2.0.1", { userfilter: "uid={{.Username}}", discoverdn: true }],
-  [false, "vault-2.0.1", { userfilter: "uid={{.Username}}" }],
+  [true, "vault-2.0.1", { userfilter: "uid={{.Username}}" }],
   [false, "vault-2.0.1", { userfilter: "", discoverdn: true }],
   [true, "vault-2.0.1", { groupfilter: "member={{.UserDN}}" }],
   [false, "vault-2.0.1", { groupfilter: "member={{.UserDN}}", groupdn: "" }],
