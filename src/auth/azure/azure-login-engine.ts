@@ -244,5 +244,5 @@ function renewLogin(_azure: AzureLogin, internal: JsonObject, call: ReadCall): A
     readRole(call.storage, roleName) ?? throwInvalid("the role of the login no longer exists, not renewing");
   requireBound(role.bounds, identity);
   if (identity.machine) requirePlace(role.bounds, identity.machine);
-  return grantOf({ role, roleName, identity }, call);
+  return { ...grantOf({ role, roleName, identity }, call), repeatsGroups: true };
 }

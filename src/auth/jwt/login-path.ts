@@ -52,14 +52,14 @@ async function login(
 /** Renews only while the role exists and admits the login's claims, with its current settings. */
 export function renewLogin(_jwt: Jwt, internal: JsonObject, call: ReadCall): AuthGrant {
   const identity = internal as unknown as Identity;
-  if (isProgramLogin(internal)) return renewProgramLogin(internal, call);
+  if (isProgramLogin(internal)) return { ...renewProgramLogin(internal, call), repeatsGroups: true };
   const role =
     readRole(call.storage, identity.role) ??
     throwInvalid("the role of the login no longer exists, not renewing");
   const boundIssuer = readConfig(call.storage)?.boundIssuer ?? "";
   const fault = identity.checked && faultAtRenewal(identity.checked, boundIssuer, role);
   if (fault !== undefined) throwInvalid(`the role no longer admits the login, not renewing: ${fault}`);
-  return grantOf(identity, role, call.request.connection.remoteAddress);
+  return { ...grantOf(identity, role, call.request.connection.remoteAddress), repeatsGroups: true };
 }
 
 /** @throws VaultError invalid_request when no key of the provider has signed the token */

@@ -44,7 +44,7 @@ export interface Entity {
   readonly seenAtMs?: number;
 }
 
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 
 /** Records a login through an alias. Returns the same object within a day, unless the groups change. */
 export function seenAt(

@@ -21,6 +21,7 @@ import type { StateCache } from "../state/state-cache.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import {
+  DAY_MS,
   type Entity,
   entityKey,
   entityRecord,
@@ -230,7 +231,7 @@ export class Identity implements IdentityService {
     const found = currentEntity(records, token.entityId);
     if (!found) return;
     const login = { mountUuid: token.login.mountUuid, nowMs: records.nowMs };
-    const entity = afterLogin(this.#groups.readerFor(records), found, login, reported);
+    const entity = afterRenewal(this.#groups.readerFor(records), found, login, reported);
     if (entity !== found) records.entities.save(found, entity);
   }
 
@@ -312,6 +313,19 @@ function afterLogin(
   { groupAliases: names = [], directoryGroups = names }: ReportedGroups,
 ): Entity {
   return seenAt(inReportedGroups(reader, entity, { mountUuid, names }), mountUuid, directoryGroups, nowMs);
+}
+
+function afterRenewal(
+  reader: GroupReader,
+  entity: Entity,
+  login: { mountUuid: string; nowMs: number },
+  reported: ReportedGroups,
+): Entity {
+  if (!reported.repeatsGroups) return afterLogin(reader, entity, login, reported);
+  const last = entity.aliases.find(({ mountUuid }) => mountUuid === login.mountUuid)?.lastLogin;
+  if (last) return afterLogin(reader, entity, login, { groupAliases: last.groups });
+  // An imported alias does not record its last login, whose result the memberships already are.
+  return login.nowMs - (entity.seenAtMs ?? 0) < DAY_MS ? entity : { ...entity, seenAtMs: login.nowMs };
 }
 
 /**

@@ -74,7 +74,7 @@ export function withIdentityPolicies(own: readonly string[], identity: readonly 
   return [...new Set([...own, ...identity])].sort();
 }
 
-export type ReportedGroups = Pick<AuthGrant, "groupAliases" | "directoryGroups">;
+export type ReportedGroups = Pick<AuthGrant, "groupAliases" | "directoryGroups" | "repeatsGroups">;
 
 export interface LoginIdentity extends Pick<AuthGrant, "alias">, ReportedGroups {
   readonly namespace: string;
@@ -115,7 +115,7 @@ export interface IdentityService {
   logIn(transaction: Transaction, login: LoginIdentity): TokenIdentity | undefined;
   /** `undefined`: the login needs no MFA, or has passed it. */
   missingMfa(transaction: Transaction, login: MfaLogin): MaybePromise<MissingFactor | undefined>;
-  /** Updates the entity's external groups to those that a renewal reported. */
+  /** Updates the entity's external groups to those of the renewal, or else of the last login. */
   renew(transaction: Transaction, token: TokenEntry, reported: ReportedGroups): void;
   /** Policies of the external groups that an auth mount reports by these names, and of their parents. */
   policiesOfGroups(transaction: Transaction, mount: MountEntry, names: readonly string[]): readonly string[];

@@ -119,7 +119,12 @@ class PluginMount {
     try {
       const { result } = await this.#send(this.#internal(request as PluginRequest), TIMEOUT_MS);
       const renewed = result.response?.auth;
-      return renewed && { ...authGrant(String(path), renewed, issuedAtMs), replacesInternal: true };
+      if (!renewed) return undefined;
+      const grant = authGrant(String(path), renewed, issuedAtMs);
+      // Many plugins return the login that they were sent, so only a change proves that they asked again.
+      const sent = ((login.groupAliases ?? []) as { name: string }[]).map(({ name }) => name);
+      const isRepeated = new Set(sent).symmetricDifference(new Set(grant.groupAliases)).size === 0;
+      return { ...grant, replacesInternal: true, ...(isRepeated && { repeatsGroups: true }) };
     } catch (error) {
       throw asVaultError(error);
     }

@@ -35,6 +35,8 @@ export interface AuthGrant {
   groupAliases?: readonly string[];
   /** Those that the directory reported, without the ones that a user's record adds. Absent: all. */
   directoryGroups?: readonly string[];
+  /** On renewal: the groups are those of the token's own login, so a newer login overrides them. */
+  repeatsGroups?: true;
   /** The user's groups are unknown. The login fails with this message if it could avoid a group's `deny`. */
   unknownGroupsError?: string;
 }

@@ -214,3 +214,20 @@ test("a shared identity cannot log in as another machine (CVE-2025-3879)", async
     assert.equal((await login(core, { jwt, ...place })).status, status, JSON.stringify(claims));
   }
 });
+
+test("a renewal does not restore a group that a newer login lacks", async () => {
+  const mounts = [
+    { path: "auth/azure/", type: "azure" },
+    { path: "identity/", type: "identity" },
+  ];
+  const core = await configured({ mounts });
+  await core.post("auth/azure/role/web", { bound_service_principal_ids: "ann" });
+  const { id } = (await core.post("identity/group", { type: "external", policies: "admin" })).data;
+  const mount_accessor = core.thread.mounts.at("root", "auth/azure/")?.accessor;
+  await core.post("identity/group-alias", { name: "admins", canonical_id: id, mount_accessor });
+  const old = await login(core, { jwt: await tenant.tokenOf("ann", { groups: ["admins"] }) });
+  assert.deepEqual(old.auth.policies, ["admin", "default"]);
+  await login(core, { jwt: await tenant.tokenOf("ann", { groups: [] }) });
+  const { auth } = await core.post("auth/token/renew", { token: old.auth.client_token });
+  assert.deepEqual(auth.policies, ["default"]);
+});

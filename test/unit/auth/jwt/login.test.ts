@@ -349,3 +349,21 @@ test("of several providers any may sign, and one that is away stands in nobody's
     server.close();
   }
 });
+
+test("a renewal applies the groups of the last login, also to a group that is newer", async () => {
+  const core = await withRole(
+    { groups_claim: "groups" },
+    { mounts: [...mounts, { path: "identity/", type: "identity" }] },
+  );
+  const mount_accessor = core.thread.mounts.at("root", `${MOUNT}/`)?.accessor;
+  const addGroup = async (name: string) => {
+    const { id } = (await core.post("identity/group", { type: "external", policies: name })).data;
+    demand(await core.post("identity/group-alias", { name, canonical_id: id, mount_accessor }));
+  };
+  await addGroup("admins");
+  const old = await login(core, await tokenOf(core, { groups: ["admins"] }));
+  demand(await login(core, await tokenOf(core, { groups: ["interns"] })));
+  await addGroup("interns");
+  const { auth } = await core.post("auth/token/renew", { token: old.auth.client_token });
+  assert.deepEqual(auth.identity_policies, ["interns"]);
+});
