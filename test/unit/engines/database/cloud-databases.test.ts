@@ -120,7 +120,10 @@ test("Snowflake: statements in the name of a user, who signs with his key", asyn
     statements.push(statement);
     if (statement.startsWith("GRUNT"))
       return [422, { code: "001003", message: "SQL compilation error: new-pw" }];
-    return [200, { code: "090001", data: [["V_ANN", "…"]] }];
+    return [
+      200,
+      { code: "090001", data: statements.includes("DROP USER IF EXISTS v_ann") ? [] : [["V_ANN", "…"]] },
+    ];
   };
   const details = {
     connection_url: "org-acme.snowflakecomputing.com/app?warehouse=small",
@@ -141,8 +144,11 @@ test("Snowflake: statements in the name of a user, who signs with his key", asyn
     "GRANT ROLE r TO USER v_ann",
     "SHOW USERS LIKE 'v_ann'",
     "ALTER USER v_ann SET RSA_PUBLIC_KEY = 'QUJDREVG'",
+    "SHOW USERS LIKE 'v_ann'",
     "ALTER USER v_ann SET DAYS_TO_EXPIRY = 1",
+    "SHOW USERS LIKE 'v_ann'",
     "DROP USER IF EXISTS v_ann",
+    "SHOW USERS LIKE 'v_ann'",
   ]);
   const cutShort = account("v_bob", "CREATE USER {{name}}; GRUNT '{{password}}'");
   await assert.rejects(session.create(cutShort, 9000), (error: RejectedCallError) => {
@@ -154,6 +160,54 @@ test("Snowflake: statements in the name of a user, who signs with his key", asyn
     return true;
   });
   assert.equal(statements.at(-1), "DROP USER IF EXISTS v_bob");
+});
+
+const SNOWFLAKE = {
+  connection_url: "org-acme.snowflakecomputing.com/app",
+  username: "keeper",
+  private_key: String(
+    generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ type: "pkcs8", format: "pem" }),
+  ),
+};
+
+/** @param users whether each is enabled, by its stored name */
+function snowflakeWith(users: Map<string, boolean>): Promise<Session> {
+  return open("snowflake", SNOWFLAKE, ({ text }) => {
+    const { statement } = JSON.parse(text);
+    const [, verb, quoted, plain = ""] = /^(\w+) USER (?:IF EXISTS )?(?:"(\w+)"|(\w+))/.exec(statement) ?? [];
+    const name = quoted ?? plain.toUpperCase();
+    if (verb === "ALTER" && !users.has(name)) return [422, { message: "User does not exist" }];
+    if (statement.endsWith("DISABLED = TRUE")) users.set(name, false);
+    if (verb === "DROP") users.delete(name);
+    return [200, { data: Array.from(users.keys(), (one) => [one]) }];
+  });
+}
+
+test("Snowflake: a user with a quoted name is renewed, locked and dropped", async () => {
+  const users = new Map([["v_ann", true]]);
+  const session = await snowflakeWith(users);
+  await session.extend({ username: "v_ann", statements: [], untilWallMs: Date.now() }, 9000);
+  await session.lock?.("v_ann", {});
+  assert.deepEqual([...users], [["v_ann", false]]);
+  await session.drop("v_ann", [], 9000);
+  assert.equal(users.size, 0);
+});
+
+test("Snowflake: of two users whose names differ by case, the role's own is dropped", async () => {
+  for (const [name, left] of [
+    ['"{{name}}"', "V_ANN"],
+    ["{{name}}", "v_ann"],
+  ]) {
+    const users = new Map(Object.entries({ v_ann: true, V_ANN: true }));
+    const origin = { creation: [`CREATE USER ${name}`], revocation: [], isRandom: false, staysUsable: false };
+    await (await snowflakeWith(users)).drop("v_ann", [], 9000, origin);
+    assert.deepEqual([...users.keys()], [left]);
+  }
+});
+
+test("Snowflake: a role's drop that misses the user fails", async () => {
+  const session = await snowflakeWith(new Map([["v_ann", true]]));
+  await assert.rejects(session.drop("v_ann", ["DROP USER IF EXISTS {{name}}"], 9000), /"v_ann" still exists/);
 });
 
 test("ElastiCache: passwords of users that exist already, and no others", async () => {

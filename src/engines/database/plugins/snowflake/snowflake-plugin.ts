@@ -11,9 +11,11 @@ import { EgressError } from "#sdk/logical/egress.ts";
 import type { StatementValues } from "../../statements/fill-statement.ts";
 import { SNOWFLAKE } from "../../statements/sql-syntaxes.ts";
 import {
+  type AccountOrigin,
   type CredentialValues,
   type DatabasePlugin,
   decodedPart,
+  type Extension,
   type Line,
   type NewAccount,
   textIn,
@@ -86,6 +88,17 @@ const DAY_MS = 86_400_000;
 /** "Object 'X' already exists." */
 const EXISTS = /already exists/;
 
+const QUOTED_NAME = /"\{\{(?:user)?name\}\}"/;
+const DROPS_USER = /(?:^|;)\s*DROP\s+USER\s+(?:IF\s+EXISTS\s+)?"?\{\{(?:user)?name\}\}"?\s*(?:;|$)/i;
+
+function quotesName(statements: readonly string[]): boolean {
+  return statements.some((statement) => QUOTED_NAME.test(statement));
+}
+
+function withName(usual: readonly string[], isQuoted: boolean): readonly string[] {
+  return isQuoted ? usual.map((statement) => statement.replace("{{name}}", '"{{name}}"')) : usual;
+}
+
 interface ServerResponse {
   readonly data?: readonly (readonly (string | null)[])[];
 }
@@ -117,8 +130,10 @@ class SnowflakeSession extends StatementSession {
   }
 
   override async create(account: NewAccount): Promise<void> {
+    const { statements, rollbackStatements: own } = account;
+    const rollbackStatements = own.length > 0 ? own : withName(USUAL.drop, quotesName(statements));
     try {
-      await super.create(account);
+      await super.create({ ...account, rollbackStatements });
     } catch (error) {
       const isTaken =
         error instanceof RejectedCallError && error.rejection === "refused" && EXISTS.test(error.message);
@@ -126,11 +141,53 @@ class SnowflakeSession extends StatementSession {
     }
   }
 
-  /** Unquoted names are stored in uppercase. An underscore is a wildcard, so other users may match too. */
   async exists(username: string): Promise<boolean> {
+    return (await this.#spellingsOf(username)).length > 0;
+  }
+
+  override async lock(username: string, origin?: AccountOrigin): Promise<boolean> {
+    const statements = withName(USUAL.lock, await this.#isQuoted(username, origin));
+    await this.run("revocation_statements", statements, this.valuesOf(username));
+    return true;
+  }
+
+  /** `IF EXISTS` also succeeds if it names the user in the wrong case. */
+  override async drop(
+    username: string,
+    own: readonly string[],
+    _timeMs?: number,
+    origin?: AccountOrigin,
+  ): Promise<undefined> {
+    const isQuoted = await this.#isQuoted(username, origin);
+    const statements = own.length > 0 ? own : withName(USUAL.drop, isQuoted);
+    await super.drop(username, statements);
+    if (!statements.some((statement) => DROPS_USER.test(statement))) return;
+    const stored = isQuoted ? username : username.toUpperCase();
+    if (!(await this.#spellingsOf(username)).includes(stored)) return;
+    throw new RejectedCallError(
+      "refused",
+      `revocation_statements: the user "${stored}" still exists: quote {{name}} as the creation_statements do`,
+    );
+  }
+
+  override async extend(extension: Extension): Promise<void> {
+    const { username, statements: own } = extension;
+    const statements = own.length > 0 ? own : withName(USUAL.extend, await this.#isQuoted(username));
+    await super.extend({ ...extension, statements });
+  }
+
+  /** The role may have changed since the user was created, so it decides only if the list does not. */
+  async #isQuoted(username: string, origin?: AccountOrigin): Promise<boolean> {
+    const [only, other] = await this.#spellingsOf(username);
+    return only === undefined || other !== undefined ? quotesName(origin?.creation ?? []) : only === username;
+  }
+
+  /** A quoted name keeps its case, and others are stored in uppercase. `LIKE` also matches other names. */
+  async #spellingsOf(username: string): Promise<string[]> {
     const pattern = username.replace(/['\\]/g, (sign) => sign + sign);
     const { data = [] } = await this.#execute("username", `SHOW USERS LIKE '${pattern}'`);
-    return data.some(([name]) => name?.toUpperCase() === username.toUpperCase());
+    const spellings = [...new Set([username, username.toUpperCase()])];
+    return spellings.filter((spelling) => data.some(([name]) => name === spelling));
   }
 
   /** Snowflake counts in days, at least one. */
