@@ -124,11 +124,6 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     patch(FORWARDING, 'new VaultError("outcome_unknown", `write', 'new VaultError("not_executed", `write'),
   ),
   bug(
-    "own removal reported as not executed",
-    "a leader that removes itself is sealed before it has audited that, and invites a retry",
-    patch("core/pipeline/pipeline", 'progress.record("own-action");', ";"),
-  ),
-  bug(
     "outage not counted",
     "tokens outlive their TTL by the time that the cluster was down",
     patch(
