@@ -1,6 +1,9 @@
 // Chooses among the passwords that the Bind DN may have. Directories lock an account after a few rejected
 // binds in a row, so simultaneous requests must not each try a wrong password.
 
+/** Longer than a directory takes to answer. A bind on a dead connection must not hold up the others. */
+const MAX_TRIAL_MS = 2000;
+
 /** One for each mount and thread. */
 export class BindOrder {
   #passwords: readonly string[] = [];
@@ -19,10 +22,15 @@ export class BindOrder {
     if (passwords.length === 1) return this.#tryEach(passwords, bind);
     if (this.#trial) return this.#trial.then(() => this.#tryEach(passwords, bind));
     const found = this.#tryEach(passwords, bind);
+    const { promise, resolve } = Promise.withResolvers<void>();
     const end = (): void => {
-      this.#trial = undefined;
+      clearTimeout(timer);
+      if (this.#trial === promise) this.#trial = undefined;
+      resolve();
     };
-    this.#trial = found.then(end, end);
+    const timer = setTimeout(end, MAX_TRIAL_MS);
+    this.#trial = promise;
+    found.then(end, end);
     return found;
   }
 

@@ -24,3 +24,13 @@ test("a new password is preferred to an old one that still works", async () => {
   await rejectedIn(order, ["old"], ["old"]);
   assert.deepEqual(await rejectedIn(order, ["new", "old"], ["new", "old"]), []);
 });
+
+test("a bind without an answer does not hold up the others", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const order = new BindOrder();
+  const passwords = ["new", "old"];
+  void order.find(passwords, () => new Promise(() => {}));
+  const waiting = order.find(passwords, async () => true);
+  t.mock.timers.tick(2000);
+  assert.equal(await waiting, "new");
+});
