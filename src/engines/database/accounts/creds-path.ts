@@ -18,11 +18,12 @@ import {
 import type { DatabaseMount } from "../database-mount.ts";
 import { pluginOf } from "../plugins/all.ts";
 import { storedRoles } from "../roles/role.ts";
+import { syntaxOf } from "../statements/sql-syntaxes.ts";
 import { statementsOf } from "../statements/statement-list.ts";
 import { type AccountPlan, account, createUnnamed } from "./account.ts";
 import { accountName } from "./account-name.ts";
 import type { AccountFacts } from "./revocation.ts";
-import { usesPassword } from "./statement-intent.ts";
+import { needsNewAccount, usesPassword } from "./statement-intent.ts";
 
 /** Allows for clock skew. */
 const SPARE_MS = 5000;
@@ -105,14 +106,16 @@ async function prepare(
   const { type, config } = role.credential;
   const password =
     type === "password" ? makePassword(config.password_policy || connection.passwordPolicy) : "";
-  const scopes = pluginOf(connection.plugin).scopesOf?.(statementsOf(role.creation));
+  const creation = statementsOf(role.creation);
+  const scopes = pluginOf(connection.plugin).scopesOf?.(creation);
   const internal: AccountFacts = {
     username,
     connection: role.connection,
     role: name,
     isRandom,
     revocation: role.revocation,
-    setsPassword: usesPassword(role.creation),
+    setsPassword: usesPassword(creation),
+    isNew: needsNewAccount(creation, syntaxOf(connection.plugin)),
     ...(role.locking !== "" && { locking: role.locking }),
     ...(scopes && { scopes }),
   };

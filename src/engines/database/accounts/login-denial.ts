@@ -14,18 +14,22 @@ export interface RevokedAccount extends RoleStatements {
   readonly isRandom: boolean;
   /** False: the password belongs to the account's owner. */
   readonly setsPassword: boolean;
+  /** See `needsNewAccount`. No later lease can use such an account. */
+  readonly isNew: boolean;
   /** The role's `lock_on_revocation`. */
   readonly locking: string;
 }
 
 /**
- * An account is locked if no later lease can use it: its statements end the login, or its name is random.
+ * An account is locked if no later lease can use it: its statements end the login, its name is random, or
+ * each lease has to create it.
  * @returns undefined if only the statements may change the account
  */
 export function denialOf(account: RevokedAccount): LoginDenial | undefined {
-  const { username, isRandom, setsPassword, locking } = account;
+  const { username, isRandom, setsPassword, isNew, locking } = account;
   if (locking === "never") return undefined;
   if (locking === "always" || endsLogin(account)) return { by: "lock", when: "first" };
+  if (!isRandom && isNew) return { by: "lock", when: "after a failure" };
   if (!isRandom) return setsPassword ? { by: "password removal", when: "after a failure" } : undefined;
   // For compatibility, REVOKE ALL ends the login only of a name in the default format.
   const isKept = isGeneratedName(username) ? keepsLogin(account) : onlyChangesPrivileges(account);

@@ -14,7 +14,7 @@ import { STANDARD_SQL, syntaxOf } from "../statements/sql-syntaxes.ts";
 import { statementsOf } from "../statements/statement-list.ts";
 import { isDefaultName } from "./account-name.ts";
 import { denialOf, type LoginDenial, type RevokedAccount } from "./login-denial.ts";
-import { isAccount, type RoleStatements, usesPassword } from "./statement-intent.ts";
+import { isAccount, needsNewAccount, type RoleStatements, usesPassword } from "./statement-intent.ts";
 
 /** Stored with the lease. */
 export interface AccountFacts extends JsonObject {
@@ -25,6 +25,8 @@ export interface AccountFacts extends JsonObject {
   readonly isRandom?: boolean;
   /** Whether the creation statements used the password. The same leases lack it. */
   readonly setsPassword?: boolean;
+  /** See `needsNewAccount`. The same leases lack it. */
+  readonly isNew?: boolean;
   /** Fallbacks if the role is deleted. */
   readonly revocation: readonly string[];
   readonly locking?: string;
@@ -116,11 +118,13 @@ function originOf({ scopes, isRandom }: AccountFacts, account: RevokedAccount): 
 function revokedAccount(facts: AccountFacts, call: ExternalCall): RevokedAccount {
   const { username } = facts;
   const role = roleOf(facts, call);
+  const statements = statementsFor(facts, call);
   return {
-    ...statementsFor(facts, call),
+    ...statements,
     username,
     isRandom: facts.isRandom ?? isDefaultName(username, facts.role),
-    setsPassword: facts.setsPassword ?? (!role || usesPassword(role.creation)),
+    setsPassword: facts.setsPassword ?? (!role || usesPassword(statements.creation)),
+    isNew: facts.isNew ?? needsNewAccount(statements.creation, statements.syntax),
     locking: (role ?? facts).locking ?? "",
   };
 }

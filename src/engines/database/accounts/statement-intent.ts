@@ -1,5 +1,6 @@
 // Reads from a role's statements what its credentials are, and what a revocation is meant to leave.
 import { VaultError } from "#lib/base/vault-error.ts";
+import { POSTGRESQL } from "../statements/sql-syntaxes.ts";
 import { closingOf, piecesOf, type SqlPiece, type SqlSyntax } from "../statements/sql-text.ts";
 
 export interface RoleStatements {
@@ -11,8 +12,11 @@ export interface RoleStatements {
 const NAME = /\{\{(?:user)?name\}\}/;
 const ACCOUNT_STATEMENT =
   /\b(?:CREATE|DROP)\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+(?:NOT\s+)?EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}(?:["'`\]\s;]|$)/i;
-const DROPS = /\bDROP\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}(?!\w)/i;
-const LOCKS = /\{\{(?:user)?name\}\}(?!\w)[^;]{0,80}\b(?:NOLOGIN|ACCOUNT\s+LOCK|DISABLE)\b/i;
+const DROPS = /\bDROP\s+(?:USER|ROLE|LOGIN)\s+(?:IF\s+EXISTS\s+)?["'`[]?\{\{(?:user)?name\}\}(?![\w.-])/i;
+const LOCKS = /\{\{(?:user)?name\}\}(?![\w.-])[^;]{0,80}\b(?:NOLOGIN|ACCOUNT\s+LOCK)\b/i;
+/** Outside of ALTER, the word may be data, as in a row of a log table. */
+const DISABLES = /\bALTER\b[^;]{0,80}\{\{(?:user)?name\}\}(?![\w.-])[^;]{0,80}\bDISABLE\b/i;
+const CREATES = /(?:^|;)\s*CREATE\s+(?:USER|ROLE)\s+"?\{\{(?:user)?name\}\}(?:["\s;]|$)/i;
 /** Changes an account's privileges or records its name. */
 const CHANGES_PRIVILEGES = /^\s*(?:GRANT|REVOKE|REASSIGN|COMMENT|INSERT|UPDATE)\b/i;
 const REVOKES_ALL = /^\s*REVOKE\s+(?:IF\s+EXISTS\s+)?(?:\w+\s*,\s*)*(?:ALL|CONNECT)\b/i;
@@ -43,10 +47,18 @@ export function usesPassword(creation: readonly string[]): boolean {
   return creation.some((statement) => statement.includes("{{password}}"));
 }
 
+/** Whether PostgreSQL statements fail if the account exists. A block may create it only if needed. */
+export function needsNewAccount(creation: readonly string[], syntax: SqlSyntax | undefined): boolean {
+  return (
+    syntax === POSTGRESQL &&
+    creation.some((one) => CREATES.test(bare(one, syntax).replace(/\$\$.*\$\$/s, "")))
+  );
+}
+
 /** Whether the statements visibly drop or lock the account. */
 export function endsLogin({ revocation, syntax }: RoleStatements): boolean {
   const text = revocation.map((statement) => bare(statement, syntax)).join(";");
-  return revocation.length === 0 || DROPS.test(text) || LOCKS.test(text);
+  return revocation.length === 0 || [DROPS, LOCKS, DISABLES].some((pattern) => pattern.test(text));
 }
 
 /** Removes comments, and the semicolons in quotes. Other quoted text stays, since it may be dynamic SQL. */

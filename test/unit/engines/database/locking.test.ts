@@ -37,6 +37,19 @@ function testLocks(server: () => Server, permanent: Statements): void {
       });
     });
 
+  for (const [name, statement] of [
+    ["logged", "INSERT INTO shop.events VALUES ('{{name}}', 'disable')"],
+    ["helped", 'DROP USER IF EXISTS "{{name}}-helper"'],
+  ] as const)
+    test(`the second lease of a permanent account works after ${statement}`, async () => {
+      await server().query("CREATE TABLE IF NOT EXISTS shop.events (account text, event text)");
+      const role = { ...permanent, revocation_statements: statement };
+      await withLease(named(server(), name), { role }, async ({ core, revoke }) => {
+        assert.equal(await revoke(), "revoked");
+        assert.ok(await logsIn(server(), (await core.get("database/creds/app")).data));
+      });
+    });
+
   test("a permanent account works again after its statements have failed", async () => {
     const role = { ...permanent, revocation_statements: FAILING };
     await withLease(named(server(), "v_failing_readonly"), { role }, async ({ core, revoke }) => {
@@ -97,6 +110,24 @@ describe("locks in PostgreSQL", { skip: postgresqlMissing() }, () => {
       assert.equal(await logsIn(server, login), false);
       await server.query("ALTER ROLE kept PASSWORD 'later'");
       assert.ok(await logsIn(server, { username: "kept", password: "later" }));
+    });
+  });
+
+  test("a permanent account loses its password if its statements are in base64", async () => {
+    const role = { creation_statements: btoa(permanent.creation_statements), revocation_statements: FAILING };
+    await withLease(named(server, "encoded"), { role }, async ({ login, revoke }) => {
+      assert.match(await revoke(), /the account's password is removed$/);
+      assert.equal(await logsIn(server, login), false);
+    });
+  });
+
+  test("an account that each lease has to create is locked after a failure, also without a password", async () => {
+    const role = { creation_statements: 'CREATE ROLE "{{name}}" LOGIN', revocation_statements: FAILING };
+    await withLease(named(server, "created"), { role }, async ({ core, revoke }) => {
+      await server.query("ALTER ROLE created PASSWORD 'own'");
+      await core.delete("database/roles/app");
+      assert.match(await revoke(), /the account is locked$/);
+      assert.equal(await logsIn(server, { username: "created", password: "own" }), false);
     });
   });
 
