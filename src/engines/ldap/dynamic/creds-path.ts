@@ -131,14 +131,24 @@ async function prepare(
 
 /** Uses the role's current LDIF, unless the role now creates its accounts elsewhere. */
 async function deletionOf(facts: LeasedAccount, role: RoleRecord | undefined): Promise<DirectoryChange[]> {
-  const before = await changesOf("deletion_ldif", facts.deletion, facts);
-  if (!role || role.deletion === facts.deletion) return before;
+  if (!role || role.deletion === facts.deletion) return ownDeletionOf(facts);
   const now = await changesOf("deletion_ldif", role.deletion, facts);
   const named = new Set(now.map(({ name }) => comparableDn(name)));
   const isNamed = (name: string) => named.has(comparableDn(name));
-  const isForIt =
-    facts.entries.length > 0 ? facts.entries.some(isNamed) : before.every(({ name }) => isNamed(name));
-  return isForIt ? now : before;
+  if (facts.entries.length > 0) return facts.entries.some(isNamed) ? now : ownDeletionOf(facts);
+  const before = await ownDeletionOf(facts).catch(() => []);
+  return before.every(({ name }) => isNamed(name)) ? now : before;
+}
+
+/** An imported lease may have LDIF that only the old server accepts. */
+async function ownDeletionOf(facts: LeasedAccount): Promise<DirectoryChange[]> {
+  try {
+    return await changesOf("deletion_ldif", facts.deletion, facts);
+  } catch (error) {
+    if (!(error instanceof VaultError)) throw error;
+    const advice = `write the role ${JSON.stringify(facts.role)} with a deletion_ldif for this account`;
+    throw new RejectedCallError("refused", `${error.message}; ${advice}`, { cause: error });
+  }
 }
 
 async function make(directory: Directory, change: DirectoryChange): Promise<void> {

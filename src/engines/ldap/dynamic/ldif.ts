@@ -41,7 +41,7 @@ function unfolded(text: string): { at: number; line: string }[] {
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     const last = lines.at(-1);
     if (line.startsWith(" ") && last && last.line !== "") last.line += line.slice(1);
-    else lines.push({ at: index + 1, line });
+    else lines.push({ at: index + 1, line: line.replace(/^ +/, "") });
   }
   return lines;
 }
@@ -56,7 +56,8 @@ function lineOf(at: number, line: string): Line {
 }
 
 function changeIn(record: readonly (Line | Separator)[]): DirectoryChange {
-  const [first, ...rest] = record;
+  const [first, ...others] = record;
+  const rest = withoutControls(others);
   if (first?.name.toLowerCase() !== "dn" || !first.value)
     throw new LdifError(`line ${first?.at}: missing 'dn:'`);
   const name = textOf(first.at, first.value);
@@ -64,10 +65,21 @@ function changeIn(record: readonly (Line | Separator)[]): DirectoryChange {
   const isTyped = second?.name.toLowerCase() === "changetype" && second.value !== undefined;
   const kind = isTyped ? textOf(second.at, second.value).toLowerCase() : "add";
   const lines = isTyped ? rest.slice(1) : rest;
-  if (kind === "delete" && lines.length === 0) return { kind, name };
+  if (kind === "delete") {
+    // Its author may have meant to delete only this value.
+    const extra = lines.find(({ value }) => value);
+    if (extra) throw new LdifError(`line ${extra.at}: expected an empty line after "changetype: delete"`);
+    return { kind, name };
+  }
   if (kind === "add") return { kind, name, attributes: attributesIn(lines) };
   if (kind === "modify") return { kind, name, steps: stepsIn(lines) };
   throw new LdifError(`line ${second?.at}: expected the changetype add, modify or delete`);
+}
+
+/** Controls precede the change type. Vault does not send them either. */
+function withoutControls(lines: readonly (Line | Separator)[]): readonly (Line | Separator)[] {
+  const at = lines.findIndex(({ name }) => name.toLowerCase() !== "control");
+  return lines[at]?.name.toLowerCase() === "changetype" ? lines.slice(at) : lines;
 }
 
 /** Decodes a value that is a name. */

@@ -74,3 +74,16 @@ test("an invalid entry is rejected with its line, and without its value", () => 
     assert.throws(() => parseLdif(ldif), new LdifError(message), ldif);
   }
 });
+
+test("a deletion may be written in the forms that Vault accepts", () => {
+  for (const ldif of [
+    "dn: cn=a\nchangetype: delete\n-\n",
+    "\n dn: cn=a\nchangetype: delete",
+    "dn: cn=a\ncontrol: 1.2.840.113556.1.4.805 true\nchangetype: delete",
+  ])
+    assert.deepEqual(read(ldif), [{ kind: "delete", name: "cn=a" }]);
+});
+
+test("a deletion with a value is rejected, since it would delete the whole entry", () => {
+  assert.throws(() => parseLdif("dn: cn=a\nchangetype: delete\nmember: b"), /line 3: expected an empty line/);
+});
