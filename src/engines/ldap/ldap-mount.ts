@@ -10,11 +10,11 @@ import {
 } from "#sdk/framework/directory/bind-password.ts";
 import { comparable, comparableDn, fillFilter } from "#sdk/framework/directory/names.ts";
 import { type PasswordSchema, withinTime } from "#sdk/framework/directory/password.ts";
-import { bindAccount, withSomeServer } from "#sdk/framework/directory/server.ts";
+import { bindAccount, UnusableAccount, withSomeServer } from "#sdk/framework/directory/server.ts";
 import type { DirectorySettings } from "#sdk/framework/directory/settings.ts";
 import type { listFields } from "#sdk/framework/list-names.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
-import type { Directory, DirectoryEntry, Egress } from "#sdk/logical/egress.ts";
+import { type Directory, type DirectoryEntry, type Egress, EgressError } from "#sdk/logical/egress.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
@@ -80,6 +80,9 @@ export class LdapMount {
       withSomeServer(this.egress, settings, async (directory) => {
         await bindAccount(directory, settings);
         return await work(directory, config);
+      }).catch((error: unknown) => {
+        // No change was sent. A rejection would count against a lease, which is not at fault.
+        throw error instanceof UnusableAccount ? new EgressError("unreachable", error.message) : error;
       }),
     );
   }

@@ -12,7 +12,7 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { nextRotationMs, type RotationSchedule } from "../rotation-schedule.ts";
 import type { BindOrder } from "./bind-order.ts";
 import { changeBindPassword, type PasswordSchema, withinTime } from "./password.ts";
-import { type SearchedDirectory, withSomeServer } from "./server.ts";
+import { bindWith, type SearchedDirectory, withSomeServer } from "./server.ts";
 import { type DirectorySettings, serversOf } from "./settings.ts";
 
 const BIND = "bind";
@@ -56,7 +56,7 @@ export function bindCredential<M extends DirectoryMount>(readConfig: ReadConfig)
         const isIn = await withSomeServer(
           egress,
           withinTime({ ...directory, url }, remainingMs()),
-          (server) => server.bind(directory.binddn, textOf(password)),
+          (server) => bindWith(server, directory, textOf(password)),
         );
         return isIn ? "accepted" : "rejected";
       },

@@ -2,7 +2,7 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import type { LoginOutcome } from "#sdk/logical/effects/credential-kind.ts";
 import { type Directory, type Egress, EgressError } from "#sdk/logical/egress.ts";
-import { findPrincipal, withSomeServer } from "./server.ts";
+import { bindWith, findPrincipal, isRejection, principalOf, withSomeServer } from "./server.ts";
 import { DIRECTORY_DEFAULTS, type DirectorySettings } from "./settings.ts";
 
 interface PasswordChange {
@@ -29,17 +29,42 @@ export function changeBindPassword(
 ): Promise<LoginOutcome> {
   const settings = withinTime({ ...config, url: config.rotation_url || config.url }, timeMs);
   return withSomeServer(egress, settings, async (directory) => {
-    const inForce = await firstAccepted(directory, config.binddn, passwords);
+    const inForce = await firstAccepted(directory, config, passwords);
     if (inForce === undefined) throw new EgressError("refused", "the directory rejected binddn and bindpass");
     if (inForce === next) return "accepted";
-    await setPassword(directory, await nameOfAccount(directory, config), next, config);
-    return bindAfterChange(directory, config.binddn, next);
+    const name = await nameOfAccount(directory, config);
+    await setPassword(directory, name, next, config).catch((error: unknown) => {
+      if (config.schema !== "ad" || !isRejection(error)) throw error;
+      return changeOwnPassword(directory, name, { inForce, next }, error);
+    });
+    return outcomeOf(bindWith(directory, config, next));
   });
+}
+
+/** An ordinary Active Directory account may not reset its password, but may change it with the old one. */
+async function changeOwnPassword(
+  directory: Directory,
+  name: string,
+  { inForce, next }: { readonly inForce: string; readonly next: string },
+  ofReset: EgressError,
+): Promise<void> {
+  const step = (operation: "delete" | "add", password: string) =>
+    ({ operation, attribute: "unicodePwd", values: [Buffer.from(`"${password}"`, "utf16le")] }) as const;
+  const steps = [step("delete", inForce), step("add", next)];
+  const outcome = await directory.change({ kind: "modify", name, steps }).catch((error: unknown) => {
+    if (!isRejection(error)) throw error;
+    throw new EgressError("refused", `${ofReset.message}; with the old password: ${error.message}`);
+  });
+  if (outcome !== "done") throw ofReset;
 }
 
 /** Uses the connection of the change, since another may lead to a replica. Never rejects. */
 export function bindAfterChange(directory: Directory, name: string, password: string): Promise<LoginOutcome> {
-  return directory.bind(name, password).then(
+  return outcomeOf(directory.bind(name, password));
+}
+
+function outcomeOf(bind: Promise<boolean>): Promise<LoginOutcome> {
+  return bind.then(
     (isIn) => (isIn ? "accepted" : "rejected"),
     () => "failed",
   );
@@ -77,10 +102,10 @@ export async function setPassword(
 /** Binds with each password until one is accepted. */
 async function firstAccepted(
   directory: Directory,
-  name: string,
+  config: DirectorySettings,
   passwords: readonly string[],
 ): Promise<string | undefined> {
-  for (const password of passwords) if (await directory.bind(name, password)) return password;
+  for (const password of passwords) if (await bindWith(directory, config, password)) return password;
   return undefined;
 }
 
@@ -88,7 +113,7 @@ async function firstAccepted(
 async function nameOfAccount(directory: Directory, config: DirectorySettings): Promise<string> {
   const { binddn, userdn } = config;
   if (binddn.includes("=")) return binddn;
-  const [found = ""] = await findPrincipal(directory, config, binddn);
+  const [found = ""] = await findPrincipal(directory, config, principalOf(config) ?? binddn);
   if (found !== "") return found;
   throw new EgressError(
     "refused",

@@ -54,24 +54,41 @@ function timerMs(seconds: number): number {
   return Math.min(seconds * 1000, MAX_TIMER_MS);
 }
 
-export async function bindAccount(
+/** The `name@domain` of a Bind DN that is only an account's name. */
+export function principalOf({ binddn, upndomain }: DirectorySettings): string | undefined {
+  return upndomain !== "" && /^[^=@\\]+$/.test(binddn) ? `${binddn}@${upndomain}` : undefined;
+}
+
+/** Some servers accept a short name as it is, and `upndomain` may be that of the users only. */
+export async function bindWith(
   directory: Directory,
-  { binddn, bindPasswords, bindOrder, onOtherPassword }: SearchedDirectory,
-): Promise<void> {
+  config: DirectorySettings,
+  password: string,
+): Promise<boolean> {
+  if (await directory.bind(config.binddn, password)) return true;
+  const principal = principalOf(config);
+  return principal !== undefined && directory.bind(principal, password);
+}
+
+/** @throws UnusableAccount */
+export async function bindAccount(directory: Directory, config: SearchedDirectory): Promise<void> {
+  const { bindPasswords, bindOrder, onOtherPassword } = config;
   const accepted = await bindOrder
-    .find(bindPasswords, (password) => directory.bind(binddn, password))
+    .find(bindPasswords, (password) => bindWith(directory, config, password))
     .catch((error: unknown) => {
-      throw isRejection(error) ? unusableAccount(error.message) : error;
+      throw isRejection(error) ? new UnusableAccount(error.message) : error;
     });
-  if (accepted === undefined) throw unusableAccount("wrong name or password");
+  if (accepted === undefined) throw new UnusableAccount("wrong name or password");
   if (accepted !== bindPasswords[0]) onOtherPassword?.(accepted);
 }
 
-function unusableAccount(reason: string): EgressError {
-  return new EgressError("unusable answer", `the directory rejected binddn and bindpass: ${reason}`);
+export class UnusableAccount extends EgressError {
+  constructor(reason: string) {
+    super("unusable answer", `the directory rejected binddn and bindpass: ${reason}`);
+  }
 }
 
-function isRejection(error: unknown): error is EgressError {
+export function isRejection(error: unknown): error is EgressError {
   return error instanceof EgressError && error.failure === "refused";
 }
 
