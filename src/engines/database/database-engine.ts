@@ -13,6 +13,7 @@ import { readConnection, storeConnection, widthOf } from "./config/connection-re
 import { maintenancePaths, rootCredential } from "./config/maintenance-paths.ts";
 import { DatabaseMount } from "./database-mount.ts";
 import { PLUGIN_NAMES } from "./plugins/all.ts";
+import { optionName, shownOption, unknownOptions } from "./plugins/mongodb/url-options.ts";
 import { withVerification } from "./plugins/mssql/server-address.ts";
 import { withRequiredTls } from "./plugins/postgresql/server-address.ts";
 import { type StatementRules, statementFault, withCommentsSplit } from "./roles/imported-statements.ts";
@@ -67,7 +68,8 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
     ...Object.fromEntries(details),
     ...(url !== "" && { connection_url: withVerification(url) }),
     ...(plugin === "postgresql-database-plugin" && postgresqlUrl(record.connection_details ?? {})),
-    ...(plugin === "mongodb-database-plugin" && mongodbUrl(record.connection_details ?? {})),
+    ...(plugin === "mongodb-database-plugin" &&
+      (await mongodbUrl(mount, name, record.connection_details ?? {}))),
     ...(/^mysql-/.test(plugin) && !isProgram && mysqlVerification(record.connection_details ?? {})),
     plugin_name: plugin,
     ...(isProgram && { plugin_version: record.plugin_version ?? "" }),
@@ -89,14 +91,21 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
 }
 
 /** Removes the options that skip certificate verification only in Coffer. */
-function mongodbUrl({ connection_url: url, tls_ca, tls_certificate_key }: VaultRecord) {
-  const ignored = tls_ca || tls_certificate_key ? /^tls(?:AllowInvalid|Insecure)/i : /^tlsAllowInvalid/i;
+async function mongodbUrl(mount: ImportedMount, name: string, details: VaultRecord) {
+  const { connection_url, tls_ca, tls_certificate_key } = details;
+  const url = String(connection_url ?? "");
+  const ignored =
+    tls_ca || tls_certificate_key ? /^(?:tlsAllowInvalid|tlsInsecure|sslInsecure)/i : /^tlsAllowInvalid/i;
+  // With them, the connection could not revoke its leases.
+  const unknown = await unknownOptions(url);
+  for (const option of unknown)
+    mount.skipped(`${shownOption(option)} of the connection ${name}`, "Coffer's MongoDB driver lacks it");
   const without = (query: string): string =>
     query
       .split("&")
-      .filter((one) => !ignored.test(new URLSearchParams(one).keys().next().value ?? ""))
+      .filter((one) => !ignored.test(optionName(one)) && !unknown.includes(optionName(one)))
       .join("&");
-  return { connection_url: String(url ?? "").replace(/(?<=\?)[^?]*$/, without) };
+  return { connection_url: url.replace(/(?<=\?)[^?]*$/, without) };
 }
 
 /** The old server ignores `tls_skip_verify` unless the connection has certificates. */

@@ -73,6 +73,11 @@ export class Mongodb implements AsyncDisposable {
     return this.#folder.caPem;
   }
 
+  /** The server's own certificate and key, which it also accepts from a client. */
+  get pairPem(): string {
+    return readFileSync(join(this.#folder.path, "pair.pem"), "utf8");
+  }
+
   get origins(): string[] {
     return [0, 1].map((at) => `tcp://127.0.0.1:${this.port + at}`);
   }

@@ -98,6 +98,23 @@ runDatabaseContract("MongoDB", MONGODB, (started) => {
     await server().run({ dropUser: "old" });
   });
 
+  test("URL options of Vault's driver are accepted", async () => {
+    for (const options of [
+      "connect=direct&heartbeatIntervalMS=500",
+      "uuidRepresentation=standard&ssl_ca_certs=bundle.pem",
+      "appName=ann@shop",
+      "ssl=true&sslInsecure=true",
+    ])
+      await withDatabase({ connection_url: `${server().config.connection_url}?${options}` });
+  });
+
+  test("with a client certificate, the connection logs in with its password", async () => {
+    const tls = { tls_ca: server().caPem, tls_certificate_key: server().pairPem };
+    const core = await withDatabase(tls);
+    const wrong = await core.post("database/config/other", { ...server().config, ...tls, password: "wrong" });
+    assert.match(wrong.errors.join(), /the server rejected the login/);
+  });
+
   test("a member that is no primary names the one that is", async () => {
     const { connection_url = "", ...login } = server().config;
     const other = connection_url.replace(`${server().port}`, `${server().port + 1}`);
@@ -126,7 +143,7 @@ runDatabaseContract("MongoDB", MONGODB, (started) => {
     );
     assert.match(
       await rejection({ connection_url: `${url}?retries=3` }),
-      /connection_url: connection string contains unsupported options/,
+      /connection_url: the option retries is not supported$/,
     );
     assert.match(await rejection({ write_concern: "majority" }), /^write_concern: expected JSON such as/);
     for (const [statement, reason] of Object.entries({

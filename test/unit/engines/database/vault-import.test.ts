@@ -221,6 +221,16 @@ test("a MongoDB connection verifies the certificate if the old server does", asy
   assert.equal((await core.get("old/config/db")).data.connection_details.connection_url, `${url}&w=1`);
 });
 
+test("an unknown MongoDB option is named and removed, so that the connection works", async () => {
+  const url = "mongodb://127.0.0.1:1/admin?connect=direct";
+  const connection_details = { connection_url: `${url}&retries=3`, username: "root" };
+  const { core, left } = await imported(databaseEngine, {
+    "config/db": { plugin_name: "mongodb-database-plugin", connection_details },
+  });
+  assert.deepEqual(left, ["the option retries of the connection db"]);
+  assert.equal((await core.get("old/config/db")).data.connection_details.connection_url, url);
+});
+
 test("a MySQL connection without certificates does not skip verification", async () => {
   const connection_url = "{{username}}:{{password}}@tcp(127.0.0.1:1)/?tls=true";
   const connection_details = { connection_url, username: "root", tls_skip_verify: true };

@@ -50,6 +50,11 @@ export async function readDriverSettings({ url, options }: DriverPlace): Promise
   return { ...(settings as DriverSettings), hosts: await resolveSRVRecord(settings) };
 }
 
+export async function driverOptionNames(): Promise<string[]> {
+  const { OPTIONS } = (await load("connection_string")) as { OPTIONS: object };
+  return Object.keys(OPTIONS);
+}
+
 export async function openConnection(
   settings: DriverSettings,
   hostAddress: HostAddress,

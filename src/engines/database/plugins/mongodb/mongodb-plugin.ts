@@ -23,10 +23,11 @@ import {
   readDriverSettings,
 } from "./driver-connection.ts";
 import { createdDatabases, MongodbSession, readWriteConcern, type WriteConcern } from "./mongodb-session.ts";
+import { driverQuery, shownOption, unknownOptions } from "./url-options.ts";
 
 interface MongodbSettings extends MongodbAddress {
   readonly caPem: string;
-  /** Certificate and key, for X.509 authentication. */
+  /** Certificate and key, for TLS. Without a password, they also authenticate. */
   readonly pairPem: string;
   readonly writeConcern: WriteConcern | undefined;
 }
@@ -74,18 +75,18 @@ async function logIn(settings: MongodbSettings, password: string, line: Line): P
 
 async function driverSettingsOf(settings: MongodbSettings, password: string): Promise<DriverSettings> {
   const { url, username, caPem, pairPem } = settings;
+  const hasPassword = username !== "" && password !== "" && !/[?&]authMechanism=MONGODB-X509/i.test(url);
+  const isByCertificate = pairPem !== "" && !hasPassword;
   const options = {
     ...(caPem !== "" && { tls: true, ...trustOnly(caPem) }),
-    ...(username !== "" && pairPem === "" && { auth: { username, password } }),
-    ...(pairPem !== "" && {
-      tls: true,
-      cert: cleanPem(pairPem),
-      key: cleanPem(pairPem),
-      authMechanism: "MONGODB-X509" as const,
-      ...(username !== "" && { auth: { username } }),
-    }),
+    ...(pairPem !== "" && { tls: true, cert: cleanPem(pairPem), key: cleanPem(pairPem) }),
+    ...(username !== "" && { auth: { username, password: isByCertificate ? "" : password } }),
+    ...(isByCertificate && { authMechanism: "MONGODB-X509" as const }),
     appName: "coffer",
   };
+  const [unknown] = await unknownOptions(url);
+  if (unknown !== undefined)
+    throw new RejectedCallError("refused", `connection_url: ${shownOption(unknown)} is not supported`);
   try {
     return await readDriverSettings({ url, options });
   } catch (error) {
@@ -177,14 +178,6 @@ interface MongodbAddress extends LoginTemplate {
 
 const FORM =
   /^(?<scheme>mongodb(?:\+srv)?):\/\/(?:(?<user>[^:@/]*)(?::(?<password>[^@/]*))?@)?(?<hosts>[^/?@]+)(?<rest>(?:\/[^?]*)?(?:\?.*)?)$/;
-const MECHANISMS = ["DEFAULT", "SCRAM-SHA-1", "SCRAM-SHA-256", "MONGODB-X509", "PLAIN"];
-/** Options that name local files or bypass egress, with their replacements. */
-const REJECTED: Readonly<Record<string, string>> = {
-  tlscafile: "pass the certificates as tls_ca",
-  tlscertificatekeyfile: "pass the certificate and its key as tls_certificate_key",
-  tlscrlfile: "Coffer does not check CRLs",
-  proxyhost: "Coffer does not use SOCKS proxies",
-};
 
 function readAddress(details: ConnectionDetails): MongodbAddress {
   const written = textIn(details, "connection_url");
@@ -193,19 +186,11 @@ function readAddress(details: ConnectionDetails): MongodbAddress {
   if (!scheme || !hosts) {
     throwInvalid("connection_url: expected mongodb://{{username}}:{{password}}@host:27017/admin");
   }
-  requireKnown(new URLSearchParams(rest.replace(/^[^?]*/, "")));
+  const [path = "", query = ""] = rest.split(/\?(.*)/);
+  const options = driverQuery(query);
   return {
     ...loginOf(details, { username: decodedPart(user), password: decodedPart(password) }),
-    url: `${scheme}://${hosts}${rest.startsWith("/") ? rest : `/${rest}`}`,
+    url: `${scheme}://${hosts}${path || "/"}${options && `?${options}`}`,
     hosts,
   };
-}
-
-function requireKnown(options: URLSearchParams): void {
-  for (const [name, value] of options) {
-    const reason = REJECTED[name.toLowerCase()];
-    if (reason) throwInvalid(`connection_url: ${name} is not supported: ${reason}`);
-    if (name.toLowerCase() === "authmechanism" && !MECHANISMS.includes(value))
-      throwInvalid(`connection_url: authMechanism: expected one of ${MECHANISMS.join(", ")}`);
-  }
 }
