@@ -32,6 +32,11 @@ const USUAL = {
 /** Schemas in which the user has privileges. */
 const SCHEMAS = "SELECT DISTINCT table_schema FROM information_schema.role_column_grants WHERE grantee = $1";
 const SESSIONS = "SELECT process FROM stv_sessions WHERE user_name = $1";
+/** Serverless and Multi-AZ deployments deny the STV tables. */
+const SYS_SESSIONS =
+  "SELECT session_id AS process FROM sys_session_history WHERE status = 'active' AND user_id IN " +
+  "(SELECT usesysid FROM pg_user WHERE usename = $1)";
+const REVOCATION = "revocation_statements";
 const EXISTS = "42710";
 const CONFLICTS = ["40001", "40P01", "XX000"];
 const MAX_TRIES = 100;
@@ -64,29 +69,40 @@ class RedshiftSession extends StatementSession {
     return (await this.exists(username)) && super.lock(username);
   }
 
-  /** Revokes as much as possible before an error prevents the rest. */
+  /** A rejected cleanup matters only if it keeps the user from being dropped. */
   override async drop(username: string, statements: readonly string[]): Promise<"absent" | undefined> {
     if (statements.length > 0) return super.drop(username, statements);
     if (!(await this.exists(username))) return undefined;
-    const field = "revocation_statements";
     const user = quoted(username);
-    const { rows } = await this.#client.query<{ table_schema: string }>(SCHEMAS, [username]);
-    const schemas = new Set([...rows.map(({ table_schema: schema }) => schema), "public"]);
+    const schemas = (await this.#tried<{ table_schema: string }>(SCHEMAS, username)) ?? [];
     let rejection: unknown;
-    for (const schema of schemas) {
+    for (const schema of new Set([...schemas.map((row) => row.table_schema), "public"])) {
       for (const right of ["ALL PRIVILEGES ON ALL TABLES IN SCHEMA", "USAGE ON SCHEMA"]) {
         const revocation = `REVOKE ${right} ${quoted(schema)} FROM ${user}`;
-        await insist(() => this.#query(field, revocation)).catch((error: unknown) => {
+        await insist(() => this.#query(REVOCATION, revocation)).catch((error: unknown) => {
           rejection ??= error;
         });
       }
     }
-    const sessions = await this.#client.query<{ process: number }>(SESSIONS, [username]);
-    for (const { process } of sessions.rows)
-      await this.#client.query("SELECT pg_terminate_backend($1)", [process]);
-    if (rejection) throw rejection;
-    await insist(() => this.#query(field, `DROP USER IF EXISTS ${user}`));
+    const sessions =
+      (await this.#tried<{ process: number }>(SESSIONS, username)) ??
+      (await this.#tried<{ process: number }>(SYS_SESSIONS, username));
+    for (const { process } of sessions ?? []) await this.#tried("SELECT pg_terminate_backend($1)", process);
+    await insist(() => this.#query(REVOCATION, `DROP USER IF EXISTS ${user}`)).catch((error: unknown) => {
+      throw error instanceof RejectedCallError ? (rejection ?? error) : error;
+    });
     return undefined;
+  }
+
+  /** @returns undefined if the database rejects the query */
+  async #tried<Row extends object>(text: string, value: string | number): Promise<Row[] | undefined> {
+    try {
+      return (await this.#client.query<Row>(text, [value])).rows;
+    } catch (error) {
+      const failure = failureOf(error, REVOCATION, text);
+      if (failure instanceof RejectedCallError) return undefined;
+      throw failure;
+    }
   }
 
   protected override async run(
@@ -117,17 +133,21 @@ class RedshiftSession extends StatementSession {
     try {
       await this.#client.query(statement);
     } catch (error) {
-      const { code = "", severity, message = "" } = error as Partial<DatabaseError>;
-      if (severity === undefined) throw error;
-      const report = `${field}: the database reports: ${withoutSecrets(message, [secret])} (${code})`;
-      // Redshift has one code for many ordinary errors, including serialization failures.
-      const isUncommitted = statement !== "COMMIT" || SERIALIZATION.test(message);
-      const isAborted = code === "XX000" && severity === "ERROR" && isUncommitted;
-      if (!isAborted && !provesRollback(error as DatabaseError)) throw unknownOutcome(report);
-      if (NOT_NOW.test(code)) throw new EgressError("busy", report, { cause: error });
-      throw new RejectedCallError(code === EXISTS ? "taken" : "refused", report, { cause: error });
+      throw failureOf(error, field, statement, secret);
     }
   }
+}
+
+function failureOf(error: unknown, field: string, statement: string, secret = ""): unknown {
+  const { code = "", severity, message = "" } = error as Partial<DatabaseError>;
+  if (severity === undefined) return error;
+  const report = `${field}: the database reports: ${withoutSecrets(message, [secret])} (${code})`;
+  // Redshift has one code for many ordinary errors, including serialization failures.
+  const isUncommitted = statement !== "COMMIT" || SERIALIZATION.test(message);
+  const isAborted = code === "XX000" && severity === "ERROR" && isUncommitted;
+  if (!isAborted && !provesRollback(error as DatabaseError)) return unknownOutcome(report);
+  if (NOT_NOW.test(code)) return new EgressError("busy", report, { cause: error });
+  return new RejectedCallError(code === EXISTS ? "taken" : "refused", report, { cause: error });
 }
 
 /** Concurrent changes of permissions on the same schema conflict, and only one succeeds. */
