@@ -86,7 +86,7 @@ export class FakeCassandra implements AsyncDisposable {
   }
 
   #run(query: string): Response {
-    if (query === "LIST USERS") return [RESULT, rowsOf([...this.people.keys()])];
+    if (query === "LIST ROLES") return [RESULT, rowsOf([...this.people.keys()])];
     const locked = new RegExp(`^ALTER ROLE ${TEXT} WITH LOGIN = false$`)
       .exec(query)?.[1]
       ?.replaceAll("''", "'");

@@ -137,7 +137,8 @@ class CassandraSession extends StatementSession {
   }
 
   async names(): Promise<readonly string[]> {
-    return (await this.#execute("username", "LIST USERS")).map(String);
+    // `LIST USERS` omits locked accounts.
+    return (await this.#execute("username", "LIST ROLES")).map(String);
   }
 
   protected execute(field: string, statements: readonly string[], secret: string): Promise<void> {
