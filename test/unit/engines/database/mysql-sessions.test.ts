@@ -155,6 +155,14 @@ describe("sessions in MariaDB", { skip: mariadbMissing() }, () => {
       });
     });
 
+  test("an administrator that exists only at a specific host rotates its password", async () => {
+    await server.query("GRANT ALL ON *.* TO nearby@'127.0.0.1' IDENTIFIED BY 'root-pw'");
+    await withLease(server, { role: { creation_statements: CREATE }, user: "nearby" }, async ({ core }) => {
+      assert.equal((await core.post("database/rotate-root/db")).status, 204);
+      await assert.rejects(server.query("SELECT 1", { username: "nearby", password: "root-pw" }));
+    });
+  });
+
   test("accounts are locked while their revocations wait for a turn", async () => {
     const gate = await createConnection({
       host: "127.0.0.1",

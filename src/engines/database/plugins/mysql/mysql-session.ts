@@ -10,6 +10,7 @@ import { StatementSession } from "../statement-session.ts";
 import { dropsUser, namedHosts, rotatedHosts, skipsBinaryLog } from "./account-hosts.ts";
 
 const SET_PASSWORD = "ALTER USER '{{username}}'@'%' IDENTIFIED BY '{{password}}'";
+const SET_PASSWORD_IF_EXISTS = "ALTER USER IF EXISTS '{{username}}'@'%' IDENTIFIED BY '{{password}}'";
 const SET_PASSWORD_AT_HOST = "ALTER USER '{{username}}'@'{{host}}' IDENTIFIED BY '{{password}}'";
 const USUAL = { syntax: MYSQL, setPassword: [SET_PASSWORD] };
 const REVOCATION = "revocation_statements";
@@ -74,7 +75,7 @@ export class MysqlSession extends StatementSession {
     if (host === undefined || host === "%") await super.setCredential(change);
     else {
       const values = { ...this.valuesOf(username, credential), host };
-      await this.run("rotation_statements", [SET_PASSWORD, SET_PASSWORD_AT_HOST], values);
+      await this.run("rotation_statements", [SET_PASSWORD_IF_EXISTS, SET_PASSWORD_AT_HOST], values);
     }
     const after = before.length > 1 ? await this.#passwordHashes(username) : [];
     return after.some((hash, at) => hash !== before[at]) ? "verified" : undefined;
