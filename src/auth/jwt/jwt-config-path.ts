@@ -121,6 +121,8 @@ async function saveConfig(
     stateKey: before?.stateKey || newStateKey(),
   };
   rejectWhatIsMissing(fields);
+  if (fields.provider_config?.fetch_groups)
+    warn("provider_config: fetch_groups is ignored: add the groups claim to the provider's tokens");
   requireOneSource(config);
   requireAuthorities("jwks_ca_pem", config.jwksCaPem);
   requireAuthorities("oidc_discovery_ca_pem", config.discoveryCaPem);

@@ -367,3 +367,10 @@ test("a renewal applies the groups of the last login, also to a group that is ne
   const { auth } = await core.post("auth/token/renew", { token: old.auth.client_token });
   assert.deepEqual(auth.identity_policies, ["interns"]);
 });
+
+test("a configuration with fetch_groups gets a warning", async () => {
+  const core = await withRole();
+  const provider_config = { provider: "azure", fetch_groups: true };
+  const { body } = await core.post(`${MOUNT}/config`, { jwt_validation_pubkeys: publicPem, provider_config });
+  assert.match(String(body.warnings), /fetch_groups is ignored/);
+});
