@@ -88,7 +88,7 @@ function rejectNoNames({ default_user: user }: CaRole, type: CertificateType): n
   const way =
     user === ""
       ? "or give the role a default_user"
-      : "since your identity has no value for the role's default_user";
+      : "since your identity has no value for the role's default_user, or a list without allow_commas_in_identity_templates";
   throwInvalid(`missing valid_principals: name the users, ${way}`);
 }
 

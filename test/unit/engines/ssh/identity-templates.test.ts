@@ -54,7 +54,10 @@ test("CVE-2026-71543, GHSA-59w7: values of identities do not widen what a role a
 
 test("a missing value names no user, and omits an extension with a warning", async () => {
   const sign = await signer({}, { allow_empty_principals: true });
-  assert.match((await sign()).errors[0] ?? "", /your identity has no value for the role.s default_user/);
+  assert.match(
+    (await sign()).errors[0] ?? "",
+    /your identity has no value for the role.s default_user, .*allow_commas/,
+  );
   const { warnings } = await sign({ valid_principals: "shared" });
   assert.match(warnings[0] ?? "", /lacks the extension login@example.org/);
 });
