@@ -17,6 +17,7 @@ import {
   CLAIM_KEY,
   MIGRATED_KEY,
   type OtherData,
+  PAUSED_KEY,
   pieceKey,
   switchWrite,
 } from "#storage/snapshot/restore-progress.ts";
@@ -97,9 +98,11 @@ export class ArchiveStaging {
     writes: readonly Write[] = [],
   ): Promise<void> {
     await this.flush();
-    // The switch drops this mark with the staged pieces, which would release the migration's hold.
-    const migrated = this.#needs.store.get(MIGRATED_KEY);
-    const kept = migrated ? [{ key: MIGRATED_KEY, value: migrated.value }] : [];
+    // The switch drops these marks with the staged pieces, which would release a migration's hold or a pause.
+    const kept = [MIGRATED_KEY, PAUSED_KEY].flatMap((key) => {
+      const stored = this.#needs.store.get(key);
+      return stored ? [{ key, value: stored.value }] : [];
+    });
     await this.#propose([switchWrite(this.#claim, others), ...kept, ...writes], checks);
     this.#lock?.[Symbol.dispose]();
   }

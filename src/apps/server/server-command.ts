@@ -159,7 +159,7 @@ function configuredParts({
   return {
     config,
     configuration: sanitizedConfig(config, loaded),
-    earlier: { path: dev ? undefined : servedClusterPath(process.env), savedStorage: fallback.savedStorage },
+    earlier: { path: dev ? undefined : servedClusterPath(process.env), hasSavedConfig: fallback.wasSaved },
     openSeals: (logger) => openSeals(config, logger),
   };
 }

@@ -26,9 +26,23 @@ export function presentVoters(
 /**
  * True if a majority would remain, or if no voter is absent, as on a single node.
  * @param serving the number of other voters that can serve
+ * @param shared for external storage, which needs no majority and forgets absent members
  */
-export function canSpareLeader(status: ClusterStatus, serving: number, sharesStore: boolean): boolean {
-  if (sharesStore && status.leadingMs > SHARED_STORE_WAIT_MS) return true;
+export function canSpareLeader(
+  status: ClusterStatus,
+  serving: number,
+  shared?: { readonly hadPeers: boolean },
+): boolean {
+  if (shared && serving === 0) return !shared.hadPeers;
+  if (shared && status.leadingMs > SHARED_STORE_WAIT_MS) return true;
   const voters = status.membership.voters.length;
   return serving > voters / 2 || serving >= voters - 1;
+}
+
+/** A restarted node of external storage is a new member, but keeps its name or its address. */
+export function hasPeers(members: readonly MemberView[], self: number): boolean {
+  const own = members.find(({ incarnation }) => incarnation === self);
+  return members.some(
+    ({ nodeId, clusterAddr }) => own && nodeId !== own.nodeId && clusterAddr !== own.clusterAddr,
+  );
 }

@@ -308,9 +308,11 @@ export class ExternalWorkQueues {
   async #performGuarded(work: ExternalWork): Promise<boolean> {
     const worker = this.#workers.get(work.kind);
     const guarded = guardedWorkOf(work, this.#options.logTimeMs());
-    const outcome = await this.#guard.run([guarded], async () => worker?.perform(work, this.#stopped));
-    if (outcome !== SET_ASIDE) return true;
-    if (work.atMs === 0 && work.kind === "lease") {
+    const isForced = work.atMs === 0 && work.kind === "lease";
+    const perform = async (): Promise<void> => worker?.perform(work, this.#stopped);
+    const isBarred = isForced && this.#guard.hasCrashed(guarded);
+    if (!isBarred && (await this.#guard.run([guarded], perform)) !== SET_ASIDE) return true;
+    if (isForced) {
       await worker?.abandon(work, "a leader stopped while revoking it");
       this.#guard.forget(guarded);
     }

@@ -2,6 +2,7 @@
 // (docs/decisions/automatic-actions.md). Ordinary work costs no write. Work that an earlier leader may have
 // run is recorded before it starts, and work that was running at a crash is retried by itself.
 import { PAUSE_ABORTED } from "#lib/base/clock.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import {
   SET_ASIDE,
@@ -28,10 +29,15 @@ export interface Survey {
   readonly canSpareLeader: boolean;
   /** The other members that can serve, and for how long each has been connected. */
   readonly servingForMs: ReadonlyMap<number, number>;
+  /** Log time at which this node began to lead. */
+  readonly leadsSinceMs?: number;
 }
 
 export interface CrashGuardOptions
-  extends Pick<CoreThread, "cache" | "transactor" | "logger" | "pause" | "logTimeMs" | "monotonicMs"> {
+  extends Pick<
+    CoreThread,
+    "cache" | "transactor" | "logger" | "pause" | "logTimeMs" | "monotonicMs" | "status"
+  > {
   readonly self: Writer;
   /** From `RunningWork.memory`. */
   readonly memory: SharedArrayBuffer;
@@ -48,6 +54,8 @@ export interface SetAsideWork extends WorkName {
 
 const POLL_MS = 250;
 const SURVEY_MS = 500;
+/** A cluster without a quorum must not delay a stop. */
+const LEAVING_MS = 500;
 const NOBODY: Survey = { canSpareLeader: false, servingForMs: new Map() };
 /** The end of one item is usually stored together with the start of the next. */
 const GATHER_MS = 50;
@@ -69,15 +77,18 @@ interface Item {
 
 /** What the guard knows since this node began to lead. */
 interface Term {
+  readonly leaderTerm: number | undefined;
+  /** Log time. Work that became due later cannot have run on an earlier leader. */
   readonly startedAtMs: number;
   readonly suspects: Suspects;
   /** Periodic work that has run. */
   readonly proven: Set<number>;
   readonly shown: Map<number, { readonly item: Item; readonly askedAtMs: number }>;
-  /** Whether a member was absent at the start, so that the previous leader may have crashed. */
+  /** Whether the previous leader may have crashed, and a member was absent at the start. */
   readonly followsLoss: boolean;
   /** Inherited work waits for that member, for `RESTART_MS` at most. */
   awaitsMember: boolean;
+  isLeaving: boolean;
 }
 
 export class CrashGuard {
@@ -85,7 +96,7 @@ export class CrashGuard {
   readonly #running: RunningWork;
   readonly #recorded = new Set<RunningMark>();
   #term: Term;
-  #lacksSpareUntilMs = Number.NEGATIVE_INFINITY;
+  #lastSurvey: { readonly survey: Survey; readonly atMs: number } | undefined;
   #surveying: Promise<Survey> | undefined;
   #trial: { readonly level: number; readonly over: Promise<void> } | undefined;
   #saved: Promise<unknown> = Promise.resolve();
@@ -95,36 +106,51 @@ export class CrashGuard {
   constructor(options: CrashGuardOptions) {
     this.#options = options;
     this.#running = new RunningWork(options.memory);
-    this.#term = termOf(new Suspects(undefined, 0), 0, false);
+    this.#term = termOf(new Suspects(undefined, 0), { leaderTerm: -1, startedAtMs: 0, followsLoss: false });
   }
 
   /** Called when this node begins to lead, before any task starts. Never rejects. */
   async begin(): Promise<void> {
-    const { cache, logTimeMs, takeReport, logger } = this.#options;
+    const { logTimeMs, takeReport, status } = this.#options;
+    const leaderTerm = status.openLeaderTerm;
     const survey = await this.#survey();
-    const followsLoss = !survey.canSpareLeader;
     const nowMs = logTimeMs();
-    let record: SuspectsRecord | undefined;
-    try {
-      cache.refresh();
-      record = cache.read(suspectsRecord, SUSPECTS_KEY).value;
-    } catch (error) {
-      logger.warn("cannot read which background work is set aside", { error: String(error) });
-    }
+    const record = this.#read();
     const suspects = new Suspects(record, nowMs);
     const report = takeReport();
     const reported = report && isUncounted(report, record) ? report.marks : undefined;
-    suspects.blame(record && !this.#hasSurvived(record, survey) ? record.running : [], reported, nowMs);
-    this.#term = termOf(suspects, nowMs, followsLoss);
+    const isOrderly = record !== undefined && (record.isLeaving || this.#hasSurvived(record, survey));
+    suspects.blame(record && !isOrderly ? record.running : [], reported, nowMs);
+    const followsLoss = !isOrderly && !survey.canSpareLeader;
+    this.#term = termOf(suspects, { leaderTerm, startedAtMs: survey.leadsSinceMs ?? nowMs, followsLoss });
     this.#saveSoon();
     if (followsLoss) void this.#awaitMember(this.#term);
+  }
+
+  /** Tells the next leader that this one stops on purpose, so that its work is no suspect. Never rejects. */
+  async setLeaving(isLeaving: boolean): Promise<void> {
+    this.#term.isLeaving = isLeaving;
+    const saved = new AbortController();
+    await Promise.race([this.#save().catch(() => {}), this.#options.pause(LEAVING_MS, saved.signal)]);
+    saved.abort(PAUSE_ABORTED);
+  }
+
+  #read(): SuspectsRecord | undefined {
+    const { cache, logger } = this.#options;
+    try {
+      cache.refresh();
+      return cache.read(suspectsRecord, SUSPECTS_KEY).value;
+    } catch (error) {
+      logger.warn("cannot read which background work is set aside", { error: String(error) });
+      return undefined;
+    }
   }
 
   async #awaitMember(term: Term): Promise<void> {
     const { pause, monotonicMs } = this.#options;
     const untilMs = monotonicMs() + RESTART_MS;
     do await pause(POLL_MS);
-    while (monotonicMs() < untilMs && !(await this.#canSpare()));
+    while (monotonicMs() < untilMs && !(await this.#allows(({ canSpareLeader }) => canSpareLeader)));
     term.awaitsMember = false;
   }
 
@@ -141,6 +167,10 @@ export class CrashGuard {
       search: (body, signal) => this.#round({ ...whole, canWait: false }, body, signal),
       standingOf: (work) => this.#standingOf(itemOf(work)),
       run: (batch, body) => this.#run(batch.map(itemOf), body),
+      hasCrashed: (work) => {
+        const { mark } = itemOf(work);
+        return this.#term.suspects.has(mark[0]) && this.#term.suspects.retryOf(mark)?.isLasting === true;
+      },
       forget: (work) => {
         if (this.#term.suspects.forget(itemOf(work).mark[0])) this.#saveSoon();
       },
@@ -152,7 +182,7 @@ export class CrashGuard {
     const { suspects, shown } = this.#term;
     const nowMs = this.#options.logTimeMs();
     for (const [key, { item, askedAtMs }] of shown)
-      if (nowMs - askedAtMs > SHOWN_MS || !isLasting(suspects.retryOf(item.mark))) shown.delete(key);
+      if (nowMs - askedAtMs > SHOWN_MS || !suspects.retryOf(item.mark)?.isLasting) shown.delete(key);
     return Array.from(shown.values(), ({ item: { work, mark } }) => ({
       ...work.name(),
       isRelative: !suspects.has(mark[0]),
@@ -172,7 +202,7 @@ export class CrashGuard {
     const { suspects, awaitsMember } = this.#term;
     const retry = suspects.retryOf(item.mark);
     if (!retry) return awaitsMember && item.canWait && this.#isInherited(item) ? "set aside" : "ordinary";
-    if (isLasting(retry)) this.#show(item);
+    if (retry.isLasting) this.#show(item);
     return this.#options.logTimeMs() >= retry.dueAtMs ? "suspect" : "set aside";
   }
 
@@ -216,8 +246,9 @@ export class CrashGuard {
   }
 
   async #retry<T>(item: Item, body: () => Promise<T>): Promise<T | typeof SET_ASIDE> {
-    const { level = 1, latestAtMs = 0 } = this.#term.suspects.retryOf(item.mark) ?? {};
-    if (this.#options.logTimeMs() < latestAtMs && !(await this.#canSpare())) return SET_ASIDE;
+    const retry = this.#term.suspects.retryOf(item.mark);
+    if (retry && !(await this.#mayRetry(retry))) return SET_ASIDE;
+    const level = retry?.level ?? 1;
     while (this.#trial?.level === 1) await this.#trial.over;
     if (this.#trial) return SET_ASIDE;
     const done = new AbortController();
@@ -269,13 +300,17 @@ export class CrashGuard {
 
   /** Callers that arrive during a write share the next one. @throws VaultError */
   #save(): Promise<void> {
-    const { transactor, self } = this.#options;
+    const { transactor, self, status } = this.#options;
     this.#nextSave ??= this.#saved.then(async () => {
       this.#nextSave = undefined;
       this.#isSaveDue = false;
+      const { suspects, leaderTerm, isLeaving } = this.#term;
+      // Another leader may have changed the record since.
+      if (leaderTerm !== status.openLeaderTerm)
+        throw new VaultError("standby", "this node is no longer the leader");
       await transactor.run((transaction) => {
-        const record = this.#term.suspects.toRecord(self, transaction.nowMs, [...this.#recorded]);
-        transaction.write(suspectsRecord, SUSPECTS_KEY, record);
+        const now = { writer: self, savedAtMs: transaction.nowMs, running: [...this.#recorded], isLeaving };
+        transaction.write(suspectsRecord, SUSPECTS_KEY, { ...suspects.toRecord(), ...now });
       });
     });
     this.#saved = this.#nextSave.catch(() => {});
@@ -283,12 +318,21 @@ export class CrashGuard {
   }
 
   /** Only a "no" is reused, because a member can be lost at any time. */
-  async #canSpare(): Promise<boolean> {
+  async #allows(isEnough: (survey: Survey) => boolean): Promise<boolean> {
     const { monotonicMs } = this.#options;
-    if (monotonicMs() < this.#lacksSpareUntilMs) return false;
-    const { canSpareLeader } = await this.#survey();
-    if (!canSpareLeader) this.#lacksSpareUntilMs = monotonicMs() + SURVEY_MS;
-    return canSpareLeader;
+    const recent = this.#lastSurvey;
+    if (recent && monotonicMs() < recent.atMs + SURVEY_MS && !isEnough(recent.survey)) return false;
+    const survey = await this.#survey();
+    this.#lastSurvey = { survey, atMs: monotonicMs() };
+    return isEnough(survey);
+  }
+
+  async #mayRetry({ isLasting, latestAtMs }: Retry): Promise<boolean> {
+    const hasWaited = this.#options.logTimeMs() >= latestAtMs;
+    if (hasWaited && !isLasting) return true;
+    return this.#allows(
+      ({ canSpareLeader, servingForMs }) => canSpareLeader || (hasWaited && servingForMs.size > 0),
+    );
   }
 
   /** Simultaneous callers share one. */
@@ -310,19 +354,9 @@ export class CrashGuard {
   }
 }
 
-function termOf(suspects: Suspects, startedAtMs: number, followsLoss: boolean): Term {
-  return {
-    suspects,
-    startedAtMs,
-    followsLoss,
-    awaitsMember: followsLoss,
-    proven: new Set(),
-    shown: new Map(),
-  };
-}
-
-function isLasting(retry: Retry | undefined): boolean {
-  return retry?.latestAtMs === Number.POSITIVE_INFINITY;
+function termOf(suspects: Suspects, start: Pick<Term, "leaderTerm" | "startedAtMs" | "followsLoss">): Term {
+  const memory = { proven: new Set<number>(), shown: new Map() };
+  return { ...start, ...memory, suspects, awaitsMember: start.followsLoss, isLeaving: false };
 }
 
 /** Each leader saves the record, so a later one shows that a leader in between has counted the crash. */

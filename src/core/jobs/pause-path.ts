@@ -2,8 +2,10 @@
 // because that would also release the hold on a restored copy.
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
+import { PAUSED_KEY } from "#storage/snapshot/restore-progress.ts";
+import { bumpWorkGeneration } from "../model/external-work.ts";
 import { systemPath, systemReads, systemWrites } from "../model/system-path.ts";
-import { PAUSE_KEY, pauseRecord } from "../state/pause-record.ts";
+import { writePause } from "../state/pause-record.ts";
 
 const DELAYS =
   "Expired and revoked credentials in external systems keep working until you delete sys/leases/pause.";
@@ -25,18 +27,20 @@ export function pausePath(status: NodeStatus, otherVersions: () => readonly stri
     summary: "Pause the leader's background work, such as revocations and rotations. Delete it to resume.",
     operations: {
       read: systemReads(({ transaction }) => ({
-        data: { paused: isPausedAtStart() || transaction.has(PAUSE_KEY) },
+        data: { paused: isPausedAtStart() || transaction.has(PAUSED_KEY) },
       })),
       update: systemWrites(
         ({ transaction }) => {
-          if (!transaction.has(PAUSE_KEY))
-            transaction.write(pauseRecord, PAUSE_KEY, { sinceWallMs: transaction.wallOf(transaction.nowMs) });
+          writePause(transaction);
+          // Wakes the leader, which is not told of changes to the record itself.
+          bumpWorkGeneration(transaction);
           return { warnings: [DELAYS, ...ofVersions()] };
         },
         { freesSpace: true },
       ),
       delete: systemWrites(({ transaction }) => {
-        transaction.delete(PAUSE_KEY);
+        transaction.delete(PAUSED_KEY);
+        bumpWorkGeneration(transaction);
         return isPausedAtStart() ? { warnings: [STILL_PAUSED] } : undefined;
       }),
     },

@@ -8,18 +8,16 @@ export type WorkMark = readonly [id: number, family: number];
 /** More than all tasks run at once, unless over 15 external systems are slow. The rest is not listed. */
 export const MAX_MARKS = 1024;
 
-interface Run {
-  readonly cells: Uint32Array;
-  /** Empty once the work has returned. */
-  readonly slots: number[];
-}
+/** The slots of the work that the running code belongs to. They are emptied when that work returns. */
+const current = new AsyncLocalStorage<readonly number[]>();
 
-const current = new AsyncLocalStorage<Run>();
-
-/** For an uncaught error. If it arose in running work, other work is taken off the list. */
-export function blameCurrentWork(): void {
-  const { cells, slots = [] } = current.getStore() ?? {};
-  if (!cells || slots.length === 0) return;
+/**
+ * For an uncaught error. Only the work in which it arose stays listed. If a request may have caused it, the
+ * next leader treats all work as it does after a lost machine.
+ */
+export function blameCurrentWork(memory: SharedArrayBuffer): void {
+  const cells = new Uint32Array(memory);
+  const slots = current.getStore() ?? [];
   for (let at = 0; at < cells.length; at += 2) if (!slots.includes(at)) cells[at] = 0;
 }
 
@@ -49,7 +47,7 @@ export class RunningWork {
     const slots = this.#free.splice(Math.max(0, this.#free.length - marks.length));
     for (const [index, at] of slots.entries()) this.#cells.set(marks[index] as WorkMark, at);
     try {
-      return await current.run({ cells: this.#cells, slots }, body);
+      return await current.run(slots, body);
     } finally {
       for (const at of slots) this.#cells[at] = 0;
       this.#free.push(...slots.splice(0));

@@ -32,6 +32,8 @@ export interface SuspectsRecord {
   /** Log time. */
   readonly savedAtMs: number;
   readonly running: readonly RunningMark[];
+  /** The writer was about to stop or hand over on purpose. */
+  readonly isLeaving: boolean;
   /** Log time at which a leader found the latest crash. */
   readonly crashedAtMs: number;
   readonly suspects: readonly (readonly [id: number, Suspect])[];
@@ -45,6 +47,8 @@ export const suspectsRecord = jsonRecord<SuspectsRecord>("suspect-work", 1);
 /** Long enough for a supervisor to restart a node, and short enough for a revocation after a lost machine. */
 export const RESTART_MS = 8000;
 const FIRST_DELAY_MS = 30_000;
+/** How long work that no node has reported waits for an absent member, which may be gone for good. */
+const ABSENCE_MS = 300_000;
 const DELAY_FACTOR = 4;
 /** Its delay is about two hours. */
 const MAX_LEVEL = 6;
@@ -57,7 +61,9 @@ export interface Retry {
   readonly level: number;
   /** Log time from which it may run, if the cluster can spare this node. */
   readonly dueAtMs: number;
-  /** Log time from which it runs in any case. */
+  /** More than one lost leader speaks against it, so it is shown, and never risks the last serving node. */
+  readonly isLasting: boolean;
+  /** Log time from which it no longer waits for an absent member. */
   readonly latestAtMs: number;
 }
 
@@ -115,8 +121,9 @@ export class Suspects {
     const level = Math.min(Math.max(own?.crashes ?? 0, shared), MAX_LEVEL);
     if (level === 0) return undefined;
     const dueAtMs = this.#crashedAtMs + (level === 1 ? 0 : FIRST_DELAY_MS * DELAY_FACTOR ** (level - 2));
-    const mayBeChance = level === 1 && !own?.isReported;
-    return { level, dueAtMs, latestAtMs: mayBeChance ? dueAtMs + RESTART_MS : Number.POSITIVE_INFINITY };
+    const waitsMs = level === 1 ? RESTART_MS : ABSENCE_MS;
+    const latestAtMs = own?.isReported ? Number.POSITIVE_INFINITY : dueAtMs + waitsMs;
+    return { level, dueAtMs, latestAtMs, isLasting: level > 1 || own?.isReported === true };
   }
 
   /** @returns whether that changed anything */
@@ -130,11 +137,8 @@ export class Suspects {
     return this.#suspects.delete(id);
   }
 
-  toRecord(writer: Writer, savedAtMs: number, running: readonly RunningMark[]): SuspectsRecord {
+  toRecord(): Pick<SuspectsRecord, "crashedAtMs" | "suspects" | "families"> {
     return {
-      writer,
-      savedAtMs,
-      running,
       crashedAtMs: this.#crashedAtMs,
       suspects: [...this.#suspects].slice(-MAX_SUSPECTS),
       families: [...this.#families].slice(-MAX_SUSPECTS),

@@ -8,6 +8,7 @@ import { bumpWorkGeneration, type ExternalCallRunner, type FindMountOf } from ".
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
+import { isPaused } from "../state/pause-record.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { changeLease, removeLease, type StoredLease } from "./lease-records.ts";
 
@@ -15,14 +16,14 @@ import { changeLease, removeLease, type StoredLease } from "./lease-records.ts";
 export const MAX_REVOKED = 100;
 const RARELY_MS = 24 * 3_600_000;
 
-export interface LeaseRevokerOptions extends Pick<CoreThread, "cache" | "logger"> {
+export interface LeaseRevokerOptions extends Pick<CoreThread, "cache" | "logger" | "status" | "store"> {
   findMount: FindMountOf;
   externalCalls: ExternalCallRunner;
   credentialsOf(transaction: Transaction, mount: OpenMount): Credentials;
 }
 
 export interface RevokeOptions {
-  /** Delete the lease after one attempt, even if that fails. On hold, there is no attempt. */
+  /** Delete the lease after one attempt, even if that fails. On hold or paused, there is no attempt. */
   isForced?: boolean;
 }
 
@@ -45,7 +46,7 @@ export class LeaseRevoker {
     // A lease that could be stored must be revocable, together with the others of its step.
     transaction.extraBytes = MAX_EXTRA_BYTES;
     if (!entry.server) return this.#revokeStored(transaction, lease, isForced);
-    if (isForced && this.#options.externalCalls.holdReason() !== undefined)
+    if (isForced && (this.#options.externalCalls.holdReason() !== undefined || isPaused(this.#options)))
       return this.#discard(transaction, lease);
     if (entry.state === "ending" && !isForced) return;
     changeLease(transaction, lease, {
@@ -60,10 +61,11 @@ export class LeaseRevoker {
     bumpWorkGeneration(transaction);
   }
 
-  /** The account may belong to the original cluster, so no task is left to drop it after a release. */
+  /** Leaves no task: the account may belong to the original cluster, or its revocation may crash the node. */
   #discard(transaction: Transaction, lease: StoredLease): void {
     const { connection, account } = lease.entry.server ?? {};
-    const what = "a lease was removed by force while the cluster is on hold: its account was not revoked";
+    const what =
+      "a lease was removed by force while the cluster is on hold or paused: its account was not revoked";
     this.#options.logger.warn(what, { lease: lease.id, connection, account });
     removeLease(transaction, lease);
   }

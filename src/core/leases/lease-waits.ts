@@ -14,10 +14,7 @@ const PAGE = 100;
 const PAUSED = "an operator has paused background work";
 
 export interface LeaseWaitsOptions
-  extends Pick<
-    CoreThread,
-    "store" | "barrier" | "transactor" | "monotonicMs" | "pause" | "status" | "cache"
-  > {
+  extends Pick<CoreThread, "store" | "barrier" | "transactor" | "monotonicMs" | "pause" | "status"> {
   findMount: FindMountOf;
   externalCalls: ExternalCallRunner;
 }

@@ -39,6 +39,8 @@ export interface WorkGuard {
   standingOf(work: Work): WorkStanding;
   /** @param batch one item, or several that are `ordinary` */
   run<T>(batch: readonly Work[], body: () => Promise<T>): Promise<T | typeof SET_ASIDE>;
+  /** Whether more than one lost leader speaks against the work. */
+  hasCrashed(work: Work): boolean;
   /** The work no longer exists. */
   forget(work: Work): void;
 }
@@ -49,5 +51,6 @@ export const UNGUARDED: WorkGuard = {
   search: (body) => body(),
   standingOf: () => "ordinary",
   run: (_batch, body) => body(),
+  hasCrashed: () => false,
   forget: () => {},
 };

@@ -21,6 +21,9 @@ export const REWOUND_TIME_KEY = `${STAGING}rewound-time`;
 /** Written by a storage migration, which has no keys to name the source as the owner of external accounts. */
 export const MIGRATED_KEY = `${STAGING}migrated`;
 
+/** When an operator paused background work. It is here so that no snapshot holds the pause. */
+export const PAUSED_KEY = `${STAGING}paused`;
+
 /** Whether `key` exists only until the restore is finished. */
 export function isStaging(key: string): boolean {
   return key.startsWith(STAGING);

@@ -4,6 +4,7 @@ import { startCluster } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import { SEAL } from "#test/conditions/world.ts";
 import { PluginDirectory } from "#test/plugins/plugin-directory.ts";
+import { runCommand } from "#test/run-command.ts";
 import { until } from "#test/until.ts";
 
 const PAUSE = "/v1/sys/leases/pause";
@@ -68,10 +69,37 @@ test("expired and revoked tokens are rejected during a pause", async () => {
   (await root.delete(PAUSE)).expect(204);
 });
 
+test("a restore neither lifts nor imposes the pause", async () => {
+  const isPaused = async () =>
+    (await until("the node serves", async () => (await root.get(PAUSE)).expect(200))).data.paused;
+  const environment = { VAULT_ADDR: node.address, VAULT_TOKEN: cluster.rootToken };
+  const snapshot = async (command: string, name: string) =>
+    assert.equal(
+      (await runCommand(`operator raft snapshot ${command} ${cluster.folder}/${name}`, { environment })).code,
+      0,
+    );
+  await snapshot("save", "running");
+  (await root.put(PAUSE, {})).expect(200);
+  await snapshot("save", "paused");
+  await snapshot("restore", "running");
+  assert.equal(await isPaused(), true);
+  (await root.delete(PAUSE)).expect(204);
+  await snapshot("restore", "paused");
+  assert.equal(await isPaused(), false);
+});
+
 test("the start option delays revocations, and the command says that it cannot undo that", async () => {
   await restart("pause_background_work = true");
   assert.match((await root.delete(PAUSE)).expect(200).text, /started with pause_background_work/);
   await assertPaused();
   await restart();
   await revoked();
+});
+
+test("force deletes a lease during a pause, without an attempt", async () => {
+  const { lease_id } = (await root.get("/v1/books/creds/reader")).expect(200).json;
+  (await root.put(PAUSE, {})).expect(200);
+  (await root.put(`/v1/sys/leases/revoke-force/${lease_id}`, {})).expect(204);
+  (await root.put("/v1/sys/leases/lookup", { lease_id })).expect(400);
+  assert.equal(plugins.accounts.length, 1);
 });

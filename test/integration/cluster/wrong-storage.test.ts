@@ -133,10 +133,9 @@ test("a waiting node stays sealed when a new node initializes the wrong table", 
 });
 
 test("the saved configuration of an earlier release stands in for the record", { skip }, async (t) => {
-  const [{ pod, storage, id }, other] = [await served(t), await served(t)];
+  const { pod, storage, id } = await served(t);
   await pod.delete("served-cluster");
   await pod.refuses(newTable(), EMPTY);
-  await pod.refuses(other.storage, /has served a cluster in other storage/);
   assert.equal(await pod.serves(storage.replace("table", "max_parallel = 9\ntable")), id);
 });
 

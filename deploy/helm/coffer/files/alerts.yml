@@ -197,6 +197,13 @@ groups:
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
           summary: "Revocations and rotations are on hold: run vault read sys/leases/release"
+      - alert: CofferWorkDelayed
+        expr: max by (job, namespace, condition) (coffer_conditions{condition=~"work-paused|work-set-aside"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          runbook: docs/operate/troubleshooting.md#alerts
+          summary: "Background work is delayed ({{ $labels.condition }}): run coffer operator health"
       - alert: CofferManyBarrierKeys
         expr: coffer_barrier_keys > 6000
         labels: { severity: warning }

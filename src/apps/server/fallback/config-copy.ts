@@ -10,11 +10,6 @@ const SECRET_KEYS = new Set(RULES.filter(([, { secret }]) => secret).map(([key])
 /** For keys that no table describes, such as misspelled ones and the options of an audit device. */
 const SUSPECT_KEY = /secret|token|pass|pin|key|credential|auth|headers|ur[il]/;
 const SUSPECT_VALUE = /:\/\/[^/]*@|PRIVATE KEY/;
-const STORAGE_BLOCKS = new Set(["storage", "backend"]);
-const PLACE_KEYS = new Set([
-  ...["address", "connection_url", "discovery_srv", "endpoint", "region", "accountname"],
-  ...["database", "table", "bucket", "container", "path"],
-]);
 const REFERENCE = /^(?:file|env):\/\/|^$/;
 
 export function copyOf(tree: HclObject): HclObject {
@@ -44,20 +39,6 @@ export function isSame(a: HclObject, b: HclObject): boolean {
   const textOf = (tree: HclObject): string =>
     JSON.stringify(copyOf(tree), (key, value) => (key === "position" ? undefined : value));
   return textOf(a) === textOf(b);
-}
-
-/** Whether the `storage` blocks name the same place, as far as a copy shows it. */
-export function hasSameStorage(a: HclObject, b: HclObject): boolean {
-  const placeOf = (tree: HclObject): string => {
-    const found: string[] = [];
-    mapValues(copyOf(tree), (value, path) => {
-      if (STORAGE_BLOCKS.has(path[0] ?? "") && PLACE_KEYS.has(path.at(-1) ?? "") && "value" in value)
-        found.push(`${path.slice(1).join(".")}=${value.value}`);
-      return value;
-    });
-    return JSON.stringify(found.sort());
-  };
-  return placeOf(a) === placeOf(b);
 }
 
 /** What `copyOf` replaces, as one text. */

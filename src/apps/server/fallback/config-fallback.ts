@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import type { LoadedConfig } from "#config/load-config.ts";
 import type { HclObject } from "#lib/base/hcl/ast.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
-import { copyOf, credentialsIn, hasSameStorage, isSame } from "./config-copy.ts";
+import { copyOf, credentialsIn, isSame } from "./config-copy.ts";
 import { planStart, type Saved, whyNotStart } from "./plan-start.ts";
 import { SignedFile } from "./signed-file.ts";
 
@@ -24,12 +24,10 @@ interface FallbackOptions {
 /** `failed`: they are valid, but this node's last start with them failed. */
 export type FilesState = "in-effect" | "invalid" | "failed" | "changed";
 
-/** Whether an earlier process has saved a configuration, and whether that is known to name other storage. */
-export type SavedStorage = "none" | "saved" | "elsewhere";
-
 export class ConfigFallback {
   readonly isEnabled: boolean;
-  readonly savedStorage: SavedStorage;
+  /** Whether an earlier process has saved a configuration. */
+  readonly wasSaved: boolean;
   /** The configuration to start with. */
   readonly loaded: LoadedConfig;
   /** Why the configuration files are not used, if they are not. */
@@ -62,8 +60,7 @@ export class ConfigFallback {
     this.loaded = loaded;
     this.#inEffect = this.loaded.tree;
     // Even a copy that cannot be verified shows that the node has served.
-    if (saved && !hasSameStorage(saved.copy, loaded.tree)) this.savedStorage = "elsewhere";
-    else this.savedStorage = path && existsSync(path) ? "saved" : "none";
+    this.wasSaved = Boolean(path && existsSync(path));
   }
 
   get failures(): number {

@@ -57,7 +57,7 @@ export interface StartOptions extends Omit<RequestThreadInput, "identity" | "sta
   /** Opens the configured seals that unseal automatically. @throws when one cannot be opened */
   readonly openSeals: (logger: Logger) => Promise<OpenedSeals>;
   /** What earlier processes have left outside the storage. */
-  readonly earlier: Pick<ServedClusterOptions, "path" | "savedStorage">;
+  readonly earlier: Pick<ServedClusterOptions, "path" | "hasSavedConfig">;
   /** A thread failed: reports the reason, stops the others with `abandon`, and exits the process. */
   readonly fail: (reason: string, abandon: () => Promise<void>) => void;
   readonly logger: Logger;
@@ -248,7 +248,7 @@ function readServedCluster(
     logger.warn("without COFFER_SERVED_CLUSTER, this node initializes a new cluster in any empty storage");
   return new ServedCluster({
     path,
-    savedStorage: earlier.savedStorage,
+    hasSavedConfig: earlier.hasSavedConfig,
     isShared,
     hasState: () => store.get(SEAL_CONFIG_KEY) !== undefined,
     createdId: () => identity.record.cluster?.clusterId,

@@ -1,5 +1,5 @@
 // Connects the crash guard to the node's shared memory and to the other members.
-import { canSpareLeader, presentVoters } from "#cluster/membership/spare-leader.ts";
+import { canSpareLeader, hasPeers, presentVoters } from "#cluster/membership/spare-leader.ts";
 import { CrashGuard, type Survey } from "#core/jobs/crash-guard.ts";
 import { WorkReports } from "#core/jobs/work-report.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -18,28 +18,37 @@ export function createCrashGuard(parts: CrashGuardParts): {
   readonly crashGuard: CrashGuard;
   readonly workReports: WorkReports;
 } {
-  const { thread, data } = parts;
+  const { thread, data, peers } = parts;
+  const shared = data.sharesStore ? { hadPeers: false } : undefined;
   const workReports = new WorkReports(data.memory.workReport);
   const crashGuard = new CrashGuard({
     ...thread,
     self: { member: data.record.incarnation, origin: data.origin },
     memory: data.memory.runningWork,
     logger: thread.logger.named("duties"),
-    survey: () => survey(parts),
+    survey: () => {
+      if (shared) shared.hadPeers ||= hasPeers(peers.members.members, data.record.incarnation);
+      return survey(parts, shared);
+    },
     takeReport: () => workReports.take(),
   });
   return { crashGuard, workReports };
 }
 
 /** Asks each member, because one whose request thread hangs still votes. */
-async function survey({ peers, conditions, data: { sharesStore } }: CrashGuardParts): Promise<Survey> {
+async function survey(
+  { thread, peers, conditions }: CrashGuardParts,
+  shared: { readonly hadPeers: boolean } | undefined,
+): Promise<Survey> {
+  const askedAtMs = thread.logTimeMs();
   const status = await peers.consensus.call("clusterStatus");
-  const present = presentVoters(status, peers.members.members, sharesStore);
+  const present = presentVoters(status, peers.members.members, shared !== undefined);
   const responses = await Promise.all(present.map((member) => conditions.responds(member)));
   const serving = new Set(present.filter((_, at) => responses[at]).map(({ incarnation }) => incarnation));
   const progress = status.progress.filter(({ incarnation }) => serving.has(incarnation));
   return {
-    canSpareLeader: canSpareLeader(status, serving.size, sharesStore),
+    canSpareLeader: canSpareLeader(status, serving.size, shared),
+    leadsSinceMs: askedAtMs - status.leadingMs,
     servingForMs: new Map(progress.map(({ incarnation, connectedMs }) => [incarnation, connectedMs])),
   };
 }

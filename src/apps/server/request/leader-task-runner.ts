@@ -22,7 +22,7 @@ export interface DeclaredTask {
 export interface LeaderTaskRunnerOptions {
   readonly thread: Pick<CoreResources, "status" | "barrier" | "cache" | "pause" | "logger">;
   readonly tasks: readonly DeclaredTask[];
-  readonly crashGuard: Pick<CrashGuard, "begin" | "guardOf">;
+  readonly crashGuard: Pick<CrashGuard, "begin" | "guardOf" | "setLeaving">;
   /** Why this cluster is on hold as a restored copy; `undefined`: it is not. */
   copyReason(): string | undefined;
   isPaused(): boolean;
@@ -74,6 +74,7 @@ export class LeaderTaskRunner {
   #resting = new AbortController();
   /** How many times in a row this node was found to lead. */
   #checks = 0;
+  #term: number | undefined;
   #checksOnHold = 0;
   #logged: string | undefined;
   #wasPaused = false;
@@ -97,6 +98,7 @@ export class LeaderTaskRunner {
     this.#closing.abort();
     this.#resting.abort();
     await this.#watching;
+    await this.#options.crashGuard.setLeaving(true);
     await Promise.all(this.#switches.map((one) => one.set(false)));
   }
 
@@ -126,6 +128,8 @@ export class LeaderTaskRunner {
     const { status, barrier, cache } = this.#options.thread;
     // Also without requests: the record that leads to a new root key is kept only for a limited time.
     if (!barrier.isSealed) cache.refresh();
+    if (status.openLeaderTerm !== this.#term) this.#checks = 0;
+    this.#term = status.openLeaderTerm;
     this.#checks = status.isOpenLeader && !barrier.isSealed ? this.#checks + 1 : 0;
     const isDue = this.#checks > CHECKS_BEFORE_START;
     const held = isDue ? this.#holdReason() : undefined;

@@ -4,13 +4,12 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "nod
 import { dirname, join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
-import type { SavedStorage } from "../fallback/config-fallback.ts";
 
 export interface ServedClusterOptions {
   /** `undefined`: the node has no place for the record. */
   readonly path: string | undefined;
   /** Stands in for the record, which releases before 0.7.0 did not write. */
-  readonly savedStorage: SavedStorage;
+  readonly hasSavedConfig: boolean;
   /** A data directory with a cluster is its own record, so only external storage can be foreign. */
   readonly isShared: boolean;
   readonly hasState: () => boolean;
@@ -20,7 +19,7 @@ export interface ServedClusterOptions {
 }
 
 /** `undefined`: the node has served no cluster. */
-type Earlier = { readonly id: string } | "unnamed" | "unnamed-elsewhere" | undefined;
+type Earlier = { readonly id: string } | "unnamed" | undefined;
 
 const CLUSTER_ID = /^[\w-]{1,64}$/;
 const EMPTY = "this node has served a cluster, but its storage is empty";
@@ -97,8 +96,6 @@ export class ServedCluster {
     const { isShared, createdId } = this.#options;
     if (!isShared || !this.hasServed || this.#earlier === "unnamed") return undefined;
     if (this.#foundId !== undefined && this.#foundId === createdId()) return undefined;
-    if (this.#earlier === "unnamed-elsewhere")
-      return "this node has served a cluster in other storage, and its earlier release did not record which";
     return this.#is(this.#foundId)
       ? undefined
       : "this node has served another cluster than the one in its storage";
@@ -109,7 +106,7 @@ export class ServedCluster {
   }
 }
 
-function readEarlier({ path, savedStorage, logger }: ServedClusterOptions): Earlier {
+function readEarlier({ path, hasSavedConfig, logger }: ServedClusterOptions): Earlier {
   if (path === undefined) return undefined;
   if (existsSync(path)) {
     try {
@@ -119,6 +116,6 @@ function readEarlier({ path, savedStorage, logger }: ServedClusterOptions): Earl
     } catch (error) {
       logger.warn("cannot read which cluster this node has served", { reason: (error as Error).message });
     }
-  } else if (savedStorage === "none") return undefined;
-  return savedStorage === "elsewhere" ? "unnamed-elsewhere" : "unnamed";
+  } else if (!hasSavedConfig) return undefined;
+  return "unnamed";
 }

@@ -89,8 +89,13 @@ const methods: RequestMethods = {
   readConditions: async (scope) => (await server.conditions?.read(scope)) ?? [],
   describeInFlight: () => core.telemetry.describeInFlight(),
   takeProfile,
-  closeHandoverGate: () => core.parts.pipeline.handover.close(),
-  openHandoverGate: () => core.parts.pipeline.handover.open(),
+  closeHandoverGate: async () => {
+    await Promise.all([core.parts.pipeline.handover.close(), core.crashGuard.setLeaving(true)]);
+  },
+  openHandoverGate: () => {
+    core.parts.pipeline.handover.open();
+    void core.crashGuard.setLeaving(false);
+  },
   drain: async ({ deadlineMs }) => {
     server.endStreams();
     await Promise.all([listeners.close(deadlineMs), server.closeKmip(), server.ofMembers.leave(deadlineMs)]);
@@ -142,7 +147,7 @@ const listeners = new ListenerSet({
 core.telemetry.showListeners(listeners);
 reportLiveness(memory.liveness, data.index);
 process.on("uncaughtException", (error) => {
-  blameCurrentWork();
+  if (data.index === 0) blameCurrentWork(memory.runningWork);
   haltThread(failureOf(error));
 });
 collectWhenIdle();

@@ -231,7 +231,7 @@ export const CONDITIONS = {
     severity: "warn",
     meaning: "background work waits for a retry, because a leader stopped while running it",
     remedy:
-      "Start and unseal every node, and report the error in the stopped node's log. If nodes keep stopping, run `vault write -f sys/leases/pause`.",
+      "Start and unseal every node, remove any that is gone, and report the error in the stopped node's log. If nodes keep stopping, run `vault write -f sys/leases/pause`.",
   },
   "work-paused": {
     severity: "fail",

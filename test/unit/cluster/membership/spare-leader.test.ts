@@ -5,7 +5,7 @@ import { canSpareLeader, presentVoters } from "#cluster/membership/spare-leader.
 
 type Other = "up" | "down" | "sealed" | "silent";
 
-function canSpare(others: readonly Other[], { sharesStore = false, leadingMs = 400 } = {}): boolean {
+function canSpare(others: readonly Other[], shared?: { hadPeers: boolean }, leadingMs = 400): boolean {
   const states = ["up", ...others];
   const progress = states.map((state, at) => ({
     incarnation: at + 1,
@@ -16,11 +16,8 @@ function canSpare(others: readonly Other[], { sharesStore = false, leadingMs = 4
   const membership = { voters: progress.map(({ incarnation }) => incarnation) };
   const status = { leader: 1, leadingMs, membership, progress } as unknown as ClusterStatus;
   const members = states.map((state, at) => ({ incarnation: at + 1, isSealed: state === "sealed" }));
-  return canSpareLeader(
-    status,
-    presentVoters(status, members as MemberView[], sharesStore).length,
-    sharesStore,
-  );
+  const serving = presentVoters(status, members as MemberView[], shared !== undefined).length;
+  return canSpareLeader(status, serving, shared);
 }
 
 const CASES: [readonly Other[], boolean][] = [
@@ -39,7 +36,12 @@ for (const [others, expected] of CASES)
     assert.equal(canSpare(others), expected);
   });
 
-test("with external storage, the leader waits a minute at most for a member", () => {
-  assert.equal(canSpare(["down"], { sharesStore: true }), false);
-  assert.equal(canSpare(["down"], { sharesStore: true, leadingMs: 61_000 }), true);
+test("with external storage, the leader waits a minute at most for a majority", () => {
+  const spares = (leadingMs: number) => canSpare(["up", "down"], { hadPeers: true }, leadingMs);
+  assert.deepEqual([spares(400), spares(61_000)], [false, true]);
+});
+
+test("with external storage, the last node that serves is never spared, unless it has always been alone", () => {
+  const spares = (hadPeers: boolean) => canSpare([], { hadPeers }, 7_200_000);
+  assert.deepEqual([spares(true), spares(false)], [false, true]);
 });

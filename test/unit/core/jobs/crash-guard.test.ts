@@ -27,6 +27,7 @@ async function aCluster() {
     const memory = RunningWork.memory();
     const crashGuard = new CrashGuard({
       cache: thread.cache,
+      status: node.status,
       transactor: thread.transactor,
       logger: core.logger,
       pause: clock.pause,
@@ -60,7 +61,9 @@ async function aCluster() {
     const report = (atMs = clock.logTimeMs()): void =>
       reports.add(member, encodeMarks(RunningWork.read(memory)), atMs);
     const named = (): string[] => crashGuard.setAside.map(({ subject }) => subject);
-    return { guard, start, runs, report, named };
+    const leave = () => node.turns.during(crashGuard.setLeaving(true));
+    const blame = (): void => blameCurrentWork(memory);
+    return { guard, leave, blame, start, runs, report, named };
   }
   /** Leaders are killed during the work until one does not start it. @returns their number, and that leader */
   async function killDuring(next: () => Work) {
@@ -151,6 +154,42 @@ test("a step-down does not count as a crash", async () => {
   }
 });
 
+test("a leader that stops on purpose leaves no suspect, and nothing waits for it", async () => {
+  const { members, lead, lease } = await aCluster();
+  const slow = lease("slow");
+  for (let restarts = 0; restarts < 4; restarts++) {
+    const leader = await lead();
+    assert.ok(await leader.start(slow));
+    await leader.leave();
+    members.areWhole = false;
+  }
+});
+
+test("an uncaught error outside all work delays that work by seconds at most", async () => {
+  const { members, lead, lease, pass } = await aCluster();
+  const failed = await lead();
+  const innocent = lease("innocent");
+  await failed.start(innocent);
+  failed.blame();
+  failed.report();
+  members.areWhole = false;
+  const leader = await lead();
+  await pass(9);
+  assert.ok(await leader.runs(innocent));
+});
+
+test("after kills, work stops waiting for a member that is gone, if another node serves", async () => {
+  const { members, killDuring, lease, pass } = await aCluster();
+  const innocent = lease("innocent");
+  const { leader } = await killDuring(() => innocent);
+  members.areWhole = false;
+  members.servingForMs.set(99, 1);
+  await pass(300);
+  assert.equal(await leader.runs(innocent), false);
+  await pass(30);
+  assert.ok(await leader.runs(innocent));
+});
+
 test("the delay grows with each crash, and a new leader does not restart it", async () => {
   const { killDuring, lead, lease, pass } = await aCluster();
   const poison = lease("poison");
@@ -166,7 +205,7 @@ test("the delay grows with each crash, and a new leader does not restart it", as
   }
 });
 
-test("a suspect is not retried while the cluster cannot spare a node", async () => {
+test("a suspect is not retried on the last node that serves", async () => {
   const { members, killDuring, lease, pass } = await aCluster();
   const poison = lease("poison");
   const { leader } = await killDuring(() => poison);
@@ -231,7 +270,7 @@ test("an uncaught error blames only the work in which it arose", async () => {
   const failed = await lead();
   const [innocent, poison] = [lease("innocent"), lease("poison")];
   await failed.start(innocent);
-  await failed.start(poison, blameCurrentWork);
+  await failed.start(poison, failed.blame);
   failed.report();
   members.areWhole = false;
   const leader = await lead();

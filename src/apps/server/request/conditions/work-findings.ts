@@ -1,6 +1,6 @@
 // Reads which background work is paused or set aside, from memory and cached records.
 import { pathFromRoot } from "#core/state/mount-entry.ts";
-import { PAUSE_KEY, pauseRecord } from "#core/state/pause-record.ts";
+import { pausedSinceMs } from "#core/state/pause-record.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { WorkName } from "#core/state/work-guard.ts";
 import type { Finding } from "#core/verification/conditions/condition.ts";
@@ -24,7 +24,7 @@ export function workFindings(core: Core, node: string): Finding[] {
 function ofLeader(core: Core): Finding[] {
   const { thread, crashGuard } = core;
   thread.cache.refresh();
-  const pause = thread.cache.read(pauseRecord, PAUSE_KEY).value;
+  const sinceMs = pausedSinceMs(thread.store);
   const setAside = crashGuard.setAside.map(({ place, ...work }) => {
     const mount = place && mountAt(core, place);
     // Without its mount, nothing decides who may see the name.
@@ -32,7 +32,7 @@ function ofLeader(core: Core): Finding[] {
       place && mount === undefined ? "work of a mount that is being moved or disabled" : work.subject;
     return ofSetAside({ ...work, subject, mount });
   });
-  return [...(pause ? [ofPauseByCommand(pause.sinceWallMs)] : []), ...setAside];
+  return [...(sinceMs === undefined ? [] : [ofPauseByCommand(sinceMs)]), ...setAside];
 }
 
 function mountAt({ thread, parts }: Core, place: NonNullable<WorkName["place"]>): string | undefined {
