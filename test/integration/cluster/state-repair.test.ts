@@ -132,6 +132,8 @@ test("a damaged sole voter serves until its non-voter returns, and then repairs 
   const [voter, other] = [pair.node(0), pair.node(1)];
   const client = pair.root(voter);
   (await client.put("/v1/sys/mounts/app", { type: "kv" })).expect(204);
+  // It ends a block of the table, so that the damaged block holds no record that the later write needs.
+  (await client.put("/v1/app/padding", secret)).expect(204);
   (await client.put("/v1/app/victim", secret)).expect(204);
   await other.end("SIGTERM");
   // A shutdown writes the secret to a table.
