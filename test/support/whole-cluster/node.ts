@@ -46,7 +46,7 @@ export class Node {
     return this.#process?.isAlive ? this.#process : undefined;
   }
 
-  /** For aiming faults. The models never look inside a node. */
+  /** Read from its shared memory, so that stories can aim at the leader. */
   get leads(): boolean {
     const data = this.process?.threads.find(({ name }) => name === "consensus-thread")?.data;
     return data !== undefined && new NodeStatus((data as ConsensusThreadData).memory.status).isOpenLeader;
