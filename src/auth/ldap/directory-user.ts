@@ -71,22 +71,41 @@ export async function bindUser(
   return { bindName, entry, values: entry?.attributes.get(userattr.toLowerCase()) ?? [] };
 }
 
+export function inParentheses(filter: string): string {
+  const text = filter.trim();
+  return text.startsWith("(") ? text : `(${text})`;
+}
+
+/** Whether `userfilter` requires more than the name with which a user binds, however it spells that. */
+export function restrictsUsers({
+  userfilter,
+  userattr,
+  upndomain,
+}: Pick<SearchedDirectory, "userfilter" | "userattr" | "upndomain">): boolean {
+  if (userfilter.trim() === "") return false;
+  const UserAttr = upndomain === "" ? userattr : "userPrincipalName";
+  // With two names, a filter that spells out one of them does not pass for the template.
+  return ["a", "b"].some((Username) => {
+    const filled = (filter: string): string => fillFilter(filter, { UserAttr, Username }).toLowerCase();
+    return filled(inParentheses(userfilter)) !== filled(DIRECTORY_DEFAULTS.userfilter);
+  });
+}
+
 /**
  * Applies `userfilter` to a user who bound without a search.
  * @param dn "": unknown. @throws EgressError "refused" unless the entry is readable and matches
  */
 export async function requireFilterMatch(
   directory: Directory,
-  { userfilter, userattr, upndomain, enable_samaccountname_login }: SearchedDirectory,
+  config: SearchedDirectory,
   dn: string,
   username: string,
 ): Promise<void> {
+  const { userfilter, userattr, upndomain, enable_samaccountname_login } = config;
   // The bind has proven the name, and users may not be allowed to read their entries.
-  if (userfilter === "" || userfilter === DIRECTORY_DEFAULTS.userfilter) return;
-  const filled = (UserAttr: string, Username: string): string => {
-    const text = fillFilter(userfilter, { UserAttr, Username }).trim();
-    return text.startsWith("(") ? text : `(${text})`;
-  };
+  if (!restrictsUsers(config)) return;
+  const filled = (UserAttr: string, Username: string): string =>
+    fillFilter(inParentheses(userfilter), { UserAttr, Username });
   const shortAttribute = enable_samaccountname_login ? "sAMAccountName" : "userPrincipalName";
   // A filter that names its own attribute, such as sAMAccountName, expects the name without the domain.
   const filter =

@@ -198,6 +198,27 @@ describe("ldap", { skip: slapdMissing() }, () => {
       assert.deepEqual((await login(core, "bob", "bob-pw")).errors, ["invalid credentials"]);
     });
 
+  test("a userfilter that only names the user admits users who cannot read their entries", async () => {
+    await using closed = await Slapd.start(
+      LDIF,
+      "access to attrs=userPassword by * auth\naccess to attrs=entry by anonymous auth",
+    );
+    const core = await aCore({
+      engines: [ldapEngine],
+      mounts: [{ path: "auth/ldap/", type: "ldap" }],
+      egress: () => connectOnlyTo([closed.url]),
+    });
+    for (const [userfilter, status] of Object.entries({
+      "(UID={{.Username}})": 200,
+      "{{ .UserAttr }}={{ .Username }}": 200,
+      "(uid=a)": 400,
+      "(&(uid={{.Username}})(sn=bob))": 400,
+    })) {
+      await core.post("auth/ldap/config", { url: closed.url, userdn: PEOPLE, userattr: "uid", userfilter });
+      assert.equal((await login(core, "ann", "ann-pw")).status, status, userfilter);
+    }
+  });
+
   test("userfilter also restricts logins by sAMAccountName", async () => {
     const userfilter = "(&({{.UserAttr}}={{.Username}})(!(sn=dora)))";
     const core = await withLdap({
