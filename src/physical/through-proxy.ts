@@ -1,5 +1,5 @@
-// Chooses between the environment's proxy and a direct connection when a cloud store opens. Earlier releases
-// ignored the proxy, so `NO_PROXY` may lack a private endpoint that only a direct connection can use.
+// Chooses between a direct connection and the environment's proxy when a store opens. `NO_PROXY` may lack a
+// store that is reachable directly, and the cluster must not depend on a proxy that it does not need.
 import { proxyFor } from "#lib/client/proxy.ts";
 import type { ProxySettings } from "#lib/client/proxy-settings.ts";
 import { parseServerAddress } from "#lib/client/server-address.ts";
@@ -8,25 +8,32 @@ import type { StoreAccess } from "./store-settings.ts";
 
 /** The choice lasts until the store closes: trying a blocked route later would cost the leader its lease. */
 export async function throughProxy<Store>(
-  url: string,
+  urls: string | readonly string[],
   { proxy, warn }: Pick<StoreAccess, "proxy" | "warn">,
   open: (proxy: ProxySettings | undefined) => Promise<Store>,
 ): Promise<Store> {
-  const address = parseServerAddress(url);
-  let failure: Error;
+  const proxied = [urls].flat().find((url) => hasProxy(url, proxy));
+  if (proxied === undefined) return open(undefined);
   try {
-    if (proxyFor(address, proxy) === undefined) return open(undefined);
-    return await open(proxy);
-  } catch (error) {
-    failure = error as Error;
+    const store = await open(undefined);
+    const { host } = parseServerAddress(proxied);
+    warn(`connecting directly, although a proxy is set: add ${host} to NO_PROXY, or block the direct route`);
+    return store;
+  } catch (direct) {
+    return await open(proxy).catch((error: Error) => {
+      throw bothFailed(error, direct as Error);
+    });
   }
-  const store = await open(undefined).catch((direct: Error) => {
-    throw bothFailed(failure, direct);
-  });
-  warn(
-    `connecting directly, because the proxy failed: repair it, or add ${address.host} to NO_PROXY (${failure.message})`,
-  );
-  return store;
+}
+
+/** An invalid proxy counts, so that its error is reported if the store needs it. */
+function hasProxy(url: string, proxy: ProxySettings): boolean {
+  const address = parseServerAddress(url);
+  try {
+    return proxyFor(address, proxy) !== undefined;
+  } catch {
+    return true;
+  }
 }
 
 function bothFailed(proxied: Error, direct: Error): Error {

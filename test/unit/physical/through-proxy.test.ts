@@ -1,4 +1,4 @@
-// Cloud stores use the environment's proxy, unless only a direct connection works.
+// Stores use the environment's proxy, unless a direct connection works.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { storeSettings } from "#apps/server/consensus/open-store.ts";
@@ -42,9 +42,13 @@ for (const [type, settings] of Object.entries({
     });
   });
 
-test("a store that only a direct connection reaches keeps working, with a warning", async () => {
+test("a store that a direct connection reaches does not depend on the proxy, and warns", async () => {
   await using blobs = await FakeBlobs.start();
-  await using denying = await FakeVault.start(() => ({ status: 403 }));
+  let asked = 0;
+  await using denying = await FakeVault.start(() => {
+    asked++;
+    return { status: 403 };
+  });
   const storage = `storage "azure" {
     accountName = "${ACCOUNT}" accountKey = "${blobs.accountKey.toString("base64")}" container = "secrets"
     endpoint = "${blobs.address}" metadata_endpoint = "off"
@@ -52,4 +56,5 @@ test("a store that only a direct connection reaches keeps working, with a warnin
   for (const http of [denying.address, "http://127.0.0.1:1", "socks5://127.0.0.1:1"])
     assert.match((await open(storage, { http })).join(), /add 127\.0\.0\.1 to NO_PROXY/, http);
   assert.deepEqual(await open(storage, { http: denying.address, except: "127.0.0.1" }), []);
+  assert.equal(asked, 0);
 });
