@@ -27,6 +27,7 @@ export async function imported(
   core: TestCore;
   left: string[];
   stopped: string[];
+  warned: string[];
   mount: ImportedMount;
   again(now: Records): Promise<void>;
 }> {
@@ -48,6 +49,7 @@ export async function imported(
   });
   const left: string[] = [];
   const stopped: string[] = [];
+  const warned: string[] = [];
   const mount = {
     data: dataOf(records),
     serverRules: engine.vaultImport?.serverRules?.(parseServerVersion(serverVersion) ?? assert.fail()),
@@ -68,6 +70,7 @@ export async function imported(
     imported: () => {},
     removed: () => {},
     skipped: (what: string) => void left.push(what),
+    warning: (path: string) => void warned.push(path),
     stop: (path: string) => void stopped.push(path),
   } as unknown as ImportedMount;
   await engine.vaultImport?.fill(mount);
@@ -77,7 +80,7 @@ export async function imported(
     await engine.vaultImport?.fill({ ...mount, data: dataOf(now, last) });
     last = now;
   };
-  return { core, left, stopped, mount, again };
+  return { core, left, stopped, warned, mount, again };
 }
 
 /** Whether the engine would renew a lease of the old server. @param internal the lease's internal data */

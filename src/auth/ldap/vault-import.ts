@@ -8,6 +8,7 @@ import { tokenParameters } from "#sdk/framework/token-settings.ts";
 import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
 import { readConfig } from "./config.ts";
+import { inParentheses, restrictsUsers } from "./directory-user.ts";
 import { loginRulesOf } from "./login-compatibility.ts";
 
 function loginParameters(config: VaultRecord, serverVersion: string): JsonObject {
@@ -42,6 +43,16 @@ function isWellFormed(template: string): boolean {
   return rest === "()" && !filter.includes("()");
 }
 
+function searchesUsers({ discoverdn, binddn, bindpass }: VaultRecord): boolean {
+  return Boolean(discoverdn || (binddn && bindpass));
+}
+
+function ignoresRestriction(config: VaultRecord): boolean {
+  const { userfilter, userattr, upndomain } = config;
+  const settings = { userfilter: userfilter ?? "", userattr: userattr || "cn", upndomain: upndomain ?? "" };
+  return !searchesUsers(config) && restrictsUsers(settings);
+}
+
 /** Why Coffer may find other users or groups than the old server. Groups can deny, so no guess is safe. */
 function searchDifference(config: VaultRecord, serverVersion: string): string | undefined {
   if ((config.dereference_aliases || "never") !== "never")
@@ -49,10 +60,14 @@ function searchDifference(config: VaultRecord, serverVersion: string): string | 
   const filter = ["userfilter", "groupfilter"].find((name) => UNSUPPORTED_SYNTAX.test(config[name] ?? ""));
   if (filter)
     return `${filter} has an attribute option, a numeric OID as an attribute name or **; rewrite it`;
-  const isSearched = config.discoverdn || (config.binddn && config.bindpass);
-  const used = { userfilter: true, groupfilter: config.groupdn && !config.use_token_groups };
-  for (const [name, isUsed] of Object.entries(used))
-    if (isUsed && config[name] && !isWellFormed(config[name]))
+  const isSearched = searchesUsers(config);
+  const used = {
+    // Without a search, the old server ignores the filter, so only Coffer has to understand it.
+    userfilter: config.userfilter && (isSearched ? config.userfilter : inParentheses(config.userfilter)),
+    groupfilter: config.groupdn && !config.use_token_groups && config.groupfilter,
+  };
+  for (const [name, template] of Object.entries(used))
+    if (template && !isWellFormed(template))
       return `${name} is not a well-formed LDAP filter, so Coffer may allow other logins; check its parentheses and escapes`;
   return loginRulesOf(serverVersion).alias === "login name" ? earlyDifference(config, isSearched) : undefined;
 }
@@ -82,6 +97,11 @@ export const vaultImport: VaultImport<string> = {
       await mount.write("config", { ...login, ...rotationOfVault(config), ...tokenParameters(config) });
     const difference = config && searchDifference(config, mount.serverRules);
     if (difference) mount.stop("config", difference);
+    if (config && ignoresRestriction(config))
+      mount.warning(
+        "config",
+        "the old server ignores userfilter without binddn or discoverdn, but Coffer admits only users who can read their own entries and match it",
+      );
     /** Such a record remains from before case_sensitive_names was turned off. */
     const isUnused = (kind: string, name: string): boolean => {
       if (login?.case_sensitive_names !== false || name === name.toLowerCase()) return false;

@@ -59,6 +59,8 @@ export interface ImportedMount<Rules = unknown> {
   canName(path: string): boolean;
   /** Reports a skipped item. @param what its kind and name, never a value */
   skipped(what: string, reason: string): void;
+  /** Reports an imported item that behaves differently. */
+  warning(path: string, difference: string): void;
   /** Stops the import, because both converting and skipping this item could widen access. */
   stop(path: string, reason: string): void;
 }

@@ -221,6 +221,7 @@ function importedMount(
       rejected = undefined;
     },
     removed: (kind, count) => report.removed(kind, count),
+    warning: (path, difference) => report.warning(`${core.namespacePath}${entry.path}${path}: ${difference}`),
     canName: (path) => {
       const fault = faultInName(path);
       if (fault) report.skipped(entry.path + path, `${fault}: copy it to another name on the old server`);

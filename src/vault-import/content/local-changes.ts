@@ -146,6 +146,7 @@ export class LocalChanges {
       imported: ignore,
       removed: ignore,
       skipped: ignore,
+      warning: ignore,
       stop: ignore,
     };
   }

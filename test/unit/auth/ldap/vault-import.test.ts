@@ -46,7 +46,8 @@ for (const [stops, serverVersion, settings] of [
   [true, "vault-2.0.1", { groupfilter: "(2.5.4.31={{.UserDN}})" }],
   [false, "vault-2.0.1", { groupfilter: "(member:1.2.840.113556.1.4.1941:={{.UserDN}})" }],
   [true, "vault-2.0.1", { userfilter: "uid={{.Username}}", discoverdn: true }],
-  [true, "vault-2.0.1", { userfilter: "uid={{.Username}}" }],
+  [false, "vault-2.0.1", { userfilter: "uid={{.Username}}" }],
+  [true, "vault-2.0.1", { userfilter: "(&(uid={{.Username}})" }],
   [false, "vault-2.0.1", { userfilter: "", discoverdn: true }],
   [true, "vault-2.0.1", { groupfilter: "member={{.UserDN}}" }],
   [false, "vault-2.0.1", { groupfilter: "member={{.UserDN}}", groupdn: "" }],
@@ -67,6 +68,16 @@ for (const [stops, serverVersion, settings] of [
     const { stopped } = await imported(ldapEngine, { config: { ...CONFIG, ...settings } }, { serverVersion });
     assert.deepEqual(stopped, stops ? ["config"] : []);
   });
+
+test("the plan names a userfilter that restricts logins only in Coffer", async () => {
+  const userfilter = "(&(cn={{.Username}})(ou=staff))";
+  for (const [settings, expected] of [
+    [{ userfilter }, ["config"]],
+    [{ userfilter, discoverdn: true }, []],
+    [{ userfilter: "({{.UserAttr}}={{.Username}})" }, []],
+  ] as const)
+    assert.deepEqual((await imported(ldapEngine, { config: { ...CONFIG, ...settings } })).warned, expected);
+});
 
 test("login_compatibility stays until it is cleared", async () => {
   const { core } = await imported(ldapEngine, { config: CONFIG });
