@@ -13,7 +13,7 @@ export interface StoreAccess {
   readonly isReadOnly: boolean;
   /** For cloud stores, which need credentials. */
   readonly context: CloudContext;
-  /** For cloud stores. */
+  /** For stores that use HTTP. */
   readonly proxy: ProxySettings;
   readonly warn: (message: string) => void;
 }

@@ -13,6 +13,7 @@ import { readS3, S3_STORAGE } from "./objects/s3-settings.ts";
 import { POSTGRESQL_STORAGE, readPostgresql } from "./postgresql/postgresql-settings.ts";
 import type { COMMON_KEYS } from "./store-keys.ts";
 import type { Revealed, StoreAccess } from "./store-settings.ts";
+import { throughProxy } from "./through-proxy.ts";
 
 export const STORE_TYPES = {
   postgresql: storeType(POSTGRESQL_STORAGE, readPostgresql, async (settings, { isReadOnly }) =>
@@ -21,15 +22,18 @@ export const STORE_TYPES = {
   mysql: storeType(MYSQL_STORAGE, readMysql, async (settings, { isReadOnly }) =>
     (await import("./mysql/mysql-store.ts")).MysqlStore.open({ ...settings, isReadOnly }),
   ),
-  etcd: storeType(ETCD_STORAGE, readEtcd, async (settings) => {
+  etcd: storeType(ETCD_STORAGE, readEtcd, async (settings, access) => {
     const { EtcdStore } = await import("./etcd/etcd-store.ts");
-    if (settings.discovery === undefined) return EtcdStore.open(settings);
-    const { discoverEtcd } = await import("./etcd/discover-etcd.ts");
-    return EtcdStore.open({ ...settings, addresses: await discoverEtcd(settings.discovery) });
+    const addresses =
+      settings.discovery === undefined
+        ? settings.addresses
+        : await (await import("./etcd/discover-etcd.ts")).discoverEtcd(settings.discovery);
+    return throughProxy(addresses, access, (proxy) => EtcdStore.open({ ...settings, addresses, proxy }));
   }),
-  consul: storeType(CONSUL_STORAGE, readConsul, async (settings) =>
-    (await import("./consul/consul-store.ts")).ConsulStore.open(settings),
-  ),
+  consul: storeType(CONSUL_STORAGE, readConsul, async (settings, access) => {
+    const { ConsulStore } = await import("./consul/consul-store.ts");
+    return throughProxy(settings.addresses, access, (proxy) => ConsulStore.open({ ...settings, proxy }));
+  }),
   s3: storeType(S3_STORAGE, readS3, async (...given) =>
     (await import("./open-aws-store.ts")).openS3(...given),
   ),

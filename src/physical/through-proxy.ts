@@ -1,6 +1,6 @@
 // Chooses between a direct connection and the environment's proxy when a store opens. `NO_PROXY` may lack a
 // store that is reachable directly, and the cluster must not depend on a proxy that it does not need.
-import { proxyFor } from "#lib/client/proxy.ts";
+import { hasProxy } from "#lib/client/proxy.ts";
 import type { ProxySettings } from "#lib/client/proxy-settings.ts";
 import { parseServerAddress } from "#lib/client/server-address.ts";
 import { TransportError } from "#lib/client/transport.ts";
@@ -12,7 +12,7 @@ export async function throughProxy<Store>(
   { proxy, warn }: Pick<StoreAccess, "proxy" | "warn">,
   open: (proxy: ProxySettings | undefined) => Promise<Store>,
 ): Promise<Store> {
-  const proxied = [urls].flat().find((url) => hasProxy(url, proxy));
+  const proxied = [urls].flat().find((url) => hasProxy(parseServerAddress(url), proxy));
   if (proxied === undefined) return open(undefined);
   try {
     const store = await open(undefined);
@@ -23,16 +23,6 @@ export async function throughProxy<Store>(
     return await open(proxy).catch((error: Error) => {
       throw bothFailed(error, direct as Error);
     });
-  }
-}
-
-/** An invalid proxy counts, so that its error is reported if the store needs it. */
-function hasProxy(url: string, proxy: ProxySettings): boolean {
-  const address = parseServerAddress(url);
-  try {
-    return proxyFor(address, proxy) !== undefined;
-  } catch {
-    return true;
   }
 }
 

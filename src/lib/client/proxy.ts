@@ -18,6 +18,15 @@ export function proxyFor(address: ServerAddress, settings: ProxySettings): strin
   throw new Error(`the proxy's address (${scheme}://…) is not valid: write it as http://host:port`);
 }
 
+/** An invalid proxy counts, so that its error is reported if a request needs it. */
+export function hasProxy(address: ServerAddress, settings: ProxySettings): boolean {
+  try {
+    return proxyFor(address, settings) !== undefined;
+  } catch {
+    return true;
+  }
+}
+
 function isExcepted({ host, port }: ServerAddress, list: string): boolean {
   const name = host.toLowerCase();
   if (name === "localhost" || isInNetwork(name, "127.0.0.0/8") || name === "::1") return true;

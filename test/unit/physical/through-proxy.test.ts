@@ -42,6 +42,18 @@ for (const [type, settings] of Object.entries({
     });
   });
 
+for (const type of ["consul", "etcd"])
+  test(`${type}: the proxy is asked if the store does not open directly`, async () => {
+    await using proxy = await FakeVault.start(() => ({ status: 403 }));
+    await assert.rejects(
+      open(`storage "${type}" { address = "http://127.0.0.1:1" }`, { http: proxy.address }),
+      {
+        message: /^through the proxy: .*403.*; directly: .*connection refused/s,
+        code: "ECONNREFUSED",
+      },
+    );
+  });
+
 test("a store that a direct connection reaches does not depend on the proxy, and warns", async () => {
   await using blobs = await FakeBlobs.start();
   let asked = 0;
