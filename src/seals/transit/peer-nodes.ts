@@ -1,5 +1,8 @@
 // Clients for the peer's addresses. A request goes to the node that last responded, then to the others.
+import { hasProxy } from "#lib/client/proxy.ts";
+import { type ProxySettings, proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { ApiError } from "#lib/client/response.ts";
+import { parseServerAddress } from "#lib/client/server-address.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
 import type { TransitSettings } from "./transit-settings.ts";
@@ -17,9 +20,13 @@ export class LaggingPeerError extends Error {
 
 export class PeerNodes {
   #clients: readonly VaultClient[];
+  readonly #proxied: readonly VaultClient[];
   #isClosed = false;
 
-  constructor({ address: first, otherAddresses = [], namespace, tls }: TransitSettings) {
+  constructor(
+    { address: first, otherAddresses = [], namespace, tls }: TransitSettings,
+    proxy: ProxySettings = proxyOfEnvironment(process.env),
+  ) {
     const options = {
       namespace,
       tls,
@@ -27,7 +34,15 @@ export class PeerNodes {
       retries: 0,
       maxResponseBytes: MAX_RESPONSE_BYTES,
     };
-    this.#clients = [first, ...otherAddresses].map((address) => new VaultClient({ ...options, address }));
+    const addresses = [first, ...otherAddresses];
+    // Without TLS, the proxy would see the token and the keys.
+    const secure = { ...proxy, http: undefined };
+    this.#proxied = addresses
+      .filter((address) => hasProxy(parseServerAddress(address), secure))
+      .map((address) => new VaultClient({ ...options, address, proxy: secure }));
+    // `NO_PROXY` may lack a peer that is reachable directly.
+    const direct = addresses.map((address) => new VaultClient({ ...options, address }));
+    this.#clients = [...direct, ...this.#proxied];
   }
 
   /** @throws a node's rejection, which the others would repeat; AggregateError if several are unavailable */
@@ -37,9 +52,11 @@ export class PeerNodes {
       try {
         return await request(client);
       } catch (error) {
+        // A rejection may be the proxy's own, which must not keep later requests from the direct route.
+        if (isUnavailable(error) || this.#proxied.includes(client))
+          this.#clients = [...this.#clients.filter((other) => other !== client), client];
         if (this.#isClosed || !isUnavailable(error)) throw error;
         failures.push(error);
-        this.#clients = [...this.#clients.filter((other) => other !== client), client];
       }
     }
     throw failures.length === 1 ? failures[0] : new AggregateError(failures);
