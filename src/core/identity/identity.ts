@@ -323,7 +323,8 @@ function afterRenewal(
 ): Entity {
   if (!reported.repeatsGroups) return afterLogin(reader, entity, login, reported);
   const last = entity.aliases.find(({ mountUuid }) => mountUuid === login.mountUuid)?.lastLogin;
-  if (last) return afterLogin(reader, entity, login, { groupAliases: last.groups });
+  const isKept = (name: string) => reported.repeatsGroups === true || reported.groupAliases?.includes(name);
+  if (last) return afterLogin(reader, entity, login, { groupAliases: last.groups.filter(isKept) });
   // An imported alias does not record its last login, whose result the memberships already are.
   return login.nowMs - (entity.seenAtMs ?? 0) < DAY_MS ? entity : { ...entity, seenAtMs: login.nowMs };
 }

@@ -124,7 +124,7 @@ class PluginMount {
       // Many plugins return the login that they were sent, so only a change proves that they asked again.
       const sent = ((login.groupAliases ?? []) as { name: string }[]).map(({ name }) => name);
       const isRepeated = new Set(sent).symmetricDifference(new Set(grant.groupAliases)).size === 0;
-      return { ...grant, replacesInternal: true, ...(isRepeated && { repeatsGroups: true }) };
+      return { ...grant, replacesInternal: true, ...(isRepeated && { repeatsGroups: "possibly" }) };
     } catch (error) {
       throw asVaultError(error);
     }

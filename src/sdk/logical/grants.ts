@@ -35,8 +35,11 @@ export interface AuthGrant {
   groupAliases?: readonly string[];
   /** Those that the directory reported, without the ones that a user's record adds. Absent: all. */
   directoryGroups?: readonly string[];
-  /** On renewal: the groups are those of the token's own login, so a newer login overrides them. */
-  repeatsGroups?: true;
+  /**
+   * On renewal: the groups are those of the token's own login, so a newer login overrides them.
+   * "possibly": they may also be current, so the user keeps only the groups that both report.
+   */
+  repeatsGroups?: true | "possibly";
   /** The user's groups are unknown. The login fails with this message if it could avoid a group's `deny`. */
   unknownGroupsError?: string;
 }

@@ -374,3 +374,26 @@ test("a configuration with fetch_groups gets a warning", async () => {
   const { body } = await core.post(`${MOUNT}/config`, { jwt_validation_pubkeys: publicPem, provider_config });
   assert.match(String(body.warnings), /fetch_groups is ignored/);
 });
+
+test("a renewal that may be current, as a plugin's, removes groups but restores none", async () => {
+  const engine: typeof jwtEngine = {
+    ...jwtEngine,
+    async renew(...given) {
+      const grant = await jwtEngine.renew?.(...given);
+      return grant && { ...grant, repeatsGroups: "possibly" };
+    },
+  };
+  const core = await withRole(
+    { groups_claim: "groups" },
+    { engines: [engine], mounts: [...mounts, { path: "identity/", type: "identity" }] },
+  );
+  const mount_accessor = core.thread.mounts.at("root", `${MOUNT}/`)?.accessor;
+  for (const name of ["first", "both", "second"]) {
+    const { id } = (await core.post("identity/group", { type: "external", policies: name })).data;
+    demand(await core.post("identity/group-alias", { name, canonical_id: id, mount_accessor }));
+  }
+  const old = await login(core, await tokenOf(core, { groups: ["first", "both"] }));
+  demand(await login(core, await tokenOf(core, { groups: ["both", "second"] })));
+  const { auth } = await core.post("auth/token/renew", { token: old.auth.client_token });
+  assert.deepEqual(auth.identity_policies, ["both"]);
+});
