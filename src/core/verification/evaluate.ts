@@ -18,6 +18,8 @@ export interface ClusterFacts extends cluster.LeaseFacts {
   readonly lacksRecoveryKeys: boolean;
   readonly replacedSealKeys?: readonly cluster.ReplacedSealKey[];
   readonly nowMs: number;
+  /** Whether background work is paused. Absent for the count of findings. */
+  readonly isPaused?: boolean;
   /** Absent if the schedules are unavailable. */
   readonly snapshots?: readonly ScheduledSnapshots[];
   /** Absent for the count of findings: they have a metric of their own. */

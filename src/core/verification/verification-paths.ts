@@ -115,16 +115,26 @@ export function countFindings(last: Verification, facts: ClusterFacts): Record<"
   return { warn: countOf("warn"), fail: countOf("fail") };
 }
 
+const ACCOUNTS = "accounts in external systems";
+const ACCOUNTS_PAUSED: ConditionCheck = {
+  name: ACCOUNTS,
+  status: "warn",
+  message: "not checked: background work is paused",
+  advice: "They are compared when the pause ends. Then run operator verify -last.",
+};
+
 function describe(last: Verification, facts: ClusterFacts): JsonObject {
   const silent = silentMembers(last, facts);
-  const checks: readonly ConditionCheck[] = [...evaluate(last, facts), ...silent];
+  const isPending = last.accounts === null;
+  const checks: readonly ConditionCheck[] = [
+    ...evaluate(last, facts),
+    ...silent,
+    ...(isPending && facts.isPaused ? [ACCOUNTS_PAUSED] : []),
+  ];
   return {
     id: last.id,
     started_time: formatRfc3339(last.startedAtMs),
-    waiting_for: [
-      ...awaitedMembers(last, facts),
-      ...(last.accounts === null ? ["accounts in external systems"] : []),
-    ],
+    waiting_for: [...awaitedMembers(last, facts), ...(isPending && !facts.isPaused ? [ACCOUNTS] : [])],
     status: groupOf("", checks).status,
     findings: [...checks, ...recommendations(last, facts)].map(
       ({ name, message = "", advice = "", ...one }) => ({

@@ -69,6 +69,20 @@ test("expired and revoked tokens are rejected during a pause", async () => {
   (await root.delete(PAUSE)).expect(204);
 });
 
+test("an integrity check ends during a pause, and compares the accounts after it", async () => {
+  const skipped = /not checked: background work is paused/;
+  const result = () =>
+    until("the check has ended", async () => {
+      const { data } = (await root.get("/v1/sys/verification")).expect(200);
+      return data.waiting_for.length === 0 ? JSON.stringify(data.findings) : undefined;
+    });
+  (await root.put(PAUSE, {})).expect(200);
+  (await root.put("/v1/sys/verification", {})).expect(200);
+  assert.match(await result(), skipped);
+  (await root.delete(PAUSE)).expect(204);
+  assert.doesNotMatch(await result(), skipped);
+});
+
 test("a restore neither lifts nor imposes the pause", async () => {
   const isPaused = async () =>
     (await until("the node serves", async () => (await root.get(PAUSE)).expect(200))).data.paused;

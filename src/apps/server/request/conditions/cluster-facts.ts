@@ -5,6 +5,7 @@ import type { MembershipOperations } from "#cluster/membership/membership-operat
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { replacedKeys } from "#core/sealing/replaced-keys.ts";
 import { lacksRecoveryKeys } from "#core/sealing/seal-records.ts";
+import { isPaused } from "#core/state/pause-record.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import type { ClusterFacts } from "#core/verification/evaluate.ts";
 import type { EffectServices } from "../effect-services.ts";
@@ -38,6 +39,7 @@ export async function allClusterFacts(
   const facts = clusterFacts(sources);
   return {
     ...facts,
+    isPaused: isPaused(sources.thread),
     passwordFallbacks: await sources.effectServices.fallbacks.list(transaction),
     snapshots: (await storedSchedules(transaction)).map(({ name, schedule, status }) => ({
       name,
