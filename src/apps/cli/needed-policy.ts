@@ -8,7 +8,7 @@ const SUDO_PATHS = [
   /^sys\/(auth\/.*|remount|audit(\/.*)?|raw(\/.*)?|rotate(\/(keyring|root))?|seal(-replaced-keys)?|step-down)$/,
   /^sys\/config\/(cors|auditing\/.*|ui\/headers(\/.*)?)$/,
   /^sys\/plugins\/(catalog\/.*|(pins|runtimes\/catalog)(\/.*)?)$/,
-  /^sys\/(leases(\/(release|lookup\/.*))?|(leases\/)?revoke-(prefix|force)\/.*)$/,
+  /^sys\/(leases(\/(pause|release|lookup\/.*))?|(leases\/)?revoke-(prefix|force)\/.*)$/,
   /^sys\/(internal\/(inspect\/.*|ui\/activity)|import(\/.*)?|namespaces\/api-lock\/(un)?lock(\/.*)?)$/,
   /^sys\/(site\/(move|retire|take-over|missing-writes)|replication\/dr\/secondary\/promote)$/,
   /^sys\/storage\/raft\/snapshot-(force|auto\/config(\/.*)?)$/,

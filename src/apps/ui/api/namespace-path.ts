@@ -5,7 +5,7 @@
  * one is missing, the server rejects the request, so the web UI never acts on the root namespace by mistake.
  */
 const CLUSTER_WIDE =
-  /^sys\/(?:audit|conditions|config|decode-token|experiments|generate-root|ha-status|health|host-info|import|in-flight-req|init|internal\/(?:counters|inspect|last-uses|site|verification)|key-status|leader|leases\/release|loggers|metrics|monitor|plugins\/(?:pins|runtimes)|pprof|quotas|rekey|replication|rotate|seal|site|step-down|storage|unseal|verification|version-history)/;
+  /^sys\/(?:audit|conditions|config|decode-token|experiments|generate-root|ha-status|health|host-info|import|in-flight-req|init|internal\/(?:counters|inspect|last-uses|site|verification)|key-status|leader|leases\/(?:pause|release)|loggers|metrics|monitor|plugins\/(?:pins|runtimes)|pprof|quotas|rekey|replication|rotate|seal|site|step-down|storage|unseal|verification|version-history)/;
 
 /** Paths about the session itself, which policies allow only in the token's namespace. */
 const OF_SESSION = /^(?:sys\/(?:wrapping|tools|capabilities-self$)|auth\/token\/[a-z]+-self$)/;

@@ -12,6 +12,7 @@ plugin_file_uid                      = 1001
 plugin_file_permissions              = "0750"
 enable_response_header_hostname      = true
 introspection_endpoint               = true
+pause_background_work                = true
 enable_response_header_raft_node_id  = true
 enable_unauthenticated_access        = ["rekey"]
 unsafe_allow_api_audit_creation      = true
