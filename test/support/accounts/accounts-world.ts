@@ -9,6 +9,7 @@ import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { type LeasingCore, leasingCore } from "#test/effects/leasing-core.ts";
 import { Counterpart, type Faults, WELL } from "./counterpart.ts";
 import type { EngineRow } from "./counterparts-of-engines.ts";
+import { WebCryptoWork } from "./web-crypto-work.ts";
 
 const SHORTEST_STEP_MS = 500;
 const LONGEST_STEP_MS = 1_024_000;
@@ -48,6 +49,7 @@ export class AccountsWorld implements AsyncDisposable {
   core: TestCore;
   readonly server: Counterpart;
   readonly #restart: LeasingCore["restart"];
+  readonly #signing = new WebCryptoWork();
   readonly #ended = Promise.withResolvers<void>();
   /** What clients and the leader wait for. Engines may need real time, as for signatures. */
   readonly #works: Works;
@@ -57,6 +59,7 @@ export class AccountsWorld implements AsyncDisposable {
     this.core = core;
     this.#restart = restart;
     this.server = server;
+    core.node.turns.onTurn(() => this.#signing.finished());
     void core.node.turns.during(this.#ended.promise);
   }
 
@@ -125,6 +128,7 @@ export class AccountsWorld implements AsyncDisposable {
       const { asked } = this.server;
       const index = applied();
       const isComputing = this.#works.underWay > 0 && this.server.waiting === 0;
+      await this.#signing.finished();
       await (isComputing ? setTimeout(1) : setImmediate());
       const isQuiet = consensus.pending === 0 && this.server.asked === asked && applied() === index;
       quiet = isQuiet ? quiet + 1 : 0;
@@ -147,6 +151,7 @@ export class AccountsWorld implements AsyncDisposable {
     await this.during(this.core.stopLeaderTasks());
     this.core.node.disk.store = snapshot;
     this.core = await this.#restart(this.core);
+    this.core.node.turns.onTurn(() => this.#signing.finished());
     void this.core.node.turns.during(this.#ended.promise);
     this.core.startLeaderTasks();
   }
@@ -158,5 +163,6 @@ export class AccountsWorld implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.during(this.core.stopLeaderTasks());
     this.#ended.resolve();
+    this.#signing[Symbol.dispose]();
   }
 }
