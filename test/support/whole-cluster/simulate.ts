@@ -53,6 +53,7 @@ export async function simulate(program: Program, plan: Plan): Promise<Result> {
     (error) =>
       error instanceof Violation ? error : new Violation(SIMULATOR_FAULT, String(error?.stack ?? error)),
   );
+  cluster.network.close();
   const { trace, events, nowMs } = world;
   return {
     violation,

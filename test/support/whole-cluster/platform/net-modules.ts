@@ -133,9 +133,11 @@ export function httpModuleOf(thread: Thread) {
   }
   const createServer = (options: http.ServerOptions) =>
     // Node's pool of parsers belongs to a real thread, so one may have another simulated thread's hook.
-    withPort(thread, http.createServer(options)).on("connection", (socket) =>
-      Reflect.deleteProperty(Reflect.get(socket, "parser"), "execute"),
-    );
+    withPort(thread, http.createServer(options)).on("connection", (socket) => {
+      const parser = Reflect.get(socket, "parser");
+      Reflect.deleteProperty(parser, "execute");
+      thread.process.machine.network.parsers.add(parser);
+    });
   const request = (options: http.RequestOptions) =>
     http.request({ ...options, agent: options.agent ?? new Agent() });
   const { IncomingMessage, METHODS, ServerResponse, STATUS_CODES, validateHeaderName, validateHeaderValue } =

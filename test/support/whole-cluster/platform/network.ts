@@ -16,6 +16,9 @@ export class Network {
   readonly machines = new Map<string, Machine>();
   /** By `address:port`. */
   readonly listeners = new Map<string, Listener[]>();
+  /** All that were ever opened, and the parsers that Node's HTTP server has given them. */
+  readonly sockets: Socket[] = [];
+  readonly parsers = new Set<object>();
   readonly random: SeededRandom;
   /** One way, on average. */
   latencyMs = 0.5;
@@ -27,6 +30,12 @@ export class Network {
   constructor(world: World) {
     this.world = world;
     this.random = world.random("network");
+  }
+
+  /** Node keeps parsers that are in use or in its pool, and they would keep the whole simulation in memory. */
+  close(): void {
+    for (const parser of this.parsers) Reflect.deleteProperty(parser, "execute");
+    for (const socket of this.sockets) Reflect.get(socket, "parser")?.close();
   }
 
   freePort(): number {

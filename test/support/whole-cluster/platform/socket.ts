@@ -36,6 +36,7 @@ export class Socket extends Duplex {
     this.localPort = ports.local;
     this.remotePort = ports.remote;
     thread.resources.add(this);
+    remote.network.sockets.push(this);
   }
 
   /** @throws Error for an address outside the simulation */
