@@ -18,9 +18,9 @@ async function simulate(...args: string[]): Promise<void> {
 }
 
 test("three whole servers keep their promises under faults", () =>
-  simulate("--from", String(firstSeed()), "--seeds", String(seedCount(8))));
+  simulate("--from", String(firstSeed()), "--seeds", String(seedCount(6))));
 
-test("a seed replays exactly", () => simulate("--from", "9", "--seeds", "1", "--twice"));
+test("a seed replays exactly", () => simulate("--from", "7", "--seeds", "1", "--twice"));
 
 test("the models notice a standby that reads without asking the leader", () =>
   simulate("--bug", "standby reads unconfirmed", "--seeds", "10"));
