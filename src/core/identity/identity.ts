@@ -324,7 +324,12 @@ function afterRenewal(
   if (!reported.repeatsGroups) return afterLogin(reader, entity, login, reported);
   const last = entity.aliases.find(({ mountUuid }) => mountUuid === login.mountUuid)?.lastLogin;
   const isKept = (name: string) => reported.repeatsGroups === true || reported.groupAliases?.includes(name);
-  if (last) return afterLogin(reader, entity, login, { groupAliases: last.groups.filter(isKept) });
+  // The last login stays on record, so that renewing its own token brings back what an older token lacks.
+  if (last)
+    return afterLogin(reader, entity, login, {
+      groupAliases: last.groups.filter(isKept),
+      directoryGroups: last.groups,
+    });
   // An imported alias does not record its last login, whose result the memberships already are.
   return login.nowMs - (entity.seenAtMs ?? 0) < DAY_MS ? entity : { ...entity, seenAtMs: login.nowMs };
 }

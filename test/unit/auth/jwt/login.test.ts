@@ -375,7 +375,7 @@ test("a configuration with fetch_groups gets a warning", async () => {
   assert.match(String(body.warnings), /fetch_groups is ignored/);
 });
 
-test("a renewal that may be current, as a plugin's, removes groups but restores none", async () => {
+test("a renewal that may be current, as a plugin's, keeps only groups of the last login", async () => {
   const engine: typeof jwtEngine = {
     ...jwtEngine,
     async renew(...given) {
@@ -393,7 +393,8 @@ test("a renewal that may be current, as a plugin's, removes groups but restores 
     demand(await core.post("identity/group-alias", { name, canonical_id: id, mount_accessor }));
   }
   const old = await login(core, await tokenOf(core, { groups: ["first", "both"] }));
-  demand(await login(core, await tokenOf(core, { groups: ["both", "second"] })));
-  const { auth } = await core.post("auth/token/renew", { token: old.auth.client_token });
-  assert.deepEqual(auth.identity_policies, ["both"]);
+  const last = await login(core, await tokenOf(core, { groups: ["both", "second"] }));
+  const renewed = async (token: string) => (await core.post("auth/token/renew", { token })).auth;
+  assert.deepEqual((await renewed(old.auth.client_token)).identity_policies, ["both"]);
+  assert.deepEqual((await renewed(last.auth.client_token)).identity_policies, ["both", "second"]);
 });
