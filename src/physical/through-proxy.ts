@@ -7,23 +7,31 @@ import { TransportError } from "#lib/client/transport.ts";
 import type { StoreAccess } from "./store-settings.ts";
 
 /** The choice lasts until the store closes: trying a blocked route later would cost the leader its lease. */
-export async function throughProxy<Store>(
+export async function throughProxy<Store extends { close(): Promise<void> }>(
   urls: string | readonly string[],
   { proxy, warn }: Pick<StoreAccess, "proxy" | "warn">,
   open: (proxy: ProxySettings | undefined) => Promise<Store>,
 ): Promise<Store> {
-  const proxied = [urls].flat().find((url) => hasProxy(parseServerAddress(url), proxy));
-  if (proxied === undefined) return open(undefined);
-  try {
+  // Without TLS, the proxy would see the store's credentials whenever the store is down.
+  const secure = { ...proxy, http: undefined };
+  const url = [urls].flat().find((one) => hasProxy(parseServerAddress(one), secure));
+  if (url === undefined) return open(undefined);
+  const { host } = parseServerAddress(url);
+  const openDirectly = async (): Promise<Store> => {
     const store = await open(undefined);
-    const { host } = parseServerAddress(proxied);
     warn(`connecting directly, although a proxy is set: add ${host} to NO_PROXY, or block the direct route`);
     return store;
-  } catch (direct) {
-    return await open(proxy).catch((error: Error) => {
-      throw bothFailed(error, direct as Error);
+  };
+  return openDirectly().catch(async (direct: Error) => {
+    const proxied = await open(secure).catch((error: Error) => {
+      throw bothFailed(error, direct);
     });
-  }
+    // The store may just have started. Only a failure while it is up shows that the proxy is needed.
+    const store = await openDirectly().catch(() => undefined);
+    if (store === undefined) return proxied;
+    await proxied.close();
+    return store;
+  });
 }
 
 function bothFailed(proxied: Error, direct: Error): Error {
