@@ -61,7 +61,7 @@ function fillForm(page: string, user: string): { action: string; fields: URLSear
   for (const [, input = ""] of content.matchAll(/<input([^>]*)>/g)) {
     const [, name] = /name="([^"]*)"/.exec(input) ?? [];
     const [, value = ""] = /value="([^"]*)"/.exec(input) ?? [];
-    if (name === "login") fields.set(name, user);
+    if (name === "login" || name === "username") fields.set(name, user);
     else if (name === "password") fields.set(name, "any");
     else if (name) fields.set(name, unescaped(value));
   }
