@@ -21,13 +21,15 @@ const secret = { text: "x".repeat(5000) };
 (await (await root()).put("/v1/app/victim", secret)).expect(204);
 // No test reads it, so no node has an intact copy in its block cache.
 (await (await root()).put("/v1/app/victim-unread", secret)).expect(204);
+// Likewise, until one test reads it. From a cached copy, a compaction would heal the damage unnoticed.
+(await (await root()).put("/v1/app/witness", secret)).expect(204);
 
 const copyOf = (node: ClusterNode) => damagedStateDirectory(node.dataDirectory);
 
 /** Errors may come first, but no wrong response. */
-async function readsSecret(node: ClusterNode) {
+async function readsSecret(node: ClusterNode, name = "victim") {
   const read = async () => {
-    const response = await cluster.root(node).get("/v1/app/victim");
+    const response = await cluster.root(node).get(`/v1/app/${name}`);
     return response.status < 500 ? response : undefined;
   };
   assert.deepEqual((await until(`a response of ${node.name}`, read, WAIT_MS)).expect(200).data, secret);
@@ -77,13 +79,13 @@ test("a record that an earlier release lost is found after the upgrade, and repa
 
 test("a leader that reads a damaged record repairs itself without a restart", async () => {
   await expectRepair([await cluster.leader()], async (node) => {
-    corrupt(node);
-    await readsSecret(node);
+    corrupt(node, "witness");
+    await readsSecret(node, "witness");
   });
 });
 
 test("two nodes find damage that nothing reads, and repair it from the third", async () => {
-  await expectRepair(await cluster.followers(), corrupt);
+  await expectRepair(await cluster.followers(), (node) => corrupt(node, "victim-unread"));
 });
 
 test("a repair shows in the metrics and in an integrity check", async () => {
