@@ -63,7 +63,7 @@ const REQUESTS: Record<string, Row> = {
     site: SITES.search,
     call: { method: "GET", path: "/v1/sys/internal/ui/activity" },
   },
-  "the consensus thread": { site: SITES.consensus, call: LARGE_WRITE, kinds: BOTH },
+  "the consensus thread": { site: SITES.consensus, call: LARGE_WRITE },
   "the main thread": { site: SITES.main, call: write("sys/locked-users/ACCESSOR/unlock/poison") },
   "a key thread": { site: SITES.keyThread, call: NEW_KEY, kinds: BOTH, survives: true },
 };
@@ -137,6 +137,20 @@ test("a standby counts the requests that it does not resend", async () => {
   await cluster.root(standby).send(WRITE);
   await assertMajorityServes(leader);
   assert.equal(await counted(), before + 1);
+});
+
+// While its heap fills, the thread sends no heartbeats. If an election comes first, the request is resent.
+test("a consensus thread that runs out of memory is reported, and ends two nodes at most", async () => {
+  const { leader, standby } = await wholeCluster();
+  const notice = new RegExp(`exiting because of an internal error.*member=${leader.name}`, "g");
+  const notices = (): number => cluster.output.match(notice)?.length ?? 0;
+  const before = notices();
+  crashes.arm(SITES.consensus, "out-of-memory");
+  await send(standby, { site: SITES.consensus, call: LARGE_WRITE });
+  const hasExited = (name: string) => cluster.nodes.some((node) => node.name === name && !node.isRunning);
+  await until("the nodes have exited", () => crashes.crashed.every(hasExited));
+  assert.ok(new Set(crashes.crashed).size <= 2);
+  await until("the notice", () => notices() > before);
 });
 
 test("a request that gets its leader killed is resent once", async () => {
