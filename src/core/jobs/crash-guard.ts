@@ -1,6 +1,6 @@
 // Keeps background work that stops its node from stopping each following leader too
 // (docs/decisions/automatic-actions.md). Ordinary work costs no write. Work that an earlier leader may have
-// run is recorded before it starts, and work that was running at a crash is retried by itself.
+// run is recorded before it starts, and work that was running at a crash is retried alone.
 import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -42,7 +42,7 @@ export interface CrashGuardOptions
   /** From `RunningWork.memory`. */
   readonly memory: SharedArrayBuffer;
   survey(): Promise<Survey>;
-  /** What the previous leader was running, if it said that it failed by itself. */
+  /** What the previous leader was running, if it said that it crashed. */
   takeReport(): WorkReport | undefined;
 }
 
@@ -289,7 +289,7 @@ export class CrashGuard {
     };
   }
 
-  /** If it fails, the next leader retries some finished work by itself. */
+  /** If it fails, the next leader retries some finished work alone. */
   #saveSoon(): void {
     if (this.#isSaveDue) return;
     this.#isSaveDue = true;

@@ -9,7 +9,7 @@ export type RunningMark = readonly [id: number, family: number, crashes: number]
 
 interface Suspect {
   readonly crashes: number;
-  /** The node said that it failed by itself, so no lost machine explains the crash. */
+  /** The node said that it crashed, so no lost machine explains the crash. */
   readonly isReported?: true;
 }
 
@@ -47,7 +47,7 @@ export const suspectsRecord = jsonRecord<SuspectsRecord>("suspect-work", 1);
 /** Long enough for a supervisor to restart a node, and short enough for a revocation after a lost machine. */
 export const RESTART_MS = 8000;
 const FIRST_DELAY_MS = 30_000;
-/** How long work that no node has reported waits for an absent member, which may be gone for good. */
+/** How long work that no node has reported waits for an absent member, which may be permanently lost. */
 const ABSENCE_MS = 300_000;
 const DELAY_FACTOR = 4;
 /** Its delay is about two hours. */
@@ -83,7 +83,7 @@ export class Suspects {
   /**
    * Counts one crash.
    * @param recorded what the last leader had stored as running
-   * @param reported what it listed when it failed by itself. That list is exact, so it replaces the other.
+   * @param reported what it listed when it crashed. That list is exact, so it replaces the other.
    */
   blame(recorded: readonly RunningMark[], reported: readonly WorkMark[] | undefined, nowMs: number): void {
     const marks: readonly (WorkMark | RunningMark)[] = reported ?? recorded;

@@ -1,4 +1,4 @@
-// What a leader was running when it failed by itself. Any thread receives the report, and the first request
+// What a leader was running when it crashed. Any thread receives the report, and the first request
 // thread reads it if this node leads next.
 import { MAX_MARKS, type WorkMark } from "./running-work.ts";
 

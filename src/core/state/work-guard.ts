@@ -23,7 +23,7 @@ export interface Work {
   name(): WorkName;
 }
 
-/** A `suspect` may run now, but only by itself. */
+/** A `suspect` may run now, but only alone. */
 export type WorkStanding = "ordinary" | "suspect" | "set aside";
 
 export const SET_ASIDE = Symbol("set aside");

@@ -17,7 +17,7 @@ export function ofSetAside({ subject, mount, isRelative, retryInMs }: WaitingWor
   const when =
     retryInMs > 0
       ? `the next try is in ${formatDurationShort(1000 * Math.ceil(retryInMs / 1000))}`
-      : "it is tried by itself when the cluster can spare a node";
+      : "it is tried alone when the cluster can spare a node";
   return finding("work-set-aside", { subject, mount, cause: `${what}; ${when}` });
 }
 

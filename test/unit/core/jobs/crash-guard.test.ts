@@ -215,7 +215,7 @@ test("a suspect is not retried on the last node that serves", async () => {
   assert.deepEqual(leader.named(), ["poison"]);
 });
 
-test("kills from outside set nothing aside for good", async () => {
+test("kills from outside set nothing aside permanently", async () => {
   const { stored, killDuring, lease, pass } = await aCluster();
   const innocent = lease("innocent");
   const { leader } = await killDuring(() => innocent);
