@@ -192,6 +192,8 @@ export class CrashGuard {
 
   async #round<T>(item: Item, body: () => Promise<T>, signal: AbortSignal): Promise<T | typeof SET_ASIDE> {
     for (; !signal.aborted; await this.#options.pause(POLL_MS, signal)) {
+      // Tasks stop a moment after a handover, and the next leader does not expect a crash in that time.
+      if (this.#term.leaderTerm !== this.#options.status.openLeaderTerm) continue;
       const result = await this.#run([item], body);
       if (result !== SET_ASIDE) return result;
     }

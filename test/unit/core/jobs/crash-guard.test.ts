@@ -301,3 +301,14 @@ test("only the first round of a task is recorded", async () => {
   await pass(1);
   assert.equal(await isRecorded(), false);
 });
+
+test("a former leader starts no round", async () => {
+  const { core, lead, pass } = await aCluster();
+  const { guard } = await lead();
+  core.consensus.stepDown();
+  const stop = new AbortController();
+  const round = guard.round(async () => "ran", stop.signal);
+  await pass(1);
+  stop.abort();
+  assert.equal(await core.node.turns.during(round), SET_ASIDE);
+});
