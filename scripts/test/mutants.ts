@@ -1,8 +1,8 @@
-// `npm test -- --mutants [--seed 1] [--count 300] [--minimum 0] [--seconds 15] [--workers 2] [filter ...]`:
+// `npm test -- --mutants [--seed 1] [--count 300] [--minimum 0] [--seconds 15] [--simulations 0] [--workers 2] [filter ...]`:
 // measures how many generated bugs the in-process tests detect, in the core's source files whose path contains a
 // filter. Each folder gets at least --minimum mutants. Each mutant gets the test files that it affects, nearest
-// first, for --seconds of CPU time. An interrupted run resumes. A run without a filter fails if a score is clearly
-// below the published one.
+// first, for --seconds of CPU time. A survivor then gets up to --simulations short runs of the simulators. An
+// interrupted run resumes. A run without a filter fails if a score is clearly below the published one.
 import { spawnSync } from "node:child_process";
 import { globSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
@@ -13,6 +13,7 @@ import { clearDrops, PUBLISHED_SCORES, scoresIn } from "#test/mutants/generated/
 import { instrument, type Mutant, mutantsOf } from "#test/mutants/generated/mutant.ts";
 import { ReusedProcess } from "#test/mutants/generated/reused-process.ts";
 import { sampleOf, scoresOf, scoreTable, type Verdict } from "#test/mutants/generated/score.ts";
+import { SIMULATIONS, simulatedDetection, surveySimulation } from "#test/mutants/generated/simulations.ts";
 import { REACHED } from "#test/mutants/generated/switch.ts";
 import { inParallel } from "#test/mutants/in-parallel.ts";
 import { KeptResults } from "#test/mutants/kept-results.ts";
@@ -30,7 +31,10 @@ interface Baseline {
 }
 
 const filters: string[] = [];
-const options = readOptions({ seed: 1, count: 300, minimum: 0, seconds: 15, workers: 2 }, filters);
+const options = readOptions(
+  { seed: 1, count: 300, minimum: 0, seconds: 15, simulations: 0, workers: 2 },
+  filters,
+);
 const population = globSync(Object.keys(CORE_FOLDERS).map((folder) => `${folder}**/*.ts`))
   .filter((file) => filters.length === 0 || filters.some((word) => file.includes(word)))
   .flatMap((file) => mutantsOf(file, readFileSync(file, "utf8")));
@@ -54,6 +58,16 @@ for (const source of new Set(sample.map(({ node }) => node.getSourceFile())))
   );
 
 const baseline = await kept.once(sample.map(({ id }) => id).join(), async () => runBaseline());
+const simulations = await inParallel({
+  tasks: options.simulations > 0 ? SIMULATIONS : [],
+  width: options.workers,
+  open: () => ({
+    run: (args) =>
+      kept.once(`${args} ${sample.map(({ id }) => id)}`, () => surveySimulation(copy.root, args)),
+    close() {},
+  }),
+  onDone() {},
+});
 const verdicts = await inParallel({
   // Neighbors use the same code, which V8 has then optimized.
   tasks: sample.toSorted((a, b) => a.id.localeCompare(b.id)),
@@ -61,7 +75,11 @@ const verdicts = await inParallel({
   open() {
     const worker = new ReusedProcess(copy.root);
     return {
-      run: (mutant) => kept.once(`${options.seconds} ${mutant.id}`, () => judge(mutant, worker)),
+      async run(mutant) {
+        const verdict = await kept.once(`${options.seconds} ${mutant.id}`, () => judge(mutant, worker));
+        if (verdict.outcome === "killed" || options.simulations === 0) return verdict;
+        return kept.once(`${options.simulations} simulations ${mutant.id}`, () => simulate(mutant, verdict));
+      },
       close: () => worker.close(),
     };
   },
@@ -133,6 +151,16 @@ async function judge(mutant: Mutant, worker: ReusedProcess): Promise<Verdict> {
     if (test !== undefined) return { id, outcome: "killed", by: `${test} (${file})` };
   }
   return { id, outcome: "survived" };
+}
+
+async function simulate(mutant: Mutant, verdict: Verdict): Promise<Verdict> {
+  const number = sample.indexOf(mutant);
+  const runs = simulations.filter(({ affected }) => affected.includes(number)).slice(0, options.simulations);
+  const by = await simulatedDetection(copy.root, runs, number);
+  if (by !== undefined) return { ...verdict, outcome: "killed", by };
+  return simulations.some(({ reached }) => reached.includes(number))
+    ? { ...verdict, outcome: "survived" }
+    : verdict;
 }
 
 function testsFor(mutant: Mutant): string[] {

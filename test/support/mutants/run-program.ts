@@ -17,7 +17,12 @@ const IDLE_MICROS = 10_000;
 /** The output by which tests, simulator and crash matrix report a first failure: the rest need not run. */
 const FAILURE = /^\s*✗|^\s*✖ /m;
 
-export function runProgram(root: string, args: readonly string[], mostSeconds: number): Promise<ProgramEnd> {
+export function runProgram(
+  root: string,
+  args: readonly string[],
+  mostSeconds: number,
+  variables: NodeJS.ProcessEnv = {},
+): Promise<ProgramEnd> {
   return new Promise((resolve) => {
     const limited = [
       "-c",
@@ -28,7 +33,7 @@ export function runProgram(root: string, args: readonly string[], mostSeconds: n
       ...args,
     ];
     // Most programs are short: what they have in common is compiled once.
-    const env = { ...process.env, NODE_COMPILE_CACHE: join(root, ".cache/compile") };
+    const env = { ...process.env, ...variables, NODE_COMPILE_CACHE: join(root, ".cache/compile") };
     const child = spawn("/bin/sh", limited, { cwd: root, env, stdio: ["ignore", "pipe", "pipe"] });
     let output = "";
     const take = (bytes: Buffer): void => {
