@@ -1,4 +1,4 @@
-// `npm run sim -- cluster [--seeds 100] [--from 1] [--minutes M]`: runs three whole servers under faults, in virtual time.
+// `npm run sim -- cluster [--seeds 100] [--from 1] [--minutes M] [SEED...]`: runs three whole servers under faults, in virtual time.
 // `--seed S` replays one seed and shrinks its failure; with `--only 3,17` it runs just those stories, and with `--trace` it
 // prints all that happened. `--twice` checks that each seed replays exactly. `--bug PART,PART` plants the matching known bugs
 // (`--bug all`: every one), one at a time, and fails unless the seeds find each.
@@ -9,16 +9,20 @@ import { CLUSTER_BUGS } from "#test/whole-cluster/planted-bugs.ts";
 import { Program } from "#test/whole-cluster/platform/program.ts";
 import { type Result, SIMULATOR_FAULT, STORIES_BEGIN, simulate } from "#test/whole-cluster/simulate.ts";
 
-const options = readOptions({
-  seeds: 100,
-  from: 1,
-  minutes: undefined,
-  seed: undefined,
-  only: "",
-  trace: false,
-  twice: false,
-  bug: "",
-});
+const listed: string[] = [];
+const options = readOptions(
+  {
+    seeds: 100,
+    from: 1,
+    minutes: undefined,
+    seed: undefined,
+    only: "",
+    trace: false,
+    twice: false,
+    bug: "",
+  },
+  listed,
+);
 const parts = options.bug.split(",").filter(Boolean);
 const bugs = CLUSTER_BUGS.filter(({ name }) => parts.some((part) => part === "all" || name.includes(part)));
 if (options.bug !== "" && bugs.length === 0)
@@ -31,6 +35,7 @@ const passed = await (options.seed !== undefined
 process.exitCode = passed ? 0 : 1;
 
 function* seeds(): Generator<number> {
+  if (listed.length > 0) return yield* listed.map(Number);
   const untilMs = (options.minutes ?? Number.POSITIVE_INFINITY) * 60_000;
   for (let count = 0; count < options.seeds && performance.now() < untilMs; count++)
     yield options.from + count;

@@ -5,12 +5,15 @@ import type { Exchange, Interval } from "./exchange.ts";
 import { Registers } from "./models/registers.ts";
 import { Secrecy } from "./models/secrecy.ts";
 import { Timeline } from "./models/timeline.ts";
-import { Node } from "./node.ts";
+import { type CrashKind, Node } from "./node.ts";
 import type { Settings } from "./plan.ts";
 import { Machine } from "./platform/machine.ts";
 import { Network } from "./platform/network.ts";
 import type { Program } from "./platform/program.ts";
+import type { Thread } from "./platform/thread.ts";
+import type { TrapSite } from "./platform/traps.ts";
 import type { World } from "./platform/world.ts";
+import { Troubles } from "./troubles.ts";
 
 const ADDRESSES = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 const AT_EVERY_START = /^==> Vault server|resource plan|tls_disable|client certificate chains/;
@@ -22,6 +25,14 @@ export interface Snapshot {
   readonly saved: Exchange;
   /** Strikes during the restore. */
   fault(): Promise<unknown>;
+}
+
+/** A bug that every node has. */
+export interface Trap {
+  readonly site: TrapSite;
+  readonly subject: string;
+  /** @returns `undefined` if the node passes unharmed */
+  spring(node: Node): CrashKind | undefined;
 }
 
 /** Repeats a story's check on one node. @param state see `Access.judge` */
@@ -46,6 +57,8 @@ export class Cluster {
   readonly expiring = new Map<string, () => number>();
   /** Faults and operations of which only one is in progress at a time. */
   readonly inProgress = new Set<string>();
+  readonly troubles = new Troubles();
+  readonly traps = new Set<Trap>();
   /** How many responses had each outcome. */
   readonly outcomes = { succeeded: 0, rejected: 0, unserved: 0, unknown: 0 };
 
@@ -68,7 +81,9 @@ export class Cluster {
           world.note(`  ${machine.name} | ${line.replace(/^\d{4}-\S+ +/, "")}`);
       };
       const peers = ADDRESSES.filter((other) => other !== address);
-      return new Node({ machine, program, peers, requestThreads: settings.requestThreads, onOutput });
+      const node = new Node({ machine, program, peers, requestThreads: settings.requestThreads, onOutput });
+      machine.onTrapSite = (thread, site, subject) => this.#passed(node, thread, site, subject);
+      return node;
     });
     this.nodes = nodes as [Node, ...Node[]];
   }
@@ -80,5 +95,12 @@ export class Cluster {
 
   others(node: Node): Node[] {
     return this.nodes.filter((other) => other !== node);
+  }
+
+  #passed(node: Node, thread: Thread, site: TrapSite, subject: unknown): void {
+    if (node.hasCrashed) return;
+    const trap = this.traps.values().find((one) => one.site === site && one.subject === subject);
+    const kind = trap?.spring(node);
+    if (kind) node.crash(thread, kind);
   }
 }

@@ -8,10 +8,14 @@ import type { Machine } from "./platform/machine.ts";
 import { Process } from "./platform/process.ts";
 import type { Program } from "./platform/program.ts";
 import { runServer } from "./platform/runtime.ts";
+import type { Thread } from "./platform/thread.ts";
 
 export const API_PORT = 8200;
 export const AUDIT_FILE = "/var/log/audit.log";
 const CONFIG_FILE = "/etc/coffer.hcl";
+
+export const CRASH_KINDS = ["throw", "out-of-memory", "kill", "hang"] as const;
+export type CrashKind = (typeof CRASH_KINDS)[number];
 
 export interface NodeOptions {
   readonly machine: Machine;
@@ -25,6 +29,8 @@ export class Node {
   readonly machine: Machine;
   readonly #options: NodeOptions;
   #process: Process | undefined;
+  /** The last process in which a story caused a crash. */
+  #crashed: Process | undefined;
   #replacements = 0;
   #lastOutput = "";
 
@@ -52,6 +58,10 @@ export class Node {
     return data !== undefined && new NodeStatus((data as ConsensusThreadData).memory.status).isOpenLeader;
   }
 
+  get hasCrashed(): boolean {
+    return this.#crashed === this.#process;
+  }
+
   start(): void {
     if (this.process) return;
     const { machine, program, onOutput } = this.#options;
@@ -70,6 +80,23 @@ export class Node {
   kill(): void {
     this.machine.world.note(`${this.name} is killed`);
     this.process?.kill();
+  }
+
+  /** Call on the thread itself. */
+  crash(thread: Thread, kind: CrashKind): void {
+    this.machine.world.note(`${this.name} meets a bug in its ${thread.name}: ${kind}`);
+    this.#crashed = thread.process;
+    if (kind === "throw") {
+      // Outside the caller's stack, where nothing catches it.
+      queueMicrotask(() => {
+        throw new Error("planted crash");
+      });
+      return;
+    }
+    if (kind === "kill") this.kill();
+    if (kind === "out-of-memory")
+      thread.exit(Object.assign(new Error("out of memory"), { code: "ERR_WORKER_OUT_OF_MEMORY" }));
+    thread.halt();
   }
 
   losePower(): void {
@@ -98,7 +125,7 @@ export class Node {
   #exited(code: number): void {
     const { world } = this.machine;
     world.note(`${this.name} exits with ${code}`);
-    const isExcused = /the disk that holds \S+ is full/.test(this.#lastOutput);
+    const isExcused = this.hasCrashed || /the disk that holds \S+ is full/.test(this.#lastOutput);
     if (code !== 0 && !isExcused)
       world.fail(new Violation("no node fails", `${this.name}: ${this.#lastOutput}`));
   }

@@ -1,18 +1,20 @@
 // Draws all that happens from a seed before anything runs, so that parts of the plan can be left out.
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { PlannedAction } from "#test/simulation/plan/action.ts";
-import type { Story } from "./actor.ts";
+import type { Actor, Story } from "./actor.ts";
 import { ACCESS_STORIES } from "./stories/access.ts";
+import { CRASHES } from "./stories/crashes.ts";
 import { DATA_STORIES } from "./stories/data.ts";
 import { FAULTS } from "./stories/faults.ts";
 import { OPERATIONS } from "./stories/operations.ts";
 
-export const STORIES: Readonly<Record<string, Story>> = {
-  ...ACCESS_STORIES,
-  ...DATA_STORIES,
-  ...OPERATIONS,
-  ...FAULTS,
-};
+const TROUBLES: Readonly<Record<string, Story>> = { ...OPERATIONS, ...FAULTS, ...CRASHES };
+const WORK: Readonly<Record<string, Story>> = { ...ACCESS_STORIES, ...DATA_STORIES };
+
+export async function play(name: string, actor: Actor): Promise<void> {
+  const trouble = TROUBLES[name];
+  await (trouble ? actor.cluster.troubles.during(() => trouble(actor)) : WORK[name]?.(actor));
+}
 
 export interface Settings {
   readonly latencyMs: number;
@@ -42,12 +44,12 @@ export function drawPlan(seed: number): Plan {
     const favorites = [random.pick(names), random.pick(names), random.pick(names)] as const;
     return Array.from({ length: count }, () => random.pick(random.chance(0.6) ? favorites : names));
   };
-  const troubles = [...draw(FAULTS, random.between(2, 8)), ...draw(OPERATIONS, random.between(1, 4))].map(
-    (name) => ({
-      name,
-      atMs: random.between(0, SPAN_MS),
-    }),
-  );
+  // The strictest bounds on a crash hold when nothing else goes wrong.
+  const hasOnlyBug = random.chance(0.15);
+  const troubles = [
+    ...(hasOnlyBug ? [] : [...draw(FAULTS, random.between(2, 8)), ...draw(OPERATIONS, random.between(1, 4))]),
+    ...draw(CRASHES, hasOnlyBug || random.chance(0.3) ? 1 : 0),
+  ].map((name) => ({ name, atMs: random.between(0, SPAN_MS) }));
   // Much of the work begins just before some trouble, and so is in progress when that strikes.
   const work = [...draw(ACCESS_STORIES, 14), ...draw(DATA_STORIES, 4), "kv", "kv", "kv"].map((name) => {
     const nearMs =

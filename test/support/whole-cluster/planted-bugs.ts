@@ -151,6 +151,16 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     ),
   ),
   bug(
+    "crash not reported",
+    "a request that has crashed its leader is resent to the next one",
+    patch("apps/server/request/forwarding/serve-for-member", "forwarding.crashes.add(member);", ""),
+  ),
+  bug(
+    "crashing work resumed",
+    "each new leader resumes the work that ended the last one",
+    patch("core/jobs/suspects", "if (marks.length === 0) return;", "return;"),
+  ),
+  bug(
     "rekey without effect",
     "a rekey is acknowledged, but the old keys stay in force",
     patch(

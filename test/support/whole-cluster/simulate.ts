@@ -7,7 +7,7 @@ import { Actor } from "./actor.ts";
 import { Cluster } from "./cluster.ts";
 import { checkHealedCluster } from "./final-checks.ts";
 import { foundCluster } from "./operator.ts";
-import { type Plan, STORIES } from "./plan.ts";
+import { type Plan, play } from "./plan.ts";
 import type { Program } from "./platform/program.ts";
 import { World } from "./platform/world.ts";
 import { prepareData } from "./stories/data.ts";
@@ -34,21 +34,19 @@ export async function simulate(program: Program, plan: Plan): Promise<Result> {
   const world = new World(plan.seed, true);
   const cluster = new Cluster(world, program, plan.settings);
   const operator = new Actor(cluster, "operator", world.random("operator"));
-  const play = async (): Promise<void> => {
+  const playAll = async (): Promise<void> => {
     await foundCluster(operator);
     await prepareData(operator);
     world.note(STORIES_BEGIN);
     const stories = plan.actions.map(async ({ name, atMs, seed }) => {
       await world.sleep(atMs);
-      await STORIES[name]?.(
-        new Actor(cluster, `${name}-${seed.toString(36).slice(-4)}`, new SeededRandom(seed)),
-      );
+      await play(name, new Actor(cluster, `${name}-${seed.toString(36).slice(-4)}`, new SeededRandom(seed)));
     });
     await Promise.all(stories);
     world.note("all stories and faults have ended");
     await checkHealedCluster(operator);
   };
-  const violation = await world.run(play).then(
+  const violation = await world.run(playAll).then(
     () => undefined,
     (error) =>
       error instanceof Violation ? error : new Violation(SIMULATOR_FAULT, String(error?.stack ?? error)),

@@ -1,6 +1,8 @@
 // A simulated host: its address, clocks and disk.
 import { FileSystem } from "./file-system.ts";
 import type { Network } from "./network.ts";
+import type { Thread } from "./thread.ts";
+import type { TrapSite } from "./traps.ts";
 import type { World } from "./world.ts";
 
 /** The true time at which each simulation begins. */
@@ -21,6 +23,7 @@ export class Machine {
   starts = 0;
   /** Sees each message when its signature begins on libuv's pool. */
   onSign: (message: Uint8Array) => void = () => {};
+  onTrapSite: (thread: Thread, site: TrapSite, subject: unknown) => void = () => {};
 
   constructor(network: Network, name: string, address: string) {
     this.world = network.world;

@@ -6,6 +6,7 @@ import { join, relative } from "node:path";
 import { Script } from "node:vm";
 import { build, type Plugin } from "esbuild";
 import type { Patch } from "#test/mutants/planted-bug.ts";
+import { TRAP_PATCHES } from "./traps.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 const FILE_NAME = "simulated-server.js";
@@ -50,7 +51,7 @@ export class Program {
 
   /** @throws Error if a patch does not fit exactly one place */
   static async build(patches: readonly Patch[] = []): Promise<Program> {
-    const unused = new Set(patches);
+    const unused = new Set([...patches, ...TRAP_PATCHES]);
     const { outputFiles } = await build({
       stdin: { contents: ENTRY, resolveDir: ROOT },
       absWorkingDir: ROOT,
@@ -88,11 +89,16 @@ function simulatedImports(): Plugin {
   return {
     name: "simulated imports",
     setup({ onResolve, onLoad }) {
-      onResolve({ filter: /^[^.#/]/ }, ({ path, namespace }) =>
-        namespace === "simulated"
-          ? { path, external: true }
-          : { path: isBuiltin(path) ? path.replace(/^(node:)?/, "node:") : path, namespace: "simulated" },
-      );
+      onResolve({ filter: /./, namespace: "simulated" }, ({ path }) => ({ path, external: true }));
+      onResolve({ filter: /^[^.#/]/ }, ({ path }) => ({
+        path: isBuiltin(path) ? path.replace(/^(node:)?/, "node:") : path,
+        namespace: "simulated",
+      }));
+      // In a run of mutation tests, all threads share the real switch.
+      onResolve({ filter: /^#test\/mutants\// }, ({ path }) => ({
+        path: join(ROOT, "test/support", path.slice("#test".length)),
+        namespace: "simulated",
+      }));
       onResolve({ filter: /log-thread-loop\.ts$/ }, ({ importer }) =>
         importer.endsWith("threads/log-thread.ts")
           ? { path: join(import.meta.dirname, "paced-log-thread.ts") }

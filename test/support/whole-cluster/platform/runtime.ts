@@ -13,6 +13,7 @@ import type { Process } from "./process.ts";
 import { type Program, THREADS_DIRECTORY } from "./program.ts";
 import { Thread, ThreadEnded } from "./thread.ts";
 import { clocksOf, promiseTimersOf, timersOf } from "./timers.ts";
+import type { TrapSite } from "./traps.ts";
 import type { Cells } from "./waiters.ts";
 
 /** These only compute. Packages are shared by all simulated threads too. */
@@ -83,8 +84,12 @@ class Inert {
 
 /** What program.ts puts in the place of some global functions. */
 function redirectedCallsOf(thread: Thread) {
-  const { waiters, random } = thread.process;
+  const { waiters, random, machine } = thread.process;
   return {
+    stopsAt(site: TrapSite, subject: unknown): boolean {
+      if (thread.isAlive) machine.onTrapSite(thread, site, subject);
+      return !thread.isAlive;
+    },
     random: () => random.next() / 2 ** 32,
     notify: (cells: Cells, at: number, limit?: number) => waiters.notify(cells, at, limit),
     waitAsync: (cells: Cells, at: number, expected: number, timeoutMs?: number) =>

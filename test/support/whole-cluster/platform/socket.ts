@@ -65,7 +65,7 @@ export class Socket extends Duplex {
 
   /** Makes the other end emit an event, in order with the bytes. */
   signal(name: string, value: unknown): void {
-    if (!this.#isGone) this.#send({ kind: "event", name, value });
+    if (this.#canWrite) this.#send({ kind: "event", name, value });
   }
 
   release(): void {
@@ -98,13 +98,13 @@ export class Socket extends Duplex {
   override _writev(chunks: { chunk: Buffer }[], done: () => void): void {
     const bytes = Buffer.concat(chunks.map(({ chunk }) => chunk));
     this.bytesWritten += bytes.length;
-    if (!this.#isGone && bytes.length > 0) this.#send({ kind: "bytes", bytes });
+    if (this.#canWrite && bytes.length > 0) this.#send({ kind: "bytes", bytes });
     this.#touch();
     done();
   }
 
   override _final(done: () => void): void {
-    if (!this.#isGone) this.#send({ kind: "end" });
+    if (this.#canWrite) this.#send({ kind: "end" });
     done();
   }
 
@@ -117,6 +117,11 @@ export class Socket extends Duplex {
     if (this.#idle) this.#idle.isCancelled = true;
     if (this.timeout > 0 && !this.#isGone)
       this.#idle = this.thread.after(this.timeout, () => this.emit("timeout"));
+  }
+
+  /** The promise callbacks of a thread that has ended may still run. */
+  get #canWrite(): boolean {
+    return !this.#isGone && this.thread.isAlive;
   }
 
   #send(packet: Packet): void {

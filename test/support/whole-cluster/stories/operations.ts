@@ -76,6 +76,13 @@ export const OPERATIONS: Readonly<Record<string, Story>> = {
     await actor.pause(0, 3000);
     await bringUp(actor, node);
   },
+  "work-pause": (actor) =>
+    actor.alone("pause", async () => {
+      const path = "sys/leases/pause";
+      await actor.send({ method: "PUT", path });
+      await actor.pause(500, 5000);
+      await actor.must({ method: "DELETE", path });
+    }),
   rekey: (actor) => actor.alone("rekey", () => rekey(actor)),
   "abandoned-rekey": (actor) =>
     actor.alone("rekey", async () => {
