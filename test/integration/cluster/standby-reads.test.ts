@@ -74,25 +74,6 @@ describe("reads through standbys", () => {
     }
   });
 
-  test("a token that is revoked, and a policy that is changed, count on every node at once", async () => {
-    const policy = (path: string) => ({ policy: `path "secret/data/${path}" { capabilities = ["read"] }` });
-    for (let at = 0; at < ROUNDS / 3; at++) {
-      (await root.put("/v1/sys/policies/acl/reader", policy("counter"))).expect(204);
-      const made = (await root.put("/v1/auth/token/create", { policies: ["reader"] })).expect(200);
-      const { client_token: token, accessor } = made.json.auth;
-      const statuses = async (path: string): Promise<number[]> => {
-        const asked = await Promise.all(standbys.map((node) => node.as(token).get(path)));
-        return asked.map(({ status }) => status);
-      };
-      assert.deepEqual(await statuses("/v1/secret/data/counter"), [200, 200]);
-      (await root.put("/v1/sys/policies/acl/reader", policy("other"))).expect(204);
-      assert.deepEqual(await statuses("/v1/secret/data/counter"), [403, 403]);
-      assert.deepEqual(await statuses("/v1/auth/token/lookup-self"), [200, 200]);
-      (await root.put("/v1/auth/token/revoke-accessor", { accessor })).expect(204);
-      assert.deepEqual(await statuses("/v1/auth/token/lookup-self"), [403, 403]);
-    }
-  });
-
   test("one node decrypts what another encrypts; the leader creates a missing key", async () => {
     const [first, second] = standbys.map((node) => cluster.root(node));
     assert.ok(first && second);

@@ -133,6 +133,15 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     ),
   ),
   bug(
+    "one clock decides",
+    "a single wrong clock makes tokens expire early",
+    patch(
+      "storage/replicated/wall-clocks",
+      "const quorum = Math.floor(members / 2) + 1;",
+      "const quorum = 1;",
+    ),
+  ),
+  bug(
     "response not audited",
     "only the request has an audit entry",
     patch(
