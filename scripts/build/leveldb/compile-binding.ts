@@ -7,7 +7,7 @@ import { mkdtempDisposable } from "node:fs/promises";
 import { availableParallelism, homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { patchedBindingPath, requireBindingVersion } from "#storage/level/native-binding.ts";
+import { PATCHES_DIGEST, patchedBindingPath, requireBindingVersion } from "#storage/level/native-binding.ts";
 import type { Architecture } from "../runtime-packages.ts";
 
 const run = promisify(execFile);
@@ -61,18 +61,20 @@ export const BUILD_CACHE = join(homedir(), ".cache/coffer-build");
 export async function installBinding(root: string, toolchain: Toolchain): Promise<void> {
   if (process.platform !== "linux") throw new Error("it requires Linux");
   requireBindingVersion();
+  const patches = PATCHES.map((patch) => readFileSync(patch));
+  const digest = hashOf(patches).slice(0, PATCHES_DIGEST.length);
+  if (digest !== PATCHES_DIGEST)
+    throw new Error(`the patches have changed: set PATCHES_DIGEST in native-binding.ts to ${digest}`);
   const { error, stdout: version } = spawnSync(toolchain.compiler, ["--version"]);
   if (error) throw new Error(`${toolchain.compiler} is not installed`);
-  const inputs = [
-    JSON.stringify(toolchain),
-    version,
-    ...PATCHES.map((patch) => readFileSync(patch)),
-    FLAGS.join(" ").replaceAll(MODULES, ""),
-  ];
-  const hash = inputs.reduce((all, input) => all.update(input), createHash("sha256")).digest("hex");
-  const cached = join(BUILD_CACHE, `${hash.slice(0, 32)}.node`);
+  const inputs = [JSON.stringify(toolchain), version, ...patches, FLAGS.join(" ").replaceAll(MODULES, "")];
+  const cached = join(BUILD_CACHE, `${hashOf(inputs).slice(0, 32)}.node`);
   if (!existsSync(cached)) await compile(toolchain, cached);
   publish(cached, patchedBindingPath(root, toolchain.architecture));
+}
+
+function hashOf(inputs: readonly (string | Uint8Array)[]): string {
+  return inputs.reduce((all, input) => all.update(input), createHash("sha256")).digest("hex");
 }
 
 async function compile({ compiler, architecture, linkFlags }: Toolchain, target: string): Promise<void> {
@@ -80,7 +82,8 @@ async function compile({ compiler, architecture, linkFlags }: Toolchain, target:
   const cwd = work.path;
   for (const part of ["binding.cc", "deps"])
     cpSync(join(MODULES, "classic-level", part), join(cwd, part), { recursive: true });
-  for (const patch of PATCHES) await run("patch", ["--strip=1", `--input=${patch}`], { cwd });
+  for (const patch of PATCHES)
+    await run("patch", ["--strip=1", "--fuzz=0", "--forward", `--input=${patch}`], { cwd });
   const sources = sourcesIn(cwd);
   const waiting = sources.values();
   const compileWaiting = async (): Promise<void> => {

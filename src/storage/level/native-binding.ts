@@ -1,11 +1,13 @@
 // Selects LevelDB's native library: Coffer's patched build, which verifies checksums, or else the one that
 // classic-level ships (docs/decisions/leveldb.md). The bundle contains classic-level's JavaScript, and Coffer
 // relies on undocumented behavior of both parts (docs/decisions/dependencies.md).
-import { existsSync } from "node:fs";
+import { existsSync, globSync } from "node:fs";
 import { createRequire, findPackageJSON } from "node:module";
 import { dirname, join } from "node:path";
 
 const REQUIRED = "3.0.0";
+/** The start of the SHA-256 of the patches. It names the binding, so that one from other patches is not used. */
+export const PATCHES_DIGEST = "d410370a";
 const load = createRequire(import.meta.url);
 
 /** @throws Error if the installation has overridden the pinned version */
@@ -18,7 +20,13 @@ export function requireBindingVersion(): void {
 }
 
 export function patchedBindingPath(root: string, architecture: string): string {
-  return join(root, "native", `classic-level-${REQUIRED}-${architecture}.node`);
+  return join(root, "native", `classic-level-${REQUIRED}-${PATCHES_DIGEST}-${architecture}.node`);
+}
+
+export function whyMissing(path: string): string {
+  return globSync(`*-${process.arch}.node`, { cwd: dirname(path) }).length > 0
+    ? "the patched LevelDB binding was built for another version of Coffer"
+    : "the patched LevelDB binding is not installed";
 }
 
 /**
@@ -28,7 +36,7 @@ export function patchedBindingPath(root: string, architecture: string): string {
 export function selectBinding(): string | undefined {
   const loader = load.resolve("classic-level/binding.js");
   const path = patchedBindingPath(dirname(findPackageJSON(import.meta.url) ?? "."), process.arch);
-  if (!existsSync(path)) return "the patched LevelDB binding is not installed";
+  if (!existsSync(path)) return whyMissing(path);
   try {
     load(path);
   } catch (error) {
