@@ -23,7 +23,7 @@ export const YOUNG_MEMORY = {
   key: { maxYoungGenerationSizeMb: 3 },
 } satisfies Record<string, ResourceLimits>;
 
-const V8_SETTINGS = [
+export const V8_SETTINGS = [
   // V8 lets the old generation grow to four times its live objects. 25 % costs no more time than 40.
   "--heap-growing-percent=25",
   // Otherwise V8 treats request objects as long-lived, which costs a quarter of a read's time.
