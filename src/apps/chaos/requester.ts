@@ -75,7 +75,7 @@ const REJECTIONS: ReadonlySet<number> = new Set([400, 403, 404, 410]);
 const REDIRECTED = "redirected to another node";
 const NO_LEADER = "active cluster node not found";
 /** The response to the request that finds the damage, before the node stops serving. */
-const DAMAGED = "this node's data is damaged";
+export const DAMAGED = "this node's data is damaged";
 /** Vault and OpenBao reject requests to a new mount for a moment, while it upgrades or reaches a standby. */
 const SETTLE_MS = 3000;
 

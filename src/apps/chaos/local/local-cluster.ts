@@ -44,6 +44,8 @@ export class LocalCluster implements AsyncDisposable {
   readonly network = new NodeNetwork();
   readonly disks: SmallDisks;
   readonly nodes: LocalServer[] = [];
+  /** The nodes whose files this run has corrupted. */
+  readonly corrupted = new Set<LocalServer>();
   readonly #options: LocalClusterOptions;
   #rootToken = "";
 

@@ -5,9 +5,10 @@ import { ChaosError } from "../chaos-error.ts";
 import type { DriverContext, FaultDriver } from "../faults/fault-driver.ts";
 import { type Call, placeOf } from "../history/run-history.ts";
 import { pause } from "../pause.ts";
-import { DISK_FULL, summaryOf } from "../requester.ts";
+import { DAMAGED, DISK_FULL, summaryOf } from "../requester.ts";
 import { drawPlan, type PlannedFault } from "./faults/draw-plan.ts";
 import type { Faults } from "./faults/fault.ts";
+import { strayDamageIn } from "./faults/state-faults.ts";
 import type { LocalCluster } from "./local-cluster.ts";
 
 export interface LocalPlan {
@@ -56,9 +57,12 @@ async function survives(
     return false;
   }
   for (const call of history.calls.slice(firstCall))
-    if (call.atMs >= fromMs && isDefect(call, round, plan.faults))
+    if (call.atMs >= fromMs && isDefect(call, round, plan))
       fail(`${placeOf(call)}: ${summaryOf(call)}${call.status === 0 ? OVERLOAD_HINT : ""}`);
-  return true;
+  const damaged = strayDamageIn(plan.cluster);
+  for (const { name } of damaged)
+    fail(`the state of ${name} is damaged, although this run did not corrupt it`);
+  return damaged.length === 0;
 }
 
 async function runRound(
@@ -90,7 +94,13 @@ async function runRound(
 }
 
 /** Responses that could have another cause in an operator's cluster, but not in this one. */
-function isDefect({ status }: Call, round: readonly PlannedFault[], faults: Faults): boolean {
+function isDefect(
+  { status, reason }: Call,
+  round: readonly PlannedFault[],
+  { faults, cluster }: LocalPlan,
+): boolean {
+  // A standby relays the leader's response, so only the logs tell which node it was.
+  if (reason === DAMAGED) return cluster.corrupted.size === 0;
   // A majority has space as long as only one disk is full.
   if (status === DISK_FULL) return round.filter(({ name }) => name === "disk-full").length < 2;
   return status === 0 && round.every(({ name }) => faults[name]?.keepsNodesUp);

@@ -2,7 +2,7 @@
 import type { LeaderChange } from "../cluster-watch.ts";
 import type { FaultRecord } from "../faults/fault-driver.ts";
 import { type Call, seconds } from "../history/run-history.ts";
-import { summaryOf } from "../requester.ts";
+import { DAMAGED, summaryOf } from "../requester.ts";
 import type { Observations } from "../run-chaos.ts";
 
 /** An outage can start this long after the fault command has returned, as after a graceful pod deletion. */
@@ -10,7 +10,9 @@ export const FAULT_DELAY_MS = 10_000;
 
 /** @param isLocal a built-in fault may replace several leaders, and an unexpected response fails the run */
 export function warningsOf({ calls, faults, leaders }: Observations, isLocal: boolean): string[] {
-  const unexpected = isLocal ? [] : calls.filter(({ outcome }) => outcome === "unexpected");
+  const unexpected = isLocal
+    ? []
+    : calls.filter(({ outcome, reason }) => outcome === "unexpected" || reason === DAMAGED);
   const errors = calls.filter(
     (call) =>
       isServerError(call) && !faults.some((fault) => overlaps(fault, call.atMs, call.atMs + call.tookMs)),

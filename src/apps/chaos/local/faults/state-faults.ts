@@ -1,6 +1,8 @@
 // Corrupts the LevelDB tables or the Raft log of one node at a time, and waits until it has repaired itself.
 import { existsSync, readFileSync } from "node:fs";
+import type { LocalServer } from "#apps/local/local-server.ts";
 import { ChaosError } from "../../chaos-error.ts";
+import type { LocalCluster } from "../local-cluster.ts";
 import { corruptLog, isSegmentDamaged } from "./corrupt-log.ts";
 import { corruptTables, hasCorruptTables, type Region } from "./corrupt-tables.ts";
 import type { FaultContext, Faults } from "./fault.ts";
@@ -12,6 +14,18 @@ const MAX_UNCHECKED_MS = 2000;
 const RESTART_CHANCE = 0.25;
 const DETECTED = "the state is damaged";
 const REPAIRS = /^coffer_state_repairs_total(?:\{.*\})? (\d+)/m;
+
+/** The nodes that found damage which this run did not cause. */
+export function strayDamageIn({
+  nodes,
+  corrupted,
+}: Pick<LocalCluster, "nodes" | "corrupted">): LocalServer[] {
+  return nodes.filter((node) => !corrupted.has(node) && detectionsOf(node) > 0);
+}
+
+function detectionsOf({ node }: LocalServer): number {
+  return readFileSync(node.logPath, "utf8").split(DETECTED).length - 1;
+}
 
 /** Stopped nodes come first, because a new node may have no table until it shuts down. */
 async function corruptInTurn(context: FaultContext): Promise<void> {
@@ -30,7 +44,7 @@ async function corruptInTurn(context: FaultContext): Promise<void> {
 async function corrupt(context: FaultContext, condition: "stopped" | "running"): Promise<void> {
   const { cluster, victim, random } = context;
   const damage = (region: Region): string[] => corruptTables(cluster.dataDirectory(victim), region, random);
-  const detections = (): number => readFileSync(victim.node.logPath, "utf8").split(DETECTED).length;
+  cluster.corrupted.add(victim);
   let repairs: number | undefined = 0;
   if (condition === "stopped") await cluster.terminate(victim);
   else
@@ -38,11 +52,11 @@ async function corrupt(context: FaultContext, condition: "stopped" | "running"):
       repairs = await repairsOf(context);
       return repairs !== undefined;
     });
-  const earlier = detections();
+  const earlier = detectionsOf(victim);
   let tables = damage(condition === "stopped" ? "anywhere" : "values");
   await cluster.start(victim);
   await waitUntil(context, "notice that its state is damaged", async () => {
-    if (detections() > earlier) return true;
+    if (detectionsOf(victim) > earlier) return true;
     // A compaction drops the damage, or copies it under a valid checksum.
     if (!tables.some((path) => existsSync(path))) tables = damage("values");
     return false;
@@ -59,6 +73,7 @@ async function flipBytes(given: FaultContext): Promise<void> {
   const { cluster, random, say, wait } = given;
   const victim =
     [given.victim, ...cluster.nodes].find((node) => !cluster.runsPreviousRelease(node)) ?? given.victim;
+  cluster.corrupted.add(victim);
   const directory = cluster.dataDirectory(victim);
   const target = (["tables", "tables", "log", "both"] as const)[random.below(4)];
   // A new node has no table before its first checkpoint.
