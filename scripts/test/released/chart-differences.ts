@@ -11,6 +11,11 @@ import type { Difference } from "./verdict.ts";
 
 type Change = Omit<Difference, "source">;
 
+interface Manifest {
+  readonly kind: string;
+  readonly metadata: { readonly name: string };
+}
+
 const CHART = "deploy/helm/coffer";
 /** Checksums follow from other fields, and the annotations of alerts are prose. */
 const IGNORED = /\.annotations\.coffer\/(config|pod-template)$|\.rules\.\w+\.annotations$/;
@@ -46,7 +51,18 @@ function render(tree: string, { values, flags = ["--api-versions=v1/Pod"] }: Ren
   const objects = parseAllDocuments(stdout.replaceAll(version, "VERSION"), { merge: true }).flatMap(
     (one) => one.toJS() ?? [],
   );
-  return Object.fromEntries(objects.map((one) => [`${one.kind}/${one.metadata.name}`, one]));
+  return byName(objects);
+}
+
+/** A Job's name ends with a digest of its fields, which would hide them behind one removal and one addition. */
+export function byName(objects: readonly Manifest[]): Record<string, Manifest> {
+  return Object.fromEntries(
+    objects.map((one) => {
+      const name =
+        one.kind === "Job" ? one.metadata.name.replace(/-[\da-f]{8}$/, "-DIGEST") : one.metadata.name;
+      return [`${one.kind}/${name}`, { ...one, metadata: { ...one.metadata, name } }];
+    }),
+  );
 }
 
 export function changesIn(was: unknown, now: unknown, subject = ""): Change[] {

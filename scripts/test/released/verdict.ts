@@ -21,6 +21,9 @@ export interface Verdict {
   readonly unused: AcceptedDifference[];
 }
 
+/** Any hang causes this error, so an entry for it would also accept every later break of that test. */
+const TIMEOUT = /not within \d+ ms|timed out after \d+ ?ms/;
+
 /** Stands for an error that is too long to list, such as a whole configuration file. */
 function digestOf(error: string): string {
   return sha256(error).toHex().slice(0, 12);
@@ -43,6 +46,7 @@ export function judge(
   baseline: string,
 ): Verdict {
   const covers = (entry: AcceptedDifference, { source, subject, error }: Difference): boolean =>
+    !TIMEOUT.test(error) &&
     entry.baseline === baseline &&
     entry.reason !== "" &&
     entry.source === source &&

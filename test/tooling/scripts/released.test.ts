@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Exposition } from "#test/exposition.ts";
-import { changesIn } from "../../../scripts/test/released/chart-differences.ts";
+import { byName, changesIn } from "../../../scripts/test/released/chart-differences.ts";
 import { changedShapes, shapesIn } from "../../../scripts/test/released/metric-differences.ts";
 import { judge } from "../../../scripts/test/released/verdict.ts";
 
@@ -23,6 +23,20 @@ for (const change of [
     const entry = { ...ENTRY, ...change };
     assert.deepEqual(judge([FOUND], [entry], "abc"), { breaks: [FOUND], unused: [entry] });
   });
+
+test("a timeout cannot be accepted", () => {
+  const error = "the server to stop: not within 120000 ms";
+  assert.equal(judge([{ ...FOUND, error }], [{ ...ENTRY, error }], "abc").breaks.length, 1);
+});
+
+test("a Job whose name has a digest is compared by field", () => {
+  const job = (digest: string, spec: object) => [
+    { kind: "Job", metadata: { name: `check-${digest}` }, spec },
+  ];
+  assert.deepEqual(changesIn(byName(job("dfd4dc73", { ttl: 600 })), byName(job("b6d0a8dc", { ttl: 15 }))), [
+    { subject: "Job/check-DIGEST.spec.ttl", error: "was 600, is 15" },
+  ]);
+});
 
 test("manifests differ by objects, fields, named items and lines", () => {
   const was = { pod: {}, job: { ttl: 600, env: [{ name: "B" }], file: "a\nb\n" } };
