@@ -138,6 +138,12 @@ function startNames(plane: ControlPlane): ServiceNames {
 
 /** For claims without a storage class. */
 function volumes(): string {
+  // A sparse file system of their own, so that the alerts about free space do not see the host's other writers.
+  const image = inFolder("volumes.image");
+  mkdirSync(inFolder("volumes"));
+  run(`truncate --size=256G ${image}`);
+  run(`mkfs.ext4 -q -m 0 -T largefile -E lazy_itable_init=1,lazy_journal_init=1 ${image}`);
+  run(`mount -o loop,noinit_itable ${image} ${inFolder("volumes")}`);
   return Array.from({ length: VOLUMES }, (_, at) => {
     const path = inFolder("volumes", String(at));
     mkdirSync(path, { recursive: true });
