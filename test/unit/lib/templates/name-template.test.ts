@@ -14,8 +14,8 @@ for (const [template, expected] of [
   ['{{timestamp "2006-01-02T15:04:05Z"}}', "2026-01-02T03:04:05Z"],
   ['{{.DisplayName | replace "-" "_" | lowercase}}', "token_ann"],
   ["{{.DisplayName | truncate_sha256 9}}", "token-Ann"],
-  // sha256 of "oken-Ann"
-  ["{{.DisplayName | truncate_sha256 9 | len}}", "9"],
+  // The SHA-256 of "ken-Ann-1" replaces those characters.
+  ['{{printf "%s-1" .DisplayName | truncate_sha256 10}}', "to20e3571e"],
   ['{{"é" | base64}} {{"w6k=" | decode_base64}} {{"é" | hex}} {{"c3a9" | decode_hex}}', "w6k= é c3a9 é"],
   ['{{"" | sha256 | truncate 8}}', "e3b0c442"],
   ['{{if eq .RoleName "reader"}}r{{else}}w{{end}}', "r"],
