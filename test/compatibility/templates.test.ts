@@ -1,4 +1,7 @@
 // Compares templates with the recorded output of consul-template, which is in COFFER_TEST_DATA.
+// To record it, write the entries of secrets.json (`RecordedSecret`) to the server in order. Render each
+// template with a root token, in a new directory that holds its `files`. Save the results in cases.json, an
+// array of `Case`. Lines count from 1, and columns in bytes from 0.
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

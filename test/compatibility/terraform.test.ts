@@ -1,5 +1,10 @@
 // Repeats the requests of Terraform's provider in real runs: apply, plan, change, plan, destroy. The provider logs in
 // as the account of an operator, and makes a child token for each run.
+// To record a run, give the provider the token of a userpass account with full access. kv.json covers
+// policies, KV, userpass, transit and token roles; logins.json covers identity and the Kubernetes, AppRole,
+// JWT, LDAP and certificate auth methods. Each is an array of {method, path, token, wrapTtl, body, status,
+// answer}. The set's script, `replay.mjs ADDRESS ROOT_TOKEN FILE`, creates the account and repeats the
+// requests with the new IDs and tokens. It prints the differences, except for times and added fields.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";

@@ -1,4 +1,11 @@
 // Compares the limits that the cloud mocks enforce with the vendors' API models in COFFER_TEST_DATA.
+// The files come from these packages:
+// - aws/: botocore 1.45.11 (PyPI). The unpacked service-2.json.gz of IAM and STS are iam.json and sts.json,
+//   and IAM's examples-1.json is iam-examples.json.
+// - alicloud/: @alicloud/ram20150501 1.2.1 and @alicloud/sts20150401 1.2.0. From src/models,
+//   CreateUserRequest.ts, CreatePolicyRequest.ts, AssumeRoleRequest.ts and AssumeRoleResponseBody.ts.
+// - google/: iam.v1.json of google-api-python-client 2.204.1 (PyPI).
+// - azure/: microsoft-graph.d.ts of @microsoft/microsoft-graph-types 2.43.1.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

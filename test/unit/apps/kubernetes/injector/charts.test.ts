@@ -1,4 +1,13 @@
 // The injector's settings in the rendered Helm charts of Vault and OpenBao, which are in COFFER_TEST_DATA.
+// Each file is the output of `helm template NAME CHART --namespace NAME`, saved as NAME-SET.yaml. NAME is
+// vault or openbao, and the sets have these values:
+// - a: global.tlsDisable=false, ui.enabled, server.ha.enabled, and the Secret NAME-tls as the volume "certs"
+//   at /etc/certs. server.ha.config has ui = true, storage "mysql", service_registration "kubernetes", and a
+//   listener on [::]:8200 and [::]:8201 with the volume's tls.crt, tls.key and ca.crt.
+// - b: as a, with server.ha.raft.enabled, and storage "raft" at /NAME/data in server.ha.raft.config.
+// - c: server.ha.enabled, server.ha.raft.enabled, and Coffer's image in server.image.
+// - d: server.standalone.enabled. e: server.dev.enabled. g: csi.enabled.
+// - f: injector.externalVaultAddr=https://vault.example.com; for OpenBao, global.externalVaultAddr.
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";

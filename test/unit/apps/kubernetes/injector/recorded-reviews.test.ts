@@ -1,4 +1,9 @@
 // Replays the reviews in COFFER_TEST_DATA, and compares the patched pods with those of vault-k8s.
+// To record them, run `vault-k8s agent-inject` with its own TLS certificate and a fake Kubernetes API, and
+// POST admission reviews to /mutate. Cover the annotations, the server's settings, and invalid pods and
+// requests. cases.json is an array of `Recorded`: `settings` is the server's environment without its address
+// and certificate files, and `patch` is decoded from Base64. Set `messagePrefix` if the rest of a message
+// comes from a Go library.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
