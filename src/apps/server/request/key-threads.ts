@@ -29,7 +29,7 @@ export class KeyThreads {
     clearTimeout(this.#idleTimer);
     const worker = this.#idle.pop() ?? startThread();
     worker.postMessage(work);
-    // A thread that fails has exited.
+    // A thread that fails has exited. It holds no state, so only its request fails, and not the node.
     const [result] = await once(worker, "message");
     this.#idle.push(worker);
     clearTimeout(this.#idleTimer);
