@@ -503,6 +503,9 @@ export namespace coffer {
                 /** Facts zone. */
                 zone: string;
 
+                /** Facts observation. */
+                observation: coffer.cluster.v1.Observation;
+
                 /**
                  * Creates a new Facts instance using the specified properties.
                  * @param [properties] Properties to set
@@ -577,12 +580,92 @@ export namespace coffer {
                     /** Facts zone */
                     zone?: string;
 
+                    /** Facts observation */
+                    observation?: coffer.cluster.v1.Observation.$Properties;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
 
                 /** Shape of a Facts. */
                 type $Shape = coffer.cluster.v1.Facts.$Properties;
+            }
+
+            /**
+             * Properties of an Observation.
+             * @deprecated Use coffer.cluster.v1.Observation.$Properties instead.
+             */
+            interface IObservation extends coffer.cluster.v1.Observation.$Properties {
+            }
+
+            /** Represents an Observation. */
+            class Observation {
+
+                /**
+                 * Constructs a new Observation.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: coffer.cluster.v1.Observation.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Observation conditions. */
+                conditions: string[];
+
+                /** Observation withoutRaft. */
+                withoutRaft: number[];
+
+                /** Observation withoutForwarding. */
+                withoutForwarding: number[];
+
+                /**
+                 * Creates a new Observation instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Observation instance
+                 */
+                static create(properties: coffer.cluster.v1.Observation.$Shape): coffer.cluster.v1.Observation & coffer.cluster.v1.Observation.$Shape;
+                static create(properties?: coffer.cluster.v1.Observation.$Properties): coffer.cluster.v1.Observation;
+
+                /**
+                 * Encodes the specified Observation message. Does not implicitly {@link coffer.cluster.v1.Observation.verify|verify} messages.
+                 * @param message Observation message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: coffer.cluster.v1.Observation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an Observation message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {coffer.cluster.v1.Observation & coffer.cluster.v1.Observation.$Shape} Observation
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): coffer.cluster.v1.Observation & coffer.cluster.v1.Observation.$Shape;
+            }
+
+            namespace Observation {
+
+                /** Properties of an Observation. */
+                interface $Properties {
+
+                    /** Observation conditions */
+                    conditions?: string[];
+
+                    /** Observation withoutRaft */
+                    withoutRaft?: number[];
+
+                    /** Observation withoutForwarding */
+                    withoutForwarding?: number[];
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an Observation. */
+                type $Shape = coffer.cluster.v1.Observation.$Properties;
             }
 
             /**

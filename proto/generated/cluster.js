@@ -710,6 +710,8 @@ export const coffer = $root.coffer = (() => {
 
                 Facts.prototype.zone = "";
 
+                Facts.prototype.observation = null;
+
                 Facts.create = function(properties) {
                     return new Facts(properties);
                 };
@@ -750,6 +752,8 @@ export const coffer = $root.coffer = (() => {
                         writer.uint32(/* id 13, wireType 2 =*/106).string(message.host);
                     if (message.zone != null && $Object.hasOwnProperty.call(message, "zone") && message.zone !== "")
                         writer.uint32(/* id 14, wireType 2 =*/114).string(message.zone);
+                    if (message.observation != null && $Object.hasOwnProperty.call(message, "observation"))
+                        $root.coffer.cluster.v1.Observation.encode(message.observation, writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -905,6 +909,12 @@ export const coffer = $root.coffer = (() => {
                                     delete message.zone;
                                 continue;
                             }
+                        case 15: {
+                                if (wireType !== 2)
+                                    break;
+                                message.observation = $root.coffer.cluster.v1.Observation.decode(reader, reader.size(), $undefined, _depth + 1, message.observation);
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -923,6 +933,131 @@ export const coffer = $root.coffer = (() => {
                 };
 
                 return Facts;
+            })();
+
+            v1.Observation = (function() {
+
+                const Observation = function (properties) {
+                    this.conditions = [];
+                    this.withoutRaft = [];
+                    this.withoutForwarding = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                Observation.prototype.conditions = $util.emptyArray;
+
+                Observation.prototype.withoutRaft = $util.emptyArray;
+
+                Observation.prototype.withoutForwarding = $util.emptyArray;
+
+                Observation.create = function(properties) {
+                    return new Observation(properties);
+                };
+
+                Observation.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.conditions != null && message.conditions.length)
+                        for (let i = 0; i < message.conditions.length; ++i)
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.conditions[i]);
+                    if (message.withoutRaft != null && message.withoutRaft.length)
+                        writer.uint32(/* id 2, wireType 2 =*/18).uint64s(message.withoutRaft);
+                    if (message.withoutForwarding != null && message.withoutForwarding.length)
+                        writer.uint32(/* id 3, wireType 2 =*/26).uint64s(message.withoutForwarding);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                Observation.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.coffer.cluster.v1.Observation();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.conditions && message.conditions.length))
+                                    message.conditions = [];
+                                message.conditions.push(reader.stringVerify());
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType === 2) {
+                                    if (!(message.withoutRaft && message.withoutRaft.length))
+                                        message.withoutRaft = [];
+                                    reader.uint64s(message.withoutRaft);
+                                    continue;
+                                }
+                                if (wireType !== 0)
+                                    break;
+                                if (!(message.withoutRaft && message.withoutRaft.length))
+                                    message.withoutRaft = [];
+                                message.withoutRaft.push(reader.uint64());
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType === 2) {
+                                    if (!(message.withoutForwarding && message.withoutForwarding.length))
+                                        message.withoutForwarding = [];
+                                    reader.uint64s(message.withoutForwarding);
+                                    continue;
+                                }
+                                if (wireType !== 0)
+                                    break;
+                                if (!(message.withoutForwarding && message.withoutForwarding.length))
+                                    message.withoutForwarding = [];
+                                message.withoutForwarding.push(reader.uint64());
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Observation;
             })();
 
             v1.Members = (function() {

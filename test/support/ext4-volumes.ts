@@ -42,6 +42,15 @@ export class Ext4Volumes implements Disposable {
       }
   }
 
+  /** Writes hang, as when a network disk stops responding. */
+  freeze(): void {
+    for (const path of this.#paths) spawnSync("sh", ["-c", 'mountpoint -q "$0" && fsfreeze -f "$0"', path]);
+  }
+
+  thaw(): void {
+    for (const path of this.#paths) spawnSync("sh", ["-c", 'mountpoint -q "$0" && fsfreeze -u "$0"', path]);
+  }
+
   removeForeignFiles(): void {
     for (const path of this.#paths)
       for (const name of readdirSync(path)) if (name.startsWith(FOREIGN)) rmSync(join(path, name));

@@ -1,7 +1,7 @@
 // The members of the cluster as this node sees them. The consensus thread collects it for the other threads.
 import type { Placement } from "#core/state/quorum-risks.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
-import type { MemberContact } from "#raft/grpc/peer-protocol.ts";
+import type { MemberContact, Observation } from "#raft/grpc/peer-protocol.ts";
 import type { MemberRoute } from "./network/member-dialer.ts";
 import type { ClusterIds } from "./node-file.ts";
 
@@ -31,6 +31,7 @@ export interface MemberView extends MemberContact, Placement {
   readonly isConnected?: boolean;
   /** It has stopped replicating for a DR failover that has not completed. */
   readonly isFailoverPending?: boolean;
+  readonly observation?: Observation | undefined;
 }
 
 /** Sent to every request thread when it changes. */
@@ -46,6 +47,8 @@ export interface MemberProgress {
   readonly incarnation: number;
   /** Last entry that the member acknowledged to the leader; -1 unless this node leads. */
   readonly match: number;
+  /** The same, to any leader. Absent: unknown. */
+  readonly acknowledged?: number | undefined;
   readonly isConnected: boolean;
   /** Time connected since the last interruption. */
   readonly connectedMs: number;

@@ -2,7 +2,7 @@
 // member's progress.
 import type { MethodCaller } from "#lib/base/method-caller.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
-import type { KnownMembers } from "#raft/grpc/peer-protocol.ts";
+import type { KnownMembers, Observation } from "#raft/grpc/peer-protocol.ts";
 import type { Outcome } from "#storage/consensus.ts";
 import type { LogDamage } from "#storage/log/log-errors.ts";
 import type { LogEnd } from "#storage/raft/recovery/other-lineage.ts";
@@ -16,6 +16,8 @@ import type { ClusterIds, Halt } from "./node-file.ts";
 export type ConsensusMethods = {
   clusterView(): ClusterView;
   clusterStatus(): ClusterStatus;
+  /** Reports to the members what this node observes. */
+  announce(observation: Observation): void;
   changeMembership(change: MembershipRequest): Promise<Outcome>;
   /** @returns whether a transfer of leadership was begun */
   transferLeadership(argument: { to: number | undefined }): boolean;

@@ -4,7 +4,7 @@ import { hostname } from "node:os";
 import { FEATURE_LEVEL, KNOWS_SITES } from "#lib/base/feature-levels.ts";
 import { COFFER_BUILD } from "#lib/base/version.ts";
 import { allMembers, allVoters, type Membership } from "#raft/core/confchange/membership.ts";
-import type { KnownMembers, Lineage, PeerDescription } from "#raft/grpc/peer-protocol.ts";
+import type { KnownMembers, Lineage, Observation, PeerDescription } from "#raft/grpc/peer-protocol.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import type { ClusterView, MemberProgress, MemberView } from "./cluster-view.ts";
 import { FormerMembers } from "./former-members.ts";
@@ -64,6 +64,7 @@ export class MemberTracker {
   #membersIndex = 0;
   readonly #former: FormerMembers | undefined;
   #announced: string;
+  #observation: Observation | undefined;
   #isRemovalLogged = false;
   #isChangeDue = false;
 
@@ -200,6 +201,12 @@ export class MemberTracker {
     this.#announceChange();
   }
 
+  /** Reports to the members what this node observes. */
+  announce(observation: Observation): void {
+    this.#observation = observation;
+    this.network.announce();
+  }
+
   get #condition(): "sealed" | "pledged" | "sealed and pledged" | "normal" {
     const isPledged = this.#options.halt() === "pledged";
     if (this.#options.isSealed()) return isPledged ? "sealed and pledged" : "sealed";
@@ -298,6 +305,7 @@ export class MemberTracker {
       featureLevel: FEATURE_LEVEL,
       pins: this.#pins,
       ...(this.#options.halt() === "pledged" && { isFailoverPending: true }),
+      ...(this.#observation && { observation: this.#observation }),
     };
   }
 
@@ -332,6 +340,7 @@ export class MemberTracker {
       featureLevel: facts?.featureLevel ?? this.#recordedLevel(member),
       isConnected: isSelf || this.#connectedAtMs.has(incarnation),
       isFailoverPending: facts?.isFailoverPending === true,
+      ...(facts?.observation && { observation: facts.observation }),
     };
   }
 

@@ -80,7 +80,7 @@ export class MembershipOperations {
       .map(({ nodeId }) => nodeId);
   }
 
-  get nodes(): ReadonlyMap<string, { readonly isSealed: boolean }> {
+  get nodes(): ReadonlyMap<string, MemberView> {
     const members = withDistinctIds(this.#options.cluster.members.members);
     return new Map(members.map((member) => [member.nodeId, member]));
   }
@@ -102,8 +102,9 @@ export class MembershipOperations {
     const { status, members } = await this.#read();
     const { maxTrailingLogs } = readAutopilot(transaction);
     return members.flatMap(({ incarnation, nodeId, isConnected }) => {
-      // A new leader knows nothing about a member until it responds.
-      const { match = 0 } = status.progress.find((one) => one.incarnation === incarnation) ?? {};
+      const progress = status.progress.find((one) => one.incarnation === incarnation);
+      // Until a member responds to a new leader, what it acknowledged to earlier ones counts.
+      const match = progress?.match || progress?.acknowledged || 0;
       const isOther = incarnation !== status.leader;
       return isOther && isConnected && match > 0 && status.lastIndex - match > maxTrailingLogs
         ? [nodeId]

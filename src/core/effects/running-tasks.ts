@@ -6,7 +6,7 @@ import {
   parseWorkKey,
   queuePrefix,
 } from "../model/external-work.ts";
-import type { Work } from "../state/work-guard.ts";
+import type { Work, WorkName } from "../state/work-guard.ts";
 
 /** Identifies a task in its queue. Its key changes whenever it is rescheduled. */
 export function taskOf({ kind, id }: ExternalWork): string {
@@ -28,8 +28,19 @@ export function guardedWorkOf(work: ExternalWork, nowMs: number): Work {
     // Forced work has no time of its own, and must not wait.
     dueAtMs: atMs === 0 ? nowMs : atMs,
     postponesMs: atMs === 0 || kind === "credential" ? ABANDONED_AFTER_MS : 0,
-    name: () => ({ subject: SUBJECTS[kind]?.(work) ?? taskOf(work), place: { namespace, accessor } }),
+    name: () => ({
+      subject: SUBJECTS[kind]?.(work) ?? taskOf(work),
+      place: { namespace, accessor },
+      ...objectOf(work),
+    }),
   };
+}
+
+function objectOf({ kind, id }: ExternalWork): Pick<WorkName, "lease" | "credential"> {
+  if (kind === "lease") return { lease: id };
+  if (kind !== "credential") return {};
+  const [credentialKind = "", ...name] = id.split("/");
+  return { credential: { kind: credentialKind, name: name.join("/") } };
 }
 
 export class RunningTasks {

@@ -1,9 +1,12 @@
 // How leader tasks announce what they run, so that work which stops its node can be set aside
 // (docs/decisions/automatic-actions.md).
 
-/** Names work for an operator. The place decides who may see the name. */
+/** Names work for an operator. The place and the named object decide who may see the name. */
 export interface WorkName {
   readonly subject: string;
+  /** The ID of the lease, or the rotated credential, that the subject names. */
+  readonly lease?: string;
+  readonly credential?: { readonly kind: string; readonly name: string };
   readonly place?: { readonly namespace: string } & (
     | { readonly path: string }
     | { readonly accessor: string }

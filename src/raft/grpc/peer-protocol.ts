@@ -26,6 +26,16 @@ export interface PeerDescription {
   readonly members: KnownMembers | undefined;
   /** It has stopped replicating for a DR failover that has not completed. */
   readonly isFailoverPending?: boolean;
+  readonly observation?: Observation;
+}
+
+/** What a node observes. It is only reported, also by sealed nodes, and decides nothing in the cluster. */
+export interface Observation {
+  /** Names of the node's own conditions. */
+  readonly conditions: readonly string[];
+  /** Raft IDs of the members whose port it cannot reach. */
+  readonly withoutRaft: readonly number[];
+  readonly withoutForwarding: readonly number[];
 }
 
 /** The members as one node knows them. After a long outage it may know none of the current voters. */

@@ -141,6 +141,11 @@ export class RaftNode {
     return this.#storage.backlog;
   }
 
+  /** For how long the oldest append has waited for the disk. */
+  get diskWaitMs(): number {
+    return this.#storage.isInstalling ? 0 : this.#storage.oldestAppendMs(this.#time.nowMs);
+  }
+
   /** The time from the last call of `tick` to the next. Each `work` may change it. */
   get nextTickMs(): number {
     return this.#time.nextTickMs;

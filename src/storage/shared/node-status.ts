@@ -105,6 +105,9 @@ const CELLS = [
   "diskRoom",
   /** Bytes of free space that threads need for accepted work (disk/disk-room.ts). */
   "diskWanted",
+  /** For how long the log's oldest write has waited for the disk, and how long the last few took at least. */
+  "logWaitMs",
+  "logWriteMs",
   /** 1: a restored snapshot is not in use yet, since the disk has no room for it. */
   "restoreWaits",
   /** Level of the disks that a write needs, as this leader sees it. */

@@ -26,7 +26,7 @@ test("a cluster with audit and snapshots reports nothing, and reading that write
     for (const node of cluster.nodes)
       assert.equal(
         (await world.run("operator health -timeout=10s", node)).stdout,
-        "No problems found on node1, node2, node3.\n",
+        "No problems found on node1, node2, node3.\nThe cluster can read and write. It can lose any one node.\n",
       );
     return (await index()) === before;
   });
@@ -54,7 +54,7 @@ test("a mount is named only to callers who can see it", async () => {
   const { code, conditions } = await healthOf(first, operator);
   assert.deepEqual([code, conditions.map(({ name }) => name)], [1, ["certificate-expiring"]]);
   assert.doesNotMatch(JSON.stringify(conditions), /hidden|\bca\b/);
-  assert.match(conditions[0]?.remedy ?? "", /a token with access to the mount/);
+  assert.match(conditions[0]?.cause ?? "", /a token with access to the mount/);
 });
 
 test("without the policy, the list has only what keeps the node from serving, and is incomplete", async () => {

@@ -3,6 +3,8 @@ import {
   OF_CRASHES,
   OF_MEMBERS,
   OF_MEMBERSHIP,
+  OF_PORTS,
+  PortWorld,
   startMembers,
   startWithStaleReads,
 } from "#test/conditions/of-members.ts";
@@ -10,4 +12,5 @@ import { runTrials } from "#test/conditions/trial.ts";
 
 runTrials(startMembers, OF_MEMBERS);
 runTrials(startWithStaleReads, OF_MEMBERSHIP);
+runTrials(PortWorld.start, OF_PORTS);
 runTrials(CrashWorld.start, OF_CRASHES);

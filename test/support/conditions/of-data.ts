@@ -107,6 +107,19 @@ const DROP = 'DROP ROLE "{{name}}"';
 const RETRY_MS = 60_000;
 
 export const OF_DATABASES: Trials<DatabaseWorld> = {
+  async "external-calls-failing"(world) {
+    const { root, database } = world;
+    await world.lease(DROP);
+    await database.kill();
+    return {
+      expected: { mount: "db/", subject: "shop" },
+      keep: () => root.get("/v1/db/creds/reader"),
+      async remedy() {
+        await database.startAgain();
+        await until("new credentials", async () => (await root.get("/v1/db/creds/reader")).expect(200));
+      },
+    };
+  },
   async "revocations-overdue"(world) {
     await world.lease(DROP);
     await world.database.kill();

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { FakedClocks } from "#test/cluster/faked-clocks.ts";
 import { UnsealPeer } from "#test/cluster/unseal-peer.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
@@ -12,6 +13,7 @@ import type { Caused, Trials } from "./trial.ts";
 import { HealthyWorld, SCHEDULE, SEAL } from "./world.ts";
 
 const MIB = 1024 ** 2;
+const SLOW_WRITE_MS = 900;
 
 /** The third node's data and the audit files have volumes of their own. */
 export class HostWorld extends HealthyWorld {
@@ -29,6 +31,12 @@ export class HostWorld extends HealthyWorld {
       envOf: (name) => world.clocks.environment(name),
     });
   }
+
+  /** A node cannot exit while its volume is frozen. */
+  override [Symbol.asyncDispose](): Promise<void> {
+    this.data.thaw();
+    return super[Symbol.asyncDispose]();
+  }
 }
 
 function fillData({ data }: HostWorld, leftBytes: number): Caused {
@@ -39,6 +47,19 @@ function fillData({ data }: HostWorld, leftBytes: number): Caused {
 export const OF_HOSTS: Trials<HostWorld> = {
   "disk-low": async (world) => fillData(world, 500 * MIB),
   "disk-full": async (world) => fillData(world, 4 * MIB),
+  async "disk-stalled"({ data }) {
+    data.freeze();
+    // The cluster is idle, so only the probe can notice it.
+    return { expected: { node: "node3" }, remedy: () => data.thaw() };
+  },
+  async "disk-slow"({ data, root }) {
+    const write = () => writeUntilTaken(root, "/v1/cubbyhole/a", { value: "a" });
+    const keep = async (): Promise<void> => {
+      data.freeze();
+      await Promise.all([write(), delay(SLOW_WRITE_MS).then(() => data.thaw())]);
+    };
+    return { expected: { node: "node3" }, keep, remedy: write };
+  },
   async "member-behind"(world) {
     const { root, data } = world;
     await writeUntilTaken(root, "/v1/sys/storage/raft/autopilot/configuration", { max_trailing_logs: 5 });

@@ -1,12 +1,14 @@
 // Conditions of three nodes that need no other program.
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { Gate } from "#apps/chaos/local/network/gate.ts";
+import { Link } from "#apps/chaos/local/network/link.ts";
+import { NodeNetwork } from "#apps/chaos/local/network/node-network.ts";
 import { TURN_MS } from "#apps/server/fallback/restart-turn.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { damagedStateDirectory, stateDirectory } from "#storage/disk/state-directory.ts";
 import { tablesOf } from "#storage/level/live-tables.ts";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
-import { retryJoin } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import { PlantedCrashes } from "#test/crashes/planted-crashes.ts";
 import { until } from "#test/until.ts";
@@ -14,6 +16,8 @@ import type { Caused, Trials } from "./trial.ts";
 import { HealthyWorld, SEAL } from "./world.ts";
 
 const AUDIT_RECOVERY_MS = 60_000;
+const PROMOTION_MS = 15_000;
+const REMOVE_PEER = "/v1/sys/storage/raft/remove-peer";
 
 export function startMembers(): Promise<HealthyWorld> {
   const world = new HealthyWorld();
@@ -156,23 +160,19 @@ export const OF_MEMBERS: Trials<HealthyWorld> = {
       lingersMs: 30_000,
     };
   },
-  async "quorum-at-risk"({ cluster, root }) {
-    const port = Number(new URL((await cluster.leader()).address).port);
-    const storage = `${retryJoin(port)}\nhost = "crowded"`;
-    const added = [await cluster.add({ storage }), await cluster.add({ storage })];
-    // Of four voters, two may not share a host.
-    await Promise.all(added.map((node) => node.start()));
-    await cluster.whole();
-    const remove = async (node: ClusterNode): Promise<void> => {
-      await writeUntilTaken(root, "/v1/sys/storage/raft/remove-peer", { server_id: node.name });
-      await node.end("SIGKILL");
-    };
-    await remove(cluster.node(2));
+  async "quorum-at-risk"(world) {
+    const { cluster } = world;
+    const { node, through } = await aStandby(world);
+    await node.end("SIGKILL");
+    await writeUntilTaken(cluster.root(through), REMOVE_PEER, { server_id: node.name });
     return {
-      expected: { subject: "host crowded" },
-      remedy: async () => {
-        for (const node of added) await remove(node);
+      through,
+      expected: { subject: "", action: "add-node" },
+      async remedy() {
+        node.loseDisk();
+        await node.start();
       },
+      lingersMs: PROMOTION_MS,
     };
   },
 };
@@ -186,7 +186,7 @@ export const OF_MEMBERSHIP: Trials<HealthyWorld> = {
   async removed({ cluster }) {
     const [node = cluster.node(2)] = await cluster.followers();
     const leader = cluster.root(await cluster.leader());
-    (await leader.put("/v1/sys/storage/raft/remove-peer", { server_id: node.name })).expect(204);
+    (await leader.put(REMOVE_PEER, { server_id: node.name })).expect(204);
     return {
       through: node,
       async remedy() {
@@ -194,6 +194,7 @@ export const OF_MEMBERSHIP: Trials<HealthyWorld> = {
         node.loseDisk();
         await node.start();
       },
+      lingersMs: PROMOTION_MS,
     };
   },
   async uninitialized(world) {
@@ -202,6 +203,51 @@ export const OF_MEMBERSHIP: Trials<HealthyWorld> = {
     await node.start();
     const leader_api_addr = world.cluster.node(0).address;
     return { through: node, remedy: () => node.client.put("/v1/sys/storage/raft/join", { leader_api_addr }) };
+  },
+};
+
+/** The third node's cluster ports can be closed one by one. */
+class PortNetwork extends NodeNetwork {
+  gates: readonly Gate[] = [];
+
+  override admit(name: string, port: number): number {
+    if (name !== "node3") return port;
+    const linksOf = async () => [new Link(), new Link()] as const;
+    this.gates = [0, 1].map((up) => new Gate({ port: port + 2 + up, targetPort: port + up, linksOf }));
+    for (const gate of this.gates) gate.open();
+    return port + 2;
+  }
+
+  override [Symbol.dispose](): void {
+    super[Symbol.dispose]();
+    for (const gate of this.gates) gate.close();
+  }
+}
+
+export class PortWorld extends HealthyWorld {
+  readonly network = this.parts.use(new PortNetwork());
+
+  static start(): Promise<PortWorld> {
+    const world = new PortWorld();
+    return world.start({ nodes: 3, network: world.network });
+  }
+}
+
+export const OF_PORTS: Trials<PortWorld> = {
+  async "forwarding-blocked"({ cluster, network }) {
+    const [, forwarding] = network.gates;
+    forwarding?.reject();
+    await cluster.node(2).restart();
+    return { expected: { node: "node3" }, remedy: () => forwarding?.open() };
+  },
+  async joining({ cluster, network, root }) {
+    const [node, [raft]] = [cluster.node(2), network.gates];
+    await node.end("SIGKILL");
+    await writeUntilTaken(root, REMOVE_PEER, { server_id: node.name });
+    node.loseDisk();
+    raft?.reject();
+    await node.start();
+    return { through: node, remedy: () => raft?.open(), lingersMs: PROMOTION_MS };
   },
 };
 

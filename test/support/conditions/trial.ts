@@ -16,6 +16,7 @@ export interface ShownCondition {
   readonly start_time: string;
   readonly cause: string;
   readonly remedy: string;
+  readonly action: string;
 }
 
 export interface Health {

@@ -40,6 +40,13 @@ groups:
         annotations:
           runbook: docs/operate/troubleshooting.md#alerts
           summary: "The cluster has no leader and cannot accept writes"
+      - alert: CofferFailing
+        expr: max by (job, namespace, condition) (coffer_conditions{severity="fail"}) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          runbook: docs/operate/troubleshooting.md#conditions
+          summary: "The cluster has the failing condition {{ $labels.condition }}: run coffer operator health"
       - alert: CofferClockWrong
         expr: >-
           abs(coffer_clock_skew_seconds) > 5 or coffer_clock_undecided == 1

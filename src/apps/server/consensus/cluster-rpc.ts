@@ -148,6 +148,7 @@ export function clusterMethods(options: ClusterMethodsOptions): ConsensusMethods
   return {
     clusterView: () => members.view,
     clusterStatus: () => clusterStatus(options),
+    announce: (observation) => members.announce(observation),
     changeMembership: (change) => {
       wake();
       return new Promise((resolve) => node().membershipChanges.propose(change, resolve));
@@ -204,9 +205,10 @@ function clusterStatus({ node, source, members }: ClusterMethodsOptions): Cluste
     lastTerm: term,
     committed,
     membership,
-    progress: [...members.network.table.members.keys()].map((id) =>
-      members.progressOf(id, matches.get(id) ?? -1),
-    ),
+    progress: [...members.network.table.members.keys()].map((id) => ({
+      ...members.progressOf(id, matches.get(id) ?? -1),
+      acknowledged: source.acknowledged?.find(({ member }) => member === id)?.index,
+    })),
     membersIndex: members.membersIndex,
   };
 }

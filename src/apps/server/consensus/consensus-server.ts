@@ -206,7 +206,10 @@ export class ConsensusServer {
   }
 
   #tick(): void {
-    const { nodes, recovery } = this.#parts;
+    const { nodes, recovery, source } = this.#parts;
+    const { waitMs = 0, recentMs = 0 } = (this.#lifecycle.isInRaft && source.writeTimes) || {};
+    this.#status.set("logWaitMs", Math.floor(waitMs));
+    this.#status.set("logWriteMs", Math.floor(recentMs));
     recovery?.lineages.tick();
     this.#clockReports.tick();
     if (this.#lifecycle.isInRaft && this.#runner.node.isWhole) nodes.tick();

@@ -1,8 +1,10 @@
 // The source of this node's log for the consensus thread: Raft, or a store that all nodes share.
 import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
+import type { DiskWrites } from "#core/verification/conditions/node-rules.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Status } from "#raft/core/status.ts";
+import type { Acknowledgement } from "#raft/node/acknowledged-logs.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";
 import type { LogDamage } from "#storage/log/log-errors.ts";
 import type { OrderedLog } from "#storage/ordered-log.ts";
@@ -53,6 +55,9 @@ export interface LogSource {
   status(): LogStatus;
   readonly electionTimeoutMs: number;
   readonly waitingBytes: number;
+  /** Absent with a shared store, like the next. */
+  readonly acknowledged?: readonly Acknowledgement[];
+  readonly writeTimes?: Pick<DiskWrites, "waitMs" | "recentMs">;
   /** Nodes that request to join through a shared store. */
   readonly applicants?: JoinRequests;
   close(): Promise<void>;

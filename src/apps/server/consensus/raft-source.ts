@@ -10,6 +10,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import type { Entry, LogPlace } from "#raft/core/entry.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
 import type { ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
+import type { Acknowledgement } from "#raft/node/acknowledged-logs.ts";
 import type { PeerBatch, SnapshotPort, StagedSnapshot } from "#raft/node/ports.ts";
 import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { stampLogTime } from "#storage/entry-payload.ts";
@@ -45,6 +46,7 @@ import type { ConsensusMeters } from "../observability/metrics/raft.ts";
 import { threadFile, YOUNG_MEMORY } from "../threads/worker-threads.ts";
 import type { ClusterRpc } from "./cluster-rpc.ts";
 import type { LogSource, LogStatus, NodeParts, SourceContext } from "./log-source.ts";
+import { RecentWrites } from "./recent-writes.ts";
 import type { SnapshotDirectory } from "./state-holder.ts";
 
 interface RemoteSnapshotsOptions {
@@ -118,6 +120,7 @@ export interface RaftSourceOptions extends SourceContext {
 
 export class RaftSource implements LogSource {
   readonly #options: RaftSourceOptions;
+  readonly #recentWrites = new RecentWrites();
   #worker: LogWorker;
   #log: ReaderLogPort;
   #node: RaftReplicatedNode | undefined;
@@ -263,6 +266,17 @@ export class RaftSource implements LogSource {
     return this.#log.pendingBytes;
   }
 
+  get acknowledged(): readonly Acknowledgement[] {
+    return this.#running.log.acknowledged;
+  }
+
+  get writeTimes(): NonNullable<LogSource["writeTimes"]> {
+    return {
+      waitMs: this.#running.log.diskWaitMs,
+      recentMs: this.#recentWrites.fastestMs(performance.now()),
+    };
+  }
+
   checkLog(): Promise<LogDamage | undefined> {
     return checkLog(this.#worker.guard);
   }
@@ -281,6 +295,7 @@ export class RaftSource implements LogSource {
 
   #synced(timing: GroupTiming): void {
     this.#options.meters.synced(timing);
+    this.#recentWrites.add(timing.totalMicros / 1000, performance.now());
     this.#node?.log.measuredSync(timing.totalMicros / 1000);
     this.#options.work();
   }

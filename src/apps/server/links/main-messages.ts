@@ -12,7 +12,8 @@ import type { QuorumMethods } from "#core/sealing/quorum/quorum-methods.ts";
 import type { KeyUse, UnsealProgress } from "#core/sealing/seal-manager.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import type { SiteRootKey } from "#core/sealing/site-root-key.ts";
-import type { Condition, ConditionScope } from "#core/verification/conditions/condition.ts";
+import type { OwnReport } from "#core/verification/conditions/cluster-report.ts";
+import type { ConditionScope } from "#core/verification/conditions/condition.ts";
 import type { HsmRequest, OperationName, ResponseOf } from "#integrations/pkcs11/token-work.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { LogLevel } from "#lib/base/logger.ts";
@@ -24,6 +25,7 @@ import type { ServedListener } from "../listener-certificates/served-listener.ts
 import type { AuditSettings } from "../main/node-settings.ts";
 import type { NamedProfile } from "../observability/profiling/pprof.ts";
 import type { ProfileRequest, ThreadProfile } from "../observability/profiling/take-profile.ts";
+import type { EndedCall, RecentCalls } from "../observability/recent-calls.ts";
 import type { CollectedReadings } from "../observability/threads/meter-collector.ts";
 import type { ConfirmationHistory } from "../request/forwarding/confirmed-state.ts";
 
@@ -64,7 +66,10 @@ export type MainMethods = QuorumMethods & {
   /** The metrics of all threads. */
   collectReadings(): Promise<CollectedReadings>;
   /** The list of the first request thread. */
-  readConditions(scope: ConditionScope): Promise<readonly Condition[]>;
+  readConditions(scope: ConditionScope): Promise<OwnReport>;
+  /** A request thread's call to an external system has ended. */
+  callEnded(call: EndedCall): void;
+  recentCalls(nowMs: number): readonly RecentCalls[];
   /** The requests that all threads are serving, by id. */
   collectInFlight(): Promise<JsonObject>;
   /** Worker threads cannot read it. */
@@ -112,7 +117,7 @@ export type RequestMethods = {
   /** Reads the node's credentials again. */
   credentialsChanged(): Promise<void>;
   readMeter(): Promise<Reading>;
-  readConditions(scope: ConditionScope): Promise<readonly Condition[]>;
+  readConditions(scope: ConditionScope): Promise<OwnReport>;
   describeInFlight(): JsonObject;
   takeProfile(request: ProfileRequest): Promise<ThreadProfile>;
   /** See core/pipeline/handover-gate.ts. */

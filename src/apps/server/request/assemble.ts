@@ -98,7 +98,7 @@ export function assemble(options: AssembleOptions): ServerServices {
   const tokensOf = identityTokens(thread, oidcOptions(options, identity));
   const routing = { mounts, router, jobs };
   const measuring = (externalCalls: ExternalCallRunner) =>
-    options.telemetry.instruments.externalCalls(externalCalls);
+    options.telemetry.instruments.externalCalls(options.calls?.watching(externalCalls) ?? externalCalls);
   const clusterId = () => options.members.ids?.clusterId;
   const lastFailover = () => options.members.ids?.replaced?.at(-1);
   const effectServices = createEffectServices(thread, { ...routing, clusterId, lastFailover, measuring });
@@ -222,6 +222,7 @@ function declaredPaths(
 interface ContextSources {
   data: AssembleOptions["data"];
   membership: AssembleOptions["membership"];
+  calls?: AssembleOptions["calls"];
   thread: CoreResources;
   mounts: Mounts;
   passwords: PasswordPolicies;
@@ -239,10 +240,11 @@ function databasePrograms(plugins: PluginRegistry, port: PluginPort): DatabasePr
 }
 
 function mountContext(
-  { data, thread, membership, mounts, passwords, databases, tokensOf, managedKeys }: ContextSources,
+  { data, thread, membership, calls, mounts, passwords, databases, tokensOf, managedKeys }: ContextSources,
   entry: MountEntry,
 ): MountContext {
   const egress = new MountEgress({ proxy: PROXY, ...thread.outbound });
+  if (entry.kind === "auth") calls?.watchDirectory(egress, entry);
   const { pause, clock } = thread;
   const { namespace } = storedAt(entry);
   const wallMs = () => clock.wallMs();

@@ -2,7 +2,7 @@
 
 import { placeOf } from "#config/listener.ts";
 import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
-import type { Validity } from "#core/verification/conditions/node-rules.ts";
+import type { ChainValidity } from "#core/verification/conditions/node-rules.ts";
 import type { LargeBodyRules } from "#http-api/request-body.ts";
 import { servesWebSocket, upgrade } from "#http-api/upgrade.ts";
 import { buildVaultApp, VaultApi } from "#http-api/vault-api.ts";
@@ -87,7 +87,7 @@ export class ListenerSet {
   }
 
   /** By listener address. */
-  get certificates(): ReadonlyMap<string, Validity> {
+  get certificates(): ReadonlyMap<string, ChainValidity> {
     return new Map(this.#running.flatMap(({ place, tls }) => (tls ? [[place, tls.validity]] : [])));
   }
 

@@ -2,10 +2,10 @@
 // that an unusable CA file cannot block a renewal, nor an unusable certificate the removal of a CA.
 
 import { readFileSync } from "node:fs";
-import type { Validity } from "#core/verification/conditions/node-rules.ts";
+import type { ChainValidity } from "#core/verification/conditions/node-rules.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { fileFingerprint } from "#lib/client/file-fingerprints.ts";
-import { readCertificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
+import { readCertificates } from "#lib/crypto/x509/certificate.ts";
 import type { Listener } from "#lib/http/listener.ts";
 import { readTlsFiles, type TlsOptions } from "#lib/http/tls-options.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
@@ -79,9 +79,12 @@ export class ListenerTls {
       options.logger.warn("the changed TLS files cannot be used", { reason });
   }
 
-  get validity(): Validity {
-    const { notBeforeMs = 0, notAfterMs = 0 } = readCertificate(this.#served.certificate) ?? {};
-    return { startMs: notBeforeMs, endMs: notAfterMs };
+  get validity(): ChainValidity {
+    const chain = readCertificates(this.#served.certificate).flatMap((one) =>
+      one ? [{ startMs: one.notBeforeMs, endMs: one.notAfterMs }] : [],
+    );
+    const [first = { startMs: 0, endMs: 0 }] = chain.toSorted((a, b) => a.endMs - b.endMs);
+    return { ...first, chain };
   }
 
   /** SIGHUP. @throws Error that names the files that cannot be used; the others are in use */

@@ -114,7 +114,7 @@ export class RequestServer {
     this.#auditWatch = new AuditWatch({ thread, audit });
     this.#endLoading = loadMountedEngines(thread, parts.mounts);
     if (data.index === 0) this.#nodeTasks = new NodeTasks({ data, peers, core, askAsNode, writeAsNode });
-    if (data.index === 0) this.conditions = new NodeConditions(data, core);
+    if (data.index === 0) this.conditions = new NodeConditions(data, core, peers.consensus);
     this.#core = core;
     this.#events = events;
     this.#configClients = configClients;

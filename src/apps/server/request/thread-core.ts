@@ -45,6 +45,7 @@ import { assemble } from "./assemble.ts";
 import { createAuditBroker } from "./audit.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
 import { ClusterFigures } from "./cluster-figures.ts";
+import { CallWatch } from "./conditions/call-watch.ts";
 import { ClusterConditions } from "./conditions/cluster-conditions.ts";
 import { createCrashGuard } from "./crash-guard-wiring.ts";
 import { confirmedStateOf } from "./forwarding/confirmed-state.ts";
@@ -157,13 +158,14 @@ export function createThreadCore(options: ThreadCoreOptions) {
   const activity = new ActivitySearch({ data, thread, peers, forwarding, audit, keyThreads });
   const figures = new ClusterFigures({ thread, main, peers, forwarding });
   const telemetry = new RequestTelemetry({ data, main, thread, instruments, audit, verifier, figures });
-  const conditions = new ClusterConditions({ data, thread, main, membership, forwarding });
+  const conditions = new ClusterConditions({ thread, main, membership, forwarding });
+  const calls = new CallWatch(thread, main);
   const lastUses = new LastUses(thread);
 
   const plugins = new PluginLink(data);
   const effectsOwner = (): EffectsOwner => parts.effectServices.effectsOwner;
   const snapshots = new SnapshotService({ data, thread, peers, verifier, membership, effectsOwner });
-  const ofCluster = { node, members, membership, failover, conditions };
+  const ofCluster = { node, members, membership, failover, conditions, calls };
   const own = { ...ofCluster, thread, audit, auditRules, activity, telemetry, lastUses, plugins };
   const { parts, loaded } = withArchives(data, { snapshots, peers }, { data, ...own });
   return {

@@ -1,4 +1,5 @@
 // Entry point of a request thread: HTTP, core and engines. All request threads share the listening ports.
+
 import { once } from "node:events";
 import { flushCompileCache } from "node:module";
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
@@ -7,6 +8,7 @@ import { CORS_KEY, corsRecord, corsRulesOf } from "#core/configuration/cors.ts";
 import { CurrentSetting } from "#core/configuration/current-setting.ts";
 import { UI_HEADERS_KEY, uiHeadersRecord } from "#core/configuration/ui-headers.ts";
 import { blameCurrentWork } from "#core/jobs/running-work.ts";
+import { assert } from "#lib/base/assert.ts";
 import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { BLOCK_CACHE_BYTES, LevelStore } from "#storage/level/level-store.ts";
@@ -86,7 +88,10 @@ const methods: RequestMethods = {
     core.forwarding.renewLinks();
   },
   readMeter: () => core.telemetry.read(server.conditions?.beforeScrape()),
-  readConditions: async (scope) => (await server.conditions?.read(scope)) ?? [],
+  readConditions: (scope) => {
+    assert(server.conditions !== undefined, "only the first request thread is asked for conditions");
+    return server.conditions.read(scope);
+  },
   describeInFlight: () => core.telemetry.describeInFlight(),
   takeProfile,
   closeHandoverGate: async () => {

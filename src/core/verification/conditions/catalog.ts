@@ -8,9 +8,12 @@ export interface ConditionKind {
   readonly severity: Severity;
   /** Names nothing, so it also stands in for a cause that the caller may not see. */
   readonly meaning: string;
+  /** Safe in every state of the cluster. remedies.ts words some of them for the current one. */
   readonly remedy: string;
   /** Shown without a token, because unauthenticated paths or their errors reveal the same. */
   readonly isPublic?: true;
+  /** Advice on the setup, rather than an incident. */
+  readonly isSetup?: true;
 }
 
 export const CONDITIONS = {
@@ -20,12 +23,17 @@ export const CONDITIONS = {
     meaning: "the node has not initialized or joined a cluster yet",
     remedy: "Run `vault operator init` for a new cluster, or read in the node's log why it cannot join.",
   },
+  joining: {
+    severity: "warn",
+    isPublic: true,
+    meaning: "the node is joining the cluster, and does not have its data yet",
+    remedy: "Wait. If this lasts, read the node's log, and check that its disk has room for the data.",
+  },
   "wrong-storage": {
     severity: "fail",
     isPublic: true,
     meaning: "the node has served a cluster, but its storage is empty or may hold another one",
-    remedy:
-      "Correct or roll back the storage configuration, or to change clusters, stop all nodes and delete their files `served-cluster` and `saved-config`.",
+    remedy: "Correct or roll back the storage configuration.",
   },
   removed: {
     severity: "fail",
@@ -37,13 +45,15 @@ export const CONDITIONS = {
     severity: "fail",
     isPublic: true,
     meaning: "the node is sealed",
-    remedy: "Run `vault operator unseal` on the node, or with auto-unseal, check its log and restart it.",
+    remedy:
+      "Run `vault operator unseal` on the node. With auto-unseal, read the reason in its log, and restart it unless the quorum needs its vote.",
   },
   "seal-unusable": {
     severity: "fail",
     isPublic: true,
     meaning: "a seal does not work, so a restarted node may stay sealed",
-    remedy: "Restore the node's access to its KMS, HSM or peer cluster, and restart no node until then.",
+    remedy:
+      "Restore the node's access to its KMS, HSM or peer cluster, or roll back a change to the seal. Restart no unsealed node until then.",
   },
   "seal-migration-pending": {
     severity: "fail",
@@ -62,17 +72,22 @@ export const CONDITIONS = {
     isPublic: true,
     meaning: "the node cannot reach a leader",
     remedy:
-      "Start and unseal a majority of the voters, and check that they reach each other's cluster ports.",
+      "Start and unseal a majority of the voters, and check that they reach each other's cluster ports. Only if they are permanently lost, run `coffer operator raft recover`.",
   },
   "stale-reads": {
     severity: "warn",
     meaning: "the node serves reads that no leader confirms, so revoked tokens may still work",
-    remedy: "Restore the quorum or the network, or seal the node.",
+    remedy: "Restore the quorum or the network.",
   },
   "member-missing": {
     severity: "warn",
     meaning: "a member is down or cut off",
-    remedy: "Start or reconnect the node, or if it is gone, run `vault operator raft remove-peer`.",
+    remedy: "Start or reconnect the node, or if it is permanently lost, replace it.",
+  },
+  "forwarding-blocked": {
+    severity: "warn",
+    meaning: "a member's forwarding port is unreachable, so standbys cannot serve while it leads",
+    remedy: "Open that port, by default 8202, to all members.",
   },
   "member-behind": {
     severity: "warn",
@@ -82,7 +97,7 @@ export const CONDITIONS = {
   "node-unchecked": {
     severity: "warn",
     meaning: "a member did not report its conditions in time, or its version cannot",
-    remedy: "Ask the node at its own address, and restart it if it hangs, or finish its upgrade.",
+    remedy: "Ask the node at its own address, or finish its upgrade.",
   },
   "versions-differ": {
     severity: "warn",
@@ -91,8 +106,8 @@ export const CONDITIONS = {
   },
   "quorum-at-risk": {
     severity: "warn",
-    meaning: "losing one host or zone would end the quorum",
-    remedy: "Spread the voters over at least three hosts and zones.",
+    meaning: "losing one node, host or zone would stop the cluster",
+    remedy: "Keep at least three healthy voters, spread over three hosts and zones.",
   },
   "failover-halted": {
     severity: "fail",
@@ -109,7 +124,8 @@ export const CONDITIONS = {
   "configuration-not-applied": {
     severity: "warn",
     meaning: "the pod's configuration files have changed since it read them",
-    remedy: "Let any rollout finish, then delete the pod if it is still listed.",
+    remedy:
+      "Let the rollout finish, or roll it back if it has stalled. Replace a pod only while all others are ready.",
   },
   "storage-unavailable": {
     severity: "fail",
@@ -120,7 +136,7 @@ export const CONDITIONS = {
   "storage-not-durable": {
     severity: "warn",
     meaning: "a setting of the external storage can lose acknowledged writes",
-    remedy: "Change the setting that the node's log names, and wait five minutes or restart the node.",
+    remedy: "Change the setting that the node's log names, and wait five minutes.",
   },
   "disk-low": {
     severity: "warn",
@@ -131,6 +147,16 @@ export const CONDITIONS = {
     severity: "fail",
     meaning: "the data disk has too little room for some or all writes",
     remedy: "Delete secrets, leases or other programs' files, or enlarge the disk.",
+  },
+  "disk-stalled": {
+    severity: "fail",
+    meaning: "the data disk does not complete writes, or is read-only",
+    remedy: "Repair or reattach the node's volume.",
+  },
+  "disk-slow": {
+    severity: "warn",
+    meaning: "a write to the data disk is taking more than half a second, or the last three have",
+    remedy: "Find what else uses the disk, or give the volume more IOPS. The next fast write ends this.",
   },
   "state-damaged": {
     severity: "fail",
@@ -145,8 +171,10 @@ export const CONDITIONS = {
   },
   "unverified-reads": {
     severity: "warn",
+    isSetup: true,
     meaning: "reads are not verified, so a damaged disk can cause wrong responses",
-    remedy: "Use Coffer's packages or image, or in a checkout, run `npm run build:leveldb` and restart.",
+    remedy:
+      "Use Coffer's packages or image, or in a checkout, run `npm run build:leveldb` before the node's next start.",
   },
   "integrity-check-failed": {
     severity: "fail",
@@ -186,8 +214,10 @@ export const CONDITIONS = {
   },
   "no-audit": {
     severity: "warn",
+    isSetup: true,
     meaning: "no audit device is enabled",
-    remedy: "Enable one, for example with `vault audit enable file file_path=/var/log/coffer/audit.log`.",
+    remedy:
+      "Run `vault audit enable file file_path=PATH`, with `stdout` or a file that every node can write. In a pod, a file needs a volume.",
   },
   overloaded: {
     severity: "warn",
@@ -197,8 +227,14 @@ export const CONDITIONS = {
   "certificate-expiring": {
     severity: "warn",
     meaning:
-      "a listener's or issuer's certificate is in the last quarter of its life and expires within 30 days (a failure within 7)",
+      "an issuer's certificate, or one in a listener's chain, is in the last quarter of its life and expires within 30 days (a failure within 7)",
     remedy: "Renew the certificate, and delete an issuer that is no longer needed.",
+  },
+  "external-calls-failing": {
+    severity: "fail",
+    meaning: "the last calls to a database, directory or cloud have failed (a warning if it rejected them)",
+    remedy:
+      "Restore the external system, or correct the mount's configuration; the leader's log has the error. The next successful call, or five minutes without calls, ends this.",
   },
   "previous-password": {
     severity: "warn",
@@ -231,18 +267,20 @@ export const CONDITIONS = {
     severity: "warn",
     meaning: "background work waits for a retry, because a leader stopped while running it",
     remedy:
-      "Start and unseal every node, remove any that is gone, and report the error in the stopped node's log. If nodes keep stopping, run `vault write -f sys/leases/pause`.",
+      "Start and unseal every node, and report the error in the stopped node's log. If nodes keep stopping, run `vault write -f sys/leases/pause`.",
   },
   "work-paused": {
     severity: "fail",
     meaning: "background work is paused, so expired credentials in external systems keep working",
     remedy:
-      "Once the cause is fixed, run `vault delete sys/leases/pause`, or remove `pause_background_work` and restart the nodes one at a time.",
+      "Once the cause is fixed, run `vault delete sys/leases/pause`, or remove `pause_background_work` before the node's next start.",
   },
   "no-snapshots": {
     severity: "warn",
+    isSetup: true,
     meaning: "no snapshots are scheduled",
-    remedy: "Schedule them in the web UI, or write `sys/storage/raft/snapshot-auto/config/daily`.",
+    remedy:
+      "Run `vault write sys/storage/raft/snapshot-auto/config/daily interval=24h storage_type=local path_prefix=DIRECTORY local_max_space=BYTES`, or name a bucket.",
   },
   "snapshot-failing": {
     severity: "fail",
@@ -255,4 +293,9 @@ export type ConditionName = keyof typeof CONDITIONS;
 
 export function isPublic(name: ConditionName): boolean {
   return "isPublic" in CONDITIONS[name];
+}
+
+/** A member of a later version may report others. */
+export function isConditionName(name: string): name is ConditionName {
+  return Object.hasOwn(CONDITIONS, name);
 }

@@ -1,16 +1,8 @@
-// The conditions of the members and of stored data. Pure. The integrity check applies some of these rules.
+// The conditions of stored data. Pure. The integrity check applies some of these rules.
 import { formatDurationShort } from "#lib/base/duration.ts";
-import { type Placement, quorumRisks } from "../../state/quorum-risks.ts";
-import { type Finding, finding } from "./condition.ts";
+import { quorumRisks } from "../../state/quorum-risks.ts";
+import { type Finding, finding, type NamedObject } from "./condition.ts";
 import { ofUnrenewed, type Validity } from "./node-rules.ts";
-
-export interface SeenMember extends Placement {
-  readonly isVoter?: boolean;
-  readonly isConnected?: boolean;
-  readonly isSealed: boolean;
-  /** Empty until the member reports it. */
-  readonly version?: string;
-}
 
 export interface PreviousPasswordUse {
   readonly mount: string;
@@ -19,6 +11,7 @@ export interface PreviousPasswordUse {
   readonly sinceWallMs: number;
   /** No rotation is pending. */
   readonly isRestored?: boolean;
+  readonly object?: NamedObject;
 }
 
 export interface SnapshotSchedule {
@@ -49,12 +42,12 @@ interface TroubledRotation {
   readonly name: string;
   readonly isRejected: boolean;
   readonly lateMs: number;
+  readonly object: NamedObject;
 }
 
 export interface StoredFacts extends LeaseFacts {
   readonly nowMs: number;
   readonly hasAudit: boolean;
-  readonly membersBehind: readonly string[];
   readonly replacedSealKeys: readonly ReplacedSealKey[];
   readonly snapshots: readonly SnapshotSchedule[];
   readonly passwordFallbacks: readonly PreviousPasswordUse[];
@@ -71,32 +64,6 @@ const FIRST_RUN_MS = 60_000;
 /** Longer than an external call and its retry by a new leader. */
 export const LATE_MS = 60_000;
 
-/** @param members by name */
-export function memberFindings(members: ReadonlyMap<string, SeenMember>): Finding[] {
-  return [
-    ...[...members].flatMap(([node, member]) => ofAbsence(node, member)),
-    ...ofVersions(members),
-    ...ofPlacement(members),
-  ];
-}
-
-/** Why a member cannot report its own conditions, as far as others know. */
-export function ofAbsence(node: string, { isConnected, isSealed }: SeenMember): Finding[] {
-  if (isConnected === false) return [finding("member-missing", { node })];
-  return isSealed ? [finding("sealed", { node })] : [];
-}
-
-function ofVersions(members: ReadonlyMap<string, SeenMember>): Finding[] {
-  const reporting = [...members].filter(([, { version, isConnected }]) => version && isConnected);
-  const byVersion = Map.groupBy(reporting, ([, { version }]) => version);
-  if (byVersion.size < 2) return [];
-  const parts = Array.from(
-    byVersion,
-    ([version, on]) => `${version} on ${on.map(([node]) => node).join(", ")}`,
-  );
-  return [finding("versions-differ", { cause: `the members run ${parts.join("; ")}` })];
-}
-
 export function ofPlacement(members: Parameters<typeof quorumRisks>[0]): Finding[] {
   return quorumRisks(members).map(({ kind, name, voters }) =>
     finding("quorum-at-risk", {
@@ -110,7 +77,6 @@ export function ofPlacement(members: Parameters<typeof quorumRisks>[0]): Finding
 export function storedFindings(facts: StoredFacts): Finding[] {
   const { nowMs, failedCheckMs } = facts;
   return [
-    ...facts.membersBehind.map((node) => finding("member-behind", { node })),
     ...(facts.hasAudit ? [] : [finding("no-audit")]),
     ...ofReplacedKeys(facts.replacedSealKeys),
     ...ofLeases(facts),
@@ -161,12 +127,13 @@ export function ofPreviousPassword({
   name,
   sinceWallMs,
   isRestored,
+  object,
 }: PreviousPasswordUse): Finding {
   const since = new Date(sinceWallMs).toISOString();
   const cause = isRestored
     ? `only a previous ${kind} password has worked since ${since}, and Coffer leaves it unchanged`
     : `the last ${kind} rotation is not in effect: only the previous password has worked since ${since}`;
-  return finding("previous-password", { mount, subject: name, sinceMs: sinceWallMs, cause });
+  return finding("previous-password", { mount, subject: name, sinceMs: sinceWallMs, cause, object });
 }
 
 /** One finding for each mount, since an outage affects all of its roles. */
@@ -174,10 +141,10 @@ function ofLateWork({ nowMs, rotations, revocation }: StoredFacts): Finding[] {
   const findings = Array.from(
     Map.groupBy(rotations, ({ mount }) => mount),
     ([mount, [first, ...others]]) => {
-      const { name, isRejected, lateMs } = first as TroubledRotation;
+      const { name, isRejected, lateMs, object } = first as TroubledRotation;
       const state = isRejected ? "was rejected" : `is ${secondsText(lateMs)} late`;
       const more = others.length > 0 ? `, and ${others.length} more are failing` : "";
-      return finding("rotation-failing", { mount, cause: `the rotation of ${name} ${state}${more}` });
+      return finding("rotation-failing", { mount, object, cause: `the rotation of ${name} ${state}${more}` });
     },
   );
   const { mount, lateMs } = revocation;

@@ -1,7 +1,13 @@
-// A live condition, and what a caller may see of it.
-import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+// A live condition.
+import type { NamespaceRef } from "../../model/services.ts";
 import { CONDITIONS, type ConditionName, type Severity } from "./catalog.ts";
+
+/** What a finding names. A caller who may read one of the paths, or list a folder, may see the name. */
+export interface NamedObject {
+  readonly paths: readonly string[];
+  /** Default: the root namespace. */
+  readonly namespace?: Required<NamespaceRef>;
+}
 
 /** What a rule has found. */
 export interface Finding {
@@ -15,6 +21,9 @@ export interface Finding {
   readonly mount?: string | undefined;
   /** Tells apart the findings of one name at one place, such as those of two audit devices. */
   readonly subject?: string | undefined;
+  readonly object?: NamedObject | undefined;
+  /** Wall time of the last failed call to an external system. */
+  readonly lastFailureMs?: number;
   /** Wall time; absent if the facts do not tell. */
   readonly sinceMs?: number | undefined;
 }
@@ -32,13 +41,13 @@ export function finding(name: ConditionName, details: Partial<Omit<Finding, "nam
   return { name, severity, remedy, cause: meaning, ...details };
 }
 
-function keyOf({ name, node, mount, subject }: Finding): string {
+export function keyOf({ name, node, mount, subject }: Finding): string {
   return JSON.stringify([name, node, mount, subject]);
 }
 
 /** Keeps the first of each key. */
-export function distinct(conditions: readonly Condition[]): Condition[] {
-  return Array.from(Map.groupBy(conditions, keyOf).values(), ([first]) => first as Condition);
+export function distinct<T extends Finding>(conditions: readonly T[]): T[] {
+  return Array.from(Map.groupBy(conditions, keyOf).values(), ([first]) => first as T);
 }
 
 /** Gives each finding the time at which it was first seen, until it is absent once. */
@@ -53,27 +62,6 @@ export class Starts {
     this.#known = new Map(conditions.map((one) => [keyOf(one), one.sinceMs]));
     return conditions;
   }
-}
-
-export function withoutDetails({ name, severity, remedy, sinceMs }: Condition): Condition {
-  return { name, severity, remedy, sinceMs, cause: CONDITIONS[name]?.meaning ?? "the details are hidden" };
-}
-
-/** Failures first, then the oldest, which is most likely the cause of the others. */
-export function describeConditions(conditions: readonly Condition[]): JsonObject[] {
-  const rank = ({ severity }: Condition): number => (severity === "fail" ? 0 : 1);
-  return distinct(conditions)
-    .sort((a, b) => rank(a) - rank(b) || a.sinceMs - b.sinceMs)
-    .map(({ name, severity, node = "", mount = "", subject = "", sinceMs, cause, remedy }) => ({
-      name,
-      severity,
-      node,
-      mount,
-      subject,
-      start_time: formatRfc3339(sinceMs - (sinceMs % 1000)),
-      cause: sentenceOf(cause),
-      remedy,
-    }));
 }
 
 export function sentenceOf(clause: string): string {

@@ -1,20 +1,18 @@
-// sys/conditions: the live conditions of the whole cluster. It reads only, and works on any node.
+// sys/conditions: the verdict and the live conditions of the whole cluster. It reads only, and works on any
+// node.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { systemPath, systemReads } from "../../model/system-path.ts";
 import { isPublic } from "./catalog.ts";
-import { type Condition, describeConditions, withoutDetails } from "./condition.ts";
-
-export interface ClusterReport {
-  /** The nodes that have reported. */
-  readonly nodes: readonly string[];
-  readonly conditions: readonly Condition[];
-}
+import type { ClusterReport, OwnReport } from "./cluster-report.ts";
+import { describeConditions } from "./listing.ts";
+import type { Verdict } from "./verdict.ts";
+import { visibleTo, withoutDetails } from "./visible-details.ts";
 
 export interface ConditionSource {
   everywhere(): Promise<ClusterReport>;
   /** Reads no stored data, so it is cheap enough for callers without a token. */
-  ofThisNode(): Promise<readonly Condition[]>;
+  ofThisNode(): Promise<OwnReport>;
 }
 
 export function conditionsPath(source: ConditionSource): AnyPath<unknown> {
@@ -25,13 +23,17 @@ export function conditionsPath(source: ConditionSource): AnyPath<unknown> {
     withoutLeader: "after-contact",
     summary: "What is wrong with the cluster, and what to do.",
     operations: {
-      read: systemReads(async ({ requests }) => {
+      read: systemReads(async ({ requests, caller }) => {
         const report = await source.everywhere();
-        const shown = report.conditions.map((one) =>
-          one.mount === undefined || requests.reaches(one.mount) ? one : withoutMount(one),
-        );
+        const viewer = { requests, isRoot: caller?.isRoot === true };
+        const shown = report.conditions.map((one) => visibleTo(viewer, one));
         return {
-          data: { status: statusOf(shown), nodes: [...report.nodes], conditions: describeConditions(shown) },
+          data: {
+            status: statusOf(report),
+            verdict: report.verdict ? describeVerdict(report.verdict) : null,
+            nodes: [...report.nodes],
+            conditions: describeConditions(shown, report),
+          },
         };
       }),
     },
@@ -40,16 +42,23 @@ export function conditionsPath(source: ConditionSource): AnyPath<unknown> {
 
 /** For sys/health, which works while the node is sealed, or can neither check a token nor audit. */
 export async function publicConditions(source: ConditionSource): Promise<JsonObject[]> {
-  const own = await source.ofThisNode();
-  return describeConditions(own.filter(({ name }) => isPublic(name)).map(withoutDetails));
+  const { conditions, cluster, name } = await source.ofThisNode();
+  const shown = conditions.filter((one) => one.node === name && isPublic(one.name)).map(withoutDetails);
+  // Without a verdict, the remedies reveal nothing about other nodes.
+  return describeConditions(shown, { nodes: [], cluster, verdict: undefined, conditions: shown });
 }
 
-function withoutMount(condition: Condition): Condition {
-  const remedy = `${condition.remedy} Only a token with access to the mount shows its name.`;
-  return { ...withoutDetails(condition), remedy };
+function describeVerdict({ canRead, canWrite, areWritesSlow, failing, needed }: Verdict): JsonObject {
+  return {
+    can_read: canRead,
+    can_write: canWrite,
+    slow_writes: areWritesSlow,
+    failing_nodes: [...failing],
+    needed_nodes: [...needed],
+  };
 }
 
-function statusOf(conditions: readonly Condition[]): "ok" | "warn" | "fail" {
-  if (conditions.some(({ severity }) => severity === "fail")) return "fail";
+function statusOf({ conditions, verdict }: ClusterReport): "ok" | "warn" | "fail" {
+  if (verdict?.canWrite === false || conditions.some(({ severity }) => severity === "fail")) return "fail";
   return conditions.length > 0 ? "warn" : "ok";
 }

@@ -9,6 +9,7 @@ import { type Finding, finding } from "./condition.ts";
 export type NodeStanding =
   | "removed"
   | "wrong-storage"
+  | "joining"
   | "uninitialized"
   | "sealed"
   | "leaderless"
@@ -30,7 +31,7 @@ export interface NodeFacts {
   /** The latest rejection because of overload. */
   readonly refusal: { readonly queue: string; readonly ageMs: number } | undefined;
   /** By listener address. */
-  readonly certificates: ReadonlyMap<string, Validity>;
+  readonly certificates: ReadonlyMap<string, ChainValidity>;
 }
 
 export interface SealFacts {
@@ -48,9 +49,19 @@ export interface StorageFacts {
   /** Set if inodes, not bytes, limit `freeBytes`. */
   readonly freeInodes?: number | undefined;
   readonly dataBytes: number;
+  readonly writes: DiskWrites;
   readonly isDamaged: boolean;
   readonly repairedAtMs: number | undefined;
   readonly whyReadsAreUnverified: string | undefined;
+}
+
+export interface DiskWrites {
+  /** For how long the oldest write has been in progress. */
+  readonly waitMs: number;
+  /** The duration of the fastest of the last few writes; 0: there were none lately. */
+  readonly recentMs: number;
+  /** The code with which the disk rejects writes, such as `EROFS`. */
+  readonly error: string | undefined;
 }
 
 export interface AuditFacts {
@@ -66,6 +77,12 @@ export interface Validity {
   readonly endMs: number;
 }
 
+/** The validity of the chain's certificate that expires first. */
+export interface ChainValidity extends Validity {
+  /** The listener's own certificate first. */
+  readonly chain: readonly Validity[];
+}
+
 const MIB = 1024 ** 2;
 const DAY_MS = 86_400_000;
 export const SOON_MS = 30 * DAY_MS;
@@ -77,10 +94,14 @@ const SPACE_FACTOR = 2;
 const MIN_FREE_BYTES = 1024 * MIB;
 const MIN_AUDIT_SHARE = 0.15;
 const OVERLOAD_MS = 30_000;
+/** Three times as long as a leader waits for its disk before it hands over. */
+export const STALLED_WRITE_MS = 3000;
+const SLOW_WRITE_MS = 500;
 
 const OF_STANDING: Readonly<Record<NodeStanding, readonly Finding[]>> = {
   removed: [finding("removed")],
   "wrong-storage": [finding("wrong-storage")],
+  joining: [finding("joining")],
   uninitialized: [finding("uninitialized")],
   sealed: [finding("sealed")],
   leaderless: [finding("no-leader")],
@@ -115,13 +136,29 @@ export function nodeFindings(facts: NodeFacts): Finding[] {
     ...ofStorage(facts.storage),
     ...(audit ? ofAudit(audit) : []),
     ...ofClock(facts),
-    ...(refusal && refusal.ageMs < OVERLOAD_MS
-      ? [finding("overloaded", { cause: `the node rejects work in its ${refusal.queue} queue` })]
-      : []),
-    ...[...facts.certificates].flatMap(([address, validity]) =>
-      ofUnrenewed(`the listener ${address}`, validity, nowMs).map((one) => ({ ...one, subject: address })),
-    ),
+    ...(refusal && refusal.ageMs < OVERLOAD_MS ? [ofOverload(refusal.queue)] : []),
+    ...[...facts.certificates].flatMap(([address, { chain }]) => ofChain(address, chain, nowMs)),
   ];
+}
+
+function ofOverload(queue: string): Finding {
+  if (queue !== "connection")
+    return finding("overloaded", { cause: `the node rejects work in its ${queue} queue` });
+  return finding("overloaded", {
+    cause: "the node rejects or closes connections, because it has too many",
+    remedy: "Find the client that holds them open, or raise the node's limit of open files (`LimitNOFILE`).",
+  });
+}
+
+/** One finding for the certificate that expires first. */
+function ofChain(address: string, chain: readonly Validity[], nowMs: number): Finding[] {
+  return chain
+    .toSorted((a, b) => a.endMs - b.endMs)
+    .flatMap((one) => {
+      const owner = `${one === chain[0] ? "" : "a CA in the chain of "}the listener ${address}`;
+      return ofUnrenewed(owner, one, nowMs).map((found) => ({ ...found, subject: address }));
+    })
+    .slice(0, 1);
 }
 
 export function ofSeals({ failing, needsMigration }: SealFacts): Finding[] {
@@ -139,6 +176,7 @@ function ofStorage(facts: StorageFacts): Finding[] {
     ...(fault === undefined ? [] : [finding("storage-unavailable", { cause: fault })]),
     ...(durabilityRisks > 0 ? [finding("storage-not-durable")] : []),
     ...ofDisk(facts),
+    ...ofWrites(facts),
     ...(isDamaged ? [finding("state-damaged")] : ofRepair(facts.repairedAtMs)),
     ...ofUnverifiedReads(facts.whyReadsAreUnverified),
   ];
@@ -152,6 +190,19 @@ function ofDisk({ level, isRestoreWaiting, freeBytes, freeInodes, dataBytes }: S
       : [finding("disk-low", { cause: left })];
   const what = level === "ample" ? "the restored snapshot" : REJECTED[level];
   return [finding("disk-full", { cause: `${left}, too little for ${what}` })];
+}
+
+function ofWrites({ writes: { waitMs, recentMs, error }, level }: StorageFacts): Finding[] {
+  if (error !== undefined)
+    return [finding("disk-stalled", { cause: `the data disk rejects writes (${error})` })];
+  // On a full disk, writes wait for space.
+  if (level !== "ample") return [];
+  if (waitMs >= SLOW_WRITE_MS) {
+    const cause = `a write to the data disk has not completed for ${(waitMs / 1000).toFixed(1)} s`;
+    return [finding(waitMs >= STALLED_WRITE_MS ? "disk-stalled" : "disk-slow", { cause })];
+  }
+  const cause = `the last writes to the data disk took at least ${recentMs} ms each`;
+  return recentMs >= SLOW_WRITE_MS ? [finding("disk-slow", { cause })] : [];
 }
 
 export function ofFreeSpace(freeBytes: number, dataBytes: number): Finding[] {

@@ -1,16 +1,17 @@
-// The conditions of background work. Pure.
+// The conditions of background work and of calls to external systems. Pure.
 import { formatDurationShort } from "#lib/base/duration.ts";
-import { type Finding, finding } from "./condition.ts";
+import { type Finding, finding, type NamedObject } from "./condition.ts";
 
 export interface WaitingWork {
   readonly subject: string;
   readonly mount: string | undefined;
+  readonly object: NamedObject;
   /** It waits only because of similar work. */
   readonly isRelative: boolean;
   readonly retryInMs: number;
 }
 
-export function ofSetAside({ subject, mount, isRelative, retryInMs }: WaitingWork): Finding {
+export function ofSetAside({ subject, mount, object, isRelative, retryInMs }: WaitingWork): Finding {
   const what = isRelative
     ? `${subject} and similar work are set aside, because leaders stopped during several such items`
     : `${subject} is set aside, because a leader stopped while running it`;
@@ -18,7 +19,7 @@ export function ofSetAside({ subject, mount, isRelative, retryInMs }: WaitingWor
     retryInMs > 0
       ? `the next try is in ${formatDurationShort(1000 * Math.ceil(retryInMs / 1000))}`
       : "it is tried alone when the cluster can spare a node";
-  return finding("work-set-aside", { subject, mount, cause: `${what}; ${when}` });
+  return finding("work-set-aside", { subject, mount, object, cause: `${what}; ${when}` });
 }
 
 export function ofPauseByCommand(sinceMs: number): Finding {
@@ -33,6 +34,29 @@ export function ofPauseAtStart(node: string): Finding {
     node,
     cause:
       "the node runs no background work while it leads, so expired credentials in external systems keep working",
-    remedy: "Once the cause is fixed, remove `pause_background_work`, and restart the nodes one at a time.",
   });
+}
+
+export interface FailingCalls {
+  readonly mount: string;
+  /** The connection's name. */
+  readonly subject: string;
+  readonly object: NamedObject | undefined;
+  /** Since the last success. */
+  readonly failures: number;
+  readonly sinceMs: number;
+  readonly lastFailureMs: number;
+  /** The server has responded to the last call, with an error. */
+  readonly isRejected: boolean;
+}
+
+/** One failure can be a lost packet. */
+const MIN_FAILURES = 2;
+
+export function ofFailingCalls({ failures, isRejected, ...details }: FailingCalls): Finding[] {
+  if (failures < MIN_FAILURES) return [];
+  const how = isRejected ? "has rejected" : "has not responded to";
+  const cause = `the external system ${how} the last ${failures} calls`;
+  // A rejection may concern one role only.
+  return [finding("external-calls-failing", { ...details, cause, severity: isRejected ? "warn" : "fail" })];
 }

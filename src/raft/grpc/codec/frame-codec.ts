@@ -13,6 +13,7 @@ import {
   type Introduction,
   type KnownMembers,
   type MemberContact,
+  type Observation,
   type PeerDescription,
   type ReplacedLineage,
 } from "../peer-protocol.ts";
@@ -31,6 +32,7 @@ const MAX_MEMBERS = 1024;
 const MAX_LINEAGES = 256;
 /** The current certificate and the next one. */
 const MAX_PINS = 4;
+const MAX_CONDITIONS = 64;
 
 /** The content of one frame; each frame of a peer has one kind of content. */
 export interface ReceivedFrame {
@@ -135,9 +137,29 @@ function factsProto({
   isSealed,
   pins,
   members,
+  observation,
   ...facts
 }: PeerDescription): coffer.cluster.v1.Facts.$Properties {
-  return { sealed: isSealed, ...facts, pins: [...pins], ...(members && { members: membersProto(members) }) };
+  return {
+    sealed: isSealed,
+    ...facts,
+    pins: [...pins],
+    ...(members && { members: membersProto(members) }),
+    ...(observation && { observation: copyOfObservation(observation) }),
+  };
+}
+
+/** Too much is cut off rather than rejected, because a report must not end replication. */
+function copyOfObservation({
+  conditions = [],
+  withoutRaft = [],
+  withoutForwarding = [],
+}: Partial<Observation>) {
+  return {
+    conditions: conditions.slice(0, MAX_CONDITIONS).map((name) => name.slice(0, MAX_TEXT)),
+    withoutRaft: withoutRaft.slice(0, MAX_MEMBERS),
+    withoutForwarding: withoutForwarding.slice(0, MAX_MEMBERS),
+  };
 }
 
 function membersProto({ index, members }: KnownMembers): coffer.cluster.v1.Members.$Properties {
@@ -160,6 +182,7 @@ function factsOf(facts: coffer.cluster.v1.Facts.$Properties): PeerDescription {
     ...(facts.host && { host: checkedText(facts.host) }),
     ...(facts.zone && { zone: checkedText(facts.zone) }),
     ...(facts.isFailoverPending && { isFailoverPending: true }),
+    ...(facts.observation && { observation: copyOfObservation(facts.observation) }),
   };
 }
 

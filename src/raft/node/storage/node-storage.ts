@@ -77,6 +77,11 @@ export class NodeStorage {
     return this.#appends.oldestMs(nowMs);
   }
 
+  /** Whether appends wait for a snapshot to be installed, rather than for the disk. */
+  get isInstalling(): boolean {
+    return this.#appends.isHeld;
+  }
+
   /** Bytes that a member needs before it can acknowledge more than is committed: one message or entry. */
   nextBytes({ committed, lastIndex, uncommittedBytes }: Status): number {
     const next = committed < lastIndex ? this.#find(committed + 1) : undefined;

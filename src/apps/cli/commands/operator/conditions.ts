@@ -22,12 +22,39 @@ export async function conditionsIfAllowed(client: VaultClient): Promise<JsonObje
 }
 
 export function checkOfCondition(condition: JsonObject): Check {
-  const text = (field: string): string => plainText(condition[field] ?? "");
-  const place = ["node", "mount", "subject"].map(text).filter(Boolean);
+  return checkOfGroup([condition]);
+}
+
+/** One check for the nodes that have the same condition. */
+export function checksOfConditions(conditions: readonly JsonObject[]): Check[] {
+  const keyOf = ({ node, start_time, ...rest }: JsonObject): string => JSON.stringify(rest);
+  return Array.from(Map.groupBy(conditions, keyOf).values(), checkOfGroup);
+}
+
+function checkOfGroup(group: readonly JsonObject[]): Check {
+  const [first = {}] = group;
+  const text = (field: string): string => plainText(first[field] ?? "");
+  const nodes = group.map(({ node }) => plainText(node ?? "")).sort();
+  const place = [...nodes, text("mount"), text("subject")].filter(Boolean);
   return {
     name: `${text("name")} (${[...place, `since ${text("start_time")}`].join(", ")})`,
-    status: condition.severity === "warn" ? "warn" : "fail",
+    status: first.severity === "warn" ? "warn" : "fail",
     message: text("cause"),
-    advice: text("remedy"),
+    advice: first.manual ? `${text("remedy")} See ${text("manual")}.` : text("remedy"),
   };
+}
+
+export function verdictText(verdict: JsonObject): string {
+  const names = (field: string): string[] => {
+    const list = verdict[field];
+    return Array.isArray(list) ? list.map((name) => plainText(name)) : [];
+  };
+  if (!verdict.can_read) return "The cluster can neither read nor write.";
+  const [failing, needed] = [names("failing_nodes"), names("needed_nodes")];
+  const writes = verdict.slow_writes ? "and write, but slowly" : "and write";
+  return [
+    `The cluster can read ${verdict.can_write ? writes : "but not write"}.`,
+    ...(failing.length > 0 ? [`Requests through ${failing.join(", ")} fail.`] : []),
+    needed.length > 0 ? `It cannot lose ${needed.join(" or ")}.` : "It can lose any one node.",
+  ].join(" ");
 }

@@ -11,7 +11,7 @@ import { defineCommand } from "../../command.ts";
 import { isFailure } from "../../describe-failure.ts";
 import { printValue } from "../../output/print.ts";
 import { plainText } from "../../output/text.ts";
-import { CONDITIONS_PATH, checkOfCondition, conditionsIn } from "./conditions.ts";
+import { CONDITIONS_PATH, checksOfConditions, conditionsIn, verdictText } from "./conditions.ts";
 import { exitCodeOf, linesOf } from "./diagnose.ts";
 
 /** Leaves time for the program's start within two seconds. */
@@ -21,6 +21,8 @@ interface Report {
   /** The nodes that have reported. */
   readonly nodes: readonly string[];
   readonly conditions: readonly JsonObject[];
+  /** `null` if the node's version has none, or it does not know all members. */
+  readonly verdict: JsonObject | null;
   /** Why the report has only what one node tells without a token; "": it is that of the cluster. */
   readonly incomplete: string;
 }
@@ -28,9 +30,9 @@ interface Report {
 export const health = defineCommand({
   summary: "Show what is wrong with the cluster, and what to do",
   description: [
-    "Lists every state in which the cluster serves less, or less safely, than configured, with its cause and remedy. The command works through any node, and changes nothing.",
+    "Shows whether the cluster can read and write, and which nodes it could not lose. Then lists every state in which it serves less, or less safely, than configured, with its cause and remedy. The command works through any node, and changes nothing.",
     `The full list requires the read capability on ${CONDITIONS_PATH}. Without it, or if the node is sealed, cannot check tokens or cannot audit, the command shows only what keeps that node from serving.`,
-    "The exit code is 0 without conditions, 1 for failures, and 2 for warnings or an incomplete list.",
+    "The exit code is 0 without conditions, 1 for failures or if the node does not respond, and 2 for warnings or an incomplete list.",
   ],
   examples: [
     ["Check the cluster:", "operator health"],
@@ -43,20 +45,24 @@ export const health = defineCommand({
   isNeverWrapped: true,
   async run(call) {
     const timeoutMs = Number(parseDurationMs(call.flags.timeout ?? DEFAULT_TIMEOUT));
-    const { nodes, conditions, incomplete } = await call.request("Error checking the cluster", (client) =>
-      // Conditions belong to the cluster, whichever namespace the caller works in.
-      readReport(client.with({ timeoutMs, retries: 0, namespace: undefined })),
-    );
-    const checks = conditions.map(checkOfCondition);
-    const { status } = groupOf("", [...checks, { name: "", status: incomplete ? "warn" : "ok" }]);
+    const { nodes, conditions, verdict, incomplete } = await call
+      .request("Error checking the cluster", (client) =>
+        // Conditions belong to the cluster, whichever namespace the caller works in.
+        readReport(client.with({ timeoutMs, retries: 0, namespace: undefined })),
+      )
+      .catch(asOutage);
+    const checks = checksOfConditions(conditions);
+    const own = verdict?.can_write === false ? "fail" : incomplete ? "warn" : "ok";
+    const { status } = groupOf("", [...checks, { name: "", status: own }]);
     if (call.format !== "table") {
-      await printValue(call, { status, nodes: [...nodes], conditions: [...conditions], incomplete });
+      await printValue(call, { status, verdict, nodes: [...nodes], conditions: [...conditions], incomplete });
       return exitCodeOf(status);
     }
+    if (status === "ok") call.say(`No problems found on ${nodes.join(", ")}.`);
+    if (verdict) call.say(verdictText(verdict));
     for (const check of checks) for (const line of linesOf(check, call.terminal, 0)) call.say(line);
     if (incomplete)
       call.warn(`WARNING! Only this node's ability to serve was checked, because ${incomplete}.`);
-    else if (checks.length === 0) call.say(`No problems found on ${nodes.join(", ")}.`);
     return exitCodeOf(status);
   },
 });
@@ -72,11 +78,12 @@ async function readReport(client: VaultClient): Promise<Report> {
   });
   own.catch(() => {});
   try {
-    const { nodes, conditions } = (await whole)?.data ?? {};
-    if (!Array.isArray(nodes)) throw new CliError("The server's response has no list of conditions.", 2);
+    const { nodes, conditions, verdict } = (await whole)?.data ?? {};
+    if (!Array.isArray(nodes)) throw new CliError("The server's response has no list of conditions.", 1);
     return {
       nodes: nodes.map((node) => plainText(node)),
       conditions: conditionsIn(conditions),
+      verdict: isJsonObject(verdict) ? verdict : null,
       incomplete: "",
     };
   } catch (error) {
@@ -85,14 +92,26 @@ async function readReport(client: VaultClient): Promise<Report> {
     if (!isJsonObject(node) || typeof node.sealed !== "boolean") throw withOwnAdvice(error);
     if (!Array.isArray(node.conditions))
       throw new CliError("This node's version has no list of conditions. Run `operator verify` instead.", 2);
-    return { nodes: [], conditions: conditionsIn(node.conditions), incomplete: whyIncomplete(error) };
+    return {
+      nodes: [],
+      conditions: conditionsIn(node.conditions),
+      verdict: null,
+      incomplete: whyIncomplete(error),
+    };
   }
+}
+
+/** A node that gives no list serves nothing. The CLI's usual code for that would mean a warning here. */
+function asOutage(error: unknown): never {
+  throw error instanceof CliError && isFailure(error.cause)
+    ? new CliError(error.message, 1, error.cause)
+    : error;
 }
 
 /** The usual advice names VAULT_CLIENT_TIMEOUT, which this command's limit replaces. */
 function withOwnAdvice(error: Error): Error {
   if (!(error instanceof TransportError) || error.code !== "TIMEOUT") return error;
-  return new CliError(`${error.url}: ${error.reason}. Try another node, or a longer -timeout.`, 2);
+  return new CliError(`${error.url}: ${error.reason}. Try another node, or a longer -timeout.`, 1);
 }
 
 function whyIncomplete(error: Error): string {

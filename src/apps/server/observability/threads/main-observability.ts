@@ -1,5 +1,6 @@
 // The main thread's metrics: it reads the meters of all threads and adds figures of the node as a whole.
-import type { Condition, ConditionScope } from "#core/verification/conditions/condition.ts";
+import type { OwnReport } from "#core/verification/conditions/cluster-report.ts";
+import type { ConditionScope } from "#core/verification/conditions/condition.ts";
 import { assert } from "#lib/base/assert.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -13,6 +14,7 @@ import { meterEncryptions, StorageGauges } from "../metrics/storage.ts";
 import type { NamedProfile } from "../profiling/pprof.ts";
 import { ProfileQueue } from "../profiling/profile-queue.ts";
 import { type ProfileRequest, type ThreadProfile, takeProfile } from "../profiling/take-profile.ts";
+import { CallHistory } from "../recent-calls.ts";
 import { type CollectedReadings, MeterCollector, type MeteredThread } from "./meter-collector.ts";
 import { meterLog, ThreadMeter } from "./thread-meter.ts";
 
@@ -34,13 +36,14 @@ export interface MainObservabilityOptions {
 
 /** The calls that a request thread handles for metrics. */
 export interface ObservedRequestThread extends MeteredThread {
-  readConditions(scope: ConditionScope): Promise<readonly Condition[]>;
+  readConditions(scope: ConditionScope): Promise<OwnReport>;
   describeInFlight(): Promise<JsonObject>;
   takeProfile(request: ProfileRequest): Promise<ThreadProfile>;
 }
 
 export class MainObservability {
   readonly meter: ThreadMeter;
+  readonly calls = new CallHistory();
   readonly #options: MainObservabilityOptions;
   readonly #collector = new MeterCollector({ timeout: patience });
   readonly #storage: StorageGauges;
@@ -74,7 +77,7 @@ export class MainObservability {
     return { readings: [...readings, this.#read(lateThreads)], lateThreads };
   }
 
-  async readConditions(scope: ConditionScope): Promise<readonly Condition[]> {
+  async readConditions(scope: ConditionScope): Promise<OwnReport> {
     const first = this.#requestThreads.find(({ name }) => name === "request-0");
     assert(first !== undefined, "the first request thread runs before any request is served");
     return await first.readConditions(scope);

@@ -15,7 +15,7 @@ import { JobFigures, MountFigures } from "#core/telemetry/stored-figures.ts";
 import { UsageCount, type UsageFigures } from "#core/telemetry/usage-count.ts";
 import { noteVersion, versionHistoryPath } from "#core/telemetry/version-history.ts";
 import type { StoredFacts } from "#core/verification/conditions/cluster-rules.ts";
-import type { Validity } from "#core/verification/conditions/node-rules.ts";
+import type { ChainValidity } from "#core/verification/conditions/node-rules.ts";
 import { valueKey } from "#engines/kv/v1/kv-v1.ts";
 import { keyPath } from "#engines/kv/v2/stored-keys.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -113,7 +113,7 @@ export interface RequestTelemetryOptions {
 }
 
 interface Listeners {
-  readonly certificates: ReadonlyMap<string, Validity>;
+  readonly certificates: ReadonlyMap<string, ChainValidity>;
 }
 
 interface NodeFigures {

@@ -32,10 +32,7 @@ export function clusterFacts({ thread, membership, effectServices }: FactSources
   } satisfies ClusterFacts;
 }
 
-export async function allClusterFacts(
-  sources: FactSources,
-  transaction: Transaction,
-): Promise<Required<ClusterFacts>> {
+export async function allClusterFacts(sources: FactSources, transaction: Transaction) {
   const facts = clusterFacts(sources);
   return {
     ...facts,
@@ -50,5 +47,5 @@ export async function allClusterFacts(
       checkMs: checkLimitMs(status.kept),
       overdueMs: transaction.nowMs - status.dueMs,
     })),
-  };
+  } satisfies Required<ClusterFacts>;
 }

@@ -1,26 +1,48 @@
 // This node's list of conditions, on the first request thread (docs/decisions/conditions.md).
-import { memberFindings, storedFindings } from "#core/verification/conditions/cluster-rules.ts";
+import type { ConsensusCaller } from "#cluster/membership/consensus-methods.ts";
+import { Transaction } from "#core/state/transaction.ts";
+import type { OwnReport } from "#core/verification/conditions/cluster-report.ts";
+import { storedFindings } from "#core/verification/conditions/cluster-rules.ts";
 import {
   type Condition,
   type ConditionScope,
   distinct,
+  type Finding,
   finding,
   Starts,
 } from "#core/verification/conditions/condition.ts";
-import { nodeFindings } from "#core/verification/conditions/node-rules.ts";
+import { memberFindings } from "#core/verification/conditions/member-rules.ts";
+import { nodeFindings, STALLED_WRITE_MS } from "#core/verification/conditions/node-rules.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
+import type { Observation } from "#raft/grpc/peer-protocol.ts";
+import type { StatusCell } from "#storage/shared/node-status.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
 import { pause } from "../../system-clock.ts";
 import type { ThreadCore } from "../thread-core.ts";
+import { ClusterObserver } from "./cluster-observer.ts";
 import { NodeFactReader } from "./node-facts.ts";
 import { storedFacts } from "./stored-facts.ts";
 import { ThrottledScan } from "./throttled-scan.ts";
-import { workFindings } from "./work-findings.ts";
+import { callFindings, workFindings } from "./work-findings.ts";
 
-/** Only to learn when a condition began: every reader gets current facts. */
+/** To learn when a condition began, and to announce it. Every reader gets current facts. */
 const POLL_MS = 10_000;
+/** Changes that affect the verdict are announced within this time. */
+const WATCH_MS = 1000;
+const WATCHED: readonly StatusCell[] = [
+  "unsealed",
+  "leader",
+  "auditBlocked",
+  "diskRoom",
+  "stateDamaged",
+  "repairsState",
+  "halted",
+  "storeFault",
+];
+/** Long enough for a pending probe to count as a slow write. */
+const PROBE_WAIT_MS = 600;
 /** Well within the time for which other members and scrapes wait. */
 const SCAN_WAIT_MS = 500;
 const SCRAPE_WAIT_MS = 250;
@@ -30,35 +52,44 @@ export class NodeConditions {
   readonly #core: ThreadCore;
   readonly #logger: Logger;
   readonly #facts: NodeFactReader;
+  readonly #observer: ClusterObserver;
+  readonly #consensus: ConsensusCaller;
   readonly #starts = new Starts();
   readonly #stored: ThrottledScan<readonly Condition[]>;
   readonly #stop: () => void;
-  #reading: Promise<readonly Condition[]> | undefined;
+  #reading: Promise<OwnReport> | undefined;
+  #watched = { signs: "", atMs: Number.NEGATIVE_INFINITY };
+  #announced = "";
   #shown: readonly Condition[] = [];
 
-  constructor(data: RequestThreadData, core: ThreadCore) {
+  constructor(data: RequestThreadData, core: ThreadCore, consensus: ConsensusCaller) {
     const { thread, telemetry } = core;
     const starts = new Starts();
     this.#data = data;
     this.#core = core;
     this.#logger = thread.logger.named("conditions");
     this.#facts = new NodeFactReader(data, core);
+    this.#observer = new ClusterObserver(data, core);
+    this.#consensus = consensus;
     this.#stored = new ThrottledScan({
       scan: async () => starts.follow(storedFindings(await storedFacts(core)), thread.clock.wallMs()),
       failed: (error) => this.#logFailure(error),
       nowMs: thread.monotonicMs,
       timeout: () => pause(SCAN_WAIT_MS),
     });
-    this.#stop = alignedInterval(POLL_MS, () => void this.#live().catch((error) => this.#logFailure(error)));
+    this.#stop = alignedInterval(WATCH_MS, () => this.#watch());
     telemetry.instruments.meter.gauges(() => this.#gauges());
   }
 
-  async read(scope: ConditionScope): Promise<readonly Condition[]> {
+  async read(scope: ConditionScope): Promise<OwnReport> {
+    if (scope === "live") return await this.#live();
+    const [stored] = await Promise.all([
+      this.#core.node.leader().isSelf ? this.#ofStoredData() : [],
+      Promise.race([this.#facts.probe.run("device"), pause(PROBE_WAIT_MS)]),
+    ]);
     const live = await this.#live();
-    if (scope === "live") return live;
-    const all = this.#core.node.leader().isSelf ? [...live, ...(await this.#ofStoredData())] : live;
-    this.#shown = distinct(all);
-    return this.#shown;
+    this.#shown = distinct([...live.conditions, ...stored]);
+    return { ...live, conditions: this.#shown };
   }
 
   /** If the list takes longer, the scrape shows the previous one. Never rejects. */
@@ -70,21 +101,69 @@ export class NodeConditions {
     this.#stop();
   }
 
+  /** Reads the facts when cheap signs of them have changed. A sealed node is idle, and reads them always. */
+  #watch(): void {
+    const { thread, node } = this.#core;
+    const nowMs = thread.monotonicMs();
+    const { waitMs, error } = this.#facts.writes;
+    const cells = WATCHED.map((cell) => thread.status.get(cell));
+    const signs = JSON.stringify([cells, this.#observer.links(), waitMs >= STALLED_WRITE_MS, error]);
+    if (thread.status.isOpenLeader && !node.isSealed()) this.#stored.keepRecent();
+    const isDue = nowMs - this.#watched.atMs >= POLL_MS;
+    if (!isDue && signs === this.#watched.signs && !node.isSealed()) return;
+    if (isDue) void this.#facts.probe.run("file system");
+    this.#watched = { signs, atMs: isDue ? nowMs : this.#watched.atMs };
+    this.#live().catch((error) => this.#logFailure(error));
+  }
+
   /** Simultaneous callers share one reading. */
-  #live(): Promise<readonly Condition[]> {
+  #live(): Promise<OwnReport> {
     this.#reading ??= this.#readLive().finally(() => {
       this.#reading = undefined;
     });
     return this.#reading;
   }
 
-  async #readLive(): Promise<readonly Condition[]> {
-    const facts = await this.#facts.read();
-    const { membership, node } = this.#core;
-    const own = nodeFindings(facts).map((one) => ({ ...one, node: this.#name }));
-    const judgesMembers = node.leader().isSelf || facts.standing === "leaderless";
-    const ofMembers = judgesMembers ? memberFindings(membership.withClusterPort) : [];
-    return this.#starts.follow([...own, ...ofMembers, ...workFindings(this.#core, this.#name)], facts.nowMs);
+  async #readLive(): Promise<OwnReport> {
+    const { node, thread, calls } = this.#core;
+    const [facts, recentCalls, behind] = await Promise.all([
+      this.#facts.read(),
+      calls.recent(),
+      this.#behind(),
+    ]);
+    const name = this.#name;
+    const own = nodeFindings(facts).map((one) => ({ ...one, node: name }));
+    const observation = { conditions: [...new Set(own.map((one) => one.name))], ...this.#observer.links() };
+    this.#announce(observation);
+    const cluster = this.#observer.cluster(observation, !facts.storage.isDamaged);
+    const { isSelf: leads } = node.leader();
+    const { findings: ofCalls, working } = callFindings(this.#core, recentCalls);
+    const ofMembers = leads || facts.standing === "leaderless" ? memberFindings(cluster) : [];
+    const findings = [...own, ...ofMembers, ...behind, ...workFindings(this.#core, name), ...ofCalls];
+    return {
+      name,
+      conditions: this.#starts.follow(findings, facts.nowMs),
+      cluster,
+      leaderTerm: leads ? thread.status.openLeaderTerm : undefined,
+      working,
+    };
+  }
+
+  async #behind(): Promise<Finding[]> {
+    const { thread, membership } = this.#core;
+    if (!thread.status.isOpenLeader || thread.barrier.isSealed) return [];
+    // The node may be sealed in the meantime, or its data damaged. Both are conditions of their own.
+    const names = await membership
+      .behind(new Transaction({ ...thread, nowMs: thread.logTimeMs() }))
+      .catch(() => []);
+    return names.map((node) => finding("member-behind", { node }));
+  }
+
+  #announce(observation: Observation): void {
+    const text = JSON.stringify(observation);
+    if (text === this.#announced) return;
+    this.#announced = text;
+    this.#consensus.call("announce", observation).catch((error) => this.#logFailure(error));
   }
 
   async #ofStoredData(): Promise<readonly Condition[]> {

@@ -3,6 +3,7 @@ import { statSync } from "node:fs";
 import { isClusterInitialized } from "#core/sealing/node-port.ts";
 import type {
   AuditFacts,
+  DiskWrites,
   NodeFacts,
   NodeStanding,
   SealFacts,
@@ -21,14 +22,16 @@ import type { RequestThreadData } from "../../main/thread-data.ts";
 import { volumeOf } from "../../observability/metrics/audit.ts";
 import type { RemoteNode } from "../remote-node.ts";
 import type { ThreadCore } from "../thread-core.ts";
+import { DiskProbe } from "./disk-probe.ts";
 
-type Data = Pick<RequestThreadData, "dataDirectory" | "storageType">;
-type Core = Pick<ThreadCore, "thread" | "node" | "audit" | "confirmed" | "telemetry">;
+type Data = Pick<RequestThreadData, "dataDirectory" | "storageType" | "sharesStore">;
+type Core = Pick<ThreadCore, "thread" | "node" | "members" | "audit" | "confirmed" | "telemetry">;
 
 /** Measuring it takes a call for each file, and it changes slowly. */
 const SIZE_MS = 60_000;
 
 export class NodeFactReader {
+  readonly probe: DiskProbe;
   readonly #data: Data;
   readonly #core: Core;
   #size = { bytes: 0, atMs: Number.NEGATIVE_INFINITY };
@@ -36,6 +39,13 @@ export class NodeFactReader {
   constructor(data: Data, core: Core) {
     this.#data = data;
     this.#core = core;
+    this.probe = new DiskProbe(`${data.dataDirectory}/node.json`, core.thread.monotonicMs);
+  }
+
+  get writes(): DiskWrites {
+    const { status } = this.#core.thread;
+    const { waitMs, error } = this.probe;
+    return { waitMs: Math.max(waitMs, status.get("logWaitMs")), recentMs: status.get("logWriteMs"), error };
   }
 
   async read(): Promise<NodeFacts> {
@@ -47,7 +57,7 @@ export class NodeFactReader {
     const refusedAtMs = status.get("refusedAtMs");
     const queue = QUEUE_NAMES[status.get("refusedQueue")] ?? "";
     return {
-      standing: await standingOf(node, isReadable),
+      standing: await this.#standing(isReadable),
       nowMs: clock.wallMs(),
       halt: status.halt,
       configuration: configurationOf(status),
@@ -62,6 +72,20 @@ export class NodeFactReader {
     };
   }
 
+  async #standing(isReadable: boolean): Promise<NodeStanding> {
+    const { node, thread, members } = this.#core;
+    if (node.removedFromCluster()) return "removed";
+    if (node.isSealed() && isReadable && (await node.hasWrongStorage())) return "wrong-storage";
+    // The node that creates a cluster leads it before it has any data.
+    const isAdmitted =
+      !this.#data.sharesStore && members.ids !== undefined && thread.status.role !== "leader";
+    if (isReadable && isAdmitted && !node.sealConfig()) return "joining";
+    if (isReadable && !(await isClusterInitialized(node))) return "uninitialized";
+    if (node.isSealed()) return "sealed";
+    const { isSelf, isReachable, apiAddress } = node.leader();
+    return isSelf || (isReachable && apiAddress !== "") ? "serving" : "leaderless";
+  }
+
   async #storage(): Promise<StorageFacts> {
     const { dataDirectory, storageType } = this.#data;
     const { status, clock } = this.#core.thread;
@@ -70,6 +94,7 @@ export class NodeFactReader {
     return {
       ...(await freeRoomAt(dataDirectory)),
       dataBytes: this.#size.bytes,
+      writes: this.writes,
       fault: describeFault(storageType, status.get("storeFault")),
       durabilityRisks: status.get("durabilityRisks"),
       level: diskSpaceOf(status.get("diskRoom")),
@@ -103,15 +128,6 @@ export class NodeFactReader {
 function configurationOf(status: NodeStatus): NodeFacts["configuration"] {
   if (status.get("usesSavedConfig") === 1) return "saved";
   return status.get("hasChangedFiles") === 1 ? "outdated" : "current";
-}
-
-async function standingOf(node: RemoteNode, isReadable: boolean): Promise<NodeStanding> {
-  if (node.removedFromCluster()) return "removed";
-  if (node.isSealed() && isReadable && (await node.hasWrongStorage())) return "wrong-storage";
-  if (isReadable && !(await isClusterInitialized(node))) return "uninitialized";
-  if (node.isSealed()) return "sealed";
-  const { isSelf, isReachable, apiAddress } = node.leader();
-  return isSelf || (isReachable && apiAddress !== "") ? "serving" : "leaderless";
 }
 
 export async function sealFacts(

@@ -1,45 +1,88 @@
-// Reads which background work is paused or set aside, from memory and cached records.
-import { pathFromRoot } from "#core/state/mount-entry.ts";
+// Reads which background work is paused or set aside, and which external systems fail, from memory and cached
+// records.
+import { type MountEntry, pathFromRoot } from "#core/state/mount-entry.ts";
 import { pausedSinceMs } from "#core/state/pause-record.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { WorkName } from "#core/state/work-guard.ts";
+import type { NodeReport } from "#core/verification/conditions/cluster-report.ts";
 import type { Finding } from "#core/verification/conditions/condition.ts";
-import { ofPauseAtStart, ofPauseByCommand, ofSetAside } from "#core/verification/conditions/work-rules.ts";
+import {
+  ofFailingCalls,
+  ofPauseAtStart,
+  ofPauseByCommand,
+  ofSetAside,
+} from "#core/verification/conditions/work-rules.ts";
+import type { RecentCalls } from "../../observability/recent-calls.ts";
 import type { ThreadCore } from "../thread-core.ts";
+import { connectionObject, credentialObject, leaseObject } from "./named-objects.ts";
 
 type Core = Pick<ThreadCore, "thread" | "parts" | "crashGuard">;
 
 export function workFindings(core: Core, node: string): Finding[] {
-  const { status, barrier } = core.thread;
+  const { status } = core.thread;
   const own = status.get("pausedAtStart") === 1 ? [ofPauseAtStart(node)] : [];
-  if (!status.isOpenLeader || barrier.isSealed) return own;
+  return [...own, ...(status.isOpenLeader ? whileReadable(core, () => ofLeader(core)) : [])];
+}
+
+export function callFindings(
+  core: Core,
+  recent: readonly RecentCalls[],
+): { readonly findings: Finding[]; readonly working: NonNullable<NodeReport["working"]> } {
+  const named = whileReadable(core, () =>
+    recent.flatMap((calls) => {
+      const entry = mountAt(core, calls);
+      return entry
+        ? [{ calls, entry, place: { mount: pathFromRoot(entry), subject: calls.connection } }]
+        : [];
+    }),
+  );
+  return {
+    findings: named.flatMap(({ calls: { failures, sinceMs, atMs, outcome, connection }, entry, place }) =>
+      ofFailingCalls({
+        ...place,
+        object: connectionObject(entry, connection),
+        failures,
+        sinceMs,
+        lastFailureMs: atMs,
+        isRejected: outcome === "rejected",
+      }),
+    ),
+    working: named.flatMap(({ calls: { failures, atMs }, place }) =>
+      failures === 0 ? [{ ...place, atMs }] : [],
+    ),
+  };
+}
+
+function whileReadable<T>({ thread }: Core, read: () => T[]): T[] {
+  if (thread.barrier.isSealed) return [];
   try {
-    return [...own, ...ofLeader(core)];
+    thread.cache.refresh();
+    return read();
   } catch {
     // The node was sealed in the meantime, or its data is damaged. Both are conditions of their own.
-    return own;
+    return [];
   }
 }
 
 function ofLeader(core: Core): Finding[] {
-  const { thread, crashGuard } = core;
-  thread.cache.refresh();
+  const { thread, parts, crashGuard } = core;
   const sinceMs = pausedSinceMs(thread.store);
-  const setAside = crashGuard.setAside.map(({ place, ...work }) => {
-    const mount = place && mountAt(core, place);
+  const setAside = crashGuard.setAside.map(({ place, credential, lease, ...work }) => {
+    const entry = place && mountAt(core, place);
     // Without its mount, nothing decides who may see the name.
-    const subject =
-      place && mount === undefined ? "work of a mount that is being moved or disabled" : work.subject;
-    return ofSetAside({ ...work, subject, mount });
+    const subject = place && !entry ? "work of a mount that is being moved or disabled" : work.subject;
+    const object =
+      entry && credential
+        ? credentialObject(parts.mounts, entry, credential)
+        : leaseObject(entry, place && "path" in place ? place.path : lease);
+    return ofSetAside({ ...work, subject, object, mount: entry && pathFromRoot(entry) });
   });
   return [...(sinceMs === undefined ? [] : [ofPauseByCommand(sinceMs)]), ...setAside];
 }
 
-function mountAt({ thread, parts }: Core, place: NonNullable<WorkName["place"]>): string | undefined {
+function mountAt({ thread, parts }: Core, place: NonNullable<WorkName["place"]>): MountEntry | undefined {
   const transaction = new Transaction({ ...thread, nowMs: thread.logTimeMs() });
-  const entry =
-    "path" in place
-      ? parts.router.findMount(place.namespace, place.path)?.entry
-      : parts.mounts.byAccessor(transaction, place.namespace, place.accessor);
-  return entry && pathFromRoot(entry);
+  return "path" in place
+    ? parts.router.findMount(place.namespace, place.path)?.entry
+    : parts.mounts.byAccessor(transaction, place.namespace, place.accessor);
 }

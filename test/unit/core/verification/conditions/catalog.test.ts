@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { test } from "node:test";
-import { CONDITIONS } from "#core/verification/conditions/catalog.ts";
+import { CONDITIONS, type ConditionName } from "#core/verification/conditions/catalog.ts";
 import { sentenceOf } from "#core/verification/conditions/condition.ts";
+import { HEADINGS } from "#core/verification/conditions/listing.ts";
 import * as data from "#test/conditions/of-data.ts";
 import * as hosts from "#test/conditions/of-hosts.ts";
 import * as members from "#test/conditions/of-members.ts";
@@ -11,6 +12,10 @@ import { table } from "../../../config/documentation.ts";
 
 const FILE = join(import.meta.dirname, "../../../../../docs/operate/troubleshooting.md");
 const MADE = /(<!-- Made from [^\n]* -->\n).*(<!-- end of the made part -->)/s;
+
+function linkTo(page: string): string {
+  return relative("operate", page).replace(/^troubleshooting\.md/, "");
+}
 
 test("each condition has a trial on real nodes", () => {
   const tables = Object.entries({ ...data, ...hosts, ...members }).filter(([name]) => name.startsWith("OF_"));
@@ -20,7 +25,7 @@ test("each condition has a trial on real nodes", () => {
 
 test("the troubleshooting page lists exactly the conditions that there are", () => {
   const rows = Object.entries(CONDITIONS).map(([name, { severity, meaning, remedy }]) => [
-    `\`${name}\``,
+    `[\`${name}\`](${linkTo(HEADINGS[name as ConditionName][1])})`,
     severity,
     `${sentenceOf(meaning)} ${remedy}`,
   ]);

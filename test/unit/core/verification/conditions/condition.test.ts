@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { describeConditions, finding, Starts } from "#core/verification/conditions/condition.ts";
+import { finding, Starts } from "#core/verification/conditions/condition.ts";
 import { publicConditions } from "#core/verification/conditions/conditions-path.ts";
+import { describeConditions } from "#core/verification/conditions/listing.ts";
 import { ofUnrenewed } from "#core/verification/conditions/node-rules.ts";
+
+import { aCluster, situationOf } from "#test/conditions/observed-clusters.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -17,15 +20,30 @@ test("a condition keeps its start while its cause changes, and gets a new one af
 });
 
 test("failures come first, then the oldest, and two reports of one condition count once", () => {
-  const listed = describeConditions([
-    { ...finding("no-audit"), sinceMs: 2000 },
-    { ...finding("member-missing", { node: "a" }), sinceMs: 1000 },
-    { ...finding("member-missing", { node: "a" }), sinceMs: 5000 },
-    { ...finding("sealed", { node: "b" }), sinceMs: 3000 },
-  ]);
+  const listed = describeConditions(
+    [
+      { ...finding("no-audit"), sinceMs: 500 },
+      { ...finding("member-missing", { node: "a" }), sinceMs: 1000 },
+      { ...finding("member-missing", { node: "a" }), sinceMs: 5000 },
+      { ...finding("sealed", { node: "b" }), sinceMs: 3000 },
+    ],
+    situationOf(aCluster()),
+  );
   assert.deepEqual(
     listed.map(({ name }) => name),
     ["sealed", "member-missing", "no-audit"],
+  );
+});
+
+test("a cause precedes its consequence, even if it is newer or only a warning", () => {
+  const names = ["no-leader", "sealed", "member-missing", "seal-unusable", "clock-wrong"] as const;
+  const listed = describeConditions(
+    names.map((name, sinceMs) => ({ ...finding(name), sinceMs })),
+    situationOf(aCluster()),
+  );
+  assert.deepEqual(
+    listed.map(({ name }) => name),
+    ["seal-unusable", "sealed", "member-missing", "no-leader", "clock-wrong"],
   );
 });
 
@@ -35,7 +53,10 @@ test("without a token, a node names neither its weaknesses nor anything else", a
     finding("audit-device-failing", { subject: "secret-device/" }),
     finding("seal-unusable", { node: "secret-node", subject: "secret-seal", cause: "secret cause" }),
   ].map((one) => ({ ...one, sinceMs: 0 }));
-  const shown = await publicConditions({ ofThisNode: async () => own, everywhere: () => assert.fail() });
+  const shown = await publicConditions({
+    ofThisNode: async () => ({ name: "secret-node", conditions: own, cluster: aCluster() }),
+    everywhere: () => assert.fail(),
+  });
   assert.deepEqual(
     shown.map(({ name }) => name),
     ["seal-unusable"],

@@ -11,8 +11,41 @@ async function against(handler: FakeHandler, command: string) {
 
 test("a node that hangs gets advice that applies to this command", async () => {
   const { code, stderr } = await against(() => undefined, "operator health -timeout=10ms");
-  assert.equal(code, 2);
+  assert.equal(code, 1);
   assert.match(stderr, /Try another node, or a longer -timeout\.\n$/);
+});
+
+test("an outage has the exit code of a failure", async () => {
+  const unavailable = await against(
+    () => ({ status: 503, json: { errors: ["no upstream"] } }),
+    "operator health",
+  );
+  const vault = await FakeVault.start(() => undefined);
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
+  await vault[Symbol.asyncDispose]();
+  const down = await runCommand("operator health", { environment });
+  assert.deepEqual([unavailable.code, down.code], [1, 1]);
+});
+
+test("the verdict comes first, and nodes with the same condition share an entry", async () => {
+  const sealed = {
+    name: "sealed",
+    severity: "fail",
+    start_time: "T",
+    cause: "Sealed.",
+    remedy: "Unseal it.",
+  };
+  const data = {
+    nodes: ["a"],
+    verdict: { can_read: true, can_write: true, failing_nodes: ["b", "c"], needed_nodes: ["a"] },
+    conditions: ["c", "b"].map((node) => ({ ...sealed, node })),
+  };
+  const { stdout } = await against(() => ({ json: { data } }), "operator health");
+  assert.deepEqual(stdout.trim().split("\n"), [
+    "The cluster can read and write. Requests through b, c fail. It cannot lose a.",
+    "[ failure ] sealed (b, c, since T): Sealed.",
+    "  Unseal it.",
+  ]);
 });
 
 test("verify does not call a node unchecked that it has just checked", async () => {

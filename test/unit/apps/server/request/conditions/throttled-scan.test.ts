@@ -47,3 +47,15 @@ test("a failed scan does not pass for an earlier result", async () => {
   state.scans.at(-1)?.reject("damaged");
   assert.deepEqual([await reading, state.errors], [undefined, ["damaged"]]);
 });
+
+test("a scan ahead of readers stands in for a slow one, but does not replace a fast one", async () => {
+  const { state, scan, finish } = aScan();
+  scan.keepRecent();
+  state.nowMs += 800;
+  state.scans.at(-1)?.resolve("ahead");
+  await new Promise((resolve) => setImmediate(resolve));
+  scan.keepRecent();
+  assert.equal(state.scans.length, 1);
+  assert.equal(await scan.read(), "ahead");
+  assert.equal(await finish("asked", 0), "asked");
+});

@@ -1,0 +1,94 @@
+// Combines the reports of the nodes into that of the cluster. Pure.
+import { type Condition, distinct, type Finding, finding, keyOf } from "./condition.ts";
+import { memberFindings, OF_MEMBERS, ofAnnouncement } from "./member-rules.ts";
+import { type ObservedCluster, type ObservedNode, type Verdict, verdictOf } from "./verdict.ts";
+
+/** Members exchange it as JSON. Version 0.6 sends only the conditions. */
+export interface NodeReport {
+  readonly conditions: readonly Condition[];
+  readonly cluster?: ObservedCluster;
+  /** Set if the node leads. */
+  readonly leaderTerm?: number | undefined;
+  /** External systems that have responded to this node lately, and when. */
+  readonly working?: readonly (Pick<Finding, "mount" | "subject"> & { readonly atMs: number })[];
+}
+
+export interface OwnReport extends NodeReport {
+  readonly name: string;
+  readonly cluster: ObservedCluster;
+}
+
+export interface ClusterReport {
+  /** The nodes that have reported. */
+  readonly nodes: readonly string[];
+  readonly conditions: readonly Condition[];
+  readonly cluster: ObservedCluster;
+  readonly verdict: Verdict | undefined;
+}
+
+/**
+ * The leader's view decides, so that every node gives the same verdict.
+ * @param reports by node name, including `own`
+ */
+export function combine(
+  own: OwnReport,
+  reports: ReadonlyMap<string, NodeReport>,
+  nowMs: number,
+): ClusterReport {
+  const all = [...reports.values()];
+  const [leading] = all
+    .filter(({ leaderTerm }) => leaderTerm !== undefined)
+    .sort((a, b) => Number(b.leaderTerm) - Number(a.leaderTerm));
+  const view = leading?.cluster ?? own.cluster;
+  const reported = all.flatMap(({ conditions }) => conditions);
+  const ofNodes = reported.filter((one) => !OF_MEMBERS.includes(one.name) && !hasRecovered(one, all));
+  const nodes = view.nodes.map((node) => refreshed(node, reports.get(node.name), ofNodes));
+  const silent = nodes.filter(({ name, isConnected }) => isConnected && !reports.has(name));
+  const unchecked = silent.filter((node) => !node.isSealed && !isCutOff(node, nodes));
+  const cluster = {
+    ...view,
+    nodes: nodes.map((node) =>
+      unchecked.includes(node) ? { ...node, conditions: [...node.conditions, "node-unchecked"] } : node,
+    ),
+  };
+  const starts = new Map(reported.map((one) => [keyOf(one), one.sinceMs]));
+  const found = [
+    ...memberFindings(cluster),
+    ...silent.flatMap(ofAnnouncement),
+    ...unchecked.map(({ name: node }) => finding("node-unchecked", { node })),
+  ].map((one) => ({ ...one, sinceMs: starts.get(keyOf(one)) ?? nowMs }));
+  return {
+    nodes: [...reports.keys()].sort(),
+    conditions: distinct([...ofNodes, ...found]),
+    cluster,
+    verdict: verdictOf(cluster),
+  };
+}
+
+/** A node's report is newer than its announcement, and version 0.6 announces nothing. */
+function refreshed(
+  node: ObservedNode,
+  report: NodeReport | undefined,
+  found: readonly Finding[],
+): ObservedNode {
+  const names = found.flatMap((one) => (one.node === node.name ? [one.name] : []));
+  if (!report) return { ...node, conditions: [...new Set([...node.conditions, ...names])] };
+  const { withoutRaft, withoutForwarding } =
+    report.cluster?.nodes.find(({ name }) => name === node.name) ?? node;
+  return { ...node, withoutRaft, withoutForwarding, conditions: names };
+}
+
+/** Then a condition of its ports explains why it has not responded. */
+function isCutOff({ name }: ObservedNode, nodes: readonly ObservedNode[]): boolean {
+  return nodes.some(
+    (other) => other.isConnected && [...other.withoutRaft, ...other.withoutForwarding].includes(name),
+  );
+}
+
+/** Only the leader calls external systems, so a former leader does not learn that one works again. */
+function hasRecovered({ mount, subject, lastFailureMs }: Condition, reports: readonly NodeReport[]): boolean {
+  if (lastFailureMs === undefined) return false;
+  return reports.some(({ working = [] }) =>
+    working.some((one) => one.mount === mount && one.subject === subject && one.atMs > lastFailureMs),
+  );
+}

@@ -1,0 +1,56 @@
+// What a caller may see of a condition: a mount if the caller has access to it, and the name of an object if
+// the caller may read that object.
+import type { Requests } from "../../model/dispatcher.ts";
+import { CONDITIONS } from "./catalog.ts";
+import type { Condition, NamedObject } from "./condition.ts";
+
+export interface Viewer {
+  readonly isRoot: boolean;
+  readonly requests: Pick<Requests, "check" | "reaches">;
+}
+
+const SCHEDULES = "sys/storage/raft/snapshot-auto";
+const HIDDEN = "only a token with access to the mount and the object shows their names";
+
+export function visibleTo({ isRoot, requests }: Viewer, condition: Condition): Condition {
+  const { mount, node } = condition;
+  const object = objectOf(condition);
+  const seesMount = mount === undefined || requests.reaches(mount);
+  if (isRoot || (seesMount && (!object || mayRead(requests, object)))) return condition;
+  const bare = withoutDetails(condition);
+  return { ...bare, node, ...(seesMount && { mount }), cause: `${bare.cause}; ${HIDDEN}` };
+}
+
+export function withoutDetails({ name, severity, remedy, sinceMs }: Condition): Condition {
+  return { name, severity, remedy, sinceMs, cause: CONDITIONS[name]?.meaning ?? "the details are hidden" };
+}
+
+function objectOf({ name, mount, subject, object }: Condition): NamedObject | undefined {
+  switch (name) {
+    case "audit-device-failing":
+    case "audit-device-missing":
+    case "audit-volume-low":
+      return { paths: ["sys/audit"] };
+    case "snapshot-failing":
+      return { paths: [`${SCHEDULES}/config/${subject}`, `${SCHEDULES}/status/${subject}`] };
+    case "certificate-expiring":
+      return mount === undefined ? undefined : { paths: [`${mount}issuer/${subject}`] };
+    case "previous-password":
+    case "rotation-failing":
+    case "work-set-aside":
+      // Version 0.6 names no paths.
+      return object ?? { paths: [] };
+    default:
+      return object;
+  }
+}
+
+function mayRead(requests: Viewer["requests"], { paths, namespace }: NamedObject): boolean {
+  return paths.some((path) =>
+    requests.check({
+      operation: path.endsWith("/") ? "list" : "read",
+      path,
+      ...(namespace && { namespace }),
+    }),
+  );
+}

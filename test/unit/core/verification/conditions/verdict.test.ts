@@ -1,0 +1,87 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { combine, type NodeReport } from "#core/verification/conditions/cluster-report.ts";
+import { finding } from "#core/verification/conditions/condition.ts";
+import { type ObservedCluster, verdictOf } from "#core/verification/conditions/verdict.ts";
+import { aCluster } from "#test/conditions/observed-clusters.ts";
+
+const DOWN = { isConnected: false };
+const SEALED = { isSealed: true };
+const HUNG = { conditions: ["disk-stalled"] };
+const SLOW = { conditions: ["disk-slow"] };
+const SHARED = { storage: "shared" } as const;
+
+/** What works, the nodes through which requests fail, and the needed nodes. */
+const VERDICTS: readonly [string, ObservedCluster, [string, string, string]][] = [
+  ["three healthy voters", aCluster(), ["writes", "", ""]],
+  ["a single node", aCluster({}, "a"), ["writes", "", "a"]],
+  ["two voters", aCluster({}, "ab"), ["writes", "", "ab"]],
+  ["two voters and a non-voter", aCluster({ c: { isVoter: false } }), ["writes", "", "ab"]],
+  ["a node that is down", aCluster({ c: DOWN }), ["writes", "c", "ab"]],
+  ["one of five down", aCluster({ c: DOWN }, "abcde"), ["writes", "c", ""]],
+  ["two nodes down", aCluster({ b: DOWN, c: DOWN }), ["nothing", "abc", ""]],
+  ["a sealed voter", aCluster({ c: SEALED }), ["writes", "c", ""]],
+  ["two sealed voters", aCluster({ b: SEALED, c: SEALED }), ["writes", "bc", "a"]],
+  ["a sealed voter beside a lost one", aCluster({ b: SEALED, c: DOWN }), ["writes", "bc", "ab"]],
+  ["a hung disk", aCluster({ c: HUNG }), ["writes", "", "ab"]],
+  ["two hung disks", aCluster({ b: HUNG, c: HUNG }), ["reads", "", "a"]],
+  ["one slow disk", aCluster({ c: SLOW }), ["writes", "", ""]],
+  ["two slow disks", aCluster({ b: SLOW, c: SLOW }), ["slow writes", "", ""]],
+  ["a member that is behind", aCluster({ c: { conditions: ["member-behind"] } }), ["writes", "", "ab"]],
+  ["standbys separated in one direction", aCluster({ b: { withoutRaft: ["c"] } }), ["writes", "", "a"]],
+  [
+    "a leader without a forwarding port",
+    aCluster({ b: { withoutForwarding: ["a"] }, c: { withoutForwarding: ["a"] } }),
+    ["writes", "bc", ""],
+  ],
+  [
+    "standbys that cannot forward to each other",
+    aCluster({ b: { withoutForwarding: ["c"] }, c: { withoutForwarding: ["b"] } }),
+    ["writes", "", "a"],
+  ],
+  ["two nodes on external storage", aCluster({}, "ab", SHARED), ["writes", "", ""]],
+  [
+    "the last node on external storage",
+    aCluster({ b: DOWN, c: SEALED }, "abc", SHARED),
+    ["writes", "bc", "a"],
+  ],
+];
+
+for (const [name, cluster, expected] of VERDICTS)
+  test(`the verdict on ${name}`, () => {
+    const { canRead, canWrite, areWritesSlow, failing, needed } = verdictOf(cluster) ?? assert.fail();
+    const writes = areWritesSlow ? "slow writes" : "writes";
+    const works = canWrite ? writes : canRead ? "reads" : "nothing";
+    assert.deepEqual([works, failing.join(""), needed.join("")], expected);
+  });
+
+test("there is no verdict while members have no cluster port", () => {
+  assert.equal(verdictOf(aCluster({}, "a", { hasUnseenMembers: true })), undefined);
+});
+
+test("a standby that cannot reach another gives the leader's verdict", () => {
+  const links = { b: { withoutRaft: ["c"] }, c: { withoutRaft: ["b"] } };
+  const leader = { name: "a", conditions: [], cluster: aCluster(links), leaderTerm: 1 };
+  const standby = { name: "b", conditions: [], cluster: aCluster({ ...links, c: DOWN }) };
+  const reports = new Map<string, NodeReport>([leader, standby].map((one) => [one.name, one]));
+  assert.deepEqual(combine(standby, reports, 0), combine(leader, reports, 0));
+  assert.deepEqual(combine(standby, reports, 0).verdict?.needed, ["a"]);
+});
+
+test("the list of a member of version 0.6 counts for the verdict", () => {
+  const own = { name: "b", conditions: [], cluster: aCluster() };
+  const old = { conditions: [{ ...finding("disk-full", { node: "c" }), sinceMs: 0 }] };
+  const reports = new Map<string, NodeReport>(Object.entries({ a: { conditions: [] }, b: own, c: old }));
+  assert.deepEqual(combine(own, reports, 0).verdict?.needed, ["a", "b"]);
+});
+
+test("the failed calls of a former leader count until a later call succeeds", () => {
+  const place = { mount: "db/", subject: "shop" };
+  const failed = { ...finding("external-calls-failing", { ...place, lastFailureMs: 5 }), sinceMs: 0 };
+  const countAfterSuccessAt = (atMs: number): number => {
+    const own = { name: "a", conditions: [], cluster: aCluster(), working: [{ ...place, atMs }] };
+    const reports = Object.entries({ a: own, b: { conditions: [failed] }, c: { conditions: [] } });
+    return combine(own, new Map<string, NodeReport>(reports), 0).conditions.length;
+  };
+  assert.deepEqual([countAfterSuccessAt(4), countAfterSuccessAt(6)], [1, 0]);
+});
