@@ -14,6 +14,20 @@ test("the cluster page and the home page show the live conditions", { skip: with
   await page.getByRole("heading", { name: "Home" }).waitFor();
   await noAudit.waitFor();
 
+  // The open page follows the list, and shows one entry for several nodes.
+  const sealed = {
+    name: "sealed",
+    title: "Node sealed",
+    severity: "fail",
+    cause: "Sealed.",
+    remedy: "Unseal.",
+  };
+  const conditions = ["b", "a"].map((node) => ({ ...sealed, node, start_time: "2027-01-01T00:00:00Z" }));
+  const data = { verdict: { can_read: true, can_write: false }, conditions };
+  await page.route("**/sys/conditions", (route) => route.fulfill({ json: { data } }));
+  await page.getByText("The cluster can read, but not write.").waitFor();
+  await page.locator(".condition", { hasText: "Node sealed · a, b" }).getByRole("link").waitFor();
+
   // Without the cluster's list, the findings of the last check stand in for it.
   const finding = { status: "warn", concerns: "node9", message: "its disk is small", condition: "disk-low" };
   await page.route("**/sys/verification", (route) =>

@@ -20,7 +20,7 @@ import { ApiScreen } from "../api/api-screen.tsx";
 import { checkNode, type NodeState, nodeState } from "../start/node-state.ts";
 import { SealedOthers } from "../start/sealed-others.tsx";
 import { Charts } from "./chart.tsx";
-import { LiveConditions } from "./conditions.tsx";
+import { Incidents, SetupAdvice } from "./conditions.tsx";
 import { Expiring } from "./expiring.tsx";
 import { Failover } from "./failover.tsx";
 import { Health } from "./health.tsx";
@@ -28,6 +28,7 @@ import { NodeTable } from "./node-table.tsx";
 import { Snapshots } from "./snapshots.tsx";
 import { hasSuccessor } from "./tolerance.ts";
 import { AUTOPILOT, type ClusterNode, useCluster } from "./watch-cluster.ts";
+import { incidentsOf, useConditions } from "./watch-conditions.ts";
 import { useFigures } from "./watch-figures.ts";
 
 export function Cluster({ segments }: { segments: readonly string[] }) {
@@ -64,6 +65,7 @@ const AREA: readonly Destination[] = [
 
 function Overview() {
   const cluster = useCluster();
+  const list = useConditions();
   const history = useFigures();
   const node = useStore(nodeState);
   const { error, run } = useAction();
@@ -75,10 +77,10 @@ function Overview() {
   const mayNotSee = hasStatus(cluster?.error, 403);
   return (
     <>
-      <Head title={node?.clusterName || t.cluster} status={<Health members={nodes} />}>
+      <Head title={node?.clusterName || t.cluster} status={<Health members={nodes} list={list} />}>
         <ClusterMenu nodes={nodes} state={node} run={run} />
       </Head>
-      {hasNoLeader && (
+      {hasNoLeader && incidentsOf(list).length === 0 && (
         <p class="notice bad" role="status">
           {t.noLeader}
         </p>
@@ -87,10 +89,11 @@ function Overview() {
       {/* A denial needs no explanation if the user can use other pages here. */}
       {mayNotSee && !isOffered && <Notice kind="plain">{messageOf(cluster?.error)}</Notice>}
       {!cluster && <Waiting />}
-      <LiveConditions />
+      <Incidents list={list} here="cluster/" />
       <Failover />
       <SealedOthers />
-      <NodeTable nodes={nodes} history={history} run={run} />
+      <NodeTable nodes={nodes} incidents={incidentsOf(list)} history={history} run={run} />
+      <SetupAdvice list={list} here="cluster/" />
       <Charts history={history} />
       <Snapshots />
       <Cards of={OF_CLUSTER} />

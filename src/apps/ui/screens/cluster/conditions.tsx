@@ -1,83 +1,103 @@
-// The cluster's live conditions, as `coffer operator health` prints them.
+// Shows the cluster's live conditions: incidents in the server's order, and apart from them, setup advice.
 import { useState } from "preact/hooks";
-import { send } from "../../api/client.ts";
-import { type JsonObject, listOf, objectOf, textOf } from "../../api/json.ts";
+import { Link } from "../../parts/link.tsx";
 import { ShowAll } from "../../parts/name-list.tsx";
-import { isAllowed } from "../../state/capabilities.ts";
-import { useEvery } from "../../state/use-every.ts";
-import { agoText, instantText } from "../../texts/texts.ts";
+import { Group } from "../../parts/panel.tsx";
+import { agoText, instantText, t } from "../../texts/texts.ts";
+import { type ConditionList, incidentsOf, type LiveCondition } from "./watch-conditions.ts";
 
-const PATH = "sys/conditions";
-const POLL_MS = 3000;
-const MANNER = { method: "GET", isQuiet: true, limitMs: 4000 } as const;
 const MAX_SHOWN = 5;
-/** Makes every state of the node a response rather than an error. */
-const ANY_STATE = Object.fromEntries(
-  ["standby", "drsecondary", "sealed", "uninit", "haunhealthy", "removed"].map((of) => [`${of}code`, "200"]),
-);
+const STYLES = { failure: "bad", warning: "warn", setup: "plain" } as const;
+const SCHEDULES = "cluster/sys/storage/raft/snapshot-auto/config/";
 
-interface ConditionList {
-  /** `node`: only what keeps one node from serving. */
-  readonly scope: "cluster" | "node";
-  readonly conditions: readonly JsonObject[];
+/** The pages on which conditions are fixed, by the first match of their name. */
+const PAGES: readonly (readonly [RegExp, string])[] = [
+  [/audit/, "cluster/audit/"],
+  [/snapshot/, SCHEDULES],
+  [/^(leases-irrevocable|revocations-overdue|on-hold|work-)/, "cluster/leases/"],
+];
+
+interface ListProps {
+  list: ConditionList | undefined;
+  /** The page that shows the list, to which it does not link. */
+  here?: string;
 }
 
-/** @returns `undefined` if the user may not read them */
-export async function readConditions(): Promise<ConditionList | undefined> {
-  if (!(await isAllowed(PATH, ["read"]))) return undefined;
-  const whole = await send({ ...MANNER, path: PATH }).catch(() => undefined);
-  // A node that cannot check a token or audit still tells why.
-  const { data } =
-    whole ?? (await send({ ...MANNER, path: "sys/health", query: { ...ANY_STATE, conditions: "true" } }));
-  return { scope: whole ? "cluster" : "node", conditions: listOf(data.conditions).map(objectOf) };
-}
-
-export function LiveConditions() {
-  const [conditions, setConditions] = useState<readonly JsonObject[] | undefined>(undefined);
-  useEvery(POLL_MS, async () => {
-    // The rest of the page reports a lost connection.
-    const found = await readConditions().catch(() => ({ conditions: [] }));
-    setConditions(found?.conditions);
-    return found !== undefined;
-  });
-  return <Conditions conditions={conditions ?? []} />;
-}
-
-export function Conditions({ conditions }: { conditions: readonly JsonObject[] }) {
+export function Incidents({ list, here }: ListProps) {
   const [isWhole, setWhole] = useState(false);
-  const shown = isWhole ? conditions : conditions.slice(0, MAX_SHOWN);
+  const groups = grouped(incidentsOf(list));
+  const shown = isWhole ? groups : groups.slice(0, MAX_SHOWN);
   return (
     <>
-      {shown.map((condition) => {
-        const place = [condition.node, condition.mount, condition.subject].map(textOf).filter(Boolean);
-        const title = [textOf(condition.name), ...place].join(" · ");
-        return <Condition key={title} title={title} condition={condition} />;
-      })}
-      {shown.length < conditions.length && (
-        <ShowAll count={conditions.length} onShow={() => setWhole(true)} />
-      )}
+      {shown.map(([key, group]) => (
+        <Entry key={key} group={group} here={here} />
+      ))}
+      {shown.length < groups.length && <ShowAll count={groups.length} onShow={() => setWhole(true)} />}
     </>
   );
 }
 
-function Condition({ title, condition }: { title: string; condition: JsonObject }) {
-  const start = textOf(condition.start_time);
-  // Odd parts were between backticks.
-  const remedy = textOf(condition.remedy)
-    .split("`")
-    .map((part, at) => (at % 2 === 1 ? <code key={part}>{part}</code> : part));
+export function SetupAdvice({ list, here }: ListProps) {
+  const groups = grouped(list?.conditions.filter(({ kind }) => kind === "setup") ?? []);
+  if (groups.length === 0) return null;
   return (
-    <div class={`notice condition ${condition.severity === "warn" ? "warn" : "bad"}`} role="status">
+    <Group title={t.setupAdvice}>
+      {groups.map(([key, group]) => (
+        <Entry key={key} group={group} here={here} />
+      ))}
+    </Group>
+  );
+}
+
+/** Nodes with the same condition and remedy share an entry. */
+function grouped(conditions: readonly LiveCondition[]): [string, readonly LiveCondition[]][] {
+  const groups = new Map<string, readonly LiveCondition[]>();
+  for (const one of conditions) {
+    const key = JSON.stringify([one.name, one.kind, one.mount, one.subject, one.remedy]);
+    groups.set(key, [...(groups.get(key) ?? []), one]);
+  }
+  return [...groups];
+}
+
+function Entry({ group, here }: { group: readonly LiveCondition[]; here: string | undefined }) {
+  const [first] = group;
+  if (!first) return null;
+  const { kind, name, title, mount, subject, start_time: start, remedy, manual } = first;
+  const nodes = group.map(({ node }) => node).sort();
+  const place = [nodes.join(", "), mount, subject].filter(Boolean);
+  const causes = [...new Set(group.map(({ cause }) => cause))];
+  const page = pageOf(first);
+  return (
+    <div class={`notice condition ${STYLES[kind]}`} role="status" data-condition={name}>
       <p>
-        <strong>{title}</strong>
-        {" · "}
-        <time dateTime={start} title={instantText(start)}>
-          {agoText(start)}
-        </time>
+        <strong lang="en">{title}</strong>
+        {place.map((part) => ` · ${part}`)}
+        {kind !== "setup" && (
+          <>
+            {" · "}
+            <time dateTime={start} title={instantText(start)}>
+              {agoText(start)}
+            </time>
+          </>
+        )}
       </p>
       <p lang="en">
-        {textOf(condition.cause)} {remedy}
+        {withCode(causes.join(" "))} {withCode(remedy)}
+      </p>
+      <p class="fix">
+        {page !== here && <Link to={page}>{t.goToFix}</Link>}
+        <span lang="en">{[name, manual].filter(Boolean).join(" · ")}</span>
       </p>
     </div>
   );
+}
+
+function pageOf({ name, mount }: LiveCondition): string {
+  if (mount !== "") return `${mount.startsWith("auth/") ? "access" : "secrets"}/${mount}`;
+  return PAGES.find(([names]) => names.test(name))?.[1] ?? "cluster/";
+}
+
+/** Odd parts were between backticks. */
+function withCode(text: string) {
+  return text.split("`").map((part, at) => (at % 2 === 1 ? <code key={part}>{part}</code> : part));
 }

@@ -1,21 +1,33 @@
-// The state of the cluster in one line, below the heading of a screen.
+// The state of the cluster in one line, below the heading of a screen. It is never better than the verdict.
 import { fill, t } from "../../texts/texts.ts";
 import { nodeState } from "../start/node-state.ts";
 import { impairedMembers, type Member, toleranceOf } from "./tolerance.ts";
+import { type ConditionList, incidentsOf } from "./watch-conditions.ts";
 
-export function Health({ members }: { members: readonly Member[] }) {
+export function Health({ members, list }: { members: readonly Member[]; list: ConditionList | undefined }) {
+  const verdict = list?.verdict;
+  if (verdict?.canWrite === false)
+    return (
+      <p class="notice bad" role="status">
+        <strong>{verdict.canRead ? t.cannotWrite : t.cannotServe}</strong>
+      </p>
+    );
   const nodes = members.length;
-  if (nodes === 0) return null;
-  const count = toleranceOf(members, nodeState.value?.storageType);
+  // Without the cluster's list, only this node's failures are known.
+  if (nodes === 0 || (list?.scope === "node" && incidentsOf(list).length > 0)) return null;
+  const count = verdict?.needed.length ? 0 : toleranceOf(members, nodeState.value?.storageType);
   const tolerance =
     nodes === 1 ? t.oneNode : fill([t.toleratesNone, t.toleratesOne][count] ?? t.tolerates, { nodes, count });
-  const names = impairedMembers(members)
-    .map(({ id }) => id)
-    .join(", ");
+  const impaired = [...impairedMembers(members).map(({ id }) => id), ...failingNodes(list)];
+  const names = [...new Set(impaired)].sort().join(", ");
   if (names === "") return <p class="muted">{tolerance}</p>;
   return (
     <p class={count === 0 ? "notice bad" : "notice warn"} role="status">
       <strong>{fill(t.degraded, { names })}</strong> {tolerance}
     </p>
   );
+}
+
+function failingNodes(list: ConditionList | undefined): string[] {
+  return incidentsOf(list).flatMap(({ kind, node }) => (kind === "failure" && node !== "" ? [node] : []));
 }

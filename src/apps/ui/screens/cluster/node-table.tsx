@@ -11,14 +11,16 @@ import { isEnteringKeys } from "../start/sealed-others.tsx";
 import type { History, NodeFigures } from "./figures.ts";
 import { toleranceOf } from "./tolerance.ts";
 import type { ClusterNode } from "./watch-cluster.ts";
+import type { LiveCondition } from "./watch-conditions.ts";
 
 interface NodeTableProps {
   nodes: readonly ClusterNode[];
+  incidents: readonly LiveCondition[];
   history: History;
   run(action: () => Promise<unknown>): Promise<void>;
 }
 
-export function NodeTable({ nodes, history, run }: NodeTableProps) {
+export function NodeTable({ nodes, incidents, history, run }: NodeTableProps) {
   const takesKeys = useStore(nodeState)?.hasAutoUnseal !== true;
   if (nodes.length === 0) return null;
   return (
@@ -42,6 +44,7 @@ export function NodeTable({ nodes, history, run }: NodeTableProps) {
               <NodeRow
                 key={node.id}
                 node={node}
+                incidents={incidents.filter((one) => one.node === node.id)}
                 figures={history.nodes.get(node.id)}
                 isSealed={history.sealed.includes(node.id)}
                 takesKeys={takesKeys}
@@ -53,7 +56,11 @@ export function NodeTable({ nodes, history, run }: NodeTableProps) {
       </div>
       {!takesKeys &&
         nodes
-          .filter(({ id }) => history.sealed.includes(id))
+          .filter(
+            ({ id }) =>
+              history.sealed.includes(id) &&
+              !incidents.some(({ node, name }) => node === id && name !== "sealed"),
+          )
           .map(({ id }) => (
             <p key={id}>
               <strong>{id}</strong>: {t.sealUntilRestart}
@@ -66,6 +73,7 @@ export function NodeTable({ nodes, history, run }: NodeTableProps) {
 
 interface NodeRowProps {
   node: ClusterNode;
+  incidents: readonly LiveCondition[];
   figures: NodeFigures | undefined;
   isSealed: boolean;
   /** Whether the nodes need unseal keys, because there is no auto-unseal. */
@@ -73,9 +81,12 @@ interface NodeRowProps {
   onRemove(): void;
 }
 
-function NodeRow({ node, figures, isSealed, takesKeys, onRemove }: NodeRowProps) {
+function NodeRow({ node, incidents, figures, isSealed, takesKeys, onRemove }: NodeRowProps) {
   const { latest, paces } = figures ?? { latest: undefined, paces: [] };
   const pace = paces.at(-1);
+  // These have tags of their own.
+  const tagged = [isSealed && "sealed", node.withoutContactMs !== undefined && "member-missing"];
+  const others = new Map(incidents.flatMap((one) => (tagged.includes(one.name) ? [] : [[one.name, one]])));
   return (
     <tr data-node={node.id}>
       <th scope="row">
@@ -84,8 +95,13 @@ function NodeRow({ node, figures, isSealed, takesKeys, onRemove }: NodeRowProps)
       </th>
       <td>
         <span class="tags">
-          <StateTag node={node} />
+          <StateTag node={node} isFailing={incidents.some(({ kind }) => kind === "failure")} />
           {isSealed && <span class="tag bad">{t.isSealed}</span>}
+          {Array.from(others.values(), ({ name, title, kind }) => (
+            <span key={name} class={kind === "failure" ? "tag bad" : "tag warn"} lang="en">
+              {title}
+            </span>
+          ))}
           {!node.isVoter && <span class="tag">{t.noVote}</span>}
           {node.place !== "" && <span class="tag">{node.place}</span>}
           {node.site !== "" && <span class="tag">{siteText(node)}</span>}
@@ -119,9 +135,16 @@ function NodeRow({ node, figures, isSealed, takesKeys, onRemove }: NodeRowProps)
   );
 }
 
-function StateTag({ node: { withoutContactMs, isLeader } }: { node: ClusterNode }) {
+function StateTag({
+  node: { withoutContactMs, isLeader },
+  isFailing,
+}: {
+  node: ClusterNode;
+  isFailing: boolean;
+}) {
+  const healthy = isLeader ? "tag good leader" : "tag good";
   if (withoutContactMs === undefined)
-    return <span class={isLeader ? "tag good leader" : "tag good"}>{isLeader ? t.leads : t.follows}</span>;
+    return <span class={isFailing ? "tag" : healthy}>{isLeader ? t.leads : t.follows}</span>;
   return <span class="tag bad">{fill(t.silent, { seconds: Math.ceil(withoutContactMs / 1000) })}</span>;
 }
 

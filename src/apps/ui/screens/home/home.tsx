@@ -1,4 +1,4 @@
-// The home screen, ordered by urgency. Empty sections are hidden, and nothing is polled.
+// The home screen, ordered by urgency. Empty sections are hidden, and only the cluster's health is polled.
 
 import { useEffect } from "preact/hooks";
 import { Card } from "../../parts/cards.tsx";
@@ -20,35 +20,42 @@ import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { CurrentRequests } from "../access/access-requests.tsx";
 import { ActivityTable } from "../activity/activity-table.tsx";
-import { Conditions } from "../cluster/conditions.tsx";
+import { Incidents, SetupAdvice } from "../cluster/conditions.tsx";
 import { ExpiringTable, OLD_COLUMNS } from "../cluster/expiring.tsx";
 import { hasExpired } from "../cluster/expiring-items.ts";
 import { Health } from "../cluster/health.tsx";
+import { useConditions } from "../cluster/watch-conditions.ts";
 import { EngineList, useCreation } from "../secrets/engines.tsx";
 import { FirstSteps } from "../start/first-steps.tsx";
 import { Counts, DENIED } from "./counts.tsx";
 import { type Change, readRecent } from "./recent.ts";
-import { readWatched } from "./watched.ts";
+import { readWatched, useNodes } from "./watched.ts";
 
 export function Home() {
   // Other users may have enabled mounts since the last load.
   const { error } = useLoaded<unknown>(() => (mounts.value ? loadMounts() : knownMounts()), []);
   const { buttons, form } = useCreation(false);
   const watched = useLoaded(readWatched, []).value;
+  const [list, nodes] = [useConditions(), useNodes()];
+  // The live list is more recent than the findings that repeat it.
+  const attention = [
+    ...((list?.scope !== "cluster" && watched?.checkedConditions) || []),
+    ...(watched?.attention ?? []),
+  ];
   const recent = useLoaded(readRecent, []).value;
   const [denied, granted] = [useActivity(DENIED), useActivity(GRANTED)];
   const { ending = [], changes = [] } = recent ?? {};
   useCurrentTimes();
   return (
     <>
-      <Head title={t.home} status={<Health members={watched?.nodes ?? []} />}>
+      <Head title={t.home} status={<Health members={nodes} list={list} />}>
         {buttons}
       </Head>
       {form}
       <Failure error={error} />
-      <Conditions conditions={watched?.conditions ?? []} />
-      {watched && watched.attention.length > 0 && (
-        <ListGroup title={t.attention} items={watched.attention} icon="secret" empty="" most={MAX_ITEMS} />
+      <Incidents list={list} />
+      {attention.length > 0 && (
+        <ListGroup title={t.attention} items={attention} icon="secret" empty="" most={MAX_ITEMS} />
       )}
       {/* The steps are cluster-wide: a login in another namespace cannot replace the root token. */}
       {namespace.value === "" && <FirstSteps />}
@@ -56,6 +63,7 @@ export function Home() {
       <CurrentRequests />
       <ExpiringTable title={t.overdueTitle} items={ending.filter(hasExpired)} most={MAX_ITEMS} />
       <OwnSecrets />
+      <SetupAdvice list={list} />
       <NamespaceLinks />
       <ExpiringTable title={t.endingSoon} items={ending.filter((one) => !hasExpired(one))} most={MAX_ITEMS} />
       <Latest title={t.refusedLately} query={DENIED} page={denied} />

@@ -1,56 +1,52 @@
 // The operator's summary: pending requests, problems, and the state of nodes and snapshots. Each part is read
 // only with permission.
+import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { type JsonObject, listOf, objectOf, textOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
 import type { NamedItem } from "../../parts/name-list.tsx";
 import { isAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
+import { useEvery } from "../../state/use-every.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { ALL_REQUESTS, waitingRequests } from "../access/access-request.ts";
-import { readConditions } from "../cluster/conditions.tsx";
 import { isOverdue } from "../cluster/expiring.tsx";
 import { keptCredentials } from "../cluster/expiring-items.ts";
 import { AUTO, schedules } from "../cluster/snapshots.tsx";
-import { type ClusterNode, readCluster } from "../cluster/watch-cluster.ts";
+import { AUTOPILOT, type ClusterNode, readCluster } from "../cluster/watch-cluster.ts";
 import { requestText } from "../mounts/broker.tsx";
 
 /** `undefined`: unknown, or not visible to this user. */
 export interface Watched {
-  readonly conditions: readonly JsonObject[];
+  /** The findings of the last integrity check that are also live conditions. */
+  readonly checkedConditions: readonly NamedItem[];
   readonly attention: readonly NamedItem[];
   /** Access requests and broker approvals that await this user. */
   readonly waiting: number | undefined;
   readonly overdueCredentials: number | undefined;
-  readonly nodes: readonly ClusterNode[] | undefined;
   /** Time of the newest scheduled snapshot; empty if there is none. */
   readonly snapshot: string | undefined;
 }
 
 /** Never rejects: a part that cannot be read is left out. */
 export async function readWatched(): Promise<Watched> {
-  const [isApprover, requests = [], approvals = [], findings = [], count, nodes, snapshot, live] =
-    await Promise.all([
-      isAllowed(`${ALL_REQUESTS}/`, ["write"]),
-      orNothing(waitingRequests()),
-      orNothing(waitingApprovals()),
-      orNothing(findingsOfNodes()),
-      orNothing(countOverdueCredentials()),
-      orNothing(stateOfNodes()),
-      orNothing(newestSnapshot()),
-      orNothing(readConditions()),
-    ]);
+  const [isApprover, requests = [], approvals = [], findings = [], count, snapshot] = await Promise.all([
+    isAllowed(`${ALL_REQUESTS}/`, ["write"]),
+    orNothing(waitingRequests()),
+    orNothing(waitingApprovals()),
+    orNothing(findingsOfNodes()),
+    orNothing(countOverdueCredentials()),
+    orNothing(newestSnapshot()),
+  ]);
   const pending = [...requests, ...approvals];
   const more = fill(t.overdue, { count: count ?? 0 });
   const old = count ? [{ name: t.ending, more, to: "cluster/ending/", icon: "certificate" } as const] : [];
-  // The live list is more recent than the findings that repeat it.
-  const others = findings.filter(({ condition }) => !(live?.scope === "cluster" && condition));
+  const others = findings.filter(({ condition }) => !condition);
   return {
-    conditions: live?.conditions ?? [],
+    checkedConditions: findings.filter(({ condition }) => condition).flatMap(itemOfFinding),
     attention: [...others.flatMap(itemOfFinding), ...pending, ...old],
     waiting: isApprover || pending.length > 0 ? pending.length : undefined,
     overdueCredentials: count,
-    nodes,
     snapshot,
   };
 }
@@ -94,9 +90,17 @@ async function countOverdueCredentials(): Promise<number | undefined> {
   return (await keptCredentials()).filter(isOverdue).length;
 }
 
-async function stateOfNodes(): Promise<readonly ClusterNode[] | undefined> {
-  if (!(await isAllowed("sys/storage/raft/autopilot/state", ["read"]))) return undefined;
-  return (await readCluster()).nodes;
+const NODES_POLL_MS = 3000;
+
+/** Empty without permission, and while no leader reports them. */
+export function useNodes(): readonly ClusterNode[] {
+  const [nodes, setNodes] = useState<readonly ClusterNode[]>([]);
+  useEvery(NODES_POLL_MS, async () => {
+    if ((await orNothing(isAllowed(AUTOPILOT, ["read"]))) === false) return false;
+    setNodes((await orNothing(readCluster()))?.nodes ?? []);
+    return true;
+  });
+  return nodes;
 }
 
 async function newestSnapshot(): Promise<string | undefined> {
