@@ -3,6 +3,7 @@ import { Violation } from "#test/simulation/world/violation.ts";
 import { type Actor, succeeded } from "./actor.ts";
 import type { Snapshot } from "./cluster.ts";
 import { field, type Interval } from "./exchange.ts";
+import { checkHealth } from "./health-checks.ts";
 import { bringUp, enterKeys, SERVES, untilAllVote } from "./operator.ts";
 
 /** @throws Violation */
@@ -17,6 +18,7 @@ export async function checkHealedCluster(actor: Actor): Promise<void> {
   });
   cluster.registers.check();
   if (cluster.snapshot) await checkRestore(actor, cluster.snapshot);
+  await checkHealth(actor);
   cluster.secrecy.check();
 }
 

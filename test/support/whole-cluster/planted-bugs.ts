@@ -170,6 +170,36 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     patch("core/jobs/suspects", "if (marks.length === 0) return;", "return;"),
   ),
   bug(
+    "health ignores links",
+    "health accepts standbys that cannot reach each other, as version 0.6.0 did",
+    patch(
+      "apps/server/request/conditions/cluster-observer",
+      "withoutRaft: namesOf(withoutRaft)",
+      "withoutRaft: []",
+    ),
+    patch(
+      "apps/server/request/conditions/cluster-observer",
+      "withoutForwarding: namesOf(withoutForwarding)",
+      "withoutForwarding: []",
+    ),
+    patch("core/verification/conditions/cluster-report", "...unchecked.map(", "...[].map("),
+  ),
+  bug(
+    "health ignores disks",
+    "health misses a hung disk, as version 0.6.0 did",
+    patch("core/verification/conditions/node-rules", "...ofWrites(facts),", ""),
+  ),
+  bug(
+    "health accepts two voters",
+    "health reports nothing after a member was removed, as version 0.6.0 did",
+    patch("core/verification/conditions/member-rules", "...ofNeededNodes(cluster),", ""),
+  ),
+  bug(
+    "health restarts a needed node",
+    "a remedy advises a restart whatever the cluster's state, as in version 0.6.0",
+    patch("core/verification/conditions/remedies", "if (obstacle) return", "if (false) return"),
+  ),
+  bug(
     "rekey without effect",
     "a rekey is acknowledged, but the old keys stay in force",
     patch(

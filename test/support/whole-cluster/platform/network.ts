@@ -42,9 +42,9 @@ export class Network {
     return this.#ports++;
   }
 
-  /** Packets from one machine to the other are lost. @returns a function that ends this */
-  cut(from: Machine, to: Machine): () => void {
-    return raise(this.#cuts, linkOf(from, to), 1);
+  /** Packets from one machine to the other, or to one of its ports, are lost. @returns a function that ends this */
+  cut(from: Machine, to: Machine, port?: number): () => void {
+    return raise(this.#cuts, linkOf(from, to) + (port === undefined ? "" : `:${port}`), 1);
   }
 
   /** @returns a function that ends this */
@@ -52,8 +52,9 @@ export class Network {
     return raise(this.#delaysMs, linkOf(from, to), ms);
   }
 
-  carries(from: Machine, to: Machine): boolean {
-    return to.hasPower && !this.#cuts.get(linkOf(from, to));
+  carries(from: Machine, to: Machine, port: number): boolean {
+    const link = linkOf(from, to);
+    return to.hasPower && !this.#cuts.get(link) && !this.#cuts.get(`${link}:${port}`);
   }
 
   travelMs(from: Machine, to: Machine): number {

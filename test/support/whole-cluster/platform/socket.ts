@@ -133,7 +133,7 @@ export class Socket extends Duplex {
   #transmit(afterMs: number, resendMs: number): void {
     const { network, world } = this.#machine;
     world.time.after(afterMs, () => {
-      if (!network.carries(this.#machine, this.#remote)) {
+      if (!network.carries(this.#machine, this.#remote, this.remotePort)) {
         // An abandoned attempt to connect is not repeated.
         if (this.#isForgotten || (this.#isGone && this.connecting)) this.#outgoing.length = 0;
         else this.#transmit(resendMs, Math.min(2 * resendMs, RESEND_MS.max));
