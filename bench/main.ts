@@ -42,9 +42,9 @@ const BENCHES: Record<string, Bench> & { beside: Bench } = {
     says: "three nodes with slow DNS, too little CPU, a slow disk or a one-way partition",
   },
   sites: { file: "sites.ts", says: "three nodes with and without a second site 80 ms away: writes" },
-  leases: {
-    file: "leases.ts",
-    says: "three nodes with a million leases beside the same without",
+  bulk: {
+    file: "bulk.ts",
+    says: "large data: snapshot, restore, node replacement, start and expiry, beside Vault or OpenBao",
   },
   accounts: {
     file: "accounts.ts",

@@ -1,25 +1,11 @@
 // Nodes as processes of their own, with what the kv bench's node has.
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
-import { retryJoin, startAgain, startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
+import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
 import { Exposition } from "#test/exposition.ts";
-import { until } from "#test/until.ts";
 import { fillKv } from "../kv/fill-kv.ts";
 import type { KvRow } from "../kv/kv-requests.ts";
 import { prepareKv } from "../kv/prepare-kv.ts";
 import type { Target } from "../load/http1-client.ts";
-
-/** A state of a gigabyte takes its time. */
-const JOIN_MS = 1_800_000;
-const KEPT = "cluster.json";
-
-interface Kept {
-  readonly ports: readonly number[];
-  readonly rootToken: string;
-  readonly token: string;
-  readonly keys: number;
-}
 
 export class AppCluster implements AsyncDisposable {
   readonly cluster: TestCluster;
@@ -43,24 +29,6 @@ export class AppCluster implements AsyncDisposable {
     }
   }
 
-  /** Starts the nodes of a folder in which `keep` was called. */
-  static async reopen(folder: string): Promise<AppCluster> {
-    const { ports, rootToken, token, keys } = JSON.parse(readFileSync(join(folder, KEPT), "utf8")) as Kept;
-    const app = new AppCluster(await startAgain(folder, ports, rootToken), token);
-    app.keys = keys;
-    return app;
-  }
-
-  /** Ends the nodes, and notes in their folder what `reopen` must know. */
-  async keep(): Promise<void> {
-    const { nodes, rootToken, folder } = this.cluster;
-    const ports = nodes.map(({ address }) => Number(new URL(address).port));
-    const kept: Kept = { ports, rootToken, token: this.token, keys: this.keys };
-    writeFileSync(join(folder, KEPT), JSON.stringify(kept), { mode: 0o600 });
-    // Killed ones would look through all their data before one of them leads.
-    await Promise.all(nodes.map((node) => node.end("SIGTERM")));
-  }
-
   targetOf({ address }: ClusterNode): Target {
     return { host: "127.0.0.1", port: Number(new URL(address).port), protocol: "http1" };
   }
@@ -70,17 +38,6 @@ export class AppCluster implements AsyncDisposable {
     const target = this.targetOf(await this.cluster.leader());
     await fillKv({ target, token: this.token, keys, rows });
     this.keys = keys;
-  }
-
-  /** Adds nodes, which fetch all that there is. */
-  async grow(nodes: number): Promise<void> {
-    const { cluster } = this;
-    const { address } = await cluster.leader();
-    while (cluster.nodes.length < nodes) {
-      const node = await cluster.add({ storage: retryJoin(Number(new URL(address).port)) });
-      await node.start();
-    }
-    await until("all have joined", () => cluster.whole().then(() => true), JOIN_MS);
   }
 
   /** How long `node` waits for a leader that it hears nothing of, as it has adapted to its surroundings. */

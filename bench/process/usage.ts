@@ -26,6 +26,12 @@ export function processMicros(pids: number | readonly number[]): number {
   return sum;
 }
 
+/** Unlike `processMicros`, includes threads that have exited, but counts in steps of 10 ms. */
+export function cpuSeconds(pid: number): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ") ?? [];
+  return (Number(fields[11]) + Number(fields[12])) / 100;
+}
+
 /** Anonymous memory in MiB: LevelDB maps its tables, which the kernel may drop at any time. */
 export function rssAnonMiB(pid: number): number {
   const kib = /^RssAnon:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];

@@ -1,7 +1,7 @@
 // One or more nodes of any program with Vault's command line and API: Vault, OpenBao, Coffer as it was at some commit. They keep their
 // data with Raft, are unsealed, and have what the kv bench's node has.
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { issue } from "#test/certificates/test-authority.ts";
@@ -22,6 +22,10 @@ export interface VaultClusterOptions {
   readonly nodes?: number;
   /** With TLS and a file audit device, as in production. */
   readonly isDeployed?: boolean;
+  /** With `isDeployed`, leaves out the audit device. */
+  readonly isUnaudited?: boolean;
+  /** The other nodes start with `join`. One node takes writes much faster than three. */
+  readonly startsAlone?: boolean;
   /** The audit device writes to a pipe, as in a container. */
   readonly auditsToStdout?: boolean;
   /** Members address each other by names in this domain, which must resolve to 127.0.0.1. */
@@ -43,6 +47,7 @@ interface Node {
 export class VaultCluster implements AsyncDisposable {
   readonly #options: VaultClusterOptions;
   readonly #nodes: Node[] = [];
+  readonly #ports: number[] = [];
   #unsealKey = "";
   /** The self-signed certificate of all listeners. Undefined: no TLS. */
   #ca: string | undefined;
@@ -58,16 +63,52 @@ export class VaultCluster implements AsyncDisposable {
     const cluster = new VaultCluster(options);
     try {
       if (options.isDeployed) cluster.#ca = await writeCertificate(options.folder);
-      const ports: number[] = [];
-      while (ports.length < (options.nodes ?? 1)) ports.push(await freePort());
-      for (const [at, port] of ports.entries())
-        await cluster.#add(join(options.folder, `node${at}`), port, ports[at === 0 ? 1 : 0]);
-      await cluster.#unseal();
+      while (cluster.#ports.length < (options.nodes ?? 1)) cluster.#ports.push(await freePort());
+      await cluster.#add(0);
+      await cluster.#initialize();
+      if (!options.startsAlone) await cluster.join();
       return cluster;
     } catch (error) {
       await cluster[Symbol.asyncDispose]();
       throw error;
     }
+  }
+
+  /** Starts the nodes after the first, and waits until they serve. */
+  async join(timeoutMs = START_MS): Promise<void> {
+    while (this.#nodes.length < this.#ports.length) {
+      const node = await this.#add(this.#nodes.length);
+      await this.#unseal(node);
+      await until(node.client, "/v1/sys/health?standbyok=true", 200, timeoutMs);
+    }
+  }
+
+  async stop(index: number, signal: NodeJS.Signals): Promise<void> {
+    const { child } = this.#node(index);
+    if (hasExited(child)) return;
+    const exited = new Promise((resolve) => child.once("exit", resolve));
+    child.kill(signal);
+    await exited;
+  }
+
+  /** Deletes the data of a stopped node. */
+  erase(index: number): void {
+    const directory = join(dirname(this.#node(index).config), "data");
+    rmSync(directory, { recursive: true });
+    mkdirSync(directory, { mode: 0o700 });
+  }
+
+  /** Starts and unseals a stopped node. */
+  async restart(index: number): Promise<void> {
+    const node = this.#node(index);
+    node.child = this.#spawn(node.config);
+    await until(node.client, "/v1/sys/seal-status", 200);
+    await this.#unseal(node);
+  }
+
+  /** The number of nodes whose process has exited. */
+  get exited(): number {
+    return this.#nodes.filter(({ child }) => hasExited(child)).length;
   }
 
   get pids(): number[] {
@@ -119,7 +160,8 @@ export class VaultCluster implements AsyncDisposable {
     return servers[leader].last_term;
   }
 
-  get #auditPath(): string {
+  get #auditPath(): string | undefined {
+    if (!this.#options.isDeployed || this.#options.isUnaudited) return undefined;
     return this.#options.auditsToStdout ? "stdout" : join(this.#options.folder, "audit.log");
   }
 
@@ -139,28 +181,28 @@ export class VaultCluster implements AsyncDisposable {
 
   /** Asks the leader with the root token. */
   get root(): HttpClient {
-    return this.#first.client.with({ token: this.rootToken });
+    return this.#node(0).client.with({ token: this.rootToken });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const { child, client } of this.#nodes) {
+    for (const [index, { client }] of this.#nodes.entries()) {
       client[Symbol.dispose]();
-      if (hasExited(child)) continue;
-      const ended = new Promise((resolve) => child.once("exit", resolve));
-      child.kill("SIGKILL");
-      await ended;
+      await this.stop(index, "SIGKILL");
     }
   }
 
-  get #first(): Node {
-    const [first] = this.#nodes;
-    if (first === undefined) throw new TypeError("no node has started");
-    return first;
+  #node(index: number): Node {
+    const node = this.#nodes[index];
+    if (node === undefined) throw new TypeError(`node ${index} has not started`);
+    return node;
   }
 
   /** As in a StatefulSet, the first node has `retry_join` too, which affects its number of threads. */
-  async #add(folder: string, port: number, leaderPort: number | undefined): Promise<void> {
+  async #add(index: number): Promise<Node> {
     const { program, isDeployed, domain, settings = "" } = this.#options;
+    const folder = join(this.#options.folder, `node${index}`);
+    const port = this.#ports[index] ?? 0;
+    const leaderPort = this.#ports[index === 0 ? 1 : 0];
     mkdirSync(join(folder, "data"), { recursive: true, mode: 0o700 });
     const config = join(folder, "server.hcl");
     const tlsFolder = isDeployed ? this.#options.folder : undefined;
@@ -175,25 +217,31 @@ export class VaultCluster implements AsyncDisposable {
     });
     gone.catch(() => {});
     const client = new HttpClient({ address: addressOf(port, this.#ca !== undefined), ca: this.#ca });
-    this.#nodes.push({ port, config, child, client });
+    const node = { port, config, child, client };
+    this.#nodes.push(node);
     await Promise.race([gone, until(client, "/v1/sys/seal-status", 200)]);
+    return node;
   }
 
-  async #unseal(): Promise<void> {
-    const { client } = this.#first;
-    const made = await client.put("/v1/sys/init", { secret_shares: 1, secret_threshold: 1 });
-    const { keys_base64, root_token } = made.expect(200).json;
-    for (const node of this.#nodes) {
-      // A node that is about to join knows of no key before its leader has answered it.
-      while ((await node.client.put("/v1/sys/unseal", { key: keys_base64[0] })).status !== 200)
-        await delay(CHECK_INTERVAL_MS);
-      // The first leads alone before others join it.
-      await until(node.client, `/v1/sys/health?standbyok=${node !== this.#first}`, 200);
+  /** A node that is about to join accepts no key before its leader has responded. */
+  async #unseal({ client, child }: Node): Promise<void> {
+    const unseal = () => client.put("/v1/sys/unseal", { key: this.#unsealKey }).catch(() => undefined);
+    while ((await unseal())?.status !== 200) {
+      if (hasExited(child)) throw new Error(`${this.#options.program} exited`);
+      await delay(CHECK_INTERVAL_MS);
     }
+  }
+
+  async #initialize(): Promise<void> {
+    const first = this.#node(0);
+    const made = await first.client.put("/v1/sys/init", { secret_shares: 1, secret_threshold: 1 });
+    const { keys_base64, root_token } = made.expect(200).json;
     this.rootToken = root_token;
     this.#unsealKey = keys_base64[0];
+    await this.#unseal(first);
+    await until(first.client, "/v1/sys/health", 200);
     using root = this.root;
-    if (this.#options.isDeployed) await this.#requireAudit(root);
+    if (this.#auditPath) await this.#requireAudit(root);
     this.token = await prepareKv(root);
     // A new kv v2 mount answers 400 until it has prepared itself.
     await until(root, "/v1/v2/config", 200);
@@ -213,8 +261,8 @@ function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
   return exitCode !== null || signalCode !== null;
 }
 
-async function until(client: HttpClient, path: string, status: number): Promise<void> {
-  const deadline = Date.now() + START_MS;
+async function until(client: HttpClient, path: string, status: number, timeoutMs = START_MS): Promise<void> {
+  const deadline = Date.now() + timeoutMs;
   for (;;) {
     const response = await client.get(path).catch(() => undefined);
     if (response?.status === status) return;
@@ -247,10 +295,10 @@ interface NodeSettings {
   readonly folder: string;
   readonly port: number;
   readonly leaderPort: number | undefined;
-  /** Holds the certificate. Undefined: no TLS and no audit device. */
+  /** Holds the certificate. Undefined: no TLS. */
   readonly tlsFolder: string | undefined;
   readonly domain: string | undefined;
-  readonly auditPath: string;
+  readonly auditPath: string | undefined;
 }
 
 function configText({ folder, port, leaderPort, tlsFolder, domain, auditPath }: NodeSettings): string {
@@ -274,6 +322,6 @@ listener "tcp" {
   cluster_address = "127.0.0.1:${port + 1}"
   ${hasTls ? tls : "tls_disable = true"}
 }
-${hasTls ? audit : ""}
+${auditPath ? audit : ""}
 `;
 }

@@ -223,24 +223,6 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
   }
 }
 
-/** Nodes that unseal themselves, over the data that a cluster has left in `folder`. */
-export async function startAgain(
-  folder: string,
-  ports: readonly number[],
-  rootToken: string,
-): Promise<TestCluster> {
-  const config = sealConfig(join(folder, "seal.key"));
-  const storage = ports.map((port) => retryJoin(port)).join("\n");
-  const nodes = ports.map(
-    (port, at) => new ClusterNode({ name: `node${at + 1}`, folder, port, config, storage }),
-  );
-  const cluster = new TestCluster(nodes, { folder, ownsFolder: false, config });
-  cluster.rootToken = rootToken;
-  await Promise.all(nodes.map((node) => node.start()));
-  await cluster.whole();
-  return cluster;
-}
-
 /** Initializes the first node; the others join automatically, with a Shamir seal once they are given the keys. */
 async function initialize(cluster: TestCluster, { seal, keys }: ClusterOptions): Promise<void> {
   const { shares, threshold } = keys ?? { shares: 1, threshold: 1 };

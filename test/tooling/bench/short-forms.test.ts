@@ -17,7 +17,7 @@ const SHORTEST: Readonly<Record<string, readonly string[]>> = {
   log: ["--seconds=1"],
   bodies: ["--count=2"],
   revocation: ["--certificates=200"],
-  leases: ["--leases=500", "--ending=100", "--only=endings", "--patience=25"],
+  bulk: ["floor", "--client"],
   scale: [],
   overload: [],
   queues: ["--only=password_hash,outbound"],
