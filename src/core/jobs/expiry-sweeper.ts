@@ -15,11 +15,6 @@ const EVERY_MS = 1000;
 const PAGE = 500;
 /** Items per write, which blocks the thread for a few milliseconds. */
 const BATCH = 100;
-/**
- * Thousands may expire together. To let requests run, each write is followed by a pause this many times as
- * long.
- */
-const REST = 3;
 const LATE_MS = 5000;
 const RETRY_MS = 60_000;
 const MAX_FAILED = 10_000;
@@ -30,6 +25,7 @@ const NEVER = `${EXPIRY_PREFIX}~`;
 
 interface Pace {
   readonly writers: number;
+  /** To let requests run, each write is followed by a pause of the same length, up to this. */
   readonly maxRestMs: number;
 }
 
@@ -126,7 +122,7 @@ export class ExpirySweeper extends PeriodicLeaderTask {
       for (let from = 0; from < due.length && !signal.aborted; ) {
         const startedMs = monotonicMs();
         from += await this.#expireSome(handler, due.slice(from, from + BATCH));
-        const restMs = Math.min(REST * (monotonicMs() - startedMs), maxRestMs);
+        const restMs = Math.min(monotonicMs() - startedMs, maxRestMs);
         if (from < due.length) await pause(restMs, signal);
       }
       for (const one of suspect) if (!signal.aborted) await this.#expireSome(handler, [one]);

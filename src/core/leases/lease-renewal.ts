@@ -166,9 +166,10 @@ export class LeaseRenewal {
     const { entry } = lease;
     const { nowMs } = transaction;
     const sinceMs = entry.lastRenewalAtMs || entry.issuedAtMs;
-    const mount = this.#options.findMount(transaction, lease.namespace, entry.mountAccessor);
     const restoredMs = this.#options.restoredAtMs(nowMs);
-    if (!mount || !entry.renewable || sinceMs >= restoredMs) return false;
+    if (!entry.renewable || sinceMs >= restoredMs) return false;
+    const mount = this.#options.findMount(transaction, lease.namespace, entry.mountAccessor);
+    if (!mount) return false;
     const incrementSeconds = Math.ceil((entry.expiresAtMs - sinceMs) / 1000);
     const renewed = unlessRejected(() => this.#granted(transaction, { lease, mount, incrementSeconds }));
     if (!renewed) return false;

@@ -19,11 +19,6 @@ export interface ExpiredTokensOptions {
   restoredAtMs(nowMs: number): number;
 }
 
-interface Step {
-  readonly budget: RevocationBudget;
-  readonly bare: ReadonlySet<string>;
-}
-
 export class ExpiredTokens implements ExpiryHandler {
   readonly kind = "token";
   readonly #options: ExpiredTokensOptions;
@@ -33,23 +28,17 @@ export class ExpiredTokens implements ExpiryHandler {
   }
 
   async expire(transaction: Transaction, due: readonly Expiring[]): Promise<number> {
-    const { records, revocation } = this.#options;
     const budget = new RevocationBudget(transaction);
-    const entries = due
-      .slice(0, budget.tokens)
-      .map(({ id }) => records.byName(transaction, id))
-      .filter((entry) => isDue(entry, transaction.nowMs));
-    const step = { budget, bare: await revocation.bareAmong(transaction, entries) };
     let count = 0;
     for (const one of due) {
       if (budget.isUsedUp) break;
-      await this.#end(transaction, one, step);
+      await this.#end(transaction, one, budget);
       count++;
     }
     return count;
   }
 
-  async #end(transaction: Transaction, due: Expiring, { budget, bare }: Step): Promise<void> {
+  async #end(transaction: Transaction, due: Expiring, budget: RevocationBudget): Promise<void> {
     const { records, revocation } = this.#options;
     const entry = records.byName(transaction, due.id);
     if (!isDue(entry, transaction.nowMs)) {
@@ -57,7 +46,7 @@ export class ExpiredTokens implements ExpiryHandler {
       records.forgetUsedUp(transaction, due.id);
     } else if (this.#renewRestored(transaction, entry, due) || this.#postpone(transaction, entry))
       budget.tokens--;
-    else await revocation.begin(transaction, entry, { mode: "tree", budget, bare });
+    else await revocation.begin(transaction, entry, { mode: "tree", budget });
     transaction.delete(due.key);
   }
 

@@ -82,7 +82,9 @@ export class TokenRecords {
     const { namespace } = entry;
     transaction.delete(this.#accessorKey(namespace, entry.accessor));
     if (entry.parent) transaction.delete(childKey(entry.parent, entry.name));
-    transaction.delete(childrenGenerationKey(entry.name));
+    // Most tokens have none, and every node would look it up and write a tombstone.
+    if (transaction.has(childrenGenerationKey(entry.name)))
+      transaction.delete(childrenGenerationKey(entry.name));
     if (entry.login) transaction.delete(loginKey(namespace, entry.login.mountUuid, entry.name));
     if (entry.expiresAtMs > 0) {
       transaction.delete(tokenExpiryKey(entry.expiresAtMs, entry.name));
@@ -110,11 +112,10 @@ export class TokenRecords {
   }
 
   /** Whether the token never created a child. If so, the transaction commits only while that stays true. */
-  async isChildless(transaction: Transaction, { name }: TokenEntry): Promise<boolean> {
+  isChildless(transaction: Transaction, { name }: TokenEntry): boolean {
     const generationKey = childrenGenerationKey(name);
-    // The generation key is listed, not read: a transaction that finds children must not depend on a record
-    // that changes all the time.
-    if ((await transaction.keys(generationKey, 1)).length > 0) return false;
+    // A transaction that finds children must not depend on a record that changes all the time.
+    if (transaction.peekVersion(generationKey) > 0) return false;
     transaction.require(generationKey, 0);
     return true;
   }

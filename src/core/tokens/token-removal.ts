@@ -1,5 +1,6 @@
 // Removes one token without children, with its cubbyhole, leases and indexes.
 import type { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { INTERNAL_POLICIES } from "#sdk/logical/policy-names.ts";
 import type { TokenLeaseRevoker } from "../model/lease.ts";
 import type { RevocationMode, TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -46,12 +47,7 @@ export class TokenRemoval {
 
   /** @returns false when its cubbyhole or leases need another transaction; the entry then stays */
   async remove(transaction: Transaction, entry: TokenEntry, budget: RevocationBudget): Promise<boolean> {
-    const isEmptied = await this.#emptyCubbyhole(transaction, entry, budget);
-    return isEmptied && (await this.removeEmptied(transaction, entry));
-  }
-
-  /** As `remove`, for a token whose cubbyhole is known to stay empty. */
-  async removeEmptied(transaction: Transaction, entry: TokenEntry): Promise<boolean> {
+    if (!(await this.#emptyCubbyhole(transaction, entry, budget))) return false;
     for (const leases of this.#options.leases) {
       if (!(await leases.revokeSome(transaction, entry))) return false;
     }
@@ -63,14 +59,6 @@ export class TokenRemoval {
   async hasCubbyhole(transaction: Transaction, entry: TokenEntry): Promise<boolean> {
     const prefix = this.#options.cubbyholes.of(entry);
     return prefix !== undefined && (await transaction.keys(prefix, 1)).length > 0;
-  }
-
-  /** Whether the token has never used its cubbyhole. If so, the transaction conflicts with a first write. */
-  async lacksCubbyhole(transaction: Transaction, entry: TokenEntry): Promise<boolean> {
-    const prefix = this.#options.cubbyholes.of(entry);
-    if (prefix === undefined) return true;
-    // A wrapped or imported cubbyhole has no generation key.
-    return !transaction.has(generationKeyOf(prefix)) && (await transaction.keys(prefix, 1)).length === 0;
   }
 
   /**
@@ -89,7 +77,9 @@ export class TokenRemoval {
     const prefix = this.#options.cubbyholes.of(entry);
     if (prefix === undefined) return true;
     const generationKey = generationKeyOf(prefix);
-    transaction.requireUnchanged(generationKey);
+    // Only the core's own tokens, such as those of wrapped responses, have a cubbyhole without that key.
+    const isInternal = entry.policies.some((name) => INTERNAL_POLICIES.includes(name));
+    if (!transaction.has(generationKey) && !isInternal) return true;
     const keys = await transaction.keys(prefix, CUBBYHOLE_PAGE);
     for (const key of keys) {
       budget.cubbyholeBytes -= key.length;
@@ -97,7 +87,7 @@ export class TokenRemoval {
       transaction.delete(key);
     }
     if (keys.length === CUBBYHOLE_PAGE) return false;
-    // Most tokens have none, and deleting an absent key would leave a tombstone in the way of the next list.
+    // Deleting an absent key would leave a tombstone in the way of the next list.
     if (transaction.has(generationKey)) transaction.delete(generationKey);
     return true;
   }

@@ -87,8 +87,6 @@ export interface RevocationOptions {
   mode: RevocationMode;
   /** Shared by all tokens that the transaction revokes. */
   budget?: RevocationBudget;
-  /** From `bareAmong`, in the same transaction. */
-  bare?: ReadonlySet<string>;
 }
 
 export class TokenRevocation implements JobKind<RevocationState> {
@@ -99,32 +97,16 @@ export class TokenRevocation implements JobKind<RevocationState> {
     this.#options = options;
   }
 
-  /**
-   * Names the tokens that have neither children nor a cubbyhole. It lists for all of them at once, because on
-   * a busy thread each listing waits for several long turns of the event loop.
-   */
-  async bareAmong(transaction: Transaction, entries: readonly TokenEntry[]): Promise<Set<string>> {
-    const { records, removal } = this.#options;
-    const names = entries.map(async (entry) => {
-      const checks = [records.isChildless(transaction, entry), removal.lacksCubbyhole(transaction, entry)];
-      return (await Promise.all(checks)).includes(false) ? [] : [entry.name];
-    });
-    return new Set((await Promise.all(names)).flat());
-  }
-
   /** @returns the id of the job to wait for, when one is needed */
   async begin(
     transaction: Transaction,
     entry: TokenEntry,
-    { mode, budget = new RevocationBudget(transaction), bare }: RevocationOptions,
+    { mode, budget = new RevocationBudget(transaction) }: RevocationOptions,
   ): Promise<string | undefined> {
     // A token that could be stored must be revocable, together with the others of its step.
     transaction.extraBytes = MAX_EXTRA_BYTES;
     budget.tokens--;
-    const isRemoved = bare?.has(entry.name)
-      ? this.#options.removal.removeEmptied(transaction, entry)
-      : this.#isRemovedAtOnce(transaction, entry, budget);
-    if (await isRemoved) return undefined;
+    if (await this.#isRemovedAtOnce(transaction, entry, budget)) return undefined;
     const { name: root, accessor } = entry;
     const id = `${REVOCATION_JOB}-${root}`;
     this.#options.removal.disable(transaction, entry, mode);
@@ -155,6 +137,6 @@ export class TokenRevocation implements JobKind<RevocationState> {
     if (entry.revoking) return false;
     const isValid = tokenProblem(entry, transaction.nowMs) === undefined;
     if (isValid && (transaction.isRetry || (await removal.hasCubbyhole(transaction, entry)))) return false;
-    return (await records.isChildless(transaction, entry)) && removal.remove(transaction, entry, budget);
+    return records.isChildless(transaction, entry) && removal.remove(transaction, entry, budget);
   }
 }

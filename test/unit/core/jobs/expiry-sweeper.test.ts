@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { expiryKey } from "#core/state/expiry.ts";
 import { utf8 } from "#lib/base/bytes.ts";
+import type { Proposal } from "#storage/consensus.ts";
 import type { KeyRange } from "#storage/kv-store.ts";
 import type { StatusCell } from "#storage/shared/node-status.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
@@ -77,15 +78,32 @@ test("a thousand that end together go in few proposals", async () => {
   await core.stopLeaderTasks();
 });
 
-/** The time to remove 1,000 tokens if a listing takes 50 ms. Clients add `addedShare` as many meanwhile. */
+test("tokens without children or a cubbyhole are removed without a listing for each", async (t) => {
+  const core = await withPolicies();
+  await Promise.all(Array.from({ length: 20 }, () => childOf(core, { policies: ["tok"], ttl: "10s" })));
+  const keys = t.mock.method(core.store, "keys");
+  core.clock.advanceSeconds(10);
+  core.startLeaderTasks();
+  await core.until(() => expiring(core) === 0, "all are gone");
+  const prefixes = keys.mock.calls.map((call) => (call.arguments[0] as KeyRange).prefix);
+  assert.deepEqual(
+    prefixes.filter((prefix) => /^(token|logical)/.test(prefix)),
+    [],
+  );
+  await core.stopLeaderTasks();
+});
+
+/** The time to remove 1,000 tokens if a write takes 50 ms. Clients add `addedShare` as many meanwhile. */
 async function sweepMs(
   t: TestContext,
   { lateSeconds, addedShare }: { lateSeconds: number; addedShare: number },
 ) {
   const core = await withPolicies();
   await Promise.all(Array.from({ length: 1000 }, () => childOf(core, { policies: ["tok"], ttl: "10s" })));
-  const list = core.store.keys.bind(core.store);
-  t.mock.method(core.store, "keys", (range: KeyRange) => core.clock.pause(50).then(() => list(range)));
+  const propose = core.consensus.propose.bind(core.consensus);
+  t.mock.method(core.consensus, "propose", (proposal: Proposal) =>
+    core.clock.pause(50).then(() => propose(proposal)),
+  );
   const { status } = core.node;
   const set = status.set.bind(status);
   t.mock.method(status, "set", (cell: StatusCell, value: number) =>
@@ -111,8 +129,8 @@ for (const [lateSeconds, limitMs] of [
 
 test("a late backlog that shrinks is removed with full pauses for requests", async (t) => {
   const tookMs = await sweepMs(t, { lateSeconds: 60, addedShare: 0.2 });
-  // The second page alone takes five writes in turn, and four pauses of three times their length.
-  assert.ok(tookMs >= 5 * 50 + 4 * 150, `${tookMs} ms`);
+  // The second page alone takes five writes in turn, and four pauses of their length.
+  assert.ok(tookMs >= 5 * 50 + 4 * 50, `${tookMs} ms`);
 });
 
 test("an expired token is removed with its cubbyhole", async () => {

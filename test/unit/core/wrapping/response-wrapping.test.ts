@@ -74,6 +74,19 @@ test("a wrapping token allows nothing else, and expires if unread", async () => 
   assert.deepEqual((await core.post("sys/wrapping/unwrap", { token: late.token })).errors, INVALID[1]);
 });
 
+test("an unread response is deleted when its token expires", async () => {
+  const core = await wrappingCore();
+  const records = (): number => core.store.allKeys("logical/").length;
+  const before = records();
+  await wrapped(core);
+  assert.ok(records() > before);
+  core.clock.advanceSeconds(61);
+  core.startLeaderTasks();
+  await core.until(() => core.store.allKeys("expiry/").length === 0, "the token is gone");
+  assert.equal(records(), before);
+  await core.stopLeaderTasks();
+});
+
 test("a lookup needs no token and consumes nothing; a rewrap keeps path and TTL and revokes the old token", async () => {
   const core = await wrappingCore();
   const { token, creation_time } = await wrapped(core, 90);
