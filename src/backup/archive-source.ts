@@ -47,11 +47,12 @@ export class DamagedStateError extends Error {
   }
 }
 
-const PAGES: PageSize = { bytes: 512 * 1024, records: 2048 };
+/** Larger pages survive minor garbage collections, and then cause major ones. */
+const PAGES: PageSize = { bytes: 192 * 1024, records: 512 };
 /** An attempt fails if the barrier's key is rotated at the same moment, which is rare. */
 const TRIES = 5;
 /** The archive has its own ticket. The state has another one if a restore was not completed. */
-const TICKET_KEYS: ReadonlySet<string> = new Set([TICKET_KEY, LAST_TICKET_KEY]);
+const TICKET_KEYS: readonly string[] = [TICKET_KEY, LAST_TICKET_KEY];
 
 export class ArchiveSource implements ArchivedState, AsyncDisposable {
   readonly #records: RecordSnapshot;
@@ -132,7 +133,8 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
     for await (const page of this.#pagesWithTail())
       yield page
         .filter(
-          ([key, bytes]) => isArchived(key) && !TICKET_KEYS.has(key) && bytes.length >= STORED_HEADER_BYTES,
+          ([key, bytes]) =>
+            isArchived(key) && !TICKET_KEYS.includes(key) && bytes.length >= STORED_HEADER_BYTES,
         )
         .map((record) => this.#archived(record));
     yield [this.#ticket];

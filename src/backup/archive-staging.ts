@@ -6,6 +6,7 @@ import { concatBytes, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
+import { freeDeadBuffers } from "#lib/process/garbage-collector.ts";
 import type { Check } from "#storage/consensus.ts";
 import { accepts, type DiskSpaceLevel, diskSpaceOf } from "#storage/disk/disk-space.ts";
 import { isArchived } from "#storage/key-areas.ts";
@@ -116,6 +117,7 @@ export class ArchiveStaging {
   }
 
   async #send(): Promise<void> {
+    freeDeadBuffers();
     const key = pieceKey(this.#claim, this.#pieces++);
     const sent = this.#propose([{ key, value: concatBytes(...this.#parts) }]).catch((error: unknown) => {
       this.#failure ??= error;

@@ -110,6 +110,10 @@ export function isOutsideKeyring(key: string): boolean {
   return OUTSIDE_KEYRING.test(key);
 }
 
+export const ARCHIVED_PREFIXES = Object.keys(AREAS)
+  .map((area) => `${area}/`)
+  .filter(isArchived);
+
 export function isArchived(key: string): boolean {
   const rules = rulesOf(key);
   return rules !== undefined && rules.isOwn !== true;

@@ -10,6 +10,7 @@ import { readdir } from "node:fs/promises";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 import { Level } from "level";
 import { isCorruption } from "#lib/base/is-corruption.ts";
+import { freeDeadBuffers } from "#lib/process/garbage-collector.ts";
 import { MAX_KEY_BYTES } from "../kv-store.ts";
 import type { RawRecord, StateWrite } from "../state/applied-state.ts";
 import { StateDamageError } from "../storage-errors.ts";
@@ -137,6 +138,7 @@ export class LevelDatabase implements IteratorSource {
 
   /** @param around runs in the batch's turn, and calls `write` once */
   write(batch: readonly StateWrite[], around: (write: () => Promise<void>) => Promise<void>): Promise<void> {
+    freeDeadBuffers();
     const operations = batch.map(({ key, value }) =>
       value === undefined ? { type: "del" as const, key } : { type: "put" as const, key, value },
     );

@@ -3,7 +3,8 @@
 // turns.
 
 import { isCorruption } from "#lib/base/is-corruption.ts";
-import { compareKeys, keyAfter } from "../kv-store.ts";
+import { freeDeadBuffers } from "#lib/process/garbage-collector.ts";
+import { compareKeys, endOfPrefix, keyAfter } from "../kv-store.ts";
 import {
   APPLIED_STATE_KEY,
   decodeAppliedState,
@@ -72,6 +73,20 @@ export class RecordSnapshot implements AsyncDisposable {
     }
   }
 
+  /** All records but those with one of the prefixes, of which it reads at most a page each. */
+  async *pagesWithout(size: PageSize, prefixes: readonly string[]): AsyncIterable<readonly RawRecord[]> {
+    const prefixOf = (key: string): string | undefined => prefixes.find((prefix) => key.startsWith(prefix));
+    for (let reader = { from: keyAfter("") }; ; ) {
+      const page = await this.#page(reader, size);
+      const last = page.at(-1);
+      if (last === undefined) return;
+      yield page.filter(([key]) => prefixOf(key) === undefined);
+      const skipped = prefixOf(last[0]);
+      const from = skipped && endOfPrefix(skipped);
+      if (from) reader = { from };
+    }
+  }
+
   /** All records, verified against their hashes. @throws StateDamageError, at the latest after the last */
   async *intactPages(size?: PageSize): AsyncIterable<readonly RawRecord[]> {
     const hash = new SetHash();
@@ -123,6 +138,7 @@ export class RecordSnapshot implements AsyncDisposable {
   }
 
   async #page(reader: Reader, { bytes, records }: PageSize): Promise<RawRecord[]> {
+    freeDeadBuffers();
     const page: RawRecord[] = [];
     for (let reads = 0; reads * SMALL_PAGES.bytes < bytes && page.length < records; reads++) {
       const part = await this.#read(reader, records - page.length);

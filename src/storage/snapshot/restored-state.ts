@@ -3,7 +3,7 @@
 // The result is the same on every node.
 import { assert } from "#lib/base/assert.ts";
 import { decodePayload } from "../entry-payload.ts";
-import { EXPIRY_PREFIX, isArchived, type KeyArea } from "../key-areas.ts";
+import { ARCHIVED_PREFIXES, EXPIRY_PREFIX, isArchived, type KeyArea } from "../key-areas.ts";
 import type { PageSize } from "../level/level-ranges.ts";
 import type { RecordSnapshot } from "../level/record-snapshot.ts";
 import {
@@ -20,13 +20,19 @@ import { RESTORED_KEY, restoredWrite } from "../state/restored-mark.ts";
 import { REWIND_KEY, rewindOf } from "../state/rewind-mark.ts";
 import { SetHash } from "../state/set-hash.ts";
 import { type CommittedEntry, StateMachine } from "../state/state-machine.ts";
-import { decodeStored, elementOf, encodeStored, wholeElement } from "../state/stored-value.ts";
+import {
+  decodeStored,
+  elementOf,
+  encodeStored,
+  STORED_HEADER_BYTES,
+  wholeElement,
+} from "../state/stored-value.ts";
 import { ContentReader, type ContentRecord } from "./content-reader.ts";
 import { isStaging, type OtherData, piecesPrefix, REWOUND_TIME_KEY, switchOf } from "./restore-progress.ts";
 
 export interface RestoredStateOptions {
   /** The state before the entry. */
-  readonly before: Pick<RecordSnapshot, "getRaw" | "pages">;
+  readonly before: Pick<RecordSnapshot, "getRaw" | "pages" | "pagesWithout">;
   /** Must be empty. */
   readonly target: Omit<StateStore, "get">;
   readonly entry: CommittedEntry & { readonly data: Uint8Array };
@@ -53,7 +59,8 @@ export async function buildRestoredState(options: RestoredStateOptions): Promise
   // The pieces come first, so that their keys are not copied from the old state.
   const pieces = piecesPrefix(change.claim);
   for await (const page of before.pages(PAGES, pieces)) await building.addPieces(page);
-  for await (const page of before.pages(PAGES)) await building.keep(page);
+  const dropped = [piecesPrefix(), ...(change.others === "replaced" ? ARCHIVED_PREFIXES : [])];
+  for await (const page of before.pagesWithout(PAGES, dropped)) await building.keep(page);
   await building.end();
   const machine = await StateMachine.open(target);
   await machine.apply([
@@ -95,8 +102,7 @@ class RestoredState {
     for (const [key, stored] of page) {
       wholeElement(key, stored);
       const records = this.#content.take(decodeStored(stored).value);
-      // Written as one batch, since each single write would wait for a separate turn.
-      await this.#write(records.flatMap((record) => this.#restored(record)));
+      await this.#write(this.#restored(records));
     }
   }
 
@@ -123,7 +129,7 @@ class RestoredState {
   #kept([key, stored]: RawRecord): StateWrite[] {
     if (key === APPLIED_STATE_KEY || key === RESTORED_KEY || isStaging(key)) return [];
     if (key.startsWith("!")) return [{ key, value: withSlotBefore(key, stored, this.#latestMs) }];
-    if (isArchived(key) && (this.#others === "replaced" || this.#isReplaced(key))) return [];
+    if (isArchived(key) && this.#isReplaced(key)) return [];
     this.#count(key, wholeElement(key, stored));
     return [{ key, value: stored }];
   }
@@ -133,18 +139,33 @@ class RestoredState {
   }
 
   /** An empty record deletes one of the old state. The barrier's records are never empty. */
-  #restored({ key, value }: ContentRecord): StateWrite[] {
-    assert(isArchived(key), "an archive brings nothing but data");
-    if (this.#others === "kept" && value.length === 0) {
-      this.#deleted.add(key);
-      return [];
+  #restored(records: readonly ContentRecord[]): StateWrite[] {
+    const writes: StateWrite[] = [];
+    // A buffer for each record would cost as much as its hash.
+    const all = new Uint8Array(
+      records.reduce((sum, { value }) => sum + STORED_HEADER_BYTES + value.length, 0),
+    );
+    let end = 0;
+    for (const { key, value } of records) {
+      assert(isArchived(key), "an archive brings nothing but data");
+      const start = end;
+      end += STORED_HEADER_BYTES + value.length;
+      if (this.#others === "kept" && value.length === 0) {
+        this.#deleted.add(key);
+        continue;
+      }
+      const element = elementOf(key, this.#version, value);
+      if (key.startsWith(MAY_REPEAT)) this.#replaceElement(key, element);
+      this.#count(key, element);
+      writes.push({ key, value: encodeStored(this.#version, element, value, all.subarray(start, end)) });
     }
-    const element = elementOf(key, this.#version, value);
+    return writes;
+  }
+
+  #replaceElement(key: string, element: Uint8Array): void {
     const overwritten = this.#elements.get(key);
     if (overwritten) this.#hash.remove(overwritten);
-    if (key.startsWith(MAY_REPEAT)) this.#elements.set(key, element);
-    this.#count(key, element);
-    return [{ key, value: encodeStored(this.#version, element, value) }];
+    this.#elements.set(key, element);
   }
 
   #count(key: string, element: Uint8Array): void {

@@ -25,9 +25,14 @@ export function elementOf(key: string, version: number, value: Uint8Array): Uint
   return sha256Prefix(scratch.subarray(0, 12 + written + value.length), ELEMENT_BYTES);
 }
 
-export function encodeStored(version: number, element: Uint8Array, value: Uint8Array): Uint8Array {
+/** @param bytes receives the record, and has exactly its size */
+export function encodeStored(
+  version: number,
+  element: Uint8Array,
+  value: Uint8Array,
+  bytes: Uint8Array = new Uint8Array(STORED_HEADER_BYTES + value.length),
+): Uint8Array {
   assert(Number.isSafeInteger(version) && version >= 0, "a version is a safe integer");
-  const bytes = new Uint8Array(STORED_HEADER_BYTES + value.length);
   setUint64At(bytes, 0, version);
   bytes[0] = LAYOUT;
   bytes.set(element, 8);

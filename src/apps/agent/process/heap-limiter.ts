@@ -1,22 +1,11 @@
 // Limits memory usage. V8 would let garbage grow to several times the size of the live data, since it does
 // not know that the agent's container has 128 MiB. Collecting it earlier takes some milliseconds for every
 // few hundred files.
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
+import { getHeapStatistics } from "node:v8";
+import { collectGarbage } from "#lib/process/garbage-collector.ts";
 
 const GARBAGE_BYTES = 8 * 1024 * 1024;
 const GARBAGE_PART = 0.25;
-
-let exposedGc: (() => void) | undefined;
-
-/** On the command line, the flag would make Node recompile its own modules at every start. */
-function collectGarbage(): void {
-  if (exposedGc === undefined) {
-    setFlagsFromString("--expose-gc");
-    exposedGc = runInNewContext("gc") as () => void;
-  }
-  exposedGc();
-}
 
 export class HeapLimiter {
   readonly #collect: () => void;

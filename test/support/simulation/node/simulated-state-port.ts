@@ -90,6 +90,10 @@ export class SimulatedStatePort implements StatePort {
       const before = {
         getRaw: async (key: string) => old.getRaw(key),
         pages: (_size: unknown, prefix = "") => old.rawPages(prefix),
+        async *pagesWithout(_size: unknown, prefixes: readonly string[]) {
+          for await (const page of old.rawPages(""))
+            yield page.filter(([key]) => !prefixes.some((prefix) => key.startsWith(prefix)));
+        },
       };
       await buildRestoredState({ before: before as never, target: storeOf(store), entry });
       this.#options.replace(store);

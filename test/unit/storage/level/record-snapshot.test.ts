@@ -97,6 +97,16 @@ test("concurrent readers of one view each get their own records", async (t) => {
   assert.equal(Math.max(...all.map((page) => page.length)), PAGE.records);
 });
 
+test("a view skips the records with some prefixes, and reads at most a page of each", async (t) => {
+  const { database } = await aDatabase(t);
+  await using view = database.freeze();
+  const size = { ...PAGE, records: 3 };
+  const pages = await Array.fromAsync(view.pagesWithout(size, ["a/", "c/", "d/"]));
+  assert.deepEqual(keysOf(pages), KEYS.slice(20, 40));
+  assert.equal(pages.length, 1 + Math.ceil(20 / size.records));
+  assert.deepEqual(keysOf(await Array.fromAsync(view.pagesWithout(size, []))), KEYS);
+});
+
 test("a view finds the records that existed under unsorted keys", async (t) => {
   const { database } = await aDatabase(t);
   await database.write(["d/\uffff", "d/😀"].map((key) => ({ key, value: new Uint8Array(60_000) })));
@@ -118,6 +128,7 @@ test("a closed view fails instead of ending early", async (t) => {
 const READS: Record<string, (view: RecordSnapshot) => Promise<unknown>> = {
   "all records": (view) => Array.fromAsync(view.pages(PAGE)),
   "a prefix": (view) => Array.fromAsync(view.pages(PAGE, "b/")),
+  "all but some prefixes": (view) => Array.fromAsync(view.pagesWithout(PAGE, ["a/", "c/"])),
   "one key": (view) => view.getRaw("b/20"),
 };
 
