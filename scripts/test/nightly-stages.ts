@@ -43,7 +43,7 @@ export function stagesOf(profile: Profile): Stage[] {
       stage("kill-loop", `npm run chaos -- kill-loop --rounds ${size(200, 10)}`),
       stage("seal-storm", `npm run chaos -- seal-storm --seals ${size(10_000, 300)}`),
       stage("catch-up", `npm run chaos -- catch-up --mib ${size(1024, 256)}`),
-      stage("soak", `npm run chaos -- soak --minutes ${size(30, 4)}`),
+      stage("soak", `npm run chaos -- soak --requests ${size(3_000_000, 300_000)}`),
       stage(
         "self-init",
         `COFFER_SEEDS=${size(50, 5)} COFFER_TEST_FILE_SECONDS=3600 npm test -- self-init-kills`,

@@ -24,7 +24,7 @@ export interface Environment {
   /** Connects through the load balancer. */
   readonly root: VaultClient;
   readonly caPem: string;
-  /** For nodes and agents. */
+  /** For agents. */
   readonly env: Readonly<Record<string, string>>;
 }
 
@@ -76,7 +76,7 @@ export async function startEnvironment(
       folder,
       launcher: program,
       seal: { hcl: peer.seal() },
-      envOf: (name) => ({ ...clocks.environment(name), ...env }),
+      envOf: (name) => clocks.environment(name),
     }),
   );
   const ports = cluster.nodes.map(({ address }) => Number(new URL(address).port));

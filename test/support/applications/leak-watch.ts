@@ -1,15 +1,11 @@
-// Samples nodes and agents during a long run, and reports what keeps growing.
+// Samples agents during a long run, and reports what keeps growing. The soak test checks nodes.
 import { appendFileSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { VaultClient } from "#lib/client/vault-client.ts";
-import { DEFAULT_CHECKPOINT_LIMITS } from "#storage/replicated/state/checkpoints.ts";
-import { growthOf, sampleOf } from "#test/soak/resource-use.ts";
+import { median } from "#test/median.ts";
+import { processUse } from "#test/soak/resource-use.ts";
 import type { Judge } from "./judge.ts";
 
-/**
- * Between the last two thirds of a run. Allows for buffers in use, the table of recent proposal IDs (which
- * takes hours to fill here), one log segment and a leader's series.
- */
+/** Between the last two thirds of a run. In the first third, caches fill up. */
 const ALLOWED_GROWTH = { liveHeapKiB: 3072, memoryMiB: 48, descriptors: 12, diskMiB: 20, series: 160 };
 
 type Sample = Record<keyof typeof ALLOWED_GROWTH, number>;
@@ -19,14 +15,6 @@ export interface Watched {
   readonly pid: number;
   readonly dataDirectory: string;
   readonly metricsUrl: string;
-}
-
-/** The applications alone would take over an hour to fill the retained log, which would look like a leak. */
-export async function fillRaftLog(root: VaultClient): Promise<void> {
-  const { trailingBytes, checkpointBytes } = DEFAULT_CHECKPOINT_LIMITS;
-  const filler = "x".repeat(64 * 1024);
-  for (let bytes = 0; bytes < trailingBytes + 2 * checkpointBytes; bytes += filler.length)
-    await root.post("cubbyhole/filler", { filler });
 }
 
 export class LeakWatch {
@@ -56,7 +44,7 @@ export class LeakWatch {
         Number(readFileSync(file, "utf8")),
       );
       if (heaps.length === 0) throw new Error(`${name} has not reported its heap`);
-      const sample = { ...sampleOf(watched), series, liveHeapKiB: heaps.reduce((a, b) => a + b) / 1024 };
+      const sample = { ...processUse(watched), series, liveHeapKiB: heaps.reduce((a, b) => a + b) / 1024 };
       this.#samples.set(name, [...(this.#samples.get(name) ?? []), sample]);
       appendFileSync(join(this.#folder, "samples.jsonl"), `${JSON.stringify({ name, ...sample })}\n`);
     }
@@ -65,10 +53,22 @@ export class LeakWatch {
   /** @returns a summary of each process */
   conclude(judge: Judge): string[] {
     return [...this.#samples].map(([name, samples]) => {
-      const trends = growthOf(samples, ALLOWED_GROWTH);
+      const trends = growthOf(samples);
       for (const { resource, leaks } of trends)
         if (leaks) judge.report(`${name} ${resource}`, "it keeps growing");
       return `${name}: ${trends.map(({ resource, before, after }) => `${resource} ${before} to ${after}`).join(", ")}`;
     });
   }
+}
+
+/** Compares the medians of the last two thirds. */
+function growthOf(samples: readonly Sample[]) {
+  const third = Math.floor(samples.length / 3);
+  if (third === 0) throw new RangeError("a trend needs at least three samples");
+  return (Object.keys(ALLOWED_GROWTH) as (keyof Sample)[]).map((resource) => {
+    const values = samples.map((sample) => sample[resource]);
+    const before = Math.round(median(values.slice(third, -third)));
+    const after = Math.round(median(values.slice(-third)));
+    return { resource, before, after, leaks: after - before > ALLOWED_GROWTH[resource] };
+  });
 }

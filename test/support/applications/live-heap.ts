@@ -1,4 +1,4 @@
-// Preloaded into each thread of a node or an agent: regularly collects garbage, and records the size of its data.
+// Preloaded into an agent: regularly collects garbage, and records the size of its data.
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { getHeapSpaceStatistics } from "node:v8";

@@ -10,13 +10,13 @@ import { Application } from "./application.ts";
 import { type Environment, MAX_TTL_SECONDS, startEnvironment } from "./environment.ts";
 import { incidentsOf } from "./incidents.ts";
 import { Judge } from "./judge.ts";
-import { fillRaftLog, LeakWatch, type Watched } from "./leak-watch.ts";
+import { LeakWatch, type Watched } from "./leak-watch.ts";
 import { mysqlAccountExpiry, mysqlRootPasswords } from "./mysql-accounts.ts";
 import { accountExpiry, jobAccounts, KvWriter, MAX_DROP_DELAY_SECONDS, rootPasswords } from "./observers.ts";
 
 interface RunOptions {
   readonly seed: number;
-  /** Repeats the incidents for this long, and looks for leaks. 0: one round. */
+  /** Repeats the incidents for this long, and looks for leaks in the agents. 0: one round. */
   readonly minutes: number;
   readonly folder: string;
   /** Coffer's runs the nodes too. */
@@ -52,7 +52,6 @@ export async function runApplications({
     resources,
   );
   resources.defer(() => writeFileSync(join(folder, "nodes.log"), environment.cluster.output));
-  if (leaks) await fillRaftLog(environment.root);
   const agents = resources.use(new AsyncDisposableStack());
   const applications = (["coffer", "vault"] as const).flatMap((agent) =>
     (["periodic", "expiring"] as const).map((login) =>
@@ -77,16 +76,8 @@ export async function runApplications({
     return run().catch((error: Error) => judge.report(name, reasonInOneLine(error.cause ?? error)));
   };
   const random = new SeededRandom(seed);
-  const { nodes, rootToken } = environment.cluster;
-  const watched = (): Watched[] => [
-    ...nodes.map(({ name, pid, dataDirectory, address }) => ({
-      name,
-      pid,
-      dataDirectory,
-      metricsUrl: `${address}/v1/sys/metrics`,
-    })),
-    ...applications.flatMap((application) => application.watched),
-  ];
+  const { rootToken } = environment.cluster;
+  const watched = (): Watched[] => applications.flatMap((application) => application.watched);
   const rounds = leaks ? Math.max(MIN_ROUNDS, (minutes * 60_000) / RUN_MS) : 1;
   for (let round = 0; round < rounds; round++) {
     const incidents = incidentsOf(environment, random.fork(), round);

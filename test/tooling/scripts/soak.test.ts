@@ -1,17 +1,34 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { trendsOf } from "#test/soak/resource-use.ts";
+import { type Sample, trendsOf } from "#test/soak/resource-use.ts";
 
-test("steady growth is a leak, but a warm-up or a spike is not", () => {
-  const samples = Array.from({ length: 90 }, (_, at) => ({
-    memoryMiB: at === 89 ? 900 : 150,
-    descriptors: 40 + at,
-    diskMiB: 10 * Math.min(at, 30),
-  }));
+const FLAT = { heapMiB: 60, codeMiB: 20, nativeMiB: 80, descriptors: 40, series: 500, diskMiB: 100 };
+
+/** Of a node that receives a million requests. */
+function leaksOf(change: (requests: number, at: number) => Partial<Sample>): string[] {
+  const samples = Array.from({ length: 60 }, (_, at) => {
+    const requests = (at * 1_000_000) / 60;
+    return { ...FLAT, requests, ...change(requests, at) };
+  });
+  return trendsOf(samples).flatMap(({ resource, leaks }) => (leaks ? [resource] : []));
+}
+
+const sawtooth = (at: number): number => 4 * (at % 7);
+
+for (const resource of ["heapMiB", "codeMiB", "nativeMiB"] as const)
+  test(`20 bytes per request in ${resource} are a leak, even below a larger sawtooth`, () => {
+    const leaks = leaksOf((requests, at) => ({ [resource]: 50 + sawtooth(at) + (20 * requests) / 2 ** 20 }));
+    assert.deepEqual(leaks, [resource]);
+  });
+
+test("a sawtooth or a spike is no leak", () => {
+  const leaks = leaksOf((_, at) => ({ heapMiB: 60 + sawtooth(at), nativeMiB: at === 59 ? 900 : 80 }));
+  assert.deepEqual(leaks, []);
+});
+
+test("steadily growing descriptors are a leak", () => {
   assert.deepEqual(
-    trendsOf(samples)
-      .filter(({ leaks }) => leaks)
-      .map(({ resource }) => resource),
+    leaksOf((_, at) => ({ descriptors: 40 + at })),
     ["descriptors"],
   );
 });
