@@ -23,6 +23,10 @@ import { isBoundToPod, localReviewerToken, POD_BOUND_REMEDY } from "./reviewer-t
 
 const END_LINE = "-----END CERTIFICATE-----";
 
+export const LEGACY_ISSUER_WARNING =
+  "disable_iss_validation is false and issuer is empty, so only tokens from Secrets can log in, and no pod " +
+  "with its own token: set disable_iss_validation=true, which Terraform's provider does not by default";
+
 const configFields = {
   kubernetes_host: setting("host", text("Kubernetes API address: https://host:port, host:port or host.")),
   kubernetes_ca_cert: setting(
@@ -122,6 +126,7 @@ async function saveConfig(
   requirePublicKeys("pem_keys", pemKeys, warn);
   if (/[^\x21-\x7e]/.test(reviewerJwt)) throwInvalid("token_reviewer_jwt contains invalid characters");
   if (isBoundToPod(reviewerJwt) && !(await localReviewerToken(egress, config))) warn(POD_BOUND_REMEDY);
+  if (!config.disableIssValidation && config.issuer === "") warn(LEGACY_ISSUER_WARNING);
   storage.write(configRecord, CONFIG_KEY, config);
 }
 

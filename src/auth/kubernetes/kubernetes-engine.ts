@@ -16,7 +16,13 @@ import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
 import { bindingFault } from "./binding.ts";
 import { aliasMetadataOf, ClusterApi, readAnnotations, readLabels, reviewToken } from "./cluster-api.ts";
-import { type ClusterConfig, configPath, type Kubernetes, readConfig } from "./config.ts";
+import {
+  type ClusterConfig,
+  configPath,
+  type Kubernetes,
+  LEGACY_ISSUER_WARNING,
+  readConfig,
+} from "./config.ts";
 import { type Rejection, RejectionLog } from "./rejection-log.ts";
 import { requireRenewable } from "./renewal.ts";
 import { type Role, readRole, rolePaths } from "./role.ts";
@@ -145,7 +151,9 @@ async function claimedAccount({ rejections, wallMs }: Kubernetes, login: Login):
   }
   const issuer = config.issuer || "kubernetes/serviceaccount";
   if (!config.disableIssValidation && claims.iss !== issuer) {
-    const remedy = "write the config with the cluster's issuer, or with disable_iss_validation=true";
+    const remedy = config.issuer
+      ? "write the config with the cluster's issuer, or with disable_iss_validation=true"
+      : LEGACY_ISSUER_WARNING;
     const message = "invalid issuer (iss) claim";
     throw rejected({ reason: "the token's issuer differs from the configured one", remedy, message });
   }

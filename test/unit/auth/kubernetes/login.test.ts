@@ -174,6 +174,21 @@ test("a role's audience is demanded of the token", async () => {
   assert.match(wrong.errors.join(), /audience claim does not match any expected audience/);
 });
 
+test("Terraform's default for the issuer gets a warning at the write, and in the log at a login", async () => {
+  const { cluster, core } = await withCluster();
+  await using _ = cluster;
+  const config = { kubernetes_host: cluster.url, disable_iss_validation: false };
+  const remedy = /set disable_iss_validation=true/;
+  assert.equal(
+    (await core.post(`${MOUNT}/config`, { ...config, issuer: "https://issuer.test" })).status,
+    204,
+  );
+  assert.match((await core.post(`${MOUNT}/config`, config)).warnings.join(), remedy);
+  const { errors } = await login(core, await cluster.token("shop", "web"));
+  assert.deepEqual(errors, ["invalid issuer (iss) claim"]);
+  assert.match(reasons(core), remedy);
+});
+
 test('without a CA the client reads "permission denied", the operator how to mend it', async () => {
   const { cluster, core } = await withCluster();
   await using _ = cluster;
