@@ -42,6 +42,7 @@ export const RENDERINGS: Readonly<Record<string, Rendering>> = {
   },
   peer: initialized({ unsealPeer: true }, { ha: { replicas: 1 } }),
   volumes: initialized({}, { auditStorage: ON, snapshotStorage: ON, auditRotation: { maxFiles: 5 } }),
+  "disabled-volume": { values: { server: { dataStorage: { enabled: false } } } },
   network: {
     values: { ui: ON, server: { networkPolicy: ON, ingress: { enabled, hosts: [{ host: "vault.test" }] } } },
   },

@@ -29,6 +29,7 @@ import { beginConsulRegistration } from "./registration/consul-registration.ts";
 import { beginRegistration } from "./registration/kubernetes-registration.ts";
 import { podDeparture } from "./registration/pod-departure.ts";
 import type { PodState } from "./registration/pod-labels.ts";
+import { releaseRecord } from "./self-init/release-record.ts";
 import { servedClusterPath } from "./self-init/served-cluster.ts";
 import { parseServerFlags, type ServerFlags, serverHelp } from "./server-flags.ts";
 import { createSharedMemory, type SharedMemory } from "./threads/shared-memory.ts";
@@ -159,7 +160,11 @@ function configuredParts({
   return {
     config,
     configuration: sanitizedConfig(config, loaded),
-    earlier: { path: dev ? undefined : servedClusterPath(process.env), hasSavedConfig: fallback.wasSaved },
+    earlier: {
+      path: dev ? undefined : servedClusterPath(process.env),
+      release: releaseRecord(process.env),
+      hasSavedConfig: fallback.wasSaved,
+    },
     openSeals: (logger) => openSeals(config, logger),
   };
 }

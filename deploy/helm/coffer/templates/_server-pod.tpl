@@ -25,6 +25,12 @@
 {{- else if $tls }}
 - { name: COFFER_SAVED_CONFIG_KEY_FILE, value: /vault/tls/tls.key }
 {{- end }}
+{{- with include "coffer.clusterRecord" . }}
+# With external storage, the pods record their cluster there, and a new pod accepts no other.
+- { name: COFFER_CLUSTER_CONFIGMAP, value: {{ . }} }
+- name: COFFER_CLUSTER_ID
+  valueFrom: { configMapKeyRef: { name: {{ . }}, key: id, optional: true } }
+{{- end }}
 # Only the image of 0.5.0 reads these two. Without them, it would not stop a bad rollout.
 - name: COFFER_POD_REVISION
   valueFrom: { fieldRef: { fieldPath: "metadata.labels['controller-revision-hash']" } }
@@ -166,6 +172,9 @@ spec:
     {{- if $server.initialize.recovery.pgpKeys }}
     - name: recovery-pgp-keys
       configMap: { name: {{ $name }}-recovery, optional: true }
+    {{- end }}
+    {{- if include "coffer.isEphemeral" . }}
+    - { name: data, emptyDir: {} }
     {{- end }}
     - { name: home, emptyDir: {} }
     - { name: temporary, emptyDir: {} }

@@ -6,16 +6,49 @@
 {{- mulf (trimSuffix $unit $text) (get $units $unit | default 1) | int64 }}
 {{- end }}
 
+{{/* Whether the pods have no data volume. Not Vault's `enabled`: releases that set it to false have volumes to keep. */}}
+{{- define "coffer.isEphemeral" -}}
+{{- $choice := toString (.Values.server.dataStorage.ephemeral | default false) }}
+{{- if eq $choice "true" }}
+{{- $code := regexReplaceAll `("(?:\\.|[^"\\\n])*")|(?:#|//).*|/\*(?s:.*?)\*/` (.Values.server.ha.raft.config | default "" | lower) "${1}" }}
+{{- $start := `\b(storage|backend)"?[\s:={\[]+"?` }}
+{{- if or (not (regexMatch $start $code)) (regexMatch (print $start `(raft|file)\b`) $code) }}
+{{- fail "server.dataStorage.ephemeral requires external storage in server.ha.raft.config: Raft and file storage would lose their data with the pods" }}
+{{- end -}}
+true
+{{- else if ne $choice "false" }}{{ fail "server.dataStorage.ephemeral must be true or false" }}
+{{- end }}
+{{- end }}
+
+{{/* The volumes that each pod claims, with the names of their values, as JSON. */}}
+{{- define "coffer.claims" -}}
+{{- $server := .Values.server }}
+{{- $claims := dict }}
+{{- if not (include "coffer.isEphemeral" .) }}{{ $_ := set $claims "data" "dataStorage" }}{{ end }}
+{{- if $server.auditStorage.enabled }}{{ $_ := set $claims "audit" "auditStorage" }}{{ end }}
+{{- if $server.snapshotStorage.enabled }}{{ $_ := set $claims "snapshots" "snapshotStorage" }}{{ end }}
+{{- toJson $claims }}
+{{- end }}
+
+{{/*
+The ConfigMap with the cluster's ID, if the storage may be external. The servers create it, so that no upgrade, sync or
+uninstall resets it.
+*/}}
+{{- define "coffer.clusterRecord" -}}
+{{- if .Values.server.ha.raft.config }}{{ include "coffer.name" . }}-cluster{{ end }}
+{{- end }}
+
 {{/* Kubernetes rejects a changed claim template, but only after Helm has applied the other objects. */}}
 {{- define "coffer.requireSameVolumes" -}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "coffer.name" .) }}
+{{- $claims := include "coffer.claims" $ | fromJson }}
 {{- $sizes := dict }}
 {{- range .spec.volumeClaimTemplates }}{{ $_ := set $sizes .metadata.name .spec.resources.requests.storage }}{{ end }}
 {{- range $volume, $key := dict "data" "dataStorage" "audit" "auditStorage" "snapshots" "snapshotStorage" }}
 {{- $storage := get $.Values.server $key }}
 {{- $size := get $sizes $volume }}
-{{- if ne (empty $size) (empty (or (eq $volume "data") $storage.enabled)) }}
-{{- fail (printf "server.%s.enabled cannot change while the StatefulSet exists: follow \"Add a volume\" in docs/kubernetes/storage.md" $key) }}
+{{- if eq (empty $size) (hasKey $claims $volume) }}
+{{- fail (printf "server.%s.%s cannot change while the StatefulSet exists: follow \"Add a volume\" in docs/kubernetes/storage.md" $key (ternary "ephemeral" "enabled" (eq $volume "data"))) }}
 {{- else if and $size (ne (include "coffer.bytes" $size) (include "coffer.bytes" $storage.size)) }}
 {{- fail (printf "server.%s.size cannot change from %s while the StatefulSet exists: follow \"Grow a volume\" in docs/kubernetes/storage.md" $key $size) }}
 {{- end }}

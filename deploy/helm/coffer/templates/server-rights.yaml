@@ -34,6 +34,12 @@ rules:
     resources: [statefulsets/scale]
     resourceNames: [{{ $name }}]
     verbs: [get]
+  {{- with include "coffer.clusterRecord" . }}
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [{{ . }}]
+    verbs: [create, patch]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

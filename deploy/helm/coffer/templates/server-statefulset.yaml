@@ -30,9 +30,10 @@ spec:
   selector:
     matchLabels: {{- include "coffer.selector" (list . "server") | nindent 6 }}
   template: {{- $pod | nindent 4 }}
+  {{- with include "coffer.claims" . | fromJson }}
   volumeClaimTemplates:
-    {{- range $volume, $storage := dict "data" $server.dataStorage "audit" $server.auditStorage "snapshots" $server.snapshotStorage }}
-    {{- if or (eq $volume "data") $storage.enabled }}
+    {{- range $volume, $key := . }}
+    {{- $storage := get $server $key }}
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:
@@ -47,5 +48,5 @@ spec:
         {{- end }}
         resources: { requests: { storage: {{ $storage.size }} } }
     {{- end }}
-    {{- end }}
+  {{- end }}
 {{- end }}

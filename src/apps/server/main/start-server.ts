@@ -32,7 +32,7 @@ import {
 import { sizeReader } from "../registration/stateful-set.ts";
 import { SelfInitializer } from "../self-init/self-initializer.ts";
 import { ServedCluster, type ServedClusterOptions } from "../self-init/served-cluster.ts";
-import { systemClock } from "../system-clock.ts";
+import { pause, systemClock } from "../system-clock.ts";
 import { failureOf } from "../threads/thread-failure.ts";
 import { hsmCaller } from "../token-modules.ts";
 import { limitClientChains } from "./client-chains.ts";
@@ -57,7 +57,7 @@ export interface StartOptions extends Omit<RequestThreadInput, "identity" | "sta
   /** Opens the configured seals that unseal automatically. @throws when one cannot be opened */
   readonly openSeals: (logger: Logger) => Promise<OpenedSeals>;
   /** What earlier processes have left outside the storage. */
-  readonly earlier: Pick<ServedClusterOptions, "path" | "hasSavedConfig">;
+  readonly earlier: Pick<ServedClusterOptions, "path" | "release" | "hasSavedConfig">;
   /** A thread failed: reports the reason, stops the others with `abandon`, and exits the process. */
   readonly fail: (reason: string, abandon: () => Promise<void>) => void;
   readonly logger: Logger;
@@ -248,10 +248,13 @@ function readServedCluster(
     logger.warn("without COFFER_SERVED_CLUSTER, this node initializes a new cluster in any empty storage");
   return new ServedCluster({
     path,
+    // Raft nodes ask each other, and the record would outlive the volumes that hold their cluster.
+    release: isShared ? earlier.release : undefined,
     hasSavedConfig: earlier.hasSavedConfig,
     isShared,
     hasState: () => store.get(SEAL_CONFIG_KEY) !== undefined,
     createdId: () => identity.record.cluster?.clusterId,
+    pause,
     logger,
   });
 }

@@ -2,12 +2,16 @@
 // look like a first start (docs/decisions/self-initialization.md).
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
+import type { ReleaseRecord } from "./release-record.ts";
 
 export interface ServedClusterOptions {
   /** `undefined`: the node has no place for the record. */
   readonly path: string | undefined;
+  /** Stands in for a missing record, as on a new pod or one without a volume. */
+  readonly release: ReleaseRecord | undefined;
   /** Stands in for the record, which releases before 0.7.0 did not write. */
   readonly hasSavedConfig: boolean;
   /** A data directory with a cluster is its own record, so only external storage can be foreign. */
@@ -15,12 +19,15 @@ export interface ServedClusterOptions {
   readonly hasState: () => boolean;
   /** The cluster that an operator has initialized through this process, if any. */
   readonly createdId: () => string | undefined;
+  readonly pause: Pause;
   readonly logger: Logger;
 }
 
 /** `undefined`: the node has served no cluster. */
 type Earlier = { readonly id: string } | "unnamed" | undefined;
 
+const FIRST_RETRY_MS = 1000;
+const LAST_RETRY_MS = 60_000;
 const CLUSTER_ID = /^[\w-]{1,64}$/;
 const EMPTY = "this node has served a cluster, but its storage is empty";
 const REMEDY =
@@ -73,22 +80,45 @@ export class ServedCluster {
     if (mismatch === undefined) return;
     this.#options.logger.error(`${mismatch}, so it is not ready: ${REMEDY}`, {
       record: this.#options.path,
+      release_record: this.#options.release?.name,
       served: typeof this.#earlier === "object" ? this.#earlier.id : undefined,
       found: this.#foundId,
     });
   }
 
-  /** Call when the node serves. A record that cannot be written must not stop it. */
-  noteServing(): void {
-    const [{ path, logger }, id] = [this.#options, this.#foundId];
-    if (path === undefined || id === undefined || this.#is(id)) return;
+  /** Call when the node serves. A record that cannot be written must not stop it, so this never rejects. */
+  async noteServing(closing: AbortSignal): Promise<void> {
+    const [{ path, release }, id] = [this.#options, this.#foundId];
+    if (id === undefined || (path === undefined && !release)) return;
     this.#earlier = { id };
+    if (path !== undefined) this.#writeFile(path, id);
+    if (release && release.id !== id) await this.#writeRelease(release, id, closing);
+  }
+
+  #writeFile(path: string, id: string): void {
+    const { logger } = this.#options;
     try {
+      if (existsSync(path) && readFileSync(path, "utf8").trim() === id) return;
       rmSync(`${path}.new`, { force: true });
       writeFileSync(`${path}.new`, `${id}\n`, { flag: "wx", mode: 0o600, flush: true });
       renameSync(`${path}.new`, path);
     } catch (error) {
       logger.warn("cannot record which cluster this node serves", { reason: (error as Error).message });
+    }
+  }
+
+  async #writeRelease(release: ReleaseRecord, id: string, closing: AbortSignal): Promise<void> {
+    const { pause, logger } = this.#options;
+    for (let retryMs = FIRST_RETRY_MS; !closing.aborted; retryMs = Math.min(2 * retryMs, LAST_RETRY_MS)) {
+      try {
+        return await release.write(id);
+      } catch (error) {
+        logger.warn("cannot record the cluster for new pods, which would accept wrong storage; retrying", {
+          record: release.name,
+          reason: (error as Error).message,
+        });
+      }
+      await pause(retryMs, closing);
     }
   }
 
@@ -106,7 +136,12 @@ export class ServedCluster {
   }
 }
 
-function readEarlier({ path, hasSavedConfig, logger }: ServedClusterOptions): Earlier {
+function readEarlier(options: ServedClusterOptions): Earlier {
+  const [own, id] = [readOwn(options), options.release?.id];
+  return typeof own === "object" || id === undefined ? own : { id };
+}
+
+function readOwn({ path, hasSavedConfig, logger }: ServedClusterOptions): Earlier {
   if (path === undefined) return undefined;
   if (existsSync(path)) {
     try {

@@ -8,6 +8,8 @@ import { ChartRelease, run } from "./chart-release.ts";
 const VALUES = [
   "server.seal.static=true,server.initialize.enabled=true,server.auditStorage.enabled=true",
   "server.resources.requests.cpu=100m,injector.replicas=0,image.tag=released",
+  // Vault's value, which must not remove the volumes.
+  "server.dataStorage.enabled=false",
 ].join();
 
 /** @param source of the previous version */

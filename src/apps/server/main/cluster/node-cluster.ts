@@ -80,7 +80,8 @@ export class NodeCluster {
     this.store.current.onDamage = (reason) =>
       void this.#consensus.call("stateDamaged", { reason }).catch(() => {});
     void scrubTables(() => this.store.current, this.#closing.signal);
-    void serves(status, this.#closing.signal).then((isServing) => isServing && served.noteServing());
+    const { signal } = this.#closing;
+    void serves(status, signal).then((isServing) => (isServing ? served.noteServing(signal) : undefined));
     this.membership = new OwnMembership({
       ...options,
       dataDirectory: settings.dataDirectory,
