@@ -1,8 +1,10 @@
 // The stages of `npm run nightly`. The release profile has every kind, with fewer seeds, rounds or minutes.
 import { spawnSync } from "node:child_process";
+import { TERRAFORM } from "#test/article/eks-guide.ts";
 import { MYSQLD } from "#test/databases/mysql.ts";
 import { missingExternalData } from "#test/external-data.ts";
 import { missingForCluster } from "#test/kubernetes/node/whole-cluster.ts";
+import { MINIO } from "#test/object-stores/minio.ts";
 import type { Stage } from "./stages.ts";
 
 export type Profile = "long" | "release";
@@ -30,7 +32,11 @@ export function stagesOf(profile: Profile): Stage[] {
     stage("released-tests", "npm test -- --released", noData),
     stage("kubernetes", `npm test -- --kubernetes${forRelease(`--stages=${CHART_STAGES}`)}`, noCluster),
     stage("kubernetes-overview", "npm test -- --kubernetes --overview", noCluster),
-    stage("kubernetes-article", "npm test -- --kubernetes --article", noCluster ?? missing(MYSQLD)),
+    stage(
+      "kubernetes-article",
+      "npm test -- --kubernetes --article",
+      noCluster ?? missing(MYSQLD, TERRAFORM, MINIO),
+    ),
     stage("kubernetes-starts", `npm test -- --kubernetes --starts=${size(10, 1)}`, noCluster),
     // Rollouts spend much of their time waiting.
     ...beside("kubernetes", [

@@ -1,13 +1,4 @@
-# The cluster of docs/kubernetes/eks.md. Change the image, the role, the database's address, the region and the key. You need:
-#
-# - An IAM role that trusts the service account vault/vault (IRSA). It needs kms:Encrypt and kms:Decrypt on the key,
-#   and the permissions for static roles in docs/secrets/aws.md on the application's IAM user, `orders`.
-# - That IAM user. Rotations delete the access keys that it already has.
-# - A MySQL account with CREATE, SELECT, INSERT, UPDATE and DELETE on vault.*.
-# - The files mysql-ca.pem, mysql-password and pipeline-password. The passwords must not end with a line break.
-#   For RDS, use the region's certificate bundle, and the endpoint's own name as the address.
-# - A default storage class, such as one of the EBS CSI driver.
-# - Security groups that let the control plane reach port 8080 of the injector's pods. Otherwise, pods start without an agent.
+# The cluster of docs/kubernetes/eks.md. Change the image, the role, the database's address, the region and the key.
 image:
   repository: coffer # such as 123456789012.dkr.ecr.eu-central-1.amazonaws.com/coffer
 server:
@@ -56,8 +47,8 @@ server:
         service_registration "kubernetes" {}
   # The chart does not look for a seal in that configuration, and would choose OnDelete.
   updateStrategyType: RollingUpdate
-  # The data is in MySQL. This volume keeps the last configuration that worked, and the cluster's ID.
-  dataStorage: { size: 1Gi }
+  # The data is in MySQL. This volume keeps the last configuration that worked. On Fargate, set `ephemeral: true`.
+  dataStorage: { ephemeral: false, size: 1Gi }
   extraSecretEnvironmentVars:
     - { envName: VAULT_MYSQL_PASSWORD, secretName: vault-setup, secretKey: mysql-password }
     - { envName: PIPELINE_PASSWORD, secretName: vault-setup, secretKey: pipeline-password }
@@ -72,19 +63,35 @@ server:
       - path: sys/policies/acl/pipeline
         data:
           policy: |
-            path "auth/token/create"    { capabilities = ["create", "read", "update", "delete", "list"] }
-            path "sys/policies/acl/*"   { capabilities = ["create", "read", "update", "delete", "list"] }
-            path "sys/mounts"           { capabilities = ["read"] }
-            path "sys/mounts/*"         { capabilities = ["create", "read", "update", "delete"] }
-            path "sys/auth"             { capabilities = ["read"] }
-            path "sys/auth/kubernetes*" { capabilities = ["create", "read", "update", "delete", "sudo"] }
-            path "auth/kubernetes/*"    { capabilities = ["create", "read", "update", "delete", "list"] }
-            path "aws/static-roles/*"   { capabilities = ["create", "read", "update", "delete", "list"] }
-            path "shop/data/*"          { capabilities = ["create", "update"] }
+            path "auth/token/create"      { capabilities = ["update"] }
+            path "sys/mounts/shop"        { capabilities = ["read", "update"] }
+            path "sys/mounts/shop/tune"   { capabilities = ["read", "update"] }
+            path "sys/mounts/aws"         { capabilities = ["read", "update"] }
+            path "sys/mounts/aws/tune"    { capabilities = ["read", "update"] }
+            path "aws/static-roles/*"     { capabilities = ["create", "read", "update"] }
+            path "sys/policies/acl/*"     { capabilities = ["create", "read", "update", "delete"] }
+            path "auth/kubernetes/config" { capabilities = ["read", "update"] }
+            path "auth/kubernetes/role/*" { capabilities = ["create", "read", "update", "delete"] }
+            # Terraform reads back the secrets that it writes.
+            path "shop/data/*"            { capabilities = ["create", "read", "update", "delete"] }
+            path "shop/metadata/*"        { capabilities = ["read"] }
+            # These stop mistakes, not attacks: the account can still give any policy to a role.
+            path "sys/policies/acl/pipeline"        { capabilities = ["deny"] }
+            path "sys/policies/acl/pipeline-delete" { capabilities = ["deny"] }
+            path "sys/policies/acl/admin"           { capabilities = ["deny"] }
+            path "sys/policies/acl/coffer-admin"    { capabilities = ["deny"] }
+            path "auth/kubernetes/role/admin"       { capabilities = ["deny"] }
+      # Deletions that cannot be undone. The guide's token omits this policy.
+      - path: sys/policies/acl/pipeline-delete
+        data:
+          policy: |
+            path "sys/mounts/shop"    { capabilities = ["delete"] }
+            path "sys/mounts/aws"     { capabilities = ["delete"] }
+            path "aws/static-roles/*" { capabilities = ["delete"] }
       - path: sys/auth/userpass
         data: { type: userpass }
       - path: auth/userpass/users/pipeline
         data:
           password: { eval_source: env, eval_type: string, env_var: PIPELINE_PASSWORD, require_present: true }
-          token_policies: [pipeline]
+          token_policies: [pipeline, pipeline-delete]
           token_ttl: 1h

@@ -1,27 +1,30 @@
 // Follows docs/kubernetes/eks.md, and then breaks each thing that the setup depends on.
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { HttpClient } from "#test/http-client/http-client.ts";
-import { ChartRelease, eventually, ROOT, run } from "#test/kubernetes/node/chart-release.ts";
-import { blocksOf } from "#test/kubernetes/node/chart-tutorial.ts";
+import { eventually, run } from "#test/kubernetes/node/chart-release.ts";
 import { restartKubelet } from "#test/kubernetes/node/kubelet-restart.ts";
 import { until } from "#test/until.ts";
-import { MockAws } from "./mock-aws.ts";
-import { MYSQL_PASSWORD, type MysqlPair } from "./mysql-pair.ts";
-import { AUDIENCE, TOKEN_FILE } from "./pod-identity.ts";
+import { EksGuide } from "./eks-guide.ts";
+import { checkPipeline, configureWithCli, destroyModule } from "./eks-pipeline.ts";
 import {
-  type Application,
-  ROTATION_SECONDS,
-  WatchedApplication,
-  WRITE_TIMEOUT_MS,
-} from "./watched-application.ts";
+  allReady,
+  changeAddress,
+  changePassword,
+  nameWrongTable,
+  nameWrongTableWithoutVolumes,
+  PODS,
+  release,
+  removeVolumes,
+  restoreIntoEmptyDatabase,
+} from "./eks-storage.ts";
+import { MockAws } from "./mock-aws.ts";
+import type { MysqlPair } from "./mysql-pair.ts";
+import { AUDIENCE, TOKEN_FILE } from "./pod-identity.ts";
+import { SnapshotBucket } from "./snapshot-bucket.ts";
+import { type Application, WatchedApplication, WRITE_TIMEOUT_MS } from "./watched-application.ts";
 
-const PODS = ["vault-0", "vault-1", "vault-2"];
-const PIPELINE_PASSWORD = "password-of-the-pipeline";
-/** The only changes to the guide's commands, so that the key and the agent's token expire during the run. */
-const SHORTER = { "rotation_period=30d": `rotation_period=${ROTATION_SECONDS}s`, "-period=1h": "-period=1m" };
 /** MySQL begins to fail this long before a rotation, which then falls into the outage. */
 const FAILOVER_LEAD_MS = 10_000;
 
@@ -33,17 +36,28 @@ export interface EksOptions {
   say(line: string): void;
 }
 
-const release = new ChartRelease("vault");
+interface Setup extends EksOptions {
+  readonly guide: EksGuide;
+  readonly aws: MockAws;
+}
 
 export async function runOnEks(options: EksOptions): Promise<void> {
-  await using aws = await MockAws.start();
+  await using bucket = await SnapshotBucket.start();
+  await using aws = await MockAws.start(bucket);
+  const setup = {
+    ...options,
+    aws,
+    guide: new EksGuide(options.directory, options.checkout, bucket.cliSetup),
+  };
   try {
-    await followGuide(options, aws);
-    await breakThings(options, aws);
-    await changeCluster(options);
+    await followGuide(setup);
+    await loseDatabase(setup, await breakThings(setup));
+    await startOver(setup);
   } catch (error) {
     options.say(await run(DIAGNOSIS));
     throw error;
+  } finally {
+    await setup.guide.type("kill $FORWARD || true");
   }
 }
 
@@ -52,38 +66,27 @@ kubectl get pods -A
 for pod in ${PODS.join(" ")}; do echo "=== $pod"; kubectl -n vault logs $pod | grep -v '^{' | tail -40; done
 echo "=== agent"; kubectl -n default logs deploy/orders --all-containers | grep -v 'wrote: .*secrets.yaml' | tail -40`;
 
-async function followGuide({ directory, checkout, mysql, say }: EksOptions, aws: MockAws): Promise<void> {
-  mkdirSync(join(directory, "deploy/helm"), { recursive: true });
-  symlinkSync(join(checkout, "deploy/helm/coffer"), join(directory, "deploy/helm/coffer"));
-  symlinkSync(join(ROOT, "deploy/helm/eks"), join(directory, "deploy/helm/eks"));
-  writeFileSync(join(directory, "mysql-ca.pem"), mysql.caPem);
-  writeFileSync(join(directory, "mysql-password"), MYSQL_PASSWORD);
-  writeFileSync(join(directory, "pipeline-password"), PIPELINE_PASSWORD);
-  const [prepare, install, configure, start, ...others] = blocksOf("eks.md");
-  assert.ok(prepare && install && configure && start && others.length === 0, "the guide has other blocks");
-
-  await prepare.run(directory);
+async function followGuide({ guide, aws, mysql, say }: Setup): Promise<void> {
+  guide.write("mysql-ca.pem", mysql.caPem);
+  await guide.follow("prepare");
+  await mysql.execute([...guide.statements(/CREATE USER|GRANT/), "ALTER USER coffer REQUIRE SSL"]);
   await run("kubectl label namespace vault pod-security.kubernetes.io/enforce=restricted");
   await aws.admitPods();
-  await install.run(directory);
+  await guide.follow("install");
+  await guide.follow("connect");
   say("the cluster is installed");
-  writeFileSync(join(directory, "ca.crt"), await release.tlsFile("ca"));
-  const terminal = `unset NODE_TLS_REJECT_UNAUTHORIZED
-export PATH='${join(checkout, "bin")}${delimiter}'"$PATH" HOME='${directory}'
-export VAULT_ADDR=${await serviceAddress("vault-active")} VAULT_CACERT=ca.crt VAULT_TLS_SERVER_NAME=vault-internal\n`;
-  await configure.run(directory, (script) =>
-    Object.entries(SHORTER).reduce((text, [shown, here]) => {
-      assert.ok(text.includes(shown), `the guide has no ${shown}`);
-      return text.replace(shown, here);
-    }, terminal + script),
-  );
-  say("the pipeline has configured it");
-  await start.run(directory);
+  await guide.follow("configure");
+  say("Terraform has configured it");
+  await guide.follow("start");
   say("the application has its files");
+  await guide.follow("back up");
+  say("the cluster has a snapshot, and is healthy");
+  await checkPipeline(guide);
+  say("Terraform plans no change, and no typo has deleted the key");
 }
 
-async function breakThings({ directory, mysql, say }: EksOptions, aws: MockAws): Promise<void> {
-  using pipeline = await logInAsPipeline();
+async function breakThings({ guide, aws, mysql, say }: Setup): Promise<WatchedApplication> {
+  using pipeline = await logInAsPipeline(guide);
   const [first = ""] = await applicationPods();
   const read = await filesOf(first);
   using application = new WatchedApplication({
@@ -123,62 +126,62 @@ async function breakThings({ directory, mysql, say }: EksOptions, aws: MockAws):
     const second = (await applicationPods()).find((pod) => pod !== first) ?? "";
     await application.requireSame(await filesOf(second));
   });
-  await application.survives("upgrade with a wrong table, and roll back", () => nameWrongTable(directory));
-  await application.finish();
-  assert.equal(await containers(), before, "the application or its agent restarted");
   const restarts = await release.kubectl(`get pods ${PODS.join(" ")} -o jsonpath='{..restartCount}'`);
   assert.equal(restarts, "0 0 0", "a server exited");
+  await application.survives("change the database's address", () => changeAddress(guide));
+  await application.survives("change the database's password", () => changePassword(guide, mysql));
+  await application.survives("upgrade with a wrong table, and roll back", () => nameWrongTable(guide));
+  await application.survives("remove the pods' volumes", () => removeVolumes(guide));
+  await application.finish();
+  assert.equal(await containers(), before, "the application or its agent restarted");
+  return application;
 }
 
-/** @returns the chart and the guide's values with another table, for `helm` in `directory` */
-function withOtherTable(directory: string): string {
-  const values = readFileSync(join(ROOT, "deploy/helm/eks/values.yaml"), "utf8");
-  const changed = values.replace(/^( *)database +=.*$/m, '$&\n$1table = "valut"');
-  assert.notEqual(changed, values);
-  writeFileSync(join(directory, "other-table.yaml"), changed);
-  return "vault deploy/helm/coffer -n vault -f other-table.yaml";
+async function loseDatabase({ guide, mysql, say }: Setup, application: WatchedApplication): Promise<void> {
+  await guide.type("connect");
+  const newest = () =>
+    guide.type("vault read -field=last_snapshot_url sys/storage/raft/snapshot-auto/status/s3");
+  const first = await newest();
+  await guide.follow("back up");
+  await eventually("another snapshot", async () => (await newest()) !== first);
+  await restoreIntoEmptyDatabase(guide, mysql);
+  await application.requireSame(await filesOfNewPod());
+  await untilHealthy(guide);
+  say("the snapshot is restored into an empty database, on pods without volumes");
+  await nameWrongTableWithoutVolumes(guide);
+  await application.requireSame(await filesOfNewPod());
+  say("those pods have created no cluster in a wrong table");
 }
 
-async function nameWrongTable(directory: string): Promise<void> {
-  const others = await release.containers("vault-0 vault-1");
-  const upgrade = run(`helm upgrade ${withOtherTable(directory)} --wait --timeout=60s`, directory);
-  await assert.rejects(upgrade, /UPGRADE FAILED/);
-  const hasRefused = async () => (await release.kubectl("logs vault-2")).includes("but its storage is empty");
-  await eventually("vault-2 to name the cause", hasRefused);
-  assert.match(await release.kubectl("exec vault-2 -- vault operator health || true"), /wrong-storage/);
-  assert.deepEqual(await release.readyPods(), ["vault-0", "vault-1"]);
-  await release.helm("rollback vault --wait");
-  await release.restored();
-  assert.equal(await release.containers("vault-0 vault-1"), others, "the rollout went on");
+async function startOver({ guide, aws, say }: Setup): Promise<void> {
+  await guide.type("connect");
+  await destroyModule(guide);
+  await eventually("the keys to be deleted", async () => aws.keyCount === 0);
+  say("Terraform has destroyed its resources");
+  await configureWithCli(guide);
+  assert.match(await (await filesOfNewPod())("secrets.yaml"), /by-cli/);
+  say("the CLI has configured them again");
 }
 
-/** The steps of "Change to another cluster" in docs/operate/storage-backends.md. */
-async function changeCluster({ directory, say }: EksOptions): Promise<void> {
-  await release.helm("uninstall vault --wait");
-  await release.kubectl(`delete pvc ${PODS.map((pod) => `data-${pod}`).join(" ")}`);
-  await run(`helm install ${withOtherTable(directory)} --wait`, directory);
-  await allReady();
-  say("with new volumes, the pods have created another cluster");
+function untilHealthy(guide: EksGuide): Promise<string> {
+  return eventually("a healthy cluster", () => guide.type("vault operator health"));
 }
 
-async function serviceAddress(name: string): Promise<string> {
-  return `https://${await release.kubectl(`get service ${name} -o jsonpath={.spec.clusterIP}`)}:8200`;
-}
-
-/** Also checks the parts of its policy that the guide does not use. */
-async function logInAsPipeline(): Promise<HttpClient> {
-  using client = new HttpClient({ address: await serviceAddress("vault"), timeoutMs: WRITE_TIMEOUT_MS });
+async function logInAsPipeline(guide: EksGuide): Promise<HttpClient> {
+  const address = `https://${await release.kubectl("get service vault -o jsonpath={.spec.clusterIP}")}:8200`;
+  using client = new HttpClient({ address, timeoutMs: WRITE_TIMEOUT_MS });
   using patient = client.with({ timeoutMs: 30_000 });
-  const login = await patient.put("/v1/auth/userpass/login/pipeline", { password: PIPELINE_PASSWORD });
-  const token = login.expect(200).json.auth.client_token;
-  using pipeline = patient.with({ token });
-  const config = { kubernetes_host: "https://kubernetes.default.svc" };
-  (await pipeline.put("/v1/auth/kubernetes/config", config)).expect(204);
-  for (const path of ["sys/mounts", "sys/auth", "sys/auth/kubernetes/tune"])
-    (await pipeline.get(`/v1/${path}`)).expect(200);
-  for (const path of ["sys/audit", "shop/data/orders/db", "aws/static-creds/orders"])
-    (await pipeline.get(`/v1/${path}`)).expect(403);
-  return client.with({ token });
+  const password = guide.read("pipeline-password");
+  const login = await patient.put("/v1/auth/userpass/login/pipeline", { password });
+  return client.with({ token: login.expect(200).json.auth.client_token });
+}
+
+async function filesOfNewPod(): Promise<Application["read"]> {
+  await run(`kubectl -n default scale deploy/orders --replicas=1
+kubectl -n default delete pods -l app=orders --grace-period=1
+kubectl -n default rollout status deploy/orders --timeout=120s`);
+  const [pod = ""] = await applicationPods();
+  return filesOf(pod);
 }
 
 async function applicationPods(): Promise<string[]> {
@@ -195,10 +198,6 @@ async function filesOf(pod: string): Promise<Application["read"]> {
     using client = new HttpClient({ address: `http://${address}:8080` });
     return (await client.get(`/${file}`)).expect(200).text;
   };
-}
-
-function allReady(): Promise<unknown> {
-  return eventually("three ready pods", async () => (await release.readyPods()).length === PODS.length);
 }
 
 function untilFailoverMs(pipeline: HttpClient): Promise<number> {

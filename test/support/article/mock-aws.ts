@@ -1,9 +1,9 @@
-// KMS, STS and IAM under their real names, for pods. The only way in is a pod's identity token, and every
-// signature is verified. Other regions have no DNS record, as in a private cluster.
+// KMS, STS, IAM and S3 under their real names, for pods. The only way in is a pod's identity token, every signature
+// is verified, and the role has the guide's policy. Other regions have no DNS record, as in a private cluster.
 import { once } from "node:events";
-import type { IncomingMessage } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
-import { text } from "node:stream/consumers";
+import { buffer, text } from "node:stream/consumers";
 import { errors } from "jose";
 import { signedRequest } from "#integrations/clouds/aws/aws-request.ts";
 import { utf8 } from "#lib/base/bytes.ts";
@@ -19,16 +19,19 @@ import type { FakeRequest } from "#test/fakes/fake-vault.ts";
 import { HttpClient } from "#test/http-client/http-client.ts";
 import { addAddress, publish } from "./outside-names.ts";
 import { admitPod, REGION, ROLE_ARN, RoleTrust, registerWebhook } from "./pod-identity.ts";
+import { roleMay } from "./role-policy.ts";
+import { BUCKET, bucketPermission, type SnapshotBucket } from "./snapshot-bucket.ts";
 import { type AccessKey, USER } from "./watched-application.ts";
 
 const ADDRESS = "10.86.1.1";
 const [KMS, STS] = [`kms.${REGION}.amazonaws.com`, `sts.${REGION}.amazonaws.com`];
-const HOSTS = [KMS, STS, "iam.amazonaws.com"];
+const S3 = `${BUCKET}.s3.${REGION}.amazonaws.com`;
+const HOSTS = [KMS, STS, S3, "iam.amazonaws.com"];
 /** IAM is eventually consistent. */
 const PROPAGATION_MS = 2000;
 const SESSION_MS = 3_600_000;
-/** What docs/secrets/aws.md lists for static roles. */
-const ALLOWED = /^(GetUser|(Create|Update|Delete)AccessKey|ListAccessKeys)$/;
+/** What the guide's policy calls the only key. */
+const KEY_ARN = `arn:aws:kms:${REGION}:123456789012:key/KEY_ID`;
 
 type Response = readonly [status: number, body: string];
 
@@ -45,13 +48,19 @@ export class MockAws implements AsyncDisposable {
   /** The pod of each session, by its key ID. */
   readonly #sessions = new Map<string, string>();
 
-  private constructor(trust: RoleTrust, kms: FakeAws, { certificatePem, keyPem }: NewCertificate) {
+  private constructor(
+    trust: RoleTrust,
+    kms: FakeAws,
+    bucket: SnapshotBucket,
+    { certificatePem, keyPem }: NewCertificate,
+  ) {
     this.trust = trust;
     this.#kms = kms;
     this.#caPem = certificatePem;
     kms.accounts.clear();
     this.#server = createServer({ cert: certificatePem, key: keyPem }, async (incoming, outgoing) => {
       if (this.isKmsDown && incoming.headers.host === KMS) return void incoming.socket.destroy();
+      if (incoming.headers.host === S3) return this.#forwardToBucket(bucket, incoming, outgoing);
       const [status, body] = await this.#respond(incoming).catch(errorResponse);
       outgoing.writeHead(status, { "Content-Type": body.startsWith("{") ? "application/json" : "text/xml" });
       outgoing.end(body);
@@ -59,13 +68,18 @@ export class MockAws implements AsyncDisposable {
     this.#server.keepAliveTimeout = 300_000;
   }
 
-  static async start(): Promise<MockAws> {
+  static async start(bucket: SnapshotBucket): Promise<MockAws> {
     const certificate = await makeSelfSignedCertificate({ names: HOSTS, addresses: [ADDRESS] });
-    const aws = new MockAws(await RoleTrust.ofCluster(), await FakeAws.start(REGION), certificate);
+    const aws = new MockAws(await RoleTrust.ofCluster(), await FakeAws.start(REGION), bucket, certificate);
     await addAddress(ADDRESS);
     await once(aws.#server.listen(443, ADDRESS), "listening");
     await publish(HOSTS, ADDRESS);
     return aws;
+  }
+
+  /** Of the application's user. */
+  get keyCount(): number {
+    return keysOf(this.#things, USER).length;
   }
 
   admitPods(): Promise<void> {
@@ -123,12 +137,32 @@ export class MockAws implements AsyncDisposable {
     if (action === "AssumeRoleWithWebIdentity") return [200, await this.#grant(given)];
     if (signatureFault(request, this.#accounts(), Date.now())) throw IAM.unknownKey;
     const isRole = this.#sessions.has(keyId);
-    if (action !== "GetCallerIdentity" && !(isRole && ALLOWED.test(action) && given.get("UserName") === USER))
+    const caller = isRole ? "coffer" : USER;
+    if (!IAM.permissionsOf({ action, given, caller }).every((needed) => isRole && roleMay(needed)))
       throw new CloudError(403, IAM.denied);
-    return [200, this.#perform(action, given, isRole ? "coffer" : USER)];
+    return [200, this.#perform(action, given, caller)];
+  }
+
+  async #forwardToBucket(
+    bucket: SnapshotBucket,
+    incoming: IncomingMessage,
+    outgoing: ServerResponse,
+  ): Promise<void> {
+    const { method = "", url = "", headers } = incoming;
+    const content = await buffer(incoming);
+    const digest = String(headers["x-amz-content-sha256"]);
+    const fault = signatureFault({ method, url, headers, body: "" }, this.#kms.accounts, Date.now(), digest);
+    if (fault || !roleMay(bucketPermission(method, url)))
+      return void outgoing.writeHead(403).end(`<Error><Code>${fault ?? IAM.denied}</Code></Error>`);
+    const response = await bucket.send(method as "GET" | "PUT" | "DELETE", url, content);
+    outgoing
+      .writeHead(response.status, { ETag: response.headers.get("etag") ?? "" })
+      .end(await response.bytes());
   }
 
   async #forwardToKms({ method, url, headers, body }: FakeRequest, keyId: string): Promise<Response> {
+    const action = `kms:${String(headers["x-amz-target"]).split(".")[1]}`;
+    if (!roleMay({ action, resource: KEY_ARN })) return [400, '{"__type":"AccessDeniedException"}'];
     using kms = new HttpClient({ address: this.#kms.address });
     const response = await kms.send({ method, path: url, body, headers: headers as Record<string, string> });
     const pod = this.#sessions.get(keyId);

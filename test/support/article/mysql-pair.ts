@@ -3,15 +3,21 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { issue, TestAuthority } from "#test/certificates/test-authority.ts";
 import { Mysql } from "#test/databases/mysql.ts";
 import { ROOT } from "#test/databases/mysql-family.ts";
-import { until } from "#test/until.ts";
 import { addAddress, publish } from "./outside-names.ts";
 
-export const MYSQL_PASSWORD = "password-of-coffer";
-const HOST = "db.example.com";
-const OPTIONS = ["--gtid-mode=ON", "--enforce-gtid-consistency=ON"];
+export const HOST = "db.example.com";
+/** Another name of the same database. */
+export const OTHER_HOST = "moved.example.com";
+const DAY_MS = 86_400_000;
+const OPTIONS = [
+  "--gtid-mode=ON",
+  "--enforce-gtid-consistency=ON",
+  "--innodb-flush-log-at-trx-commit=1",
+  "--sync-binlog=1",
+];
 /** The replica misses the writes of this time. */
 const LAG_MS = 4000;
 /** Longer than the deadline of Coffer's statements. */
@@ -66,33 +72,69 @@ class MysqlHost implements AsyncDisposable {
   }
 }
 
+/** As with RDS, the server sends an intermediate certificate, and the bundle has several roots. */
+async function certificateChain(): Promise<
+  Record<"certificatePem" | "keyPem" | "issuersPem" | "bundlePem", string>
+> {
+  const lifetime = { notBefore: new Date(Date.now() - DAY_MS), notAfter: new Date(Date.now() + DAY_MS) };
+  const authority = async (subject: string, issuer?: TestAuthority): Promise<TestAuthority> => {
+    const wanted = { subject, isCa: true, ...lifetime };
+    return new TestAuthority(subject, await (issuer?.issue(wanted) ?? issue(wanted)));
+  };
+  const [unused, root] = [await authority("CN=unused root"), await authority("CN=root")];
+  const intermediate = await authority("CN=intermediate", root);
+  const names = [HOST, OTHER_HOST].map((value) => ({ type: "dns" as const, value }));
+  const { pem, keyPem } = await intermediate.issue({ subject: `CN=${HOST}`, names, ...lifetime });
+  return {
+    certificatePem: pem,
+    issuersPem: `${intermediate.own.pem}\n${root.own.pem}\n`,
+    keyPem,
+    bundlePem: `${unused.own.pem}\n${root.own.pem}\n`,
+  };
+}
+
 export class MysqlPair implements AsyncDisposable {
   readonly caPem: string;
   readonly #source: MysqlHost;
   readonly #replica: MysqlHost;
+  #writer: Mysql;
 
   private constructor(source: MysqlHost, replica: MysqlHost, caPem: string) {
     this.#source = source;
     this.#replica = replica;
+    this.#writer = source.mysql;
     this.caPem = caPem;
   }
 
   static async start(): Promise<MysqlPair> {
     const [source, replica] = await Promise.all([MysqlHost.start(1), MysqlHost.start(2)]);
-    const certificate = await makeSelfSignedCertificate({ names: [HOST], addresses: [] });
-    for (const { mysql } of [source, replica]) await mysql.certify(certificate);
+    const certificate = await certificateChain();
+    for (const { mysql } of [source, replica]) {
+      await mysql.setIssuers(certificate.issuersPem);
+      await mysql.certify(certificate);
+    }
     await replica.mysql.query(
       `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${source.mysql.port}, SOURCE_SSL = 1,
         SOURCE_USER = '${ROOT.username}', SOURCE_PASSWORD = '${ROOT.password}', SOURCE_AUTO_POSITION = 1`,
     );
     await replica.mysql.query("START REPLICA");
     await replica.mysql.query("SET GLOBAL read_only = ON");
-    // The privileges that the guide lists.
-    await source.mysql.query(`CREATE USER coffer IDENTIFIED BY '${MYSQL_PASSWORD}' REQUIRE SSL`);
-    await source.mysql.query("GRANT CREATE, SELECT, INSERT, UPDATE, DELETE ON vault.* TO coffer");
-    await until("replication", async () => (await replica.mysql.users()).includes("coffer"));
     await publish([HOST], source.address);
-    return new MysqlPair(source, replica, certificate.certificatePem);
+    return new MysqlPair(source, replica, certificate.bundlePem);
+  }
+
+  /** As the master user, on the server that accepts writes. */
+  async execute(statements: readonly string[]): Promise<void> {
+    for (const statement of statements) await this.#writer.query(statement);
+  }
+
+  async disconnect(user: string): Promise<void> {
+    const sessions = await this.#writer.query(
+      `SELECT id FROM performance_schema.processlist WHERE user = '${user}'`,
+    );
+    assert.ok(sessions.length > 0, `${user} has no connection`);
+    // A session may have ended in the meantime.
+    for (const { id } of sessions) await this.#writer.query(`KILL ${id}`).catch(() => {});
   }
 
   /** Loses the source, and promotes the replica without the last writes. */
@@ -114,7 +156,8 @@ export class MysqlPair implements AsyncDisposable {
     await delay(SILENCE_MS);
     await replica.query("RESET REPLICA ALL");
     await replica.query("SET GLOBAL read_only = OFF");
-    await publish([HOST], address);
+    this.#writer = replica;
+    await publish([HOST, OTHER_HOST], address);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

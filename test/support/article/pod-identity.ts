@@ -3,6 +3,7 @@
 import { createLocalJWKSet, decodeJwt, jwtVerify } from "jose";
 import { run } from "#test/kubernetes/node/chart-release.ts";
 import { apply } from "./outside-names.ts";
+import { trustedClaim } from "./role-policy.ts";
 
 export const REGION = "eu-central-1";
 export const ROLE_ARN = "arn:aws:iam::123456789012:role/coffer";
@@ -35,8 +36,8 @@ export class RoleTrust {
   async verify(token: string): Promise<string> {
     const { payload } = await jwtVerify<PodClaims>(token, this.#keys, {
       issuer: this.#issuer,
-      audience: AUDIENCE,
-      subject: `system:serviceaccount:${NAMESPACE}:vault`,
+      audience: trustedClaim("aud"),
+      subject: trustedClaim("sub"),
       requiredClaims: ["exp"],
       currentDate: new Date(Math.max(Date.now(), this.#earliestMs)),
     });

@@ -13,11 +13,15 @@ const AUTHORIZATION =
   /^AWS4-HMAC-SHA256 Credential=([^/]+)\/(\d{8})\/([^/]+)\/([^/]+)\/aws4_request, ?SignedHeaders=([^,]+), ?Signature=([0-9a-f]{64})$/;
 const MAX_SKEW_MS = 15 * 60_000;
 
-/** @returns AWS' code for what is wrong with it; `undefined`: the signature is good */
+/**
+ * @param bodyDigest S3 takes it from a header
+ * @returns AWS' code for what is wrong with it; `undefined`: the signature is good
+ */
 export function signatureFault(
   request: FakeRequest,
   accounts: ReadonlyMap<string, AwsAccount>,
   nowMs: number,
+  bodyDigest = sha256(request.body).toHex(),
 ): string | undefined {
   const found = AUTHORIZATION.exec(String(request.headers.authorization));
   if (!found) return "MissingAuthenticationTokenException";
@@ -44,7 +48,7 @@ export function signatureFault(
     ...names.map((name) => `${name}:${String(request.headers[name]).trim().replace(/\s+/g, " ")}`),
     "",
     signedHeaders,
-    sha256(request.body).toHex(),
+    bodyDigest,
   ].join("\n");
   const scope = `${day}/${region}/${service}/aws4_request`;
   const toSign = ["AWS4-HMAC-SHA256", date, scope, sha256(canonical).toHex()].join("\n");

@@ -1,4 +1,5 @@
 // What Oracle's MySQL and MariaDB have in common as servers of a test.
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createConnection, type RowDataPacket } from "mysql2/promise";
 import type { CertificateOptions, NewCertificate } from "#lib/crypto/self-signed-certificate.ts";
@@ -87,6 +88,13 @@ export abstract class MysqlFamily implements AsyncDisposable {
     const pem = await this.#folder.certify(options);
     await this.query(this.#flavor.reloadTls);
     return pem;
+  }
+
+  /** MySQL verifies its own certificate when it loads it, and sends these with it. Call before `certify`. */
+  async setIssuers(pem: string): Promise<void> {
+    const file = join(this.#folder.path, "issuers.pem");
+    writeFileSync(file, pem);
+    await this.query(`SET GLOBAL ssl_ca = '${file}'`);
   }
 
   get origin(): string {

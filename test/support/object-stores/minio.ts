@@ -8,18 +8,18 @@ import { missing } from "../databases/database-process.ts";
 import { KeyValueServer } from "../databases/key-value-stores.ts";
 import { freePort } from "../server/free-port.ts";
 
-const PROGRAM = join(homedir(), ".cache/coffer-tests/minio/bin/minio");
+export const MINIO = join(homedir(), ".cache/coffer-tests/minio/bin/minio");
 export const REGION = "us-east-1";
 export const KEYS = { accessKeyId: "coffer", secretAccessKey: "coffer-secret", sessionToken: undefined };
 /** A bucket may stand in the host name before it. */
 export const DOMAIN = "buckets.example";
 
-export const minioMissing = (): string | false => missing(PROGRAM);
+export const minioMissing = (): string | false => missing(MINIO);
 
 export async function startMinio(): Promise<KeyValueServer> {
   const port = await freePort();
   return KeyValueServer.start(port, {
-    program: PROGRAM,
+    program: MINIO,
     args: (folder) => [
       "server",
       `--address=127.0.0.1:${port}`,
