@@ -4,7 +4,7 @@ import { hostname } from "node:os";
 import { FEATURE_LEVEL, KNOWS_SITES } from "#lib/base/feature-levels.ts";
 import { COFFER_BUILD } from "#lib/base/version.ts";
 import { allMembers, allVoters, type Membership } from "#raft/core/confchange/membership.ts";
-import type { KnownMembers, Lineage, Observation, PeerDescription } from "#raft/grpc/peer-protocol.ts";
+import type { KnownMembers, Lineage, PeerDescription } from "#raft/grpc/peer-protocol.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import type { ClusterView, MemberProgress, MemberView } from "./cluster-view.ts";
 import { FormerMembers } from "./former-members.ts";
@@ -14,6 +14,7 @@ import { openCredentials } from "./network/node-credentials.ts";
 import { type OwnFacts, PeerNetwork, type PeerNetworkOptions } from "./network/peer-network.ts";
 import { RouteFile } from "./network/route-file.ts";
 import type { ClusterIds, Halt, NodeRecord } from "./node-file.ts";
+import { OwnObservation } from "./own-observation.ts";
 
 /** A removed leader keeps leading for this long, until the other members know of its removal. */
 const LEAVE_DELAY_MS = 500;
@@ -52,6 +53,7 @@ export interface MemberTrackerOptions
 
 export class MemberTracker {
   readonly network: PeerNetwork;
+  readonly observation = new OwnObservation(() => this.network.announce());
   readonly #options: MemberTrackerOptions;
   readonly #facts = new Map<number, PeerDescription>();
   /** When each connected peer connected. A lost connection removes the entry. */
@@ -64,7 +66,6 @@ export class MemberTracker {
   #membersIndex = 0;
   readonly #former: FormerMembers | undefined;
   #announced: string;
-  #observation: Observation | undefined;
   #isRemovalLogged = false;
   #isChangeDue = false;
 
@@ -201,12 +202,6 @@ export class MemberTracker {
     this.#announceChange();
   }
 
-  /** Reports to the members what this node observes. */
-  announce(observation: Observation): void {
-    this.#observation = observation;
-    this.network.announce();
-  }
-
   get #condition(): "sealed" | "pledged" | "sealed and pledged" | "normal" {
     const isPledged = this.#options.halt() === "pledged";
     if (this.#options.isSealed()) return isPledged ? "sealed and pledged" : "sealed";
@@ -305,7 +300,7 @@ export class MemberTracker {
       featureLevel: FEATURE_LEVEL,
       pins: this.#pins,
       ...(this.#options.halt() === "pledged" && { isFailoverPending: true }),
-      ...(this.#observation && { observation: this.#observation }),
+      observation: this.observation.current,
     };
   }
 

@@ -54,7 +54,7 @@ test("a mount is named only to callers who can see it", async () => {
   const { code, conditions } = await healthOf(first, operator);
   assert.deepEqual([code, conditions.map(({ name }) => name)], [1, ["certificate-expiring"]]);
   assert.doesNotMatch(JSON.stringify(conditions), /hidden|\bca\b/);
-  assert.match(conditions[0]?.cause ?? "", /a token with access to the mount/);
+  assert.match(conditions[0]?.cause ?? "", /may not see the details/);
 });
 
 test("without the policy, the list has only what keeps the node from serving, and is incomplete", async () => {

@@ -33,7 +33,6 @@ export function situationOf(cluster: ObservedCluster): Situation {
   );
   return {
     cluster,
-    nodes: [],
     verdict: verdictOf(cluster),
     conditions: [...own, ...memberFindings(cluster)],
   };

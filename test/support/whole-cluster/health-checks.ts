@@ -33,17 +33,18 @@ export async function checkHealth(actor: Actor): Promise<void> {
   await actor.put("kv1/health", { by: "nobody" });
   const troubles = await drawTroubles(actor);
   await actor.pause(troubles.length > 0 ? QUIET_MS : 0);
-  for (let left = actor.random.pick([0, 0, 1, 3]); left > 0; left--)
+  for (let left = actor.random.pick([0, 1, 3]); left > 0; left--)
     if (!(await followRemedy(actor, troubles))) break;
   await loseOneNode(actor);
 }
 
-/** Through any node that gives the full list. */
-async function readHealth(actor: Actor): Promise<Health | undefined> {
-  const first = actor.anyNode();
-  for (const node of [first, ...actor.cluster.others(first)]) {
-    const response = await actor.send({ method: "GET", path: "sys/conditions", timeoutMs: REQUEST_MS }, node);
-    if (response.outcome !== "succeeded") continue;
+/** Through each node that gives the full list. */
+async function readHealth(actor: Actor): Promise<Health[]> {
+  const responses = await actor.onAllNodes((node) =>
+    actor.send({ method: "GET", path: "sys/conditions", timeoutMs: REQUEST_MS }, node),
+  );
+  return responses.flatMap((response) => {
+    if (response.outcome !== "succeeded") return [];
     const incidents = (field(response, "data.conditions") as Listed[]).filter(
       (one) => one.category !== "setup",
     );
@@ -52,9 +53,8 @@ async function readHealth(actor: Actor): Promise<Health | undefined> {
       `reads ${JSON.stringify(verdict)} ${incidents.map((one) => `${one.name}(${one.node}): ${one.action}`)}`,
     );
     const { can_write: canWrite, needed_nodes: needed = [] } = Object(verdict);
-    return { incidents, canWrite, needed };
-  }
-  return undefined;
+    return [{ incidents, canWrite, needed }];
+  });
 }
 
 /** The most that any node serves, as an index of `SERVICE`. It keeps trying until that reaches `expected`. */
@@ -77,12 +77,11 @@ async function service(actor: Actor, expected: number): Promise<number> {
 /** A list without incidents promises that any node can be lost, and a verdict that any but the needed ones. */
 async function loseOneNode(actor: Actor): Promise<void> {
   const { cluster, random } = actor;
-  const health = await readHealth(actor);
-  if (!health) return;
-  const isSilent = health.incidents.length === 0;
-  const spare = cluster.nodes.filter(
-    (node) => node.process && (isSilent || (health.canWrite && !health.needed.includes(node.nodeId))),
-  );
+  const reports = await readHealth(actor);
+  const isSilent = reports.some(({ incidents }) => incidents.length === 0);
+  const isSpare = ({ nodeId }: Node): boolean =>
+    isSilent || reports.some(({ canWrite, needed }) => canWrite && !needed.includes(nodeId));
+  const spare = cluster.nodes.filter((node) => node.process && isSpare(node));
   const leader = spare.find(({ leads }) => leads);
   const lost = leader && random.chance(0.6) ? leader : spare[random.below(Math.max(1, spare.length))];
   if (!lost) return;
@@ -99,7 +98,8 @@ async function loseOneNode(actor: Actor): Promise<void> {
 
 /** Follows the first remedy that is in the operator's power. @returns whether there was one */
 async function followRemedy(actor: Actor, troubles: LastingTrouble[]): Promise<boolean> {
-  const health = await readHealth(actor);
+  const reports = await readHealth(actor);
+  const health = reports[actor.random.below(Math.max(1, reports.length))];
   const [chosen] = (health?.incidents ?? []).flatMap((listed) => {
     const [action, steps] =
       [listed.action, listed.fallback_action]
@@ -152,11 +152,14 @@ function stepsOf(
     case "remove":
       return [
         () =>
-          actor.send({
-            method: "PUT",
-            path: "sys/storage/raft/remove-peer",
-            body: { server_id: listed.node },
-          }),
+          actor.send(
+            {
+              method: "PUT",
+              path: "sys/storage/raft/remove-peer",
+              body: { server_id: listed.node },
+            },
+            actor.cluster.leader(actor.random),
+          ),
       ];
     case "reconnect":
     case "repair":

@@ -182,7 +182,6 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
       "withoutForwarding: namesOf(withoutForwarding)",
       "withoutForwarding: []",
     ),
-    patch("core/verification/conditions/cluster-report", "...unchecked.map(", "...[].map("),
   ),
   bug(
     "health ignores disks",

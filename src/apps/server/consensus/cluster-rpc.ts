@@ -148,7 +148,7 @@ export function clusterMethods(options: ClusterMethodsOptions): ConsensusMethods
   return {
     clusterView: () => members.view,
     clusterStatus: () => clusterStatus(options),
-    announce: (observation) => members.announce(observation),
+    announce: (observation) => members.observation.report(observation),
     changeMembership: (change) => {
       wake();
       return new Promise((resolve) => node().membershipChanges.propose(change, resolve));

@@ -6,7 +6,7 @@ import type { NodeRunner } from "#cluster/repair/node-runner.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { type ProposalMessage, ProposalResponses } from "../links/proposal-channel.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
-import { LivenessWatch, requestFault } from "../threads/thread-liveness.ts";
+import { isHang, LivenessWatch, requestFault } from "../threads/thread-liveness.ts";
 import { Ticker } from "./ticker.ts";
 
 export interface ConsensusLoopOptions {
@@ -95,7 +95,9 @@ export class ConsensusLoop {
     const { status, lifecycle, runner, onTick } = this.#options;
     const { node } = runner;
     const cluster = this.#options.cluster();
-    const fault = requestFault(status, this.#pulses.tick(sleptMs));
+    const quietMs = this.#pulses.tick(sleptMs);
+    const fault = requestFault(status, quietMs);
+    cluster.observation.setHanging(isHang(status, quietMs));
     node.log.setRequestsStalled(fault !== undefined, fault);
     cluster.tick();
     onTick();

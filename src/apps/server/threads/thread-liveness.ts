@@ -54,5 +54,9 @@ export function requestFault(status: Pick<NodeStatus, "get">, quietMs: number): 
   if (status.get("auditBlocked") > 0) return "the leader cannot write to any audit device";
   if (status.get("usesSavedConfig") === 1) return "the leader runs on its saved configuration";
   if (status.get("restoreWaits") > 0) return "the leader's disk has no room for a restore";
-  return quietMs >= HANG_MS + status.get("slackMs") ? "a request thread of the leader hangs" : undefined;
+  return isHang(status, quietMs) ? "a request thread of the leader hangs" : undefined;
+}
+
+export function isHang(status: Pick<NodeStatus, "get">, quietMs: number): boolean {
+  return quietMs >= HANG_MS + status.get("slackMs");
 }

@@ -232,7 +232,7 @@ export const CONDITIONS = {
   },
   "external-calls-failing": {
     severity: "fail",
-    meaning: "the last calls to a database, directory or cloud have failed (a warning if it rejected them)",
+    meaning: "the last calls to a database, directory or cloud have failed",
     remedy:
       "Restore the external system, or correct the mount's configuration; the leader's log has the error. The next successful call, or five minutes without calls, ends this.",
   },

@@ -3,9 +3,9 @@ import { type Condition, distinct, type Finding, finding, keyOf } from "./condit
 import { memberFindings, OF_MEMBERS, ofAnnouncement } from "./member-rules.ts";
 import { type ObservedCluster, type ObservedNode, type Verdict, verdictOf } from "./verdict.ts";
 
-/** Members exchange it as JSON. Version 0.6 sends only the conditions. */
+/** Members exchange it as JSON. Version 0.6 sends only the conditions, and earlier ones not even those. */
 export interface NodeReport {
-  readonly conditions: readonly Condition[];
+  readonly conditions?: readonly Condition[];
   readonly cluster?: ObservedCluster;
   /** Set if the node leads. */
   readonly leaderTerm?: number | undefined;
@@ -15,6 +15,7 @@ export interface NodeReport {
 
 export interface OwnReport extends NodeReport {
   readonly name: string;
+  readonly conditions: readonly Condition[];
   readonly cluster: ObservedCluster;
 }
 
@@ -40,7 +41,7 @@ export function combine(
     .filter(({ leaderTerm }) => leaderTerm !== undefined)
     .sort((a, b) => Number(b.leaderTerm) - Number(a.leaderTerm));
   const view = leading?.cluster ?? own.cluster;
-  const reported = all.flatMap(({ conditions }) => conditions);
+  const reported = all.flatMap(({ conditions = [] }) => conditions);
   const ofNodes = reported.filter((one) => !OF_MEMBERS.includes(one.name) && !hasRecovered(one, all));
   const nodes = view.nodes.map((node) => refreshed(node, reports.get(node.name), ofNodes));
   const silent = nodes.filter(({ name, isConnected }) => isConnected && !reports.has(name));
@@ -52,13 +53,14 @@ export function combine(
     ),
   };
   const starts = new Map(reported.map((one) => [keyOf(one), one.sinceMs]));
+  const listless = [...reports].flatMap(([name, { conditions }]) => (conditions ? [] : [name]));
   const found = [
     ...memberFindings(cluster),
     ...silent.flatMap(ofAnnouncement),
-    ...unchecked.map(({ name: node }) => finding("node-unchecked", { node })),
+    ...[...unchecked.map(({ name }) => name), ...listless].map((node) => finding("node-unchecked", { node })),
   ].map((one) => ({ ...one, sinceMs: starts.get(keyOf(one)) ?? nowMs }));
   return {
-    nodes: [...reports.keys()].sort(),
+    nodes: [...reports.keys()].filter((name) => !listless.includes(name)).sort(),
     conditions: distinct([...ofNodes, ...found]),
     cluster,
     verdict: verdictOf(cluster),
@@ -71,7 +73,9 @@ function refreshed(
   report: NodeReport | undefined,
   found: readonly Finding[],
 ): ObservedNode {
-  const names = found.flatMap((one) => (one.node === node.name ? [one.name] : []));
+  const names = found.flatMap((one) =>
+    one.node === node.name && one.name !== "node-unchecked" ? [one.name] : [],
+  );
   if (!report) return { ...node, conditions: [...new Set([...node.conditions, ...names])] };
   const { withoutRaft, withoutForwarding } =
     report.cluster?.nodes.find(({ name }) => name === node.name) ?? node;

@@ -45,7 +45,7 @@ export async function publicConditions(source: ConditionSource): Promise<JsonObj
   const { conditions, cluster, name } = await source.ofThisNode();
   const shown = conditions.filter((one) => one.node === name && isPublic(one.name)).map(withoutDetails);
   // Without a verdict, the remedies reveal nothing about other nodes.
-  return describeConditions(shown, { nodes: [], cluster, verdict: undefined, conditions: shown });
+  return describeConditions(shown, { cluster, verdict: undefined, conditions: shown });
 }
 
 function describeVerdict({ canRead, canWrite, areWritesSlow, failing, needed }: Verdict): JsonObject {

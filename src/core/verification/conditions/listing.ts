@@ -111,7 +111,7 @@ export function describeConditions(shown: readonly Condition[], situation: Situa
       remedy: text,
       action,
       fallback_action: fallback,
-      manual: `docs/${page}`,
+      manual: `docs/${action === "roll-back" ? BAD_CHANGE : page}`,
     };
   });
 }

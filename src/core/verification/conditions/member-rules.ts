@@ -35,7 +35,8 @@ export function ofAnnouncement(member: ObservedNode): Finding[] {
   return names.map((name) => finding(name, { node: member.name }));
 }
 
-function ofPorts({ name: node, isVoter, isSealed }: ObservedNode, up: readonly ObservedNode[]): Finding[] {
+function ofPorts(member: ObservedNode, up: readonly ObservedNode[]): Finding[] {
+  const { name: node, isVoter, isSealed } = member;
   const cutOff = up.filter((other) => (isVoter || other.isVoter) && other.withoutRaft.includes(node));
   if (cutOff.length > 0)
     return [
@@ -44,9 +45,9 @@ function ofPorts({ name: node, isVoter, isSealed }: ObservedNode, up: readonly O
         cause: `the Raft port of ${node} is unreachable from ${listOf(cutOff)}`,
       }),
     ];
-  const blocked = up.filter(
-    (other) => !isSealed && !other.isSealed && other.withoutForwarding.includes(node),
-  );
+  // Such a node does not respond on an open port either.
+  if (isSealed || has(member, ["node-unchecked"])) return [];
+  const blocked = up.filter((other) => !other.isSealed && other.withoutForwarding.includes(node));
   const cause = `the forwarding port of ${node} is unreachable from ${listOf(blocked)}`;
   return blocked.length > 0 ? [finding("forwarding-blocked", { node, cause })] : [];
 }

@@ -2,7 +2,7 @@
 // member, and only `ofMissingMember` advises removing one. No remedy names a node, so all callers may see it.
 import { CONDITIONS, type ConditionName } from "./catalog.ts";
 import type { Finding } from "./condition.ts";
-import { type ObservedCluster, serves, type Verdict } from "./verdict.ts";
+import { has, type ObservedCluster, serves, type Verdict } from "./verdict.ts";
 
 /** For scripts. Those that concern a node apply to the condition's. `repair`: what the text describes. */
 export type Action =
@@ -26,8 +26,6 @@ export interface Remedy {
 }
 
 export interface Situation {
-  /** The nodes that have reported. */
-  readonly nodes: readonly string[];
   readonly cluster: ObservedCluster;
   readonly verdict: Verdict | undefined;
   readonly conditions: readonly Finding[];
@@ -57,11 +55,7 @@ const RULES: Partial<Record<ConditionName, Rule>> = {
   "member-missing": ofMissingMember,
   "forwarding-blocked": ({ remedy }) => ({ text: remedy, action: "reconnect" }),
   "quorum-at-risk": ofQuorumRisk,
-  // A node that has reported is only unchecked because its scan is slow.
-  "node-unchecked": (condition, situation) =>
-    situation.nodes.includes(condition.node ?? "")
-      ? { text: condition.remedy, action: "wait" }
-      : restarting(condition, situation, `${general(condition)} If it hangs, it needs a restart.`),
+  "node-unchecked": ofUnchecked,
   "work-paused": (condition, situation) =>
     condition.node === undefined
       ? { text: condition.remedy, action: "repair" }
@@ -77,12 +71,8 @@ export function remedyFor(condition: Finding, situation: Situation): Remedy {
   return RULES[condition.name]?.(condition, situation) ?? { text: condition.remedy, action: "repair" };
 }
 
-function general({ name }: Finding): string {
-  return CONDITIONS[name].remedy;
-}
-
-function generalRemedy(condition: Finding): Remedy {
-  return { text: general(condition), action: "repair" };
+function generalRemedy({ name }: Finding): Remedy {
+  return { text: CONDITIONS[name].remedy, action: "repair" };
 }
 
 /** @param first what precedes the restart */
@@ -109,6 +99,13 @@ function whyNotRestart(
   if (!verdict.canWrite) return "Do not restart it before the cluster serves again.";
   const failed = conditions.find((one) => FAILED_STARTS.includes(one.name));
   return failed && `Do not restart it while \`${failed.name}\` is listed, because it may not return.`;
+}
+
+/** A node that responds is only unchecked because of its version, or because it is still reading. */
+function ofUnchecked(condition: Finding, situation: Situation): Remedy {
+  return situation.cluster.nodes.some((node) => node.name === condition.node && has(node, ["node-unchecked"]))
+    ? restarting(condition, situation, "Ask the node at its own address. If it hangs, it needs a restart.")
+    : { text: condition.remedy, action: "wait" };
 }
 
 function ofSealed(condition: Finding, situation: Situation): Remedy {
@@ -162,7 +159,7 @@ function ofChangedFiles(condition: Finding, situation: Situation): Remedy {
 function ofNoLeader(_: Finding, { cluster, verdict, conditions }: Situation): Remedy {
   if (conditions.some(({ name }) => name === "storage-unavailable"))
     return { text: "Repair the external storage. A node then leads automatically.", action: "wait" };
-  if (verdict?.canRead)
+  if (verdict?.hasLeader)
     return {
       text: "The cluster has a leader. Check that this node reaches its cluster ports.",
       action: "reconnect",
@@ -178,8 +175,7 @@ function ofNoLeader(_: Finding, { cluster, verdict, conditions }: Situation): Re
       text: "Repair the listed disks, because a majority of the voters must store writes.",
       action: "wait",
     };
-  const first =
-    "Start and unseal a majority of the voters, and check that they reach each other's cluster ports.";
+  const first = "Start and unseal enough voters, and check that they reach each other's cluster ports.";
   return { text: `${first} ${text}`, action: "start", fallback };
 }
 
@@ -204,7 +200,7 @@ function ofMissingMember({ node }: Finding, { cluster, verdict }: Situation): Re
     const text = `${first} If it is permanently lost, run \`vault operator raft remove-peer\`, and add a new node.`;
     return { text, action: "start", fallback: "remove" };
   }
-  if (verdict.canRead) return { text: first, action: "start" };
+  if (verdict.hasLeader) return { text: first, action: "start" };
   const { text, fallback } = lastResort(cluster);
   return { text: `${first} ${text}`, action: "start", fallback };
 }

@@ -30,6 +30,9 @@ export interface ObservedCluster {
 }
 
 export interface Verdict {
+  /** A leader serves, and has its quorum. */
+  readonly hasLeader: boolean;
+  /** Stale reads count. */
   readonly canRead: boolean;
   readonly canWrite: boolean;
   /** Every write waits for a slow disk. */
@@ -65,23 +68,29 @@ export function verdictOf(cluster: ObservedCluster): Verdict | undefined {
     among.includes(node) &&
     among.filter((other) => other.isVoter && replicates(node, other)).length >= quorum;
   // A leader confirms reads without a disk, but each new leader must first commit an entry.
-  const reads = (among: readonly ObservedNode[]): boolean => leads(leader, without(among, OUT_OF_RAFT));
+  const isLed = (among: readonly ObservedNode[]): boolean => leads(leader, without(among, OUT_OF_RAFT));
+  const reads = (among: readonly ObservedNode[]): boolean =>
+    isLed(among) || among.some((node) => has(node, ["stale-reads"]));
   const writes = (among: readonly ObservedNode[]): boolean =>
     among.some((node) => leads(node, among) && (node === leader || takesForwarded(node, among)));
 
   const canRead = reads(up);
-  const canWrite = canRead && writes(without(up, NOT_STORING));
+  const hasLeader = isLed(up);
+  const canWrite = hasLeader && writes(without(up, NOT_STORING));
   const survives = (rest: readonly ObservedNode[]): boolean =>
     canWrite ? writes(without(rest, UNRELIABLE)) : reads(rest);
   const isServed = (node: ObservedNode): boolean =>
     leader !== undefined && node.isConnected && serves(node) && forwards(node, leader);
   return {
+    hasLeader,
     canRead,
     canWrite,
     areWritesSlow: canWrite && !writes(without(up, [...NOT_STORING, "disk-slow"])),
-    failing: namesOf(nodes.filter((node) => !canRead || !isServed(node) || has(node, ["no-leader"]))),
+    failing: namesOf(nodes.filter((node) => !hasLeader || !isServed(node) || has(node, ["no-leader"]))),
     needed: namesOf(
-      up.filter((lost) => canRead && lost.isVoter && !survives(up.filter((one) => one !== lost))),
+      up.filter(
+        (lost) => canRead && (lost.isVoter || !canWrite) && !survives(up.filter((one) => one !== lost)),
+      ),
     ),
   };
 }

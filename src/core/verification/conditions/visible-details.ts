@@ -10,7 +10,7 @@ export interface Viewer {
 }
 
 const SCHEDULES = "sys/storage/raft/snapshot-auto";
-const HIDDEN = "only a token with access to the mount and the object shows their names";
+const HIDDEN = "this token may not see the details";
 
 export function visibleTo({ isRoot, requests }: Viewer, condition: Condition): Condition {
   const { mount, node } = condition;

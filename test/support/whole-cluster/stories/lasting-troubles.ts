@@ -2,7 +2,6 @@
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Actor } from "../actor.ts";
 import type { Node } from "../node.ts";
-import { victim } from "./faults.ts";
 
 export interface LastingTrouble {
   readonly node: Node;
@@ -23,6 +22,15 @@ function cut({ cluster, random }: Actor, links: readonly (readonly [Node, Node])
     for (const heal of heals) heal();
   };
   return random.chance(0.5) ? { repair } : {};
+}
+
+function otherStandby({ cluster }: Actor, node: Node): Node {
+  return cluster.others(node).find(({ leads }) => !leads) ?? node;
+}
+
+function hang({ process }: Node): Omit<LastingTrouble, "node"> {
+  process?.threads.find(({ name }) => name === "request-thread")?.stall(FOREVER_MS);
+  return {};
 }
 
 const CAUSES: Readonly<Record<string, Cause>> = {
@@ -64,22 +72,19 @@ const CAUSES: Readonly<Record<string, Cause>> = {
       },
     };
   },
-  "has a hung request thread"(_, node) {
-    node.process?.threads.find(({ name }) => name === "request-thread")?.stall(FOREVER_MS);
-    return {};
+  "has a hung request thread": (_, node) => hang(node),
+  "is lost, and another one's request thread hangs"(actor, node) {
+    node.losePower();
+    hang(actor.random.pick(actor.cluster.others(node) as [Node]));
+    return { isFatal: true };
   },
-  "is cut off from a standby"(actor, node) {
-    const others = actor.cluster.others(node);
-    const other = others.find(({ leads }) => !leads) ?? node;
-    return cut(
-      actor,
-      actor.random.chance(0.5)
-        ? [[node, other]]
-        : [
-            [node, other],
-            [other, node],
-          ],
-    );
+  "cannot reach a standby": (actor, node) => cut(actor, [[node, otherStandby(actor, node)]]),
+  "and a standby are separated"(actor, node) {
+    const other = otherStandby(actor, node);
+    return cut(actor, [
+      [node, other],
+      [other, node],
+    ]);
   },
   "has a closed forwarding port": (actor, node) =>
     cut(
@@ -91,9 +96,9 @@ const CAUSES: Readonly<Record<string, Cause>> = {
 
 export async function drawTroubles(actor: Actor): Promise<LastingTrouble[]> {
   const troubles: LastingTrouble[] = [];
-  for (let left = actor.random.pick([0, 1, 1, 1, 2, 2]); left > 0; left--) {
+  for (let left = actor.random.pick([0, 1, 1, 1, 1, 1, 2, 2]); left > 0; left--) {
     const [what, cause] = actor.random.pick(Object.entries(CAUSES) as [[string, Cause]]);
-    const node = actor.random.chance(0.3) ? victim(actor) : actor.anyNode();
+    const node = actor.anyNode();
     actor.note(`from now on, ${node.name} ${what}`);
     troubles.push({ node, ...(await cause(actor, node)) });
   }

@@ -54,7 +54,7 @@ export function verdictText(verdict: JsonObject): string {
   const writes = verdict.slow_writes ? "and write, but slowly" : "and write";
   return [
     `The cluster can read ${verdict.can_write ? writes : "but not write"}.`,
-    ...(failing.length > 0 ? [`Requests through ${failing.join(", ")} fail.`] : []),
+    ...(verdict.can_write && failing.length > 0 ? [`Requests through ${failing.join(", ")} fail.`] : []),
     needed.length > 0 ? `It cannot lose ${needed.join(" or ")}.` : "It can lose any one node.",
   ].join(" ");
 }

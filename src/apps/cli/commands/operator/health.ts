@@ -16,6 +16,7 @@ import { exitCodeOf, linesOf } from "./diagnose.ts";
 
 /** Leaves time for the program's start within two seconds. */
 const DEFAULT_TIMEOUT = "1.7s";
+const SCAN_ATTEMPTS = 10;
 
 interface Report {
   /** The nodes that have reported. */
@@ -48,7 +49,7 @@ export const health = defineCommand({
     const { nodes, conditions, verdict, incomplete } = await call
       .request("Error checking the cluster", (client) =>
         // Conditions belong to the cluster, whichever namespace the caller works in.
-        readReport(client.with({ timeoutMs, retries: 0, namespace: undefined })),
+        readWholeReport(client.with({ timeoutMs, retries: 0, namespace: undefined })),
       )
       .catch(asOutage);
     const checks = checksOfConditions(conditions);
@@ -66,6 +67,17 @@ export const health = defineCommand({
     return exitCodeOf(status);
   },
 });
+
+/** A new leader needs a moment to read many mounts. Each request waits half a second for that. */
+async function readWholeReport(client: VaultClient): Promise<Report> {
+  for (let left = SCAN_ATTEMPTS; ; left--) {
+    const report = await readReport(client);
+    const isScanning = report.conditions.some(
+      ({ name, node }) => name === "node-unchecked" && report.nodes.includes(plainText(node ?? "")),
+    );
+    if (!isScanning || left === 1) return report;
+  }
+}
 
 /** Asks both questions at once, so that the second costs no time if the first fails late. */
 async function readReport(client: VaultClient): Promise<Report> {

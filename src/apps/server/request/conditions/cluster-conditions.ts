@@ -50,7 +50,7 @@ export class ClusterConditions implements ConditionSource {
   async everywhere(): Promise<ClusterReport> {
     const { thread, membership, forwarding } = this.#options;
     const others = [...membership.withClusterPort].filter(([, one]) => one.incarnation !== forwarding.self);
-    const [own, ...lists] = await Promise.all([this.here(), ...others.map(([, one]) => this.#ask(one))]);
+    const [own, ...lists] = await Promise.all([this.here(), ...others.map(([, one]) => this.#query(one))]);
     const reports = others.flatMap(([name], at) => (lists[at] ? [[name, lists[at]] as const] : []));
     return combine(own, new Map([[own.name, own], ...reports]), thread.clock.wallMs());
   }
@@ -58,12 +58,6 @@ export class ClusterConditions implements ConditionSource {
   /** Whether the member's first request thread responds, in any version. */
   async responds(member: MemberView): Promise<boolean> {
     return (await this.#query(member)) !== undefined;
-  }
-
-  /** @returns `undefined` if the member does not report */
-  async #ask(member: MemberView): Promise<NodeReport | undefined> {
-    const list = await this.#query(member);
-    return Array.isArray(list?.conditions) ? list : undefined;
   }
 
   async #query({ incarnation, apiAddr, isSealed }: MemberView): Promise<NodeReport | undefined> {

@@ -83,9 +83,11 @@ export class NodeConditions {
 
   async read(scope: ConditionScope): Promise<OwnReport> {
     if (scope === "live") return await this.#live();
+    const { probe } = this.#facts;
     const [stored] = await Promise.all([
       this.#core.node.leader().isSelf ? this.#ofStoredData() : [],
-      Promise.race([this.#facts.probe.run("device"), pause(PROBE_WAIT_MS)]),
+      probe.waitMs < PROBE_WAIT_MS &&
+        Promise.race([probe.run("device"), pause(PROBE_WAIT_MS - probe.waitMs)]),
     ]);
     const live = await this.#live();
     this.#shown = distinct([...live.conditions, ...stored]);

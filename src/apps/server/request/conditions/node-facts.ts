@@ -20,21 +20,26 @@ import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { describeFault } from "#storage/shared-log/store-health.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";
 import { volumeOf } from "../../observability/metrics/audit.ts";
+import { pause } from "../../system-clock.ts";
 import type { RemoteNode } from "../remote-node.ts";
 import type { ThreadCore } from "../thread-core.ts";
 import { DiskProbe } from "./disk-probe.ts";
 
 type Data = Pick<RequestThreadData, "dataDirectory" | "storageType" | "sharesStore">;
+type Room = Pick<StorageFacts, "freeBytes" | "freeInodes" | "dataBytes">;
 type Core = Pick<ThreadCore, "thread" | "node" | "members" | "audit" | "confirmed" | "telemetry">;
 
 /** Measuring it takes a call for each file, and it changes slowly. */
 const SIZE_MS = 60_000;
+const ROOM_WAIT_MS = 200;
 
 export class NodeFactReader {
   readonly probe: DiskProbe;
   readonly #data: Data;
   readonly #core: Core;
   #size = { bytes: 0, atMs: Number.NEGATIVE_INFINITY };
+  #room: Room | undefined;
+  #measuring: Promise<Room> | undefined;
 
   constructor(data: Data, core: Core) {
     this.#data = data;
@@ -88,12 +93,16 @@ export class NodeFactReader {
 
   async #storage(): Promise<StorageFacts> {
     const { dataDirectory, storageType } = this.#data;
-    const { status, clock } = this.#core.thread;
-    if (clock.monotonicMs() - this.#size.atMs > SIZE_MS)
-      this.#size = { atMs: clock.monotonicMs(), bytes: await sizeOfFiles(stateDirectory(dataDirectory)) };
+    const { status } = this.#core.thread;
+    this.#measuring ??= this.#measure().finally(() => {
+      this.#measuring = undefined;
+    });
+    // A node whose disk hangs must still be able to say so.
+    const last = this.#room;
     return {
-      ...(await freeRoomAt(dataDirectory)),
-      dataBytes: this.#size.bytes,
+      ...(await (last
+        ? Promise.race([this.#measuring, pause(ROOM_WAIT_MS).then(() => last)])
+        : this.#measuring)),
       writes: this.writes,
       fault: describeFault(storageType, status.get("storeFault")),
       durabilityRisks: status.get("durabilityRisks"),
@@ -103,6 +112,15 @@ export class NodeFactReader {
       repairedAtMs: repairedAtMs(dataDirectory),
       whyReadsAreUnverified: WHY_READS_ARE_UNVERIFIED,
     };
+  }
+
+  async #measure(): Promise<Room> {
+    const { dataDirectory } = this.#data;
+    const { clock } = this.#core.thread;
+    if (clock.monotonicMs() - this.#size.atMs > SIZE_MS)
+      this.#size = { atMs: clock.monotonicMs(), bytes: await sizeOfFiles(stateDirectory(dataDirectory)) };
+    this.#room = { ...(await freeRoomAt(dataDirectory)), dataBytes: this.#size.bytes };
+    return this.#room;
   }
 
   #audit(): AuditFacts | undefined {

@@ -18,6 +18,7 @@ const STATES: readonly Partial<ObservedNode>[] = [
   { isSealed: true },
   { isVoter: false },
   { conditions: ["disk-stalled"] },
+  { conditions: ["node-unchecked"] },
   { withoutRaft: ["c"] },
 ];
 /** Prohibitions and plans have other words. */

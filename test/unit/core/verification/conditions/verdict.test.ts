@@ -20,6 +20,7 @@ const VERDICTS: readonly [string, ObservedCluster, [string, string, string]][] =
   ["a node that is down", aCluster({ c: DOWN }), ["writes", "c", "ab"]],
   ["one of five down", aCluster({ c: DOWN }, "abcde"), ["writes", "c", ""]],
   ["two nodes down", aCluster({ b: DOWN, c: DOWN }), ["nothing", "abc", ""]],
+  ["stale reads", aCluster({ a: { conditions: ["stale-reads"] }, b: DOWN, c: DOWN }), ["reads", "abc", "a"]],
   ["a sealed voter", aCluster({ c: SEALED }), ["writes", "c", ""]],
   ["two sealed voters", aCluster({ b: SEALED, c: SEALED }), ["writes", "bc", "a"]],
   ["a sealed voter beside a lost one", aCluster({ b: SEALED, c: DOWN }), ["writes", "bc", "ab"]],

@@ -48,6 +48,17 @@ test("the verdict comes first, and nodes with the same condition share an entry"
   ]);
 });
 
+test("the command waits for a leader that is still reading its mounts", async () => {
+  const lists = [[], [{ name: "node-unchecked", severity: "warn", node: "a" }]];
+  const { code } = await against(
+    ({ url }) => ({
+      json: url.endsWith("/conditions") ? { data: { nodes: ["a"], conditions: lists.pop() } } : {},
+    }),
+    "operator health",
+  );
+  assert.equal(code, 0);
+});
+
 test("verify does not call a node unchecked that it has just checked", async () => {
   const data = { status: "ok", conditions: [{ name: "node-unchecked", severity: "warn", node: "node1" }] };
   const { code, stdout } = await against(() => ({ json: { data } }), "operator verify -last");
