@@ -6,7 +6,7 @@ import { createRequire, findPackageJSON } from "node:module";
 import { dirname, join } from "node:path";
 
 const REQUIRED = "3.0.0";
-/** The start of the SHA-256 of the patches. It names the binding, so that one from other patches is not used. */
+/** The start of the patches' SHA-256. It names the binding, so that one from other patches is not used. */
 export const PATCHES_DIGEST = "d410370a";
 const load = createRequire(import.meta.url);
 
