@@ -1,6 +1,7 @@
 // Sends HTTP requests to the nodes, from a machine that reaches all of them even during a partition.
 import { Violation } from "#test/simulation/world/violation.ts";
 import { type Call, type Exchange, field, outcomeOf } from "./exchange.ts";
+import { CORRELATION_HEADER } from "./models/secrecy.ts";
 import { API_PORT, type Node } from "./node.ts";
 import { Machine } from "./platform/machine.ts";
 import { httpModuleOf } from "./platform/net-modules.ts";
@@ -21,6 +22,8 @@ export class Clients {
   readonly #http: ReturnType<typeof httpModuleOf>;
   readonly #onExchange: (exchange: Exchange) => void;
   #order = 0;
+  /** Whether the disk of an audit log has been full. */
+  mayFailToAudit = false;
 
   constructor(network: Network, onExchange: (exchange: Exchange) => void) {
     this.#thread = new Process(new Machine(network, "clients", "10.0.1.1")).main;
@@ -38,7 +41,8 @@ export class Clients {
   async send(who: string, node: Node, call: Call): Promise<Exchange> {
     const { world } = this.#thread;
     const begun = { begunAt: this.next(), begunMs: world.nowMs };
-    const { status, bytes, error } = await this.#receive(node, call);
+    const headers = { ...call.headers, [CORRELATION_HEADER]: String(begun.begunAt) };
+    const { status, bytes, error } = await this.#receive(node, { ...call, headers });
     const json: unknown = bytes[0] === 0x7b ? JSON.parse(bytes.toString()) : undefined;
     const result = error ?? `${status} ${field({ json }, "errors") ?? ""}`.replace(/\s+/g, " ").trim();
     const tookMs = Math.round(world.nowMs - begun.begunMs);
@@ -56,8 +60,9 @@ export class Clients {
     };
     world.note(summary);
     // An unseal key also completes a join, which fails with this status if the cluster is unreachable.
-    if (status === 500 && !result.includes("failed to join"))
-      throw new Violation("no internal errors", summary);
+    const isExcused =
+      result.includes("failed to join") || (this.mayFailToAudit && result.includes("failed to audit"));
+    if (status === 500 && !isExcused) throw new Violation("no internal errors", summary);
     this.#onExchange(exchange);
     return exchange;
   }

@@ -2,15 +2,16 @@
 import { Violation } from "#test/simulation/world/violation.ts";
 import { type Actor, succeeded } from "./actor.ts";
 import type { Snapshot } from "./cluster.ts";
-import { field, type Interval } from "./exchange.ts";
+import { type Call, field, type Interval } from "./exchange.ts";
 import { checkHealth } from "./health-checks.ts";
 import { bringUp, enterKeys, SERVES, untilAllVote } from "./operator.ts";
+import { LEASED_SECRET } from "./stories/credentials.ts";
 
 /** @throws Violation */
 export async function checkHealedCluster(actor: Actor): Promise<void> {
   const { cluster } = actor;
   await untilAllServe(actor);
-  await checkExpiredTokens(actor);
+  await checkExpiredLeases(actor);
   await checkKeys(actor);
   await actor.onAllNodes(async (node) => {
     for (const { run } of cluster.rechecks) await run(node);
@@ -46,13 +47,19 @@ async function untilAllServe(actor: Actor): Promise<void> {
   await untilAllVote(actor);
 }
 
-async function checkExpiredTokens(actor: Actor): Promise<void> {
+async function checkExpiredLeases(actor: Actor): Promise<void> {
   const { world, expiring } = actor.cluster;
   await world.sleep(Math.max(0, ...expiring.values().map((endMs) => endMs() - world.nowMs)));
   await actor.until("expired leases are revoked", "expired tokens to be deleted", async () => {
     const listed = await actor.must({ method: "GET", path: "auth/token/accessors?list=true" });
     return !(field(listed, "data.keys") as string[]).some((accessor) => expiring.has(accessor));
   });
+  const list: Call = { method: "GET", path: `sys/leases/lookup/${LEASED_SECRET}?list=true` };
+  await actor.until(
+    "expired leases are revoked",
+    "the leases of secrets to be deleted",
+    async () => (await actor.send(list)).status === 404,
+  );
 }
 
 /** Restarts the whole cluster, so that the checks after it see what is on the disks. */

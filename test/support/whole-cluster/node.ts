@@ -3,7 +3,7 @@ import type { ConsensusThreadData } from "#apps/server/main/thread-data.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 import { randomTorn } from "#test/simulated-disk/crash-policy.ts";
 import { Violation } from "#test/simulation/world/violation.ts";
-import { DATA_DIRECTORY } from "./platform/file-system.ts";
+import { DATA_DIRECTORY, LOG_DIRECTORY } from "./platform/file-system.ts";
 import type { Machine } from "./platform/machine.ts";
 import { Process } from "./platform/process.ts";
 import type { Program } from "./platform/program.ts";
@@ -11,7 +11,7 @@ import { runServer } from "./platform/runtime.ts";
 import type { Thread } from "./platform/thread.ts";
 
 export const API_PORT = 8200;
-export const AUDIT_FILE = "/var/log/audit.log";
+export const AUDIT_FILE = `${LOG_DIRECTORY}/audit.log`;
 const CONFIG_FILE = "/etc/coffer.hcl";
 
 export const CRASH_KINDS = ["throw", "out-of-memory", "kill", "hang"] as const;

@@ -151,6 +151,56 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     ),
   ),
   bug(
+    "unwrapping not audited",
+    "an unwrapped response has no audit entry",
+    patch(
+      "core/audit/audit-broker",
+      'return this.#record("response",',
+      'if (!subject.request.path.endsWith("/unwrap")) return this.#record("response",',
+    ),
+  ),
+  bug(
+    "decryption not audited",
+    "a response with a plaintext has no audit entry",
+    patch(
+      "core/pipeline/pipeline",
+      "if (trail) await trail.respond(result);",
+      "if (trail && !result.response?.data?.plaintext) await trail.respond(result);",
+    ),
+  ),
+  bug(
+    "plaintext in the audit log",
+    "what transit encrypts is not hashed",
+    patch(
+      "core/audit/entry/data-text",
+      "valueText(parameter, rules, ",
+      'valueText(parameter, rules, name === "plaintext" || ',
+    ),
+  ),
+  bug(
+    "audit failure ignored",
+    "a request is served although no device has recorded it",
+    patch(
+      "core/audit/audit-broker",
+      "return this.#append(kind, subject, outcome);",
+      "return orElse(() => this.#append(kind, subject, outcome), () => {});",
+    ),
+  ),
+  bug(
+    "wrapping outlives TTL",
+    "a wrapped response never expires",
+    patch(
+      "core/wrapping/response-wrapping",
+      "issue(transaction, wrapping)",
+      "issue(transaction, { ...wrapping, ttlSeconds: 86400 })",
+    ),
+  ),
+  bug(
+    "expired leases stay",
+    "no leader task revokes the expired leases of secrets",
+    patch("apps/server/request/leader-tasks", "[tokens.expiry, leases,", "[tokens.expiry,"),
+  ),
+  bug(
     "token in the log",
     "a rejected token is written to the server's log",
     patch(

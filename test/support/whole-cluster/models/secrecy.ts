@@ -5,19 +5,23 @@ import { AUDIT_FILE } from "../node.ts";
 
 /** Begins every value that the clients store. */
 export const SECRET_PREFIX = "plain-secret-";
-const SECRET_FIELDS = [
-  "auth.client_token",
-  "wrap_info.token",
-  "data.secret_id",
-  "root_token",
-  "keys",
-  "keys_base64",
-];
+/** Transit takes and returns base64. */
+const PREFIXES = [SECRET_PREFIX, btoa(SECRET_PREFIX.slice(0, 12))];
+const CREDENTIAL_FIELDS = ["auth.client_token", "wrap_info.token", "data.secret_id", "data.key"];
+/** Of initializations and rekeys, which are never audited. */
+const KEY_FIELDS = ["root_token", "keys", "keys_base64"];
+/** Identifies a request in the audit log. Its ID would not: an unwrapped response has that of the wrapping. */
+export const CORRELATION_HEADER = "x-correlation-id";
+
+function valuesOf(exchange: Exchange, names: readonly string[]): string[] {
+  return names.flatMap((name) => field(exchange, name) ?? []).map(String);
+}
 
 export class Secrecy {
-  readonly #secrets = new Set([SECRET_PREFIX]);
+  /** With one character for each byte. */
+  readonly #secrets = new Set(PREFIXES);
   readonly #written = new Map<string, Uint8Array[]>();
-  /** The IDs of the requests whose response has an audit entry on any node. */
+  /** The requests whose response has an audit entry on any node. */
   readonly #audited = new Set<string>();
 
   stored(node: string, path: string, bytes: Uint8Array): void {
@@ -25,18 +29,19 @@ export class Secrecy {
     if (path !== AUDIT_FILE) return;
     for (const line of Buffer.from(bytes).toString().split("\n").filter(Boolean)) {
       const entry = { json: JSON.parse(line) };
-      if (field(entry, "type") === "response") this.#audited.add(String(field(entry, "request.id")));
+      if (field(entry, "type") === "response" && !field(entry, "error"))
+        this.#audited.add(String(field(entry, `request.headers.${CORRELATION_HEADER}`)));
     }
   }
 
   /** @throws Violation */
   received(exchange: Exchange): void {
-    for (const secret of SECRET_FIELDS.flatMap((name) => field(exchange, name) ?? []))
-      this.#secrets.add(String(secret));
-    const id = field(exchange, "request_id");
-    const hasSecret =
-      field(exchange, "auth") || field(exchange, "data.secret_id") || exchange.bytes.includes(SECRET_PREFIX);
-    if (hasSecret && !this.#audited.has(String(id)))
+    const credentials = valuesOf(exchange, CREDENTIAL_FIELDS);
+    const rawKeys = valuesOf(exchange, ["keys_base64"]).map((key) => atob(key));
+    for (const secret of [...credentials, ...valuesOf(exchange, KEY_FIELDS), ...rawKeys])
+      this.#secrets.add(secret);
+    const hasSecret = credentials.length > 0 || PREFIXES.some((prefix) => exchange.bytes.includes(prefix));
+    if (hasSecret && !this.#audited.has(String(exchange.begunAt)))
       throw new Violation("secrets are audited", exchange.summary);
   }
 
@@ -44,7 +49,7 @@ export class Secrecy {
   check(): void {
     for (const [place, parts] of this.#written) {
       const bytes = Buffer.concat(parts);
-      const found = this.#secrets.values().find((secret) => bytes.includes(secret));
+      const found = this.#secrets.values().find((secret) => bytes.includes(secret, 0, "latin1"));
       if (found !== undefined)
         throw new Violation("no secret is stored in plain text", `${place} has ${found}`);
     }

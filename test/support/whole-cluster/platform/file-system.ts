@@ -15,8 +15,9 @@ export interface Entry {
   level?: LevelData;
 }
 
-/** On a volume of its own, which is the only one that can fill up. */
+/** Each is on a volume of its own. No other volume can fill up. */
 export const DATA_DIRECTORY = "/data";
+export const LOG_DIRECTORY = "/var/log";
 export const CAPACITY_BYTES = 8 * 2 ** 30;
 const ZEROS = Buffer.alloc(4 * 2 ** 20);
 
@@ -31,6 +32,7 @@ export class FileSystem {
   #changes = 0;
   /** What other programs have stored. */
   foreignBytes = 0;
+  isLogVolumeFull = false;
   /** Sees all bytes that reach the disk. */
   onWrite: (path: string, bytes: Uint8Array) => void = () => {};
   /** Called before each sync, where a power loss has the most to take. */
@@ -44,6 +46,11 @@ export class FileSystem {
   get freeBytes(): number {
     const used = this.#below(DATA_DIRECTORY).reduce((sum, { content }) => sum + content.current.size, 0);
     return Math.max(0, CAPACITY_BYTES - used - this.foreignBytes);
+  }
+
+  freeBytesAt(path: string): number {
+    if (path.startsWith(LOG_DIRECTORY)) return this.isLogVolumeFull ? 0 : CAPACITY_BYTES;
+    return path.startsWith(DATA_DIRECTORY) ? this.freeBytes : CAPACITY_BYTES;
   }
 
   find(path: string): Entry | undefined {
@@ -98,8 +105,7 @@ export class FileSystem {
 
   write(entry: Entry, bytes: Uint8Array, offset: number): void {
     const growth = offset + bytes.length - entry.content.current.size;
-    const isOnVolume = entry.path.startsWith(`${DATA_DIRECTORY}/`);
-    if (growth > 0 && isOnVolume && growth > this.freeBytes) throw systemError("ENOSPC", "write", entry.path);
+    if (growth > 0 && growth > this.freeBytesAt(entry.path)) throw systemError("ENOSPC", "write", entry.path);
     // Log segments and the reserve file only take up space, so their many megabytes are not copied.
     const isFilling = entry.path.endsWith("/reserve") || ZEROS.subarray(0, bytes.length).equals(bytes);
     if (growth === bytes.length && isFilling) this.truncate(entry, offset + bytes.length);

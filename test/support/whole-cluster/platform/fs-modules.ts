@@ -102,7 +102,7 @@ function syncCallsOf(thread: Thread) {
       write(descriptor, parts.length === 1 && parts[0] ? parts[0] : Buffer.concat(parts), position),
     statfsSync(path: string) {
       files().get(pathOf(path), "statfs");
-      const free = Math.floor(files().freeBytes / BLOCK_BYTES);
+      const free = Math.floor(files().freeBytesAt(pathOf(path)) / BLOCK_BYTES);
       return { bsize: BLOCK_BYTES, blocks: CAPACITY_BYTES / BLOCK_BYTES, bavail: free, bfree: free };
     },
     mkdirSync(path: string, options: number | Options = {}): void {

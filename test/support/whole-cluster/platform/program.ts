@@ -17,6 +17,7 @@ const ENGINES = [
   "auth/approle/approle-engine",
   "engines/cubbyhole/cubbyhole-engine",
   "engines/kv/kv-engine",
+  "engines/ssh/ssh-engine",
   "engines/transit/transit-engine",
 ];
 

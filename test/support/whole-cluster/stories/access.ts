@@ -7,6 +7,8 @@ import { SECRET_PREFIX } from "../models/secrecy.ts";
 import {
   createToken,
   FIXED_SECRET,
+  LEASE_SECONDS,
+  LEASED_SECRET,
   mount,
   probe,
   probeAround,
@@ -133,16 +135,40 @@ export const ACCESS_STORIES: Readonly<Record<string, Story>> = {
     await race(actor, access, { ...READ, token: id }, uses + actor.random.between(-1, 2));
   },
   async wrapping(actor) {
-    const wrapped = await actor.must({ ...READ, headers: { "X-Vault-Wrap-TTL": "1h" } });
+    const ttlSeconds = actor.random.pick([3, 3600, 3600]);
+    const wrapped = await actor.must({ ...READ, headers: { "X-Vault-Wrap-TTL": `${ttlSeconds}s` } });
     const unwrap: Call = {
       method: "PUT",
       path: "sys/wrapping/unwrap",
       token: text(wrapped, "wrap_info.token"),
     };
     const access = new Access(`the wrapped response of ${actor.name}`, { uses: 1 });
+    access.expiresAfter(ttlSeconds, wrapped);
+    if (ttlSeconds === 3) await actor.pause(2000, 8000);
     for (const response of await race(actor, access, unwrap, actor.random.between(1, 3)))
       if (field(response, "data.value") !== `${SECRET_PREFIX}0`)
         throw new Violation("acknowledged data survives", response.summary);
+  },
+  async lease(actor) {
+    const owner = await createToken(actor);
+    const issue: Call = { method: "PUT", path: LEASED_SECRET, body: { ip: "10.0.0.9" } };
+    const issued = await actor.untilAnswered(() => use(actor, owner, issue));
+    const access = new Access(`the lease of ${actor.name}`, { needs: [owner.access], uses: 1 });
+    access.expiresAfter(LEASE_SECONDS, issued);
+    const body = { lease_id: text(issued, "lease_id") };
+    await actor.random.pick<() => Promise<unknown>>([
+      () => actor.change(access.granted, false, { method: "PUT", path: "sys/leases/revoke", body }),
+      () => revoke(actor, owner),
+      () => actor.pause(0, 500),
+      () => actor.pause(4000, 10_000),
+    ])();
+    const verify: Call = {
+      method: "PUT",
+      path: "ssh/verify",
+      token: "",
+      body: { otp: text(issued, "data.key") },
+    };
+    await race(actor, access, verify, actor.random.between(1, 2));
   },
   async "secret-id"(actor) {
     const uses = actor.random.between(1, 2);

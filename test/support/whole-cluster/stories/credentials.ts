@@ -7,6 +7,9 @@ import type { Node } from "../node.ts";
 /** Written once, and readable with the policy `user`. */
 export const FIXED_SECRET = "kv1/fixed";
 export const READ: Call = { method: "GET", path: FIXED_SECRET };
+/** Issues one-time SSH passwords, whose leases need no external system. */
+export const LEASED_SECRET = "ssh/creds/otp";
+export const LEASE_SECONDS = 5;
 
 export interface Token {
   readonly id: string;

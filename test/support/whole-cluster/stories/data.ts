@@ -5,12 +5,13 @@ import { type Call, type Exchange, field, type Interval, text } from "../exchang
 import { Access } from "../models/access.ts";
 import { SECRET_PREFIX } from "../models/secrecy.ts";
 import type { Node } from "../node.ts";
-import { createToken, FIXED_SECRET, mount } from "./credentials.ts";
+import { createToken, FIXED_SECRET, LEASE_SECONDS, LEASED_SECRET, mount } from "./credentials.ts";
 
 const SURVIVES = "acknowledged data survives";
 const KEYS = ["kv1/a", "kv2/data/b", "kv2/data/c"] as const;
 const USER_POLICY = `
   path "${FIXED_SECRET}" { capabilities = ["read"] }
+  path "${LEASED_SECRET}" { capabilities = ["update"] }
   path "transit/sign/*" { capabilities = ["update"] }
   path "auth/token/create" { capabilities = ["update"] }`;
 
@@ -19,6 +20,8 @@ export async function prepareData(actor: Actor): Promise<void> {
   await actor.put("sys/mounts/kv1", { type: "kv" });
   await actor.put("sys/mounts/kv2", { type: "kv", options: { version: "2" } });
   await actor.put("sys/mounts/transit", { type: "transit" });
+  await actor.put("sys/mounts/ssh", { type: "ssh", config: { default_lease_ttl: `${LEASE_SECONDS}s` } });
+  await actor.put("ssh/roles/otp", { key_type: "otp", default_user: "user", cidr_list: "10.0.0.0/8" });
   await actor.put("sys/auth/approle", { type: "approle" });
   await actor.put("sys/policies/acl/user", { policy: USER_POLICY });
   await actor.put(FIXED_SECRET, { value: `${SECRET_PREFIX}0` });

@@ -155,5 +155,15 @@ export const FAULTS: Readonly<Record<string, Story>> = {
     const nodes = actor.random.chance(0.4) ? actor.cluster.nodes : [victim(actor)];
     await Promise.all(nodes.map((node) => fillDisk(actor, node)));
   },
+  "full-audit-disk": (actor) =>
+    actor.alone("full audit disk", async () => {
+      const nodes = actor.random.chance(0.3) ? actor.cluster.nodes : [victim(actor)];
+      actor.cluster.clients.mayFailToAudit = true;
+      actor.note(`fills the audit disk of ${nodes.map(({ name }) => name).join(" ")}`);
+      for (const { machine } of nodes) machine.files.isLogVolumeFull = true;
+      await actor.pause(300, 6000);
+      for (const { machine } of nodes) machine.files.isLogVolumeFull = false;
+      actor.note("frees the audit disks");
+    }),
   "clock-step": stepClock,
 };
