@@ -95,6 +95,8 @@ const CELLS = [
   "usesSavedConfig",
   /** 1: this pod's configuration files have changed since it read them. */
   "hasChangedFiles",
+  /** Number of places in which this node fails to record the cluster that it serves. */
+  "unwrittenRecords",
   /** 1: this node was started with `pause_background_work`. */
   "pausedAtStart",
   /** Number of tokens and leases with an expiry time. */

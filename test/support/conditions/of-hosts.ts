@@ -1,6 +1,6 @@
 // Conditions of disks, clocks, seals, external storage, sites and versions.
 import assert from "node:assert/strict";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { FakedClocks } from "#test/cluster/faked-clocks.ts";
@@ -160,6 +160,15 @@ export const OF_STORES: Trials<StoreWorld> = {
       await node.start();
     };
     return { through: node, remedy };
+  },
+  async "cluster-not-recorded"({ cluster, folder }) {
+    const node = cluster.node(1);
+    const record = join(folder, `${node.name}-served`);
+    rmSync(record);
+    // Unlike a missing permission, this also stops root.
+    mkdirSync(`${record}.new`);
+    await node.restart();
+    return { remedy: () => rmSync(`${record}.new`, { recursive: true }), lingersMs: 60_000 };
   },
   async "storage-not-durable"({ database, cluster }) {
     const restartWith = async (setting: string): Promise<void> => {

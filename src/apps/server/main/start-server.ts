@@ -239,7 +239,7 @@ function createParts(
 
 function readServedCluster(
   { config, earlier, logger }: StartOptions,
-  { identity, store }: OpenedState,
+  { identity, store, status }: OpenedState,
 ): ServedCluster {
   const isShared = config.storage.sharedStore !== undefined;
   // Storage in memory is empty at every start.
@@ -254,6 +254,7 @@ function readServedCluster(
     isShared,
     hasState: () => store.get(SEAL_CONFIG_KEY) !== undefined,
     createdId: () => identity.record.cluster?.clusterId,
+    noteUnwritten: (count) => status.set("unwrittenRecords", count),
     pause,
     logger,
   });

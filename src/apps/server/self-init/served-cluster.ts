@@ -19,6 +19,8 @@ export interface ServedClusterOptions {
   readonly hasState: () => boolean;
   /** The cluster that an operator has initialized through this process, if any. */
   readonly createdId: () => string | undefined;
+  /** Receives the number of records whose last write failed. */
+  readonly noteUnwritten: (count: number) => void;
   readonly pause: Pause;
   readonly logger: Logger;
 }
@@ -40,6 +42,7 @@ export function servedClusterPath(environment: EnvironmentVariables): string | u
 
 export class ServedCluster {
   readonly #options: ServedClusterOptions;
+  readonly #unwritten = new Set<string>();
   #earlier: Earlier;
   #foundId: string | undefined;
   #logged: string | undefined;
@@ -91,32 +94,23 @@ export class ServedCluster {
     const [{ path, release }, id] = [this.#options, this.#foundId];
     if (id === undefined || (path === undefined && !release)) return;
     this.#earlier = { id };
-    if (path !== undefined) this.#writeFile(path, id);
-    if (release && release.id !== id) await this.#writeRelease(release, id, closing);
+    await Promise.all([
+      path !== undefined && this.#record(path, () => writeOwn(path, id), closing),
+      release && release.id !== id && this.#record(release.name, () => release.write(id), closing),
+    ]);
   }
 
-  #writeFile(path: string, id: string): void {
-    const { logger } = this.#options;
-    try {
-      if (existsSync(path) && readFileSync(path, "utf8").trim() === id) return;
-      rmSync(`${path}.new`, { force: true });
-      writeFileSync(`${path}.new`, `${id}\n`, { flag: "wx", mode: 0o600, flush: true });
-      renameSync(`${path}.new`, path);
-    } catch (error) {
-      logger.warn("cannot record which cluster this node serves", { reason: (error as Error).message });
-    }
-  }
-
-  async #writeRelease(release: ReleaseRecord, id: string, closing: AbortSignal): Promise<void> {
-    const { pause, logger } = this.#options;
+  async #record(record: string, write: () => unknown, closing: AbortSignal): Promise<void> {
+    const { pause, logger, noteUnwritten } = this.#options;
     for (let retryMs = FIRST_RETRY_MS; !closing.aborted; retryMs = Math.min(2 * retryMs, LAST_RETRY_MS)) {
       try {
-        return await release.write(id);
+        await write();
+        this.#unwritten.delete(record);
+        return noteUnwritten(this.#unwritten.size);
       } catch (error) {
-        logger.warn("cannot record the cluster for new pods, which would accept wrong storage; retrying", {
-          record: release.name,
-          reason: (error as Error).message,
-        });
+        const reason = (error as Error).message;
+        logger.warn("cannot record which cluster this node serves; retrying", { record, reason });
+        noteUnwritten(this.#unwritten.add(record).size);
       }
       await pause(retryMs, closing);
     }
@@ -134,6 +128,13 @@ export class ServedCluster {
   #is(id: string | undefined): boolean {
     return typeof this.#earlier === "object" && this.#earlier.id === id;
   }
+}
+
+function writeOwn(path: string, id: string): void {
+  if (existsSync(path) && readFileSync(path, "utf8").trim() === id) return;
+  rmSync(`${path}.new`, { force: true });
+  writeFileSync(`${path}.new`, `${id}\n`, { flag: "wx", mode: 0o600, flush: true });
+  renameSync(`${path}.new`, path);
 }
 
 function readEarlier(options: ServedClusterOptions): Earlier {

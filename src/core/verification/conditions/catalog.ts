@@ -138,6 +138,11 @@ export const CONDITIONS = {
     meaning: "a setting of the external storage can lose acknowledged writes",
     remedy: "Change the setting that the node's log names, and wait five minutes.",
   },
+  "cluster-not-recorded": {
+    severity: "warn",
+    meaning: "the node cannot record its cluster, so a node that starts could accept wrong storage",
+    remedy: "Let the node write the file or ConfigMap that its log names, and wait a minute.",
+  },
   "disk-low": {
     severity: "warn",
     meaning: "the data disk has less than 1 GiB free, or too little for a restore",

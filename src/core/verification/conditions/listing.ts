@@ -32,6 +32,7 @@ export const HEADINGS: Readonly<Record<ConditionName, readonly [title: string, p
   "configuration-not-applied": ["Configuration not applied", BAD_CHANGE],
   "storage-unavailable": ["Storage unavailable", "operate/storage-backends.md#failure-behavior"],
   "storage-not-durable": ["Storage not durable", "operate/storage-backends.md#durability-and-backups"],
+  "cluster-not-recorded": ["Cluster not recorded", "operate/storage-backends.md#change-to-another-cluster"],
   "disk-low": ["Low disk space", "operate/troubleshooting.md#disk-full"],
   "disk-full": ["Disk full", "operate/troubleshooting.md#disk-full"],
   "disk-stalled": ["Disk not writing", `${HA}#replace-a-failed-node`],

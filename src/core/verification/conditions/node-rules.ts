@@ -43,6 +43,8 @@ export interface StorageFacts {
   /** What is wrong with the external storage. */
   readonly fault: string | undefined;
   readonly durabilityRisks: number;
+  /** The node fails to record which cluster the storage holds. */
+  readonly isUnrecorded: boolean;
   readonly level: DiskSpaceLevel;
   readonly isRestoreWaiting: boolean;
   readonly freeBytes: number;
@@ -175,6 +177,7 @@ function ofStorage(facts: StorageFacts): Finding[] {
   return [
     ...(fault === undefined ? [] : [finding("storage-unavailable", { cause: fault })]),
     ...(durabilityRisks > 0 ? [finding("storage-not-durable")] : []),
+    ...(facts.isUnrecorded ? [finding("cluster-not-recorded")] : []),
     ...ofDisk(facts),
     ...ofWrites(facts),
     ...(isDamaged ? [finding("state-damaged")] : ofRepair(facts.repairedAtMs)),

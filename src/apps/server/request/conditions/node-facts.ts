@@ -106,6 +106,7 @@ export class NodeFactReader {
       writes: this.writes,
       fault: describeFault(storageType, status.get("storeFault")),
       durabilityRisks: status.get("durabilityRisks"),
+      isUnrecorded: status.get("unwrittenRecords") > 0,
       level: diskSpaceOf(status.get("diskRoom")),
       isRestoreWaiting: status.get("restoreWaits") > 0,
       isDamaged: status.get("stateDamaged") === 1 || status.isRepairing,

@@ -22,6 +22,7 @@ function pod(options: Partial<ServedClusterOptions>, foundId?: string): ServedCl
     isShared: true,
     hasState: () => foundId !== undefined,
     createdId: () => undefined,
+    noteUnwritten: () => {},
     pause: async () => {},
     logger: new RecordingLogger(),
     ...options,
@@ -57,7 +58,10 @@ test("a pod with its own record replaces a deleted record of the release, and re
   const release = recordOf(undefined, async (id) => {
     if (attempts.push(id) < 3) throw new Error("the API is down");
   });
-  await pod({ path, release, logger }, "a").noteServing(running);
+  const counts: number[] = [];
+  const noteUnwritten = (count: number) => void counts.push(count);
+  await pod({ path, release, logger, noteUnwritten }, "a").noteServing(running);
+  assert.deepEqual(counts.slice(-2), [1, 0]);
   assert.deepEqual(attempts, ["a", "a", "a"]);
-  assert.match(JSON.stringify(logger.lines), /cannot record the cluster for new pods.*the API is down/);
+  assert.match(JSON.stringify(logger.lines), /cannot record which cluster.*ConfigMap vault-cluster.*the API is down/);
 });
