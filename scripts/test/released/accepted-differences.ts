@@ -4,6 +4,7 @@ import { type AcceptedDifference, inChart } from "./verdict.ts";
 const SERVER = "StatefulSet/vault.spec.template.spec.containers.vault.env";
 const CHECK = "Job/vault-generate-secrets.spec.template.spec.containers.check-config.env";
 const RECORD_NAME = 'added {"name":"COFFER_CLUSTER_CONFIGMAP","value":"vault-cluster"} (with own-config)';
+const RECORD_OWNER = 'added {"name":"COFFER_CLUSTER_OWNER","value":"vault"} (with own-config)';
 const RECORD_ID =
   'added {"name":"COFFER_CLUSTER_ID","valueFrom":{"configMapKeyRef":{"key":"id","name":"vault-cluster","optional":true}}} (with own-config)';
 
@@ -16,7 +17,9 @@ export const ACCEPTED: readonly AcceptedDifference[] = inChart(
     ],
     [`${SERVER}.COFFER_CLUSTER_CONFIGMAP`]: [RECORD_NAME],
     [`${SERVER}.COFFER_CLUSTER_ID`]: [RECORD_ID],
+    [`${SERVER}.COFFER_CLUSTER_OWNER`]: [RECORD_OWNER],
     [`${CHECK}.COFFER_CLUSTER_CONFIGMAP`]: [RECORD_NAME],
     [`${CHECK}.COFFER_CLUSTER_ID`]: [RECORD_ID],
+    [`${CHECK}.COFFER_CLUSTER_OWNER`]: [RECORD_OWNER],
   },
 );

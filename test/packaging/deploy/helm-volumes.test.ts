@@ -42,6 +42,14 @@ describe("the Helm chart's data volume", { skip }, () => {
     assert.match(run(["install", "vault", "--dry-run=client"], values), /have data volumes despite/);
   });
 
+  test("is the only record that outlives the StatefulSet, unless it is ephemeral", () => {
+    const ownerWith = (dataStorage: object): string | undefined =>
+      statefulSetWith(serverWith(MYSQL, dataStorage)).template.spec.containers[0].env.find(
+        ({ name }: Manifest) => name === "COFFER_CLUSTER_OWNER",
+      )?.value;
+    assert.deepEqual([ownerWith({}), ownerWith({ ephemeral: true })], ["vault", undefined]);
+  });
+
   test("has a substitute for new pods, which the servers may write and no upgrade resets", () => {
     const manifests = manifestsWith(serverWith(MYSQL, {}));
     const { env } = manifests.find(({ kind }) => kind === "StatefulSet").spec.template.spec.containers[0];

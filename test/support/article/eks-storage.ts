@@ -51,20 +51,31 @@ export async function nameWrongTable(guide: EksGuide): Promise<void> {
   assert.equal(await release.containers("vault-0 vault-1"), others, "the rollout went on");
 }
 
+/** The UID of the object whose deletion deletes the record of the cluster. */
+function recordOwner(): Promise<string> {
+  return release.kubectl("get configmap vault-cluster -o jsonpath='{.metadata.ownerReferences[*].uid}'");
+}
+
 /** As "Pods without volumes" in docs/kubernetes/storage.md describes it. */
 export async function removeVolumes(guide: EksGuide): Promise<void> {
+  assert.equal(
+    await recordOwner(),
+    await release.kubectl("get statefulset vault -o jsonpath={.metadata.uid}"),
+  );
   guide.edit("values.yaml", "ephemeral: false", "ephemeral: true");
   await assert.rejects(guide.follow("upgrade"), /server.dataStorage.ephemeral cannot change/);
   await release.kubectl("delete statefulset vault --cascade=orphan");
   await guide.follow("upgrade");
   await release.restored();
   assert.doesNotMatch(await release.kubectl(`get pods ${PODS.join(" ")} -o json`), /persistentVolumeClaim/);
+  assert.equal(await recordOwner(), "");
 }
 
 export async function restoreIntoEmptyDatabase(guide: EksGuide, mysql: MysqlPair): Promise<void> {
   await mysql.execute(["DROP DATABASE vault"]);
   await guide.follow("restore");
   assert.equal(await release.kubectl("get pvc -o name"), "");
+  assert.equal(await recordOwner(), "");
 }
 
 /** No pod has a record of its own, and in the end no pod that has served is left to ask. */

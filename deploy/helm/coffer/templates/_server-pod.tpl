@@ -30,6 +30,10 @@
 - { name: COFFER_CLUSTER_CONFIGMAP, value: {{ . }} }
 - name: COFFER_CLUSTER_ID
   valueFrom: { configMapKeyRef: { name: {{ . }}, key: id, optional: true } }
+{{- if not (include "coffer.isEphemeral" $) }}
+# After an uninstall, the volumes hold the only records, so deleting them starts over.
+- { name: COFFER_CLUSTER_OWNER, value: {{ $name }} }
+{{- end }}
 {{- end }}
 # Only the image of 0.5.0 reads these two. Without them, it would not stop a bad rollout.
 - name: COFFER_POD_REVISION

@@ -31,8 +31,8 @@ true
 {{- end }}
 
 {{/*
-The ConfigMap with the cluster's ID, if the storage may be external. The servers create it, so that no upgrade, sync or
-uninstall resets it.
+The ConfigMap with the cluster's ID, if the storage may be external. The servers create it, so that no upgrade or sync
+resets it.
 */}}
 {{- define "coffer.clusterRecord" -}}
 {{- if .Values.server.ha.raft.config }}{{ include "coffer.name" . }}-cluster{{ end }}

@@ -63,5 +63,8 @@ test("a pod with its own record replaces a deleted record of the release, and re
   await pod({ path, release, logger, noteUnwritten }, "a").noteServing(running);
   assert.deepEqual(counts.slice(-2), [1, 0]);
   assert.deepEqual(attempts, ["a", "a", "a"]);
-  assert.match(JSON.stringify(logger.lines), /cannot record which cluster.*ConfigMap vault-cluster.*the API is down/);
+  assert.match(
+    JSON.stringify(logger.lines),
+    /cannot record which cluster.*ConfigMap vault-cluster.*the API is down/,
+  );
 });
