@@ -83,8 +83,8 @@ export class ListenerTls {
     const chain = readCertificates(this.#served.certificate).flatMap((one) =>
       one ? [{ startMs: one.notBeforeMs, endMs: one.notAfterMs }] : [],
     );
-    const [first = { startMs: 0, endMs: 0 }] = chain.toSorted((a, b) => a.endMs - b.endMs);
-    return { ...first, chain };
+    const [own = { startMs: 0, endMs: 0 }] = chain;
+    return { ...own, chain };
   }
 
   /** SIGHUP. @throws Error that names the files that cannot be used; the others are in use */

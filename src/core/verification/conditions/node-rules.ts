@@ -79,7 +79,7 @@ export interface Validity {
   readonly endMs: number;
 }
 
-/** The validity of the chain's certificate that expires first. */
+/** The validity of a listener's own certificate, which its metric and the integrity check report. */
 export interface ChainValidity extends Validity {
   /** The listener's own certificate first. */
   readonly chain: readonly Validity[];
@@ -99,6 +99,7 @@ const OVERLOAD_MS = 30_000;
 /** Three times as long as a leader waits for its disk before it hands over. */
 export const STALLED_WRITE_MS = 3000;
 const SLOW_WRITE_MS = 500;
+const REPLACE_CA = "Replace the CA's certificate in the chain, or remove it if no client needs it.";
 
 const OF_STANDING: Readonly<Record<NodeStanding, readonly Finding[]>> = {
   removed: [finding("removed")],
@@ -153,12 +154,14 @@ function ofOverload(queue: string): Finding {
 }
 
 /** One finding for the certificate that expires first. */
-function ofChain(address: string, chain: readonly Validity[], nowMs: number): Finding[] {
+export function ofChain(address: string, chain: readonly Validity[], nowMs: number): Finding[] {
   return chain
     .toSorted((a, b) => a.endMs - b.endMs)
     .flatMap((one) => {
-      const owner = `${one === chain[0] ? "" : "a CA in the chain of "}the listener ${address}`;
-      return ofUnrenewed(owner, one, nowMs).map((found) => ({ ...found, subject: address }));
+      const isOwn = one === chain[0];
+      const owner = `${isOwn ? "" : "a CA in the chain of "}the listener ${address}`;
+      const details = { subject: address, ...(!isOwn && { remedy: REPLACE_CA }) };
+      return ofUnrenewed(owner, one, nowMs).map((found) => ({ ...found, ...details }));
     })
     .slice(0, 1);
 }

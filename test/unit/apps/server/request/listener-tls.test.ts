@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
 import { ListenerTls } from "#apps/server/request/listener-tls.ts";
+import { ofChain } from "#core/verification/conditions/node-rules.ts";
 import { Listener } from "#lib/http/listener.ts";
 import { readTlsFiles } from "#lib/http/tls-options.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
@@ -140,4 +141,15 @@ test("a thread that starts in the middle of a renewal loads the certificate when
   const { tls, renew } = await mutualTls(t, ({ certFile }) => writeFileSync(certFile, renewed.pem));
   renew();
   await until("the renewal", () => tls.validity.endMs === RENEWED_END_MS);
+});
+
+test("an expired CA in the chain is a condition, and leaves the listener's own expiration time", async (t) => {
+  const expired = await ca.issue({ notBefore: new Date(1000), notAfter: new Date(2000) });
+  const { config, tls } = await mutualTls(t, () => {}, { isWatched: false });
+  writeFileSync(config.certFile, `${renewed.pem}\n${expired.pem}`);
+  writeFileSync(config.keyFile, renewed.keyPem);
+  tls.reload(config);
+  assert.equal(tls.validity.endMs, RENEWED_END_MS);
+  const [found] = ofChain("a", tls.validity.chain, Date.now());
+  assert.match(`${found?.severity} ${found?.cause}`, /^fail .* a CA in the chain .* has expired/);
 });
