@@ -95,7 +95,8 @@ const CAUSES: Partial<Record<ConditionName, readonly ConditionName[]>> = {
 
 /** @param shown the conditions of the situation, without what the caller may not see */
 export function describeConditions(shown: readonly Condition[], situation: Situation): JsonObject[] {
-  return inOrder(distinct(shown)).map((condition) => {
+  // Conditions with hidden names can look alike. In this order, a failure is the one that remains.
+  return distinct(inOrder(shown)).map((condition) => {
     const { name, severity, node = "", mount = "", subject = "", sinceMs, cause } = condition;
     const [title = name, page = "operate/troubleshooting.md#conditions"] = HEADINGS[name] ?? [];
     const { text, action, fallback = "" } = remedyFor(condition, situation);

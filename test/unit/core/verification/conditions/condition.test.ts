@@ -35,6 +35,20 @@ test("failures come first, then the oldest, and two reports of one condition cou
   );
 });
 
+test("a warning does not hide a failure that looks the same without its name", () => {
+  const listed = describeConditions(
+    (["warn", "fail"] as const).map((severity) => ({
+      ...finding("snapshot-failing", { severity }),
+      sinceMs: 0,
+    })),
+    situationOf(aCluster()),
+  );
+  assert.deepEqual(
+    listed.map(({ severity }) => severity),
+    ["fail"],
+  );
+});
+
 test("a cause precedes its consequence, even if it is newer or only a warning", () => {
   const names = ["no-leader", "sealed", "member-missing", "seal-unusable", "clock-wrong"] as const;
   const listed = describeConditions(
