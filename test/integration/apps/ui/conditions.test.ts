@@ -28,6 +28,13 @@ test("the cluster page and the home page show the live conditions", { skip: with
   await page.getByText("The cluster can read, but not write.").waitFor();
   await page.locator(".condition", { hasText: "Node sealed · a, b" }).getByRole("link").waitFor();
 
+  // The last leader's row does not outlast the cluster's ability to write.
+  await page.getByRole("link", { name: "Cluster" }).first().click();
+  await page.locator("tr[data-node]").waitFor();
+  await page.route("**/autopilot/state", (route) => route.fulfill({ status: 500, json: { errors: ["x"] } }));
+  await page.locator("tr[data-node]").waitFor({ state: "detached" });
+  await page.getByRole("link", { name: "Home" }).first().click();
+
   // Without the cluster's list, the findings of the last check stand in for it.
   const finding = { status: "warn", concerns: "node9", message: "its disk is small", condition: "disk-low" };
   await page.route("**/sys/verification", (route) =>

@@ -71,7 +71,8 @@ function Overview() {
   const { error, run } = useAction();
   // Only a leader reports the members, so what it said last is no longer true.
   const hasNoLeader =
-    hasStatus(cluster?.error, 503) && /active cluster node not found/.test(messageOf(cluster?.error));
+    (hasStatus(cluster?.error, 503) && /active cluster node not found/.test(messageOf(cluster?.error))) ||
+    (cluster?.error !== undefined && list?.verdict?.canWrite === false);
   const nodes = hasNoLeader ? [] : (cluster?.nodes ?? []);
   const isOffered = useOffered(AREA).length > 0;
   const mayNotSee = hasStatus(cluster?.error, 403);
