@@ -19,7 +19,7 @@ export function aCluster(
   return {
     storage: "raft",
     unsealsAutomatically: true,
-    isDrSecondary: false,
+    hasDrSecondary: false,
     hasUnseenMembers: false,
     leader: names[0],
     nodes: [...names].map((name) => ({ name, ...healthy, ...nothing, ...troubles[name] })),

@@ -179,16 +179,19 @@ function ofNoLeader(_: Finding, { cluster, verdict, conditions }: Situation): Re
   return { text: `${first} ${text}`, action: "start", fallback };
 }
 
-function lastResort({ isDrSecondary }: ObservedCluster): {
+/** A node cannot tell a partition from a loss, and both steps would split a cluster that still serves. */
+function lastResort({ hasDrSecondary }: ObservedCluster): {
   readonly text: string;
   readonly fallback: Action;
 } {
-  return isDrSecondary
-    ? { text: "If the primary site is lost, run `coffer operator site failover`.", fallback: "fail-over" }
-    : {
-        text: "Only if a majority of the voters is permanently lost, run `coffer operator raft recover`.",
-        fallback: "recover",
-      };
+  const caution = "Missing nodes may only be cut off and still serve, so ask them at their own addresses.";
+  const step = hasDrSecondary
+    ? "stop the primary site, and run `coffer operator site failover` on the DR secondary"
+    : "run `coffer operator raft recover`";
+  return {
+    text: `${caution} Only if half or more of the voters are permanently lost, ${step}.`,
+    fallback: hasDrSecondary ? "fail-over" : "recover",
+  };
 }
 
 function ofMissingMember({ node }: Finding, { cluster, verdict }: Situation): Remedy {

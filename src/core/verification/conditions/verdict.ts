@@ -22,7 +22,7 @@ export interface ObservedCluster {
   /** `shared`: external storage, which needs no quorum. */
   readonly storage: "raft" | "shared";
   readonly unsealsAutomatically: boolean;
-  readonly isDrSecondary: boolean;
+  readonly hasDrSecondary: boolean;
   readonly leader?: string | undefined;
   readonly nodes: readonly ObservedNode[];
   /** Members without a cluster port are not in `nodes`. */

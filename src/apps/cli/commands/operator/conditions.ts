@@ -49,7 +49,8 @@ export function verdictText(verdict: JsonObject): string {
     const list = verdict[field];
     return Array.isArray(list) ? list.map((name) => plainText(name)) : [];
   };
-  if (!verdict.can_read) return "The cluster can neither read nor write.";
+  // The node may be cut off from a majority that still serves.
+  if (!verdict.can_read) return "As far as this node can see, the cluster can neither read nor write.";
   const [failing, needed] = [names("failing_nodes"), names("needed_nodes")];
   const writes = verdict.slow_writes ? "and write, but slowly" : "and write";
   return [

@@ -63,7 +63,7 @@ export class ClusterObserver {
     return {
       storage: this.#data.sharesStore ? "shared" : "raft",
       unsealsAutomatically: isReadable && node.sealConfig()?.type !== SHAMIR.type,
-      isDrSecondary: node.siteRole() === "following",
+      hasDrSecondary: node.siteRole() !== "alone",
       leader: leader === self && !thread.status.isOpenLeader ? undefined : names.get(leader),
       nodes: Array.from(members, ([name, member]) => observed(name, member)),
       hasUnseenMembers: members.size < all.size,

@@ -91,11 +91,23 @@ test("a missing member is removed only while the cluster can write", () => {
     [
       aCluster({ b: DOWN }),
       aCluster(lost, "abc", { leader: undefined }),
-      aCluster(lost, "abc", { leader: undefined, isDrSecondary: true }),
+      aCluster(lost, "abc", { leader: undefined, hasDrSecondary: true }),
       aCluster({ c: { withoutRaft: ["b"] } }),
     ].map((cluster) => actionsOf(cluster)["member-missing b"]),
     ["start, remove", "start, recover", "start, fail-over", "reconnect"],
   );
+});
+
+test("a node that is cut off does not take the others for lost", () => {
+  for (const hasDrSecondary of [false, true]) {
+    const cluster = aCluster({ a: LEADERLESS, b: DOWN, c: DOWN }, "abc", {
+      leader: undefined,
+      hasDrSecondary,
+    });
+    const situation = situationOf(cluster);
+    for (const one of situation.conditions)
+      assert.match(remedyFor(one, situation).text, /may only be cut off and still serve.* Only if /);
+  }
 });
 
 test("without its database, a node is not told to start voters", () => {
