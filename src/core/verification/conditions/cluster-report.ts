@@ -54,17 +54,33 @@ export function combine(
   };
   const starts = new Map(reported.map((one) => [keyOf(one), one.sinceMs]));
   const listless = [...reports].flatMap(([name, { conditions }]) => (conditions ? [] : [name]));
+  const verdict = verdictOf(cluster);
   const found = [
     ...memberFindings(cluster),
     ...silent.flatMap(ofAnnouncement),
     ...[...unchecked.map(({ name }) => name), ...listless].map((node) => finding("node-unchecked", { node })),
-  ].map((one) => ({ ...one, sinceMs: starts.get(keyOf(one)) ?? nowMs }));
+  ];
+  const hasFailure = [...ofNodes, ...found].some(({ severity }) => severity === "fail");
+  // During a change of leader, the list must neither lack the reason for its verdict nor look complete.
+  if (verdict?.hasLeader === false && !hasFailure) found.push(finding("no-leader", { node: own.name }));
+  if (verdict?.hasLeader && !leading && view.leader && reports.get(view.leader)?.cluster)
+    found.push(ofUnreadData(view.leader));
+  const dated = found.map((one) => ({ ...one, sinceMs: starts.get(keyOf(one)) ?? nowMs }));
   return {
     nodes: [...reports.keys()].filter((name) => !listless.includes(name)).sort(),
-    conditions: distinct([...ofNodes, ...found]),
+    conditions: distinct([...ofNodes, ...dated]),
     cluster,
-    verdict: verdictOf(cluster),
+    verdict,
   };
+}
+
+/** `operator health` asks again when it sees this. */
+export function ofUnreadData(leader: string): Finding {
+  return finding("node-unchecked", {
+    node: leader,
+    cause: "the leader has not finished reading the cluster's data",
+    remedy: "Run the command again, and check the node's log if this persists.",
+  });
 }
 
 /** A node's report is newer than its announcement, and version 0.6 announces nothing. */

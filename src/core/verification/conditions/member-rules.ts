@@ -46,7 +46,7 @@ function ofPorts(member: ObservedNode, up: readonly ObservedNode[]): Finding[] {
       }),
     ];
   // Such a node does not respond on an open port either.
-  if (isSealed || has(member, ["node-unchecked"])) return [];
+  if (isSealed || has(member, ["node-unchecked", "disk-stalled"])) return [];
   const blocked = up.filter((other) => !other.isSealed && other.withoutForwarding.includes(node));
   const cause = `the forwarding port of ${node} is unreachable from ${listOf(blocked)}`;
   return blocked.length > 0 ? [finding("forwarding-blocked", { node, cause })] : [];

@@ -1,7 +1,7 @@
 // This node's list of conditions, on the first request thread (docs/decisions/conditions.md).
 import type { ConsensusCaller } from "#cluster/membership/consensus-methods.ts";
 import { Transaction } from "#core/state/transaction.ts";
-import type { OwnReport } from "#core/verification/conditions/cluster-report.ts";
+import { type OwnReport, ofUnreadData } from "#core/verification/conditions/cluster-report.ts";
 import { storedFindings } from "#core/verification/conditions/cluster-rules.ts";
 import {
   type Condition,
@@ -85,13 +85,14 @@ export class NodeConditions {
     if (scope === "live") return await this.#live();
     const { probe } = this.#facts;
     const [stored] = await Promise.all([
-      this.#core.node.leader().isSelf ? this.#ofStoredData() : [],
+      this.#core.node.leader().isSelf ? this.#ofStoredData() : undefined,
       probe.waitMs < PROBE_WAIT_MS &&
         Promise.race([probe.run("device"), pause(PROBE_WAIT_MS - probe.waitMs)]),
     ]);
     const live = await this.#live();
-    this.#shown = distinct([...live.conditions, ...stored]);
-    return { ...live, conditions: this.#shown };
+    this.#shown = distinct([...live.conditions, ...(stored ?? [])]);
+    // A node that has become the leader in the meantime has not read the stored data.
+    return { ...live, conditions: this.#shown, leaderTerm: stored && live.leaderTerm };
   }
 
   /** If the list takes longer, the scrape shows the previous one. Never rejects. */
@@ -170,13 +171,7 @@ export class NodeConditions {
 
   async #ofStoredData(): Promise<readonly Condition[]> {
     const found = await this.#stored.read();
-    if (found) return found;
-    const unchecked = finding("node-unchecked", {
-      node: this.#name,
-      cause: "the leader has not finished reading the cluster's data",
-      remedy: "Run the command again, and check the node's log if this persists.",
-    });
-    return [{ ...unchecked, sinceMs: this.#core.thread.clock.wallMs() }];
+    return found ?? [{ ...ofUnreadData(this.#name), sinceMs: this.#core.thread.clock.wallMs() }];
   }
 
   get #name(): string {

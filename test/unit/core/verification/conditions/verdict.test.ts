@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { combine, type NodeReport } from "#core/verification/conditions/cluster-report.ts";
 import { finding } from "#core/verification/conditions/condition.ts";
+import { memberFindings } from "#core/verification/conditions/member-rules.ts";
 import { type ObservedCluster, verdictOf } from "#core/verification/conditions/verdict.ts";
 import { aCluster } from "#test/conditions/observed-clusters.ts";
 
@@ -69,6 +70,24 @@ test("a standby that cannot reach another gives the leader's verdict", () => {
   assert.deepEqual(combine(standby, reports, 0).verdict?.needed, ["a"]);
 });
 
+test("during a change of leader, the list explains the verdict and is never empty", () => {
+  const namesWith = (leader: string | undefined): string[] => {
+    const cluster = aCluster({}, "abc", { leader });
+    const reports = new Map([..."abc"].map((name) => [name, { conditions: [], cluster }]));
+    const { conditions } = combine({ name: "b", conditions: [], cluster }, reports, 0);
+    return conditions.map(({ name, node }) => `${name} ${node}`);
+  };
+  assert.deepEqual([namesWith(undefined), namesWith("a")], [["no-leader b"], ["node-unchecked a"]]);
+});
+
+test("a node that is silent because of its disk has no closed port", () => {
+  const found = memberFindings(aCluster({ a: { withoutForwarding: ["c"] }, c: HUNG }));
+  assert.deepEqual(
+    found.map(({ name }) => name),
+    ["quorum-at-risk"],
+  );
+});
+
 test("the list of a member of version 0.6 counts for the verdict", () => {
   const own = { name: "b", conditions: [], cluster: aCluster() };
   const old = { conditions: [{ ...finding("disk-full", { node: "c" }), sinceMs: 0 }] };
@@ -80,7 +99,13 @@ test("the failed calls of a former leader count until a later call succeeds", ()
   const place = { mount: "db/", subject: "shop" };
   const failed = { ...finding("external-calls-failing", { ...place, lastFailureMs: 5 }), sinceMs: 0 };
   const countAfterSuccessAt = (atMs: number): number => {
-    const own = { name: "a", conditions: [], cluster: aCluster(), working: [{ ...place, atMs }] };
+    const own = {
+      name: "a",
+      conditions: [],
+      cluster: aCluster(),
+      leaderTerm: 1,
+      working: [{ ...place, atMs }],
+    };
     const reports = Object.entries({ a: own, b: { conditions: [failed] }, c: { conditions: [] } });
     return combine(own, new Map<string, NodeReport>(reports), 0).conditions.length;
   };
