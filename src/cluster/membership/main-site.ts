@@ -48,6 +48,11 @@ export function siteRoleOf(members: readonly SitedMember[], self: number): SiteR
   return members.some(({ site, isVoter }) => site === own && isVoter) ? "main" : "following";
 }
 
+/** The role `main` does not tell: a node also has it while other voters have no site yet. */
+export function hasDrSecondary(members: readonly SitedMember[]): boolean {
+  return members.some(({ incarnation }) => siteRoleOf(members, incarnation) === "following");
+}
+
 /** A planned move of the votes to another site. Any leader can continue it. */
 export interface SiteMove {
   readonly to: string;

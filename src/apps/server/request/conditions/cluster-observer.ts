@@ -1,5 +1,6 @@
 // Reads what this node and, by their announcements, the other members observe. All of it is in memory.
 import type { MemberView } from "#cluster/membership/cluster-view.ts";
+import { hasDrSecondary } from "#cluster/membership/main-site.ts";
 import type { ObservedCluster, ObservedNode } from "#core/verification/conditions/verdict.ts";
 import type { Observation } from "#raft/grpc/peer-protocol.ts";
 import { SHAMIR } from "#seals/shamir-seal.ts";
@@ -63,7 +64,7 @@ export class ClusterObserver {
     return {
       storage: this.#data.sharesStore ? "shared" : "raft",
       unsealsAutomatically: isReadable && node.sealConfig()?.type !== SHAMIR.type,
-      hasDrSecondary: node.siteRole() !== "alone",
+      hasDrSecondary: hasDrSecondary([...all.values()]),
       leader: leader === self && !thread.status.isOpenLeader ? undefined : names.get(leader),
       nodes: Array.from(members, ([name, member]) => observed(name, member)),
       hasUnseenMembers: members.size < all.size,
