@@ -1,7 +1,7 @@
 // Combines the reports of the nodes into that of the cluster. Pure.
 import { type Condition, distinct, type Finding, finding, keyOf } from "./condition.ts";
 import { memberFindings, OF_MEMBERS, ofAnnouncement } from "./member-rules.ts";
-import { type ObservedCluster, type ObservedNode, type Verdict, verdictOf } from "./verdict.ts";
+import { has, type ObservedCluster, type ObservedNode, serves, type Verdict, verdictOf } from "./verdict.ts";
 
 /** Members exchange it as JSON. Version 0.6 sends only the conditions, and earlier ones not even those. */
 export interface NodeReport {
@@ -60,9 +60,9 @@ export function combine(
     ...silent.flatMap(ofAnnouncement),
     ...[...unchecked.map(({ name }) => name), ...listless].map((node) => finding("node-unchecked", { node })),
   ];
-  const hasFailure = [...ofNodes, ...found].some(({ severity }) => severity === "fail");
   // During a change of leader, the list must neither lack the reason for its verdict nor look complete.
-  if (verdict?.hasLeader === false && !hasFailure) found.push(finding("no-leader", { node: own.name }));
+  if (verdict?.hasLeader === false && !explainsMissingLeader(cluster))
+    found.push(finding("no-leader", { node: own.name }));
   if (verdict?.hasLeader && !leading && view.leader && reports.get(view.leader)?.cluster)
     found.push(ofUnreadData(view.leader));
   const dated = found.map((one) => ({ ...one, sinceMs: starts.get(keyOf(one)) ?? nowMs }));
@@ -81,6 +81,12 @@ export function ofUnreadData(leader: string): Finding {
     cause: "the leader has not finished reading the cluster's data",
     remedy: "Run the command again, and check the node's log if this persists.",
   });
+}
+
+function explainsMissingLeader({ nodes, leader }: ObservedCluster): boolean {
+  return nodes.some(
+    (node) => node.isConnected && (has(node, ["no-leader"]) || (node.name === leader && !serves(node))),
+  );
 }
 
 /** A node's report is newer than its announcement, and version 0.6 announces nothing. */

@@ -80,6 +80,17 @@ test("during a change of leader, the list explains the verdict and is never empt
   assert.deepEqual([namesWith(undefined), namesWith("a")], [["no-leader b"], ["node-unchecked a"]]);
 });
 
+test("only a failure that keeps the leader from serving stands in for `no-leader`", () => {
+  const namesWith = (leader: string | undefined, name: "snapshot-failing" | "audit-blocked"): string[] => {
+    const cluster = aCluster({}, "abc", { leader });
+    const own = { name: "a", conditions: [{ ...finding(name, { node: "a" }), sinceMs: 0 }], cluster };
+    const reports = Object.entries({ a: own, b: { conditions: [] }, c: { conditions: [] } });
+    return combine(own, new Map<string, NodeReport>(reports), 0).conditions.map((one) => one.name);
+  };
+  assert.deepEqual(namesWith(undefined, "snapshot-failing"), ["snapshot-failing", "no-leader"]);
+  assert.deepEqual(namesWith("a", "audit-blocked"), ["audit-blocked"]);
+});
+
 test("a node that is silent because of its disk has no closed port", () => {
   const found = memberFindings(aCluster({ a: { withoutForwarding: ["c"] }, c: HUNG }));
   assert.deepEqual(
