@@ -1,7 +1,10 @@
+import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn } from "#test/browser/hands.ts";
 import { startServerWithPage } from "#test/browser/server-with-page.ts";
+
+const START_TIME = "2027-01-01T00:00:00Z";
 
 test("the cluster page and the home page show the live conditions", { skip: withoutBrowser }, async () => {
   await using server = await startServerWithPage();
@@ -22,7 +25,7 @@ test("the cluster page and the home page show the live conditions", { skip: with
     cause: "Sealed.",
     remedy: "Unseal.",
   };
-  const conditions = ["b", "a"].map((node) => ({ ...sealed, node, start_time: "2027-01-01T00:00:00Z" }));
+  const conditions = ["b", "a"].map((node) => ({ ...sealed, node, start_time: START_TIME }));
   const data = { verdict: { can_read: true, can_write: false }, conditions };
   await page.route("**/sys/conditions", (route) => route.fulfill({ json: { data } }));
   await page.getByText("The cluster can read, but not write.").waitFor();
@@ -30,7 +33,11 @@ test("the cluster page and the home page show the live conditions", { skip: with
 
   // The last leader's row does not outlast the cluster's ability to write.
   await page.getByRole("link", { name: "Cluster" }).first().click();
-  await page.locator("tr[data-node]").waitFor();
+  const node = String(await page.locator("tr[data-node]").getAttribute("data-node"));
+  conditions.push({ ...sealed, name: "no-leader", title: "No leader", node, start_time: START_TIME });
+  const tags = page.locator("tr[data-node] .tag");
+  await tags.getByText("No leader").waitFor();
+  assert.equal(await tags.getByText("leader", { exact: true }).count(), 0);
   await page.route("**/autopilot/state", (route) => route.fulfill({ status: 500, json: { errors: ["x"] } }));
   await page.locator("tr[data-node]").waitFor({ state: "detached" });
   await page.getByRole("link", { name: "Home" }).first().click();

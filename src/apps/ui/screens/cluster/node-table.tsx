@@ -95,7 +95,7 @@ function NodeRow({ node, incidents, figures, isSealed, takesKeys, onRemove }: No
       </th>
       <td>
         <span class="tags">
-          <StateTag node={node} isFailing={incidents.some(({ kind }) => kind === "failure")} />
+          <StateTag node={node} incidents={incidents} />
           {isSealed && <span class="tag bad">{t.isSealed}</span>}
           {Array.from(others.values(), ({ name, title, kind }) => (
             <span key={name} class={kind === "failure" ? "tag bad" : "tag warn"} lang="en">
@@ -135,17 +135,15 @@ function NodeRow({ node, incidents, figures, isSealed, takesKeys, onRemove }: No
   );
 }
 
-function StateTag({
-  node: { withoutContactMs, isLeader },
-  isFailing,
-}: {
-  node: ClusterNode;
-  isFailing: boolean;
-}) {
+function StateTag({ node, incidents }: Pick<NodeRowProps, "node" | "incidents">) {
+  const { withoutContactMs, isLeader } = node;
+  if (withoutContactMs !== undefined)
+    return <span class="tag bad">{fill(t.silent, { seconds: Math.ceil(withoutContactMs / 1000) })}</span>;
+  // Without a leader, the request for the members takes seconds to fail, so the role is out of date.
+  if (isLeader && incidents.some(({ name }) => name === "no-leader")) return null;
+  const isFailing = incidents.some(({ kind }) => kind === "failure");
   const healthy = isLeader ? "tag good leader" : "tag good";
-  if (withoutContactMs === undefined)
-    return <span class={isFailing ? "tag" : healthy}>{isLeader ? t.leads : t.follows}</span>;
-  return <span class="tag bad">{fill(t.silent, { seconds: Math.ceil(withoutContactMs / 1000) })}</span>;
+  return <span class={isFailing ? "tag" : healthy}>{isLeader ? t.leads : t.follows}</span>;
 }
 
 /** With the delay between it and the leader. */
