@@ -96,8 +96,19 @@ export class ServedCluster {
     this.#earlier = { id };
     await Promise.all([
       path !== undefined && this.#record(path, () => writeOwn(path, id), closing),
-      release && release.id !== id && this.#record(release.name, () => release.write(id), closing),
+      release && this.#recordInRelease(release, id, closing),
     ]);
+  }
+
+  async #recordInRelease(release: ReleaseRecord, id: string, closing: AbortSignal): Promise<void> {
+    if (release.id !== id) return this.#record(release.name, () => release.write(id), closing);
+    // Restores the owner, which a replaced StatefulSet takes away. The record protects without it, so try once.
+    await release.write(id).catch((error: Error) => {
+      this.#options.logger.debug("cannot update the record's owner", {
+        record: release.name,
+        reason: error.message,
+      });
+    });
   }
 
   async #record(record: string, write: () => unknown, closing: AbortSignal): Promise<void> {

@@ -46,8 +46,18 @@ for (const hasSavedConfig of [false, true])
 test("a pod copies the release's record to its volume", async () => {
   using volume = mkdtempDisposableSync(join(tmpdir(), "coffer-served-"));
   const path = join(volume.path, "served-cluster");
-  await pod({ path, release: recordOf("a") }, "a").noteServing(running);
+  await pod({ path, release: recordOf("a", async () => {}) }, "a").noteServing(running);
   assert.equal(readFileSync(path, "utf8"), "a\n");
+});
+
+test("a pod writes an existing record of the release once, for its owner, and a failure is no condition", async () => {
+  const attempts: string[] = [];
+  const release = recordOf("a", async (id) => {
+    attempts.push(id);
+    throw new Error("the API is down");
+  });
+  await pod({ release, noteUnwritten: () => assert.fail("a condition") }, "a").noteServing(running);
+  assert.deepEqual(attempts, ["a"]);
 });
 
 test("a pod with its own record replaces a deleted record of the release, and retries", async () => {
