@@ -1,20 +1,23 @@
 // What this node announces to the members about its health.
 import type { Observation } from "#raft/grpc/peer-protocol.ts";
 
+/** What the consensus thread knows while a request thread hangs, as one does that audits to a hung disk. */
+const OF_HANGS = { none: [], thread: ["node-unchecked"], disk: ["node-unchecked", "disk-stalled"] } as const;
+
+export type Hang = keyof typeof OF_HANGS;
+
 export class OwnObservation {
   readonly #announce: () => void;
   #reported: Observation = { conditions: [], withoutRaft: [], withoutForwarding: [] };
-  #hangs = false;
+  #hang: Hang = "none";
 
   constructor(announce: () => void) {
     this.#announce = announce;
   }
 
   get current(): Observation {
-    const { conditions } = this.#reported;
-    return this.#hangs
-      ? { ...this.#reported, conditions: [...conditions, "node-unchecked"] }
-      : this.#reported;
+    const conditions = new Set([...this.#reported.conditions, ...OF_HANGS[this.#hang]]);
+    return { ...this.#reported, conditions: [...conditions] };
   }
 
   /** From the first request thread. */
@@ -24,9 +27,9 @@ export class OwnObservation {
   }
 
   /** A request thread that hangs cannot report that itself. */
-  setHanging(hangs: boolean): void {
-    if (hangs === this.#hangs) return;
-    this.#hangs = hangs;
+  setHang(hang: Hang): void {
+    if (hang === this.#hang) return;
+    this.#hang = hang;
     this.#announce();
   }
 }

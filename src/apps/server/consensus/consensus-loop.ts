@@ -6,7 +6,7 @@ import type { NodeRunner } from "#cluster/repair/node-runner.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { type ProposalMessage, ProposalResponses } from "../links/proposal-channel.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
-import { isHang, LivenessWatch, requestFault } from "../threads/thread-liveness.ts";
+import { hangOf, LivenessWatch, requestFault } from "../threads/thread-liveness.ts";
 import { Ticker } from "./ticker.ts";
 
 export interface ConsensusLoopOptions {
@@ -97,7 +97,7 @@ export class ConsensusLoop {
     const cluster = this.#options.cluster();
     const quietMs = this.#pulses.tick(sleptMs);
     const fault = requestFault(status, quietMs);
-    cluster.observation.setHanging(isHang(status, quietMs));
+    cluster.observation.setHang(hangOf(status, quietMs));
     node.log.setRequestsStalled(fault !== undefined, fault);
     cluster.tick();
     onTick();

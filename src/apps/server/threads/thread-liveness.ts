@@ -3,7 +3,9 @@
 // reason to hand over, because its clients would follow to the next leader. Neither is a pause of the whole
 // process, which stops the ticks too.
 
+import type { Hang } from "#cluster/membership/own-observation.ts";
 import { MAX_REQUEST_THREADS } from "#config/max-threads.ts";
+import { STALLED_WRITE_MS } from "#core/verification/conditions/node-rules.ts";
 import { onThreadProgress } from "#lib/base/thread-progress.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
@@ -54,9 +56,10 @@ export function requestFault(status: Pick<NodeStatus, "get">, quietMs: number): 
   if (status.get("auditBlocked") > 0) return "the leader cannot write to any audit device";
   if (status.get("usesSavedConfig") === 1) return "the leader runs on its saved configuration";
   if (status.get("restoreWaits") > 0) return "the leader's disk has no room for a restore";
-  return isHang(status, quietMs) ? "a request thread of the leader hangs" : undefined;
+  return hangOf(status, quietMs) === "none" ? undefined : "a request thread of the leader hangs";
 }
 
-export function isHang(status: Pick<NodeStatus, "get">, quietMs: number): boolean {
-  return quietMs >= HANG_MS + status.get("slackMs");
+export function hangOf(status: Pick<NodeStatus, "get">, quietMs: number): Hang {
+  if (quietMs < HANG_MS + status.get("slackMs")) return "none";
+  return status.get("logWaitMs") >= STALLED_WRITE_MS ? "disk" : "thread";
 }

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
+  hangOf,
   LivenessWatch,
   reportLiveness,
   requestFault,
   THREAD_LIVENESS_BYTES,
 } from "#apps/server/threads/thread-liveness.ts";
+import { OwnObservation } from "#cluster/membership/own-observation.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 
 function aNode(slackMs = 0) {
@@ -58,4 +60,15 @@ test("a thread that serves requests does not hang, even if its timers cannot run
     assert.equal((await core.get("auth/token/lookup-self")).status, 200);
     assert.ok(!ticks(20).includes(true));
   }
+});
+
+test("a node whose request thread hangs still announces its hung disk", () => {
+  const announced = (logWaitMs: number, quietMs: number) => {
+    const observation = new OwnObservation(() => {});
+    observation.setHang(hangOf({ get: (cell) => (cell === "logWaitMs" ? logWaitMs : 0) }, quietMs));
+    return observation.current.conditions;
+  };
+  assert.deepEqual(announced(10_000, 10_000), ["node-unchecked", "disk-stalled"]);
+  assert.deepEqual(announced(0, 10_000), ["node-unchecked"]);
+  assert.deepEqual(announced(10_000, 0), []);
 });
