@@ -117,11 +117,12 @@ export type AppendOutcome =
       readonly term: number;
       readonly firstIndex: number;
       readonly lastIndex: number;
-      /** Why a membership change was rejected: an entry without data has taken its place. */
-      readonly rejectedChange: string | undefined;
     }
-  /** `uncommitted-limit`: too many entries are waiting. Any other reason: this node does not lead. */
-  | { readonly kind: "dropped"; readonly reason: string }
+  /**
+   * `uncommitted-limit`: too many entries are waiting. `change-refused`: `detail` says why the membership
+   * cannot change now. Any other reason: this node does not lead.
+   */
+  | { readonly kind: "dropped"; readonly reason: string; readonly detail?: string }
   | { readonly kind: "forwarded" };
 
 export type ReadRequest =

@@ -104,7 +104,7 @@ export class SharedLog implements OrderedLog {
     if (role !== "leader" || this.isCutOff || !this.#list.append(after, term, batch))
       return { kind: "dropped", reason: "this node is not the leader" };
     const [firstIndex, lastIndex] = [after + 1, after + batch.length];
-    return { kind: "appended", term, firstIndex, lastIndex, rejectedChange: undefined };
+    return { kind: "appended", term, firstIndex, lastIndex };
   }
 
   proposeMembership(): AppendOutcome {

@@ -59,13 +59,15 @@ export class MembershipService {
     const context = request.payload.slice();
     if (context.length > 0) stampLogTime(context, this.#options.logTimeMs());
     const outcome = this.#options.propose({ transition, steps, context });
-    if (outcome.kind !== "appended") {
-      done({ kind: "not-leader" });
-    } else if (outcome.rejectedChange !== undefined) {
-      done({ kind: "busy", reason: outcome.rejectedChange });
-    } else {
+    if (outcome.kind === "appended") {
       const { lastIndex: index, term } = outcome;
       this.#pending = { index, term, done, deadlineMs: undefined, version: undefined };
+    } else if (outcome.kind === "dropped" && outcome.reason === "change-refused") {
+      done({ kind: "busy", reason: outcome.detail ?? outcome.reason });
+    } else if (outcome.kind === "dropped" && outcome.reason === "uncommitted-limit") {
+      done({ kind: "busy", reason: "too many writes are waiting" });
+    } else {
+      done({ kind: "not-leader" });
     }
   }
 

@@ -1,5 +1,4 @@
 // Appends the leader's entries to the log in the shared store: one write at a time, with all that wait.
-import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { ConfChange } from "#raft/core/confchange/conf-change.ts";
 import { encodeConfChange } from "#raft/core/confchange/conf-change-codec.ts";
 import { type Entry, entriesBytes } from "#raft/core/entry.ts";
@@ -92,15 +91,13 @@ export class LogAppender {
   ): Extract<AppendOutcome, { kind: "appended" }> {
     const firstIndex = this.lastIndex + 1;
     this.#queue.add(proposed.map((entry, at) => ({ ...entry, term, index: firstIndex + at })));
-    return { kind: "appended", term, firstIndex, lastIndex: this.lastIndex, rejectedChange: undefined };
+    return { kind: "appended", term, firstIndex, lastIndex: this.lastIndex };
   }
 
-  /** An invalid change is replaced by an entry without data. */
   addMembershipChange(term: number, change: ConfChange): AppendOutcome {
     const next = changedMembers(this.#options.entries.members, change);
-    if (typeof next !== "string")
-      return this.add(term, [{ kind: "conf-change", data: encodeConfChange(change) }]);
-    return { ...this.add(term, [{ kind: "data", data: EMPTY_BYTES }]), rejectedChange: next };
+    if (typeof next === "string") return { kind: "dropped", reason: "change-refused", detail: next };
+    return this.add(term, [{ kind: "conf-change", data: encodeConfChange(change) }]);
   }
 
   /** Writes all waiting entries, unless a write is in progress. The lease must be valid. */

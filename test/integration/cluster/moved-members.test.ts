@@ -165,14 +165,8 @@ test("an outdated data directory is detected on one node under any leader, and o
   assert.equal(states.json.data.servers[leader.name].connected, false);
   leader.loseDisk();
   await leader.start();
-  const joinLeader = async () => {
-    const { address } = await cluster.leader();
-    return leader.client.put("/v1/sys/storage/raft/join", { leader_api_addr: address });
-  };
-  let joined = await joinLeader();
-  // On a busy machine another one may be elected meanwhile.
-  while (joined.text.includes("not executed: this node is no longer the leader")) joined = await joinLeader();
-  joined.expect(200);
+  const { address } = await cluster.leader();
+  (await leader.client.put("/v1/sys/storage/raft/join", { leader_api_addr: address })).expect(200);
   await areAllAt(2);
 
   await restart(members);

@@ -133,6 +133,8 @@ export class Admission {
       return rejoin(transaction, { ...known, ...contact }, known);
     }
     const namesake = this.#options.cluster.members.named(nodeId);
+    // Another request may replace the namesake during the wait.
+    if (namesake) transaction.requireUnchanged(memberKey(namesake.incarnation));
     if (namesake && (await this.#isReachable(namesake))) {
       const message = `a node with the id "${nodeId}" is a member, and can be reached`;
       throw new VaultError("invalid_request", message);

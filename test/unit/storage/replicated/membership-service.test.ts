@@ -18,7 +18,6 @@ const APPENDED = {
   term: 2,
   firstIndex: 7,
   lastIndex: 7,
-  rejectedChange: undefined,
 } as const;
 
 async function aService(options: Partial<MembershipServiceOptions> = {}) {
@@ -48,7 +47,12 @@ test("a membership change needs an open leader, the current seal epoch and curre
     [{}, { epoch: 0 }, "busy"],
     [{}, { checks: [{ key: "member/2", version: 3 }] }, "conflict"],
     [{ propose: () => ({ kind: "dropped", reason: "transfer" }) as const }, {}, "not-leader"],
-    [{ propose: () => ({ ...APPENDED, rejectedChange: "no voters" }) }, {}, "busy"],
+    [
+      { propose: () => ({ kind: "dropped", reason: "change-refused", detail: "joint" }) as const },
+      {},
+      "busy",
+    ],
+    [{ propose: () => ({ kind: "dropped", reason: "uncommitted-limit" }) as const }, {}, "busy"],
   ] as const) {
     const { propose, outcomes } = await aService(options);
     propose(changes);

@@ -25,7 +25,7 @@ async function aLeader(options: Partial<ProposalServiceOptions> = {}) {
     propose: (batch) => {
       const firstIndex = log.length + 2;
       log.push(...entriesFrom(firstIndex, 2, batch));
-      return { kind: "appended", term: 2, firstIndex, lastIndex: log.length + 1, rejectedChange: undefined };
+      return { kind: "appended", term: 2, firstIndex, lastIndex: log.length + 1 };
     },
     machine: () => machine,
     logTimeMs: () => 10,

@@ -71,7 +71,7 @@ test("several members are removed in one entry, but never the last voter", async
   ] as const) {
     const steps = ids.map((nodeId) => ({ action: "remove" as const, nodeId }));
     const outcome = appender.addMembershipChange(6, { transition: "auto", steps, context: EMPTY_BYTES });
-    assert.equal(outcome.kind === "appended" && outcome.rejectedChange === undefined, isAccepted);
+    assert.equal(outcome.kind === "appended", isAccepted);
     await write();
     const { voters, votersOutgoing } = node.entries.membership;
     assert.deepEqual([voters, votersOutgoing], [[1], []]);

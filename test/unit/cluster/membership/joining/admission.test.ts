@@ -127,6 +127,21 @@ for (const [what, second, changes, action] of [
     await assert.rejects(join({ incarnation: "2" }), /was removed from the cluster/);
   });
 
+test("a node that asks twice while its namesake falls silent replaces it once", async () => {
+  const { join, changed, members, parts } = await aCluster({ ...GONE, heardMsAgo: 0 });
+  const silence = Promise.withResolvers();
+  const waiting = [];
+  parts.thread.pause = async () => {
+    if (waiting.push(true) === 1) await silence.promise;
+    else Object.assign(members[1], GONE);
+  };
+  const first = join({ serverId: "coffer-1" });
+  await join({ serverId: "coffer-1" });
+  silence.resolve();
+  await first;
+  assert.deepEqual(changed, ["remove 2, add-voter 9"]);
+});
+
 test("a change is retried while another is in progress, for at most ten seconds", async () => {
   const { join, faults, changed } = await aCluster();
   for (const [outcomes, error] of [
