@@ -48,7 +48,7 @@ for (const line of describeSkips(results.flatMap(({ skippedTests }) => skippedTe
 // A skipped stage makes the run incomplete.
 if (results.filter(({ outcome }) => outcome === "passed").length < stages.length) process.exitCode = 1;
 
-/** Ignores Markdown, because the sim-mutants stage rewrites a table in the manual. */
+/** Ignores Markdown, so that editing the manual does not discard the results of an interrupted run. */
 function sourceVersion(): string {
   const git = (...args: string[]): string =>
     execFileSync("git", args, { encoding: "utf8", maxBuffer: 2 ** 28 });

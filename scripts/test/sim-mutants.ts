@@ -1,14 +1,11 @@
-// `npm run sim -- mutants [--name PART] [--seeds 1000] [--workers 2]`: puts known bugs into copies of the sources and sees whether the
-// simulator finds them. Without --name the table of docs/internals/raft-testing.md is written again. A run that was ended goes on where it was.
+// `npm run sim -- mutants [--name PART] [--seeds 1000] [--workers 2]`: inserts known bugs into copies of the
+// source, and fails unless the simulator finds each. An interrupted run resumes.
 import { readOptions } from "#test/command/read-options.ts";
 import { type Hunt, hunt } from "#test/mutants/hunt.ts";
 import { inParallel } from "#test/mutants/in-parallel.ts";
 import { KeptResults } from "#test/mutants/kept-results.ts";
 import { PLANTED_BUGS } from "#test/mutants/planted-bugs.ts";
-import { plantedTable, writeTable } from "#test/mutants/report.ts";
 import { SourceCopy } from "#test/mutants/source-copy.ts";
-
-const PAGE = "docs/internals/raft-testing.md";
 
 const options = readOptions({
   name: "",
@@ -21,7 +18,6 @@ const kept = new KeptResults(process.cwd(), ".cache/mutants.jsonl", [
   "scripts/test/sim.ts",
 ]);
 const width = options.workers;
-const isWhole = options.name === "";
 process.exitCode = (await plantAll()) ? 0 : 1;
 
 async function plantAll(): Promise<boolean> {
@@ -38,7 +34,6 @@ async function plantAll(): Promise<boolean> {
     },
     onDone: sayHunt,
   });
-  if (isWhole) writeTable(PAGE, "planted bugs", plantedTable(hunts));
   const missed = hunts.filter(({ found }) => found === undefined);
   console.log(
     `${hunts.length - missed.length} of ${hunts.length} planted bugs found in ${options.seeds} seeds each`,
