@@ -120,8 +120,8 @@ export class Admission {
   /** @returns `undefined` if the membership is unchanged. @throws VaultError if the node may not join */
   async #decide(transaction: Transaction, request: JoinRequest): Promise<MembershipSteps | undefined> {
     const { incarnation, nodeId, site, clusterAddr, forwardingAddr, pins, isNonVoter } = request;
-    const stored = this.#options.thread.store.get(memberKey(incarnation));
-    const known = stored && memberRecord.decode(stored.value);
+    const { members } = await this.#options.cluster.consensus.call("clusterView");
+    const known = this.#recordOf(transaction, incarnation);
     if (known?.removedAtMs !== undefined) {
       const message =
         "this node was removed from the cluster: it can join again with an empty data directory";
@@ -132,10 +132,10 @@ export class Admission {
       if (known.clusterAddr !== clusterAddr) await this.#requireNoCopy(known);
       return rejoin(transaction, { ...known, ...contact }, known);
     }
-    const namesake = this.#options.cluster.members.named(nodeId);
-    // Another request may replace the namesake during the wait.
-    if (namesake) transaction.requireUnchanged(memberKey(namesake.incarnation));
-    if (namesake && (await this.#isReachable(namesake))) {
+    const namesake = members.find((member) => member.nodeId === nodeId);
+    const wasReplaced =
+      namesake && this.#recordOf(transaction, namesake.incarnation)?.removedAtMs !== undefined;
+    if (namesake && (wasReplaced || (await this.#isReachable(namesake)))) {
       const message = `a node with the id "${nodeId}" is a member, and can be reached`;
       throw new VaultError("invalid_request", message);
     }
@@ -149,6 +149,13 @@ export class Admission {
       { action: "remove", nodeId: namesake.incarnation },
       { action, nodeId: incarnation },
     ];
+  }
+
+  /** Another join may change the record while this one waits, which must cause a conflict. */
+  #recordOf(transaction: Transaction, incarnation: number): Member | undefined {
+    transaction.requireUnchanged(memberKey(incarnation));
+    const stored = this.#options.thread.store.get(memberKey(incarnation));
+    return stored && memberRecord.decode(stored.value);
   }
 
   /** @throws VaultError if the node has a copy of a running member's data */
@@ -165,14 +172,19 @@ export class Admission {
    * Waits out the silence period, since an operator who replaces a node has often just stopped the old one.
    * Also true when this node cannot tell because it no longer leads.
    */
-  async #isReachable({ incarnation }: Pick<Member, "incarnation">): Promise<boolean> {
+  async #isReachable({
+    incarnation,
+    joinedAtMs,
+  }: Pick<Member, "incarnation" | "joinedAtMs">): Promise<boolean> {
     const { thread, cluster } = this.#options;
+    // A member that has just joined has not connected yet. A restore can move log time back.
+    const ageMs = Math.max(0, thread.logTimeMs() - joinedAtMs);
     for (let waitedMs = 0; waitedMs <= SILENCE_MS; waitedMs += POLL_MS) {
       const { progress, isOpenLeader, leader } = await cluster.consensus.call("clusterStatus");
       const found = progress.find((member) => member.incarnation === incarnation);
       // The leader has no connection to itself.
       if (incarnation === leader || !isOpenLeader || found?.isConnected) return true;
-      if ((found?.heardMsAgo ?? SILENCE_MS) >= SILENCE_MS) return false;
+      if ((found?.heardMsAgo ?? ageMs + waitedMs) >= SILENCE_MS) return false;
       await thread.pause(POLL_MS);
     }
     return true;

@@ -142,6 +142,21 @@ test("a node that asks twice while its namesake falls silent replaces it once", 
   assert.deepEqual(changed, ["remove 2, add-voter 9"]);
 });
 
+test("of two nodes with the name of a lost member, only the first replaces it", async () => {
+  const { join, changed } = await aCluster(GONE);
+  await join({ serverId: "coffer-1" });
+  await assert.rejects(join({ serverId: "coffer-1", incarnation: "10" }), /is a member/);
+  assert.deepEqual(changed, ["remove 2, add-voter 9"]);
+});
+
+test("a member that has just joined gets five seconds to connect before it is replaced", async () => {
+  const { join, core, members } = await aCluster({ isConnected: false, heardMsAgo: undefined });
+  Object.assign(members[1], { joinedAtMs: core.clock.logTimeMs() });
+  const startedMs = core.clock.monotonicMs();
+  await join({ serverId: "coffer-1" });
+  assert.equal(Math.round((core.clock.monotonicMs() - startedMs) / 1000), 5);
+});
+
 test("a change is retried while another is in progress, for at most ten seconds", async () => {
   const { join, faults, changed } = await aCluster();
   for (const [outcomes, error] of [
