@@ -36,6 +36,7 @@ async function runRound(): Promise<Sample[]> {
 }
 
 try {
+  await cluster.fillCaches();
   while (cluster.requests < warmUp) await runRound();
   while (rounds.length < count) rounds.push(await runRound());
 } catch (error) {

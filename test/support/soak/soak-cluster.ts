@@ -18,6 +18,8 @@ const CONCURRENT_CLIENTS = 128;
 const READS_PER_CLIENT = 13;
 const SECRETS_PER_CLIENT = 10;
 const VALUE_BYTES = 1024;
+/** A request thread caches this many records, including absent ones. */
+const CACHED_RECORDS = 65_536;
 const POLICY = `path "kv/*" { capabilities = ["create", "update", "read"] }
 path "transit/*" { capabilities = ["update"] }
 path "ssh/creds/*" { capabilities = ["update"] }`;
@@ -74,6 +76,17 @@ export class SoakCluster {
 
   #root(turn: number): HttpClient {
     return this.#roots[turn % this.#roots.length] as HttpClient;
+  }
+
+  /** Each client adds only one absent path to a cache, so the load alone would fill it too late. */
+  async fillCaches(): Promise<void> {
+    for (const root of this.#roots) {
+      let left = CACHED_RECORDS;
+      const lanes = Array.from({ length: CONCURRENT_CLIENTS }, async () => {
+        while (left > 0) (await root.get(`/v1/absent/-${left--}`)).expect(404);
+      });
+      await Promise.all(lanes);
+    }
   }
 
   /** Runs clients until they have sent `count` more requests. */
