@@ -102,7 +102,7 @@ export class ServedCluster {
 
   async #recordInRelease(release: ReleaseRecord, id: string, closing: AbortSignal): Promise<void> {
     if (release.id !== id) return this.#record(release.name, () => release.write(id), closing);
-    // Restores the owner, which a replaced StatefulSet takes away. The record protects without it, so try once.
+    // Restores the owner, which a replaced StatefulSet removes. The record works without it, so try once.
     await release.write(id).catch((error: Error) => {
       this.#options.logger.debug("cannot update the record's owner", {
         record: release.name,

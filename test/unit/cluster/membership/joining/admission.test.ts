@@ -129,12 +129,13 @@ for (const [what, second, changes, action] of [
 
 test("a node that asks twice while its namesake falls silent replaces it once", async () => {
   const { join, changed, members, parts } = await aCluster({ ...GONE, heardMsAgo: 0 });
-  const silence = Promise.withResolvers();
-  const waiting = [];
-  parts.thread.pause = async () => {
-    if (waiting.push(true) === 1) await silence.promise;
-    else Object.assign(members[1], GONE);
+  const silence = Promise.withResolvers<void>();
+  let pauses = 0;
+  const pause = async () => {
+    if (++pauses === 1) await silence.promise;
+    else Object.assign(members[1] ?? {}, GONE);
   };
+  Object.assign(parts.thread, { pause });
   const first = join({ serverId: "coffer-1" });
   await join({ serverId: "coffer-1" });
   silence.resolve();
@@ -151,7 +152,7 @@ test("of two nodes with the name of a lost member, only the first replaces it", 
 
 test("a member that has just joined gets five seconds to connect before it is replaced", async () => {
   const { join, core, members } = await aCluster({ isConnected: false, heardMsAgo: undefined });
-  Object.assign(members[1], { joinedAtMs: core.clock.logTimeMs() });
+  Object.assign(members[1] ?? {}, { joinedAtMs: core.clock.logTimeMs() });
   const startedMs = core.clock.monotonicMs();
   await join({ serverId: "coffer-1" });
   assert.equal(Math.round((core.clock.monotonicMs() - startedMs) / 1000), 5);
