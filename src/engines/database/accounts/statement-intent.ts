@@ -49,10 +49,9 @@ export function usesPassword(creation: readonly string[]): boolean {
 
 /** Whether PostgreSQL statements fail if the account exists. A block may create it only if needed. */
 export function needsNewAccount(creation: readonly string[], syntax: SqlSyntax | undefined): boolean {
-  return (
-    syntax === POSTGRESQL &&
-    creation.some((one) => CREATES.test(bare(one, syntax).replace(/\$\$.*\$\$/s, "")))
-  );
+  const outsideBlocks = (piece: SqlPiece): string =>
+    piece.kind === "dollar" ? " " : barePiece(piece, POSTGRESQL);
+  return syntax === POSTGRESQL && creation.some((one) => CREATES.test(bare(one, syntax, outsideBlocks)));
 }
 
 /** Whether the statements visibly drop or lock the account. */
@@ -62,10 +61,10 @@ export function endsLogin({ revocation, syntax }: RoleStatements): boolean {
 }
 
 /** Removes comments, and the semicolons in quotes. Other quoted text stays, since it may be dynamic SQL. */
-function bare(statement: string, syntax: SqlSyntax): string {
+function bare(statement: string, syntax: SqlSyntax, textOf = barePiece): string {
   try {
     return piecesOf(statement, syntax)
-      .map((piece) => barePiece(piece, syntax))
+      .map((piece) => textOf(piece, syntax))
       .join("");
   } catch (error) {
     // An unclosed quote must not prevent the lock, and an external plugin may use another syntax.

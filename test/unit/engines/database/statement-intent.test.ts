@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isAccount, keepsLogin } from "#engines/database/accounts/statement-intent.ts";
+import { isAccount, keepsLogin, needsNewAccount } from "#engines/database/accounts/statement-intent.ts";
 import { syntaxOf } from "#engines/database/statements/sql-syntaxes.ts";
 
 const SOME = "REVOKE INSERT ON app FROM '{{name}}';";
@@ -44,5 +44,19 @@ for (const [database, creation, revocation, kind] of [
 ] as const) {
   test(`a credential of ${database} is ${kind} with ${JSON.stringify([creation, revocation])}`, () => {
     assert.equal(isAccount(role(database, revocation, creation)) ? "an account" : "a row", kind);
+  });
+}
+
+const CREATE = 'CREATE ROLE "{{name}}" LOGIN;';
+const BLOCK = "DO $$ BEGIN PERFORM 1; END $$;";
+
+for (const [creation, isNeeded] of [
+  [`${BLOCK} ${CREATE} ${BLOCK}`, true],
+  [`INSERT INTO log VALUES ('$$'); ${CREATE} INSERT INTO log VALUES ('$$');`, true],
+  [`DO $$ BEGIN PERFORM 1; ${CREATE} EXCEPTION WHEN duplicate_object THEN END $$; ${BLOCK}`, false],
+  [`DO $a$ BEGIN EXECUTE $b$ SELECT 1; ${CREATE} $b$; EXCEPTION WHEN duplicate_object THEN END $a$`, false],
+] as const) {
+  test(`${JSON.stringify(creation)} ${isNeeded ? "needs a new account" : "accepts an existing account"}`, () => {
+    assert.equal(needsNewAccount([creation], syntaxOf("postgresql-database-plugin")), isNeeded);
   });
 }
