@@ -24,6 +24,9 @@ export function collectGarbage(): void {
  * For loops that pass much data through short-lived buffers. Buffers do not fill the young generation, but
  * count toward the limit of the old one, so V8 would mark the whole heap for every 10 MiB. That takes longer
  * than the work itself, and a minor collection frees them too.
+ *
+ * Keep it off the path of ordinary requests: each call inflates V8's count of allocated bytes, which the
+ * benchmarks compare.
  */
 export function freeDeadBuffers(): void {
   const bytes = getHeapStatistics().external_memory;

@@ -73,6 +73,8 @@ export const SNAPSHOT_COUNT_BYTES = Int32Array.BYTES_PER_ELEMENT;
 const WRITE_BUFFER_BYTES = 8 * 1024 * 1024;
 const TABLE_BYTES = 2 * 1024 * 1024;
 const BLOCK_BYTES = 4096;
+/** Restores and state transfers write batches this large, and ordinary requests seldom do. */
+const BULK_BYTES = 32 * 1024;
 /** An iterator calls these around each read, and `ref` throws once its snapshot is closed. */
 const UNCOUNTED = { ref(): void {}, unref(): void {} };
 
@@ -138,7 +140,7 @@ export class LevelDatabase implements IteratorSource {
 
   /** @param around runs in the batch's turn, and calls `write` once */
   write(batch: readonly StateWrite[], around: (write: () => Promise<void>) => Promise<void>): Promise<void> {
-    freeDeadBuffers();
+    if (batch.reduce((bytes, { value }) => bytes + (value?.length ?? 0), 0) >= BULK_BYTES) freeDeadBuffers();
     const operations = batch.map(({ key, value }) =>
       value === undefined ? { type: "del" as const, key } : { type: "put" as const, key, value },
     );
