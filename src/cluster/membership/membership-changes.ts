@@ -24,8 +24,8 @@ export class MembershipChanges {
   }
 
   /**
-   * Commits the steps that `decide` returns, and what it wrote. After a conflict `decide` runs again on the
-   * newer state.
+   * Commits the steps that `decide` returns, and what it wrote. If the members or the records that it checked
+   * have changed meanwhile, `decide` runs again on the newer state.
    * @param decide returns `undefined` when there is nothing to do
    * @param origin the request that causes the change, for the list of lost writes
    * @throws VaultError, and what `decide` throws
@@ -37,12 +37,13 @@ export class MembershipChanges {
     const { store, barrier, cache, clock, logTimeMs, pause, status } = this.#thread;
     const deadlineMs = clock.monotonicMs() + MAX_WAIT_MS + status.get("slackMs");
     for (;;) {
+      const { membersIndex } = await this.#consensus.call("clusterStatus");
       cache.refresh();
       const writtenBy = status.get("otherSites") === 1 ? origin : undefined;
       const transaction = new Transaction({ store, barrier, nowMs: logTimeMs(), writtenBy });
       const steps = await decide(transaction);
       if (steps === undefined) return;
-      const outcome = await this.#propose(transaction, steps);
+      const outcome = await this.#propose(transaction, steps, membersIndex);
       if (outcome.kind === "committed") return;
       const mayRepeat = outcome.kind === "conflict" || outcome.kind === "busy";
       if (!mayRepeat || clock.monotonicMs() > deadlineMs) throw rejectionOf(outcome);
@@ -50,11 +51,12 @@ export class MembershipChanges {
     }
   }
 
-  #propose(transaction: Transaction, steps: MembershipSteps): Promise<Outcome> {
+  #propose(transaction: Transaction, steps: MembershipSteps, membersIndex: number): Promise<Outcome> {
     const id = this.#thread.nextId();
     const { checks, writes, epoch, request } = transaction.proposal(id);
     const payload = encodePayload(id, writes, undefined, request);
-    return this.#consensus.call("changeMembership", { transition: "auto", steps, payload, checks, epoch });
+    const change = { transition: "auto", steps, payload, checks, epoch, membersIndex } as const;
+    return this.#consensus.call("changeMembership", change);
   }
 }
 

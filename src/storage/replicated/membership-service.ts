@@ -16,6 +16,8 @@ export interface MembershipRequest {
   readonly checks: readonly Check[];
   /** Seal epoch under which the payload was encrypted. */
   readonly epoch: number;
+  /** The change was decided on the members as of this entry, and is rejected after a later change. */
+  readonly membersIndex: number;
 }
 
 export interface MembershipServiceOptions {
@@ -43,6 +45,7 @@ interface Pending {
 export class MembershipService {
   readonly #options: MembershipServiceOptions;
   #pending: Pending | undefined;
+  #lastChangeIndex = 0;
 
   constructor(options: MembershipServiceOptions) {
     this.#options = options;
@@ -73,6 +76,7 @@ export class MembershipService {
 
   /** Readers see the effects of `entries`. */
   visible(entries: readonly Entry[]): void {
+    for (const { kind, index } of entries) if (kind === "conf-change") this.#lastChangeIndex = index;
     const pending = this.#pending;
     const entry = pending && entries.find(({ index }) => index === pending.index);
     if (!pending || !entry) return;
@@ -104,11 +108,12 @@ export class MembershipService {
     pending?.done(outcome);
   }
 
-  #rejection({ epoch, checks }: MembershipRequest): Outcome | undefined {
+  #rejection({ epoch, checks, membersIndex }: MembershipRequest): Outcome | undefined {
     const { isOpen, sealEpoch, machine } = this.#options;
     if (!isOpen()) return { kind: "not-leader" };
     if (epoch !== sealEpoch()) return { kind: "busy", reason: "the node was sealed" };
-    if (this.#pending) return { kind: "busy", reason: "another membership change is in progress" };
+    if (this.#pending || membersIndex < this.#lastChangeIndex)
+      return { kind: "busy", reason: "another membership change is in progress" };
     const stale = checks.find(({ key, version }) => machine().versionOf(key) !== version);
     return stale && { kind: "conflict", key: stale.key };
   }

@@ -121,7 +121,8 @@ export class Admission {
   async #decide(transaction: Transaction, request: JoinRequest): Promise<MembershipSteps | undefined> {
     const { incarnation, nodeId, site, clusterAddr, forwardingAddr, pins, isNonVoter } = request;
     const { members } = await this.#options.cluster.consensus.call("clusterView");
-    const known = this.#recordOf(transaction, incarnation);
+    const stored = this.#options.thread.store.get(memberKey(incarnation));
+    const known = stored && memberRecord.decode(stored.value);
     if (known?.removedAtMs !== undefined) {
       const message =
         "this node was removed from the cluster: it can join again with an empty data directory";
@@ -133,9 +134,7 @@ export class Admission {
       return rejoin(transaction, { ...known, ...contact }, known);
     }
     const namesake = members.find((member) => member.nodeId === nodeId);
-    const wasReplaced =
-      namesake && this.#recordOf(transaction, namesake.incarnation)?.removedAtMs !== undefined;
-    if (namesake && (wasReplaced || (await this.#isReachable(namesake)))) {
+    if (namesake && (await this.#isReachable(namesake))) {
       const message = `a node with the id "${nodeId}" is a member, and can be reached`;
       throw new VaultError("invalid_request", message);
     }
@@ -149,13 +148,6 @@ export class Admission {
       { action: "remove", nodeId: namesake.incarnation },
       { action, nodeId: incarnation },
     ];
-  }
-
-  /** Another join may change the record while this one waits, which must cause a conflict. */
-  #recordOf(transaction: Transaction, incarnation: number): Member | undefined {
-    transaction.requireUnchanged(memberKey(incarnation));
-    const stored = this.#options.thread.store.get(memberKey(incarnation));
-    return stored && memberRecord.decode(stored.value);
   }
 
   /** @throws VaultError if the node has a copy of a running member's data */

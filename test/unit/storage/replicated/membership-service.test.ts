@@ -35,7 +35,14 @@ async function aService(options: Partial<MembershipServiceOptions> = {}) {
   const outcomes: Outcome["kind"][] = [];
   const propose = (changes: Partial<MembershipRequest> = {}): void => {
     const checks = [{ key: "member/2", version: 0 }];
-    const request = { transition: "auto", steps: [], payload: EMPTY_BYTES, checks, epoch: 1 } as const;
+    const request = {
+      transition: "auto",
+      steps: [],
+      payload: EMPTY_BYTES,
+      checks,
+      epoch: 1,
+      membersIndex: 0,
+    } as const;
     service.propose({ ...request, ...changes }, ({ kind }) => outcomes.push(kind));
   };
   return { service, propose, outcomes };
@@ -58,6 +65,17 @@ test("a membership change needs an open leader, the current seal epoch and curre
     propose(changes);
     assert.deepEqual(outcomes, [kind]);
   }
+});
+
+test("a change that was decided before the last one was applied is rejected", async () => {
+  const { service, propose, outcomes } = await aService();
+  service.visible(entriesFrom(5, 2, [""]).map((entry) => ({ ...entry, kind: "conf-change" })));
+  service.visible(entriesFrom(6, 2, [""]));
+  propose({ membersIndex: 4 });
+  propose({ membersIndex: 5 });
+  service.visible(entriesFrom(7, 2, [""]));
+  service.applied();
+  assert.deepEqual(outcomes, ["busy", "committed"]);
 });
 
 test("one change runs at a time, and succeeds only when its own entry is applied", async () => {

@@ -166,7 +166,14 @@ test("a slow network extends the wait for the outcome of a membership change", a
     lastIndex: 9,
   }));
   const outcomes: string[] = [];
-  const request = { transition: "auto", steps: [], payload: utf8(""), checks: [], epoch: 0 } as const;
+  const request = {
+    transition: "auto",
+    steps: [],
+    payload: utf8(""),
+    checks: [],
+    epoch: 0,
+    membersIndex: 0,
+  } as const;
   node.membershipChanges.propose(request, ({ kind }) => outcomes.push(kind));
   list.lead(2);
   node.work();

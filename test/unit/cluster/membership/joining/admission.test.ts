@@ -60,7 +60,7 @@ test("a node that opens the challenge joins as a non-voter, and gets the members
   const proof = proveAcceptance(joinKey(SECRET), asked, {
     clusterId: "c",
     lineageId: "l",
-    index: 7,
+    index: 8,
     members,
   });
   assert.deepEqual([body.proof, body.recovery_proof], [proof.toBase64(), undefined]);
@@ -143,12 +143,24 @@ test("a node that asks twice while its namesake falls silent replaces it once", 
   assert.deepEqual(changed, ["remove 2, add-voter 9"]);
 });
 
-test("of two nodes with the name of a lost member, only the first replaces it", async () => {
-  const { join, changed } = await aCluster(GONE);
-  await join({ serverId: "coffer-1" });
-  await assert.rejects(join({ serverId: "coffer-1", incarnation: "10" }), /is a member/);
-  assert.deepEqual(changed, ["remove 2, add-voter 9"]);
-});
+for (const [serverId, change] of [
+  ["new", "add-learner 9"],
+  ["coffer-1", "remove 2, add-voter 9"],
+])
+  test(`of two nodes that join as ${serverId} at once, only the first is admitted`, async () => {
+    const { join, changed, members, calls, stored } = await aCluster(GONE);
+    const { clusterView } = calls;
+    // The first node joins right after the second has read the members.
+    calls.clusterView = async () => {
+      const before = structuredClone(clusterView?.(undefined as never));
+      Object.assign(calls, { clusterView });
+      await join({ serverId });
+      Object.assign(members[1] ?? {}, stored(9), { isConnected: true });
+      return before;
+    };
+    await assert.rejects(join({ serverId, incarnation: "10" }), /is a member/);
+    assert.deepEqual(changed, [change]);
+  });
 
 test("a member that has just joined gets five seconds to connect before it is replaced", async () => {
   const { join, core, members } = await aCluster({ isConnected: false, heardMsAgo: undefined });

@@ -67,18 +67,22 @@ export async function aLeader(...described: Described[]) {
     async changeMembership({
       steps,
       payload,
+      membersIndex,
       ...rest
     }: {
       steps: MembershipSteps;
       payload: Uint8Array;
       checks: Check[];
       epoch: number;
+      membersIndex: number;
     }) {
+      if (membersIndex < status.membersIndex) return { kind: "busy", reason: "the members have changed" };
       const outcome =
         faults.shift() ??
         (await core.consensus.propose({ ...rest, id: node.nextId(), writes: decodePayload(payload).writes }));
-      if (outcome.kind === "committed")
-        changed.push(steps.map(({ action, nodeId }) => `${action} ${nodeId}`).join(", "));
+      if (outcome.kind !== "committed") return outcome;
+      changed.push(steps.map(({ action, nodeId }) => `${action} ${nodeId}`).join(", "));
+      status.membersIndex++;
       return outcome;
     },
   };
