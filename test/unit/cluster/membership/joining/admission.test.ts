@@ -146,7 +146,7 @@ test("a node that asks twice while its namesake falls silent replaces it once", 
 for (const [serverId, change] of [
   ["new", "add-learner 9"],
   ["coffer-1", "remove 2, add-voter 9"],
-])
+] as const)
   test(`of two nodes that join as ${serverId} at once, only the first is admitted`, async () => {
     const { join, changed, members, calls, stored } = await aCluster(GONE);
     const { clusterView } = calls;
