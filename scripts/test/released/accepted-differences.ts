@@ -8,7 +8,7 @@ const RECORD_OWNER = 'added {"name":"COFFER_CLUSTER_OWNER","value":"vault"} (wit
 const RECORD_ID =
   'added {"name":"COFFER_CLUSTER_ID","valueFrom":{"configMapKeyRef":{"key":"id","name":"vault-cluster","optional":true}}} (with own-config)';
 
-export const ACCEPTED: readonly AcceptedDifference[] = inChart(
+const IN_CHART = inChart(
   "881151a",
   "The record of the cluster is optional, and an account that installs the chart may already create and patch ConfigMaps",
   {
@@ -23,3 +23,30 @@ export const ACCEPTED: readonly AcceptedDifference[] = inChart(
     [`${CHECK}.COFFER_CLUSTER_OWNER`]: [RECORD_OWNER],
   },
 );
+
+export const ACCEPTED: readonly AcceptedDifference[] = [
+  ...IN_CHART,
+  {
+    baseline: "881151a",
+    source: "test/integration/apps/cli/commands/operator/health.test.ts",
+    subject: "a node that hangs gets advice that applies to this command",
+    error: "Expected values to be strictly equal:\n\n1 !== 2",
+    reason: "An outage had the exit code of a warning, which was a wrong result",
+  },
+  {
+    baseline: "881151a",
+    source: "test/integration/conditions/health.test.ts",
+    subject: "a mount is named only to callers who can see it",
+    error:
+      "The input did not match the regular expression /a token with access to the mount/. Input:\n\n'Renew the certificate, and delete an issuer that is no longer needed.'",
+    reason: "Access to the mount no longer shows every name (CSN-57), so that advice would be wrong",
+  },
+  {
+    baseline: "881151a",
+    source: "test/integration/cluster/state-repair.test.ts",
+    subject: "a damaged sole voter serves until its non-voter returns, and then repairs itself",
+    error: '500 is not 204: {"errors":["this node\'s data is damaged"]}\nactual: false',
+    reason:
+      "The test damages one block of a table, and a new record shifts one that its write needs into that block. The current test ends the block first",
+  },
+];

@@ -26,7 +26,7 @@ test("a cluster with audit and snapshots reports nothing, and reading that write
     for (const node of cluster.nodes)
       assert.equal(
         (await world.run("operator health -timeout=10s", node)).stdout,
-        "No problems found on node1, node2, node3.\nThe cluster can read and write. It can lose any one node.\n",
+        "No problems found on node1, node2, node3.\n",
       );
     return (await index()) === before;
   });

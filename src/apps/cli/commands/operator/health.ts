@@ -59,8 +59,12 @@ export const health = defineCommand({
       await printValue(call, { status, verdict, nodes: [...nodes], conditions: [...conditions], incomplete });
       return exitCodeOf(status);
     }
-    if (status === "ok") call.say(`No problems found on ${nodes.join(", ")}.`);
-    if (verdict) call.say(verdictText(verdict));
+    if (status === "ok") {
+      // Scripts compare the standard output with this one line.
+      call.say(`No problems found on ${nodes.join(", ")}.`);
+      if (Array.isArray(verdict?.needed_nodes) && verdict.needed_nodes.length > 0)
+        call.warn(verdictText(verdict));
+    } else if (verdict) call.say(verdictText(verdict));
     for (const check of checks) for (const line of linesOf(check, call.terminal, 0)) call.say(line);
     if (incomplete)
       call.warn(`WARNING! Only this node's ability to serve was checked, because ${incomplete}.`);

@@ -48,6 +48,14 @@ test("the verdict comes first, and nodes with the same condition share an entry"
   ]);
 });
 
+test("a healthy single node keeps its one line of output, and is named as needed", async () => {
+  const verdict = { can_read: true, can_write: true, failing_nodes: [], needed_nodes: ["a"] };
+  const data = { nodes: ["a"], verdict, conditions: [] };
+  const { code, stdout, stderr } = await against(() => ({ json: { data } }), "operator health");
+  assert.deepEqual([code, stdout], [0, "No problems found on a.\n"]);
+  assert.equal(stderr, "The cluster can read and write. It cannot lose a.\n");
+});
+
 test("the command waits for a leader that is still reading its mounts", async () => {
   const lists = [[], [{ name: "node-unchecked", severity: "warn", node: "a" }]];
   const { code } = await against(
