@@ -107,6 +107,7 @@ export async function checkMonitoring(run: Run, admin: HttpClient, directory: st
 kubectl -n vault wait --for=delete pod/peer-0 --timeout=60s
 kubectl -n vault delete pod $(kubectl -n vault get pods -l vault-active=false,app.kubernetes.io/instance=vault -o jsonpath='{.items[0].metadata.name}')`);
     await untilFiring("with the peer down and a sealed pod", [
+      "CofferFailing",
       "CofferNoSnapshots",
       "CofferNoSpareMember",
       "CofferQuorumAtRisk",
