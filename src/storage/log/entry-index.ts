@@ -3,17 +3,17 @@ import { assert } from "#lib/base/assert.ts";
 
 interface EntryBlockDump {
   readonly base: number;
-  readonly recordPositions: Float64Array;
-  readonly recordBytes: Uint32Array;
-  readonly dataBytes: Uint32Array;
+  readonly recordPositions: Float64Array<ArrayBuffer>;
+  readonly recordBytes: Uint32Array<ArrayBuffer>;
+  readonly dataBytes: Uint32Array<ArrayBuffer>;
 }
 
 /** A fixed run of an entry index, beginning at entry `base`. */
 class EntryBlock {
   readonly base: number;
-  readonly #recordPositions: Float64Array;
-  readonly #recordBytes: Uint32Array;
-  readonly #dataBytes: Uint32Array;
+  readonly #recordPositions: Float64Array<ArrayBuffer>;
+  readonly #recordBytes: Uint32Array<ArrayBuffer>;
+  readonly #dataBytes: Uint32Array<ArrayBuffer>;
 
   constructor(base: number, entries: number, dump?: EntryBlockDump) {
     this.base = base;
@@ -29,10 +29,15 @@ class EntryBlock {
   dump(): EntryBlockDump {
     return {
       base: this.base,
-      recordPositions: this.#recordPositions,
-      recordBytes: this.#recordBytes,
-      dataBytes: this.#dataBytes,
+      recordPositions: this.#recordPositions.slice(),
+      recordBytes: this.#recordBytes.slice(),
+      dataBytes: this.#dataBytes.slice(),
     };
+  }
+
+  /** The log thread can go for millions of entries without a major collection. */
+  free(): void {
+    for (const { buffer } of [this.#recordPositions, this.#recordBytes, this.#dataBytes]) buffer.transfer(0);
   }
 
   set(index: number, location: EntryLocation): void {
@@ -122,13 +127,12 @@ export class EntryIndex {
   dropThrough(index: number): void {
     if (index < this.#first) return;
     this.#first = index + 1;
-    if (this.#next > this.#first) {
-      const unused = this.#blocks.findIndex((block) => block.base + BLOCK_ENTRIES > this.#first);
-      this.#blocks.splice(0, unused);
-      return;
-    }
-    this.#next = this.#first;
-    this.#blocks = [];
+    const unused =
+      this.#next > this.#first
+        ? this.#blocks.findIndex((block) => block.base + BLOCK_ENTRIES > this.#first)
+        : this.#blocks.length;
+    for (const block of this.#blocks.splice(0, unused)) block.free();
+    this.#next = Math.max(this.#next, this.#first);
   }
 }
 

@@ -63,6 +63,15 @@ test("an index takes sixteen bytes an entry and gives back whole blocks", () => 
   assert.ok(bytes() <= 16 * 2048, `${bytes()} bytes`);
 });
 
+test("a compaction frees its blocks without the garbage collector", () => {
+  const index = new EntryIndex(1);
+  for (let entry = 1; entry <= 100_000; entry++) index.append(location(entry));
+  const before = process.memoryUsage().arrayBuffers;
+  index.dropThrough(90_000);
+  const freed = before - process.memoryUsage().arrayBuffers;
+  assert.ok(freed >= 16 * 89_000, `${freed} bytes`);
+});
+
 test("dropping beyond the end leaves an empty index that goes on there", () => {
   const index = new EntryIndex(1);
   index.append(location(1));
