@@ -144,7 +144,9 @@ export class SoakCluster {
       await until("a new audit file", () => existsSync(file));
     }
     const leader = await this.#leader();
-    (await leader.get("/v1/sys/storage/raft/snapshot")).expect(200);
+    // A TLS connection keeps its largest write buffers, so each download would enlarge another pooled one.
+    using backup = leader.with({});
+    (await backup.get("/v1/sys/storage/raft/snapshot")).expect(200);
     if (this.#failovers++ % 2 === 0) {
       (await leader.put("/v1/sys/step-down")).expect(204);
       await until("another leader", async () => (await this.#leader()) !== leader);
