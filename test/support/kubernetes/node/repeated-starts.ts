@@ -27,7 +27,7 @@ export class RepeatedStarts {
 helm install vault deploy/helm/coffer -n starts --create-namespace --wait --set injector.enabled=false \\
   --set server.seal.static=true,server.initialize.enabled=true,server.resources.requests.cpu=100m >&2
 for ordinal in ${ORDINALS.join(" ")}; do
-  kubectl get pv "$(${KUBECTL} get pvc data-vault-$ordinal -o jsonpath={.spec.volumeName})" -o jsonpath='{.spec.local.path} '
+  kubectl get pv "$(${KUBECTL} get pvc data-vault-$ordinal -o jsonpath={.spec.volumeName})" -o jsonpath="$NODE_ROOT{.spec.local.path} "
 done`);
     this.#volumes = paths.trim().split(" ");
   }

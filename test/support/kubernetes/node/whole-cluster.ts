@@ -87,6 +87,8 @@ export class WholeCluster implements AsyncDisposable {
       KUBECACHEDIR: join(this.folder, "kubectl"),
       CONTAINERD_ADDRESS: join(this.folder, "containerd.sock"),
       CONTAINERD_NAMESPACE: "k8s.io",
+      // The volumes are mounted only in the node's mount namespace.
+      NODE_ROOT: `/proc/${this.#child.pid}/root`,
       PATH: PROGRAM_FOLDERS.join(delimiter),
     };
     const exports = Object.entries(variables).map(([name, value]) => `export ${name}='${value}'\n`);
