@@ -84,7 +84,7 @@ async function killInTheMiddle(
     if (jobs === 0 || left <= survivors || left >= work.count) continue;
     await work.check?.();
     const code = await server.process.end("SIGTERM");
-    assert.equal(code, 0);
+    assert.equal(code, 0, server.process.output);
     assert.equal(await countStored(server, work), survivors);
     assert.equal(await countStored(server, JOBS), 0);
     await server.restart();

@@ -24,12 +24,15 @@ interface Waiting {
   reject(error: unknown): void;
 }
 
+const CLOSED = "the thread has exited";
+
 /** Calls the other side's methods `Theirs`, and handles its calls with `ours`. */
 export class Rpc<Theirs extends Methods> implements MethodCaller<Theirs> {
   readonly #port: MessagePort;
   readonly #ours: Methods;
   readonly #waiting = new Map<number, Waiting>();
   #calls = 0;
+  #isClosed = false;
 
   constructor(port: MessagePort, ours: Methods) {
     this.#port = port;
@@ -44,6 +47,8 @@ export class Rpc<Theirs extends Methods> implements MethodCaller<Theirs> {
     method: K,
     ...args: ArgumentsOf<Theirs, K>
   ): Promise<ResponseOf<Theirs, K>> {
+    // A closed port drops messages, so the caller would wait forever.
+    if (this.#isClosed) return Promise.reject(new Error(CLOSED));
     const call = ++this.#calls;
     const [argument] = args;
     return new Promise((resolve, reject) => {
@@ -53,8 +58,9 @@ export class Rpc<Theirs extends Methods> implements MethodCaller<Theirs> {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#port.close();
-    for (const { reject } of this.#waiting.values()) reject(new Error("the thread has exited"));
+    for (const { reject } of this.#waiting.values()) reject(new Error(CLOSED));
     this.#waiting.clear();
   }
 
