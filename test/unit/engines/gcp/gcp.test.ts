@@ -31,8 +31,9 @@ test("a role set has an account with its roles, gives tokens of it, and leaves n
   assert.equal((await slowly(core, "gcp/roleset/web", { bindings: viewer })).status, 204);
   const second = (await core.get("gcp/roleset/web")).body.data;
   assert.notEqual(second.service_account_email, first.service_account_email);
-  await asTimePasses(core, 1, () => !iam.accounts.has(first.service_account_email));
-  assert.deepEqual(iam.rolesOf(first.service_account_email), {});
+  // The account is deleted before its roles are removed.
+  await asTimePasses(core, 1, () => Object.keys(iam.rolesOf(first.service_account_email)).length === 0);
+  assert.equal(iam.accounts.has(first.service_account_email), false);
 
   // While the old account ends, another change is rejected with 503, which clients send again.
   await asTimePasses(core, 0, async () => (await core.delete("gcp/roleset/web")).status === 204);
