@@ -124,6 +124,8 @@ export class Postgresql implements AsyncDisposable {
       password,
       ssl: false,
     });
+    // If the server is killed, the pending call gets the same error.
+    client.on("error", () => undefined);
     await client.connect();
     try {
       return (await client.query(text)).rows ?? [];
