@@ -5,7 +5,8 @@
 //
 // The warm-up must fill every bounded table, such as the 65,536 recent proposal IDs and the retained log.
 // `--plant` makes the first node leak 20 bytes per request, and requires that the test finds exactly that leak.
-// It needs at least 1,000,000 requests to exceed the noise.
+// It needs at least 2,000,000 requests to exceed the noise. A run of 300,000 finds only leaks of over 120
+// bytes per request in a heap, or 480 in native memory.
 import { readOptions } from "#test/command/read-options.ts";
 import { type Sample, trendsOf } from "#test/soak/resource-use.ts";
 import { SoakCluster } from "#test/soak/soak-cluster.ts";

@@ -14,6 +14,11 @@ const BYTES_PER_REQUEST = 10;
  */
 const NOISE = { heapMiB: 2, codeMiB: 2, nativeMiB: 8, descriptors: 24, series: 160, diskMiB: 96 };
 const MEMORY: readonly Resource[] = ["heapMiB", "codeMiB", "nativeMiB"];
+/**
+ * With fewer samples in a half, its lowest memory is less certain: without a leak, three samples differ by up
+ * to 2.6 MiB of heap and 13 MiB of native memory. A node's first term as the leader compiles 3 MiB of code.
+ */
+const ENOUGH_SAMPLES = 25;
 
 type Resource = keyof typeof NOISE;
 /** `requests`: those that the node has received from clients. */
@@ -115,10 +120,13 @@ export function trendsOf(samples: readonly Sample[]): Trend[] {
   const [first, middle] = lowestOf("requests");
   const requests = middle - first;
   if (requests === 0) throw new RangeError("the node has counted no request");
+  const uncertainty = Math.max(1, Math.sqrt(ENOUGH_SAMPLES / half));
   return (Object.keys(NOISE) as Resource[]).map((resource) => {
     const [before, after] = lowestOf(resource);
     const isMemory = MEMORY.includes(resource);
-    const allowed = Math.max(NOISE[resource], isMemory ? (BYTES_PER_REQUEST * requests) / MIB : 0);
+    const allowed = isMemory
+      ? Math.max(NOISE[resource] * uncertainty, (BYTES_PER_REQUEST * requests) / MIB)
+      : NOISE[resource];
     const rate = isMemory && { bytesPerRequest: ((after - before) * MIB) / requests };
     return { resource, before, after, allowed, ...rate, leaks: after - before > allowed };
   });

@@ -26,6 +26,24 @@ test("a sawtooth or a spike is no leak", () => {
   assert.deepEqual(leaks, []);
 });
 
+/** Of a node that receives 100,000 requests. */
+function leaksOfShortRun(resource: keyof Sample, values: readonly number[]): string[] {
+  const samples = values.map((value, at) => ({ ...FLAT, requests: (at * 100_000) / 6, [resource]: value }));
+  return trendsOf(samples).flatMap((trend) => (trend.leaks ? [trend.resource] : []));
+}
+
+test("in a short run, one low sample is no leak", () => {
+  assert.deepEqual(leaksOfShortRun("heapMiB", [92.6, 92.9, 90.5, 92.7, 92.7, 92.6]), []);
+});
+
+test("in a short run, the code of a node's first term as the leader is no leak", () => {
+  assert.deepEqual(leaksOfShortRun("codeMiB", [22.4, 22.1, 25, 25.4, 25.9, 26]), []);
+});
+
+test("a short run finds 150 bytes per request in a heap", () => {
+  assert.deepEqual(leaksOfShortRun("heapMiB", [90, 92.4, 94.8, 97.2, 99.5, 101.9]), ["heapMiB"]);
+});
+
 test("steadily growing descriptors are a leak", () => {
   assert.deepEqual(
     leaksOf((_, at) => ({ descriptors: 40 + at })),
