@@ -44,7 +44,9 @@ export class DefaultAddresses {
     );
     const mocks = new DefaultAddresses(authority.own.pem);
     const listener: RequestListener = async (request, response) => {
-      const body = await text(request);
+      // A client may give up while it sends.
+      const body = await text(request).catch(() => undefined);
+      if (body === undefined) return;
       const own = model ? undefined : mocks.#respond(request, body);
       const [status, content, headers] = model?.(request, body) ?? [own === undefined ? 404 : 200, own];
       response.writeHead(status, { Connection: "close", ...headers });

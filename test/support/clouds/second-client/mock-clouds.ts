@@ -56,7 +56,9 @@ export class MockClouds {
     };
     mocks.#signerPem = (await authority.issue({ keys, ...validity })).pem;
     const listener: RequestListener = async (request, response) => {
-      const sent = await buffer(request);
+      // A client may give up while it sends.
+      const sent = await buffer(request).catch(() => undefined);
+      if (sent === undefined) return;
       const { host, authorization = "", "content-encoding": encoding } = request.headers;
       const question = questionOf({
         method: request.method as EgressExchangeRequest["method"],
