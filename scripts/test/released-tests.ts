@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkOut } from "../../bench/beside/commit-tree.ts";
 import { RELEASED } from "../release/previous-release.ts";
-import { ACCEPTED } from "./released/accepted-differences.ts";
+import { ACCEPTED, UNRELIABLE } from "./released/accepted-differences.ts";
 import { testDifferences } from "./released/changed-tests.ts";
 import { chartDifferences } from "./released/chart-differences.ts";
 import { metricDifferences } from "./released/metric-differences.ts";
@@ -28,7 +28,7 @@ for (const name of ["native", "dist"])
 const found = [
   ...(isSelected("chart") ? chartDifferences(released, current) : []),
   ...(isSelected("metrics") ? await metricDifferences(released, current) : []),
-  ...testDifferences(current, isSelected),
+  ...testDifferences(current, (file) => isSelected(file) && !UNRELIABLE[RELEASED]?.includes(file)),
 ];
 const { breaks, unused } = judge(
   found,

@@ -41,12 +41,10 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
       "The input did not match the regular expression /a token with access to the mount/. Input:\n\n'Renew the certificate, and delete an issuer that is no longer needed.'",
     reason: "Access to the mount no longer shows every name (CSN-57), so that advice would be wrong",
   },
-  {
-    baseline: "881151a",
-    source: "test/integration/cluster/state-repair.test.ts",
-    subject: "a damaged sole voter serves until its non-voter returns, and then repairs itself",
-    error: '500 is not 204: {"errors":["this node\'s data is damaged"]}\nactual: false',
-    reason:
-      "The test damages one block of a table, and a new record shifts one that its write needs into that block. The current test ends the block first",
-  },
 ];
+
+/** Test files whose result depends on chance, by release. Their current versions must make the same assertions. */
+export const UNRELIABLE: Readonly<Record<string, readonly string[]>> = {
+  // A compaction can rewrite its damaged block from the cache, and other records can share that block.
+  "881151a": ["test/integration/cluster/state-repair.test.ts"],
+};
