@@ -10,7 +10,7 @@ export function aesGcmRate(ms: number): Row {
   const key = new Uint8Array(32).fill(3);
   const record = sealRecord({ term: 1, key }, PATH, new Uint8Array(PLAIN_BYTES));
   const micros: number[] = [];
-  for (const endAt = performance.now() + ms; performance.now() < endAt; ) {
+  for (const endAt = performance.now() + ms; performance.now() < endAt;) {
     const before = process.threadCpuUsage();
     for (let at = 0; at < BATCH; at++) openRecord(key, PATH, record);
     const { user, system } = process.threadCpuUsage(before);

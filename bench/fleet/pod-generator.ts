@@ -36,7 +36,7 @@ export type PodGenerator = (wave: Wave) => Promise<WaveResult>;
 export async function buildGenerator(folder: string): Promise<PodGenerator> {
   const program = join(folder, "pods");
   await run("go", ["build", "-o", program, join(import.meta.dirname, "pods.go")]).catch((cause: unknown) => {
-    throw new Error("cannot build the pod generator, which needs Go 1.19 or later", { cause });
+    throw new Error("cannot build the pod generator, which needs Go 1.27 or later", { cause });
   });
   return async (wave) => {
     const length = Math.ceil(wave.atOnce / CONNECTIONS_PER_PROCESS);

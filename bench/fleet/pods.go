@@ -147,7 +147,7 @@ func runPod(number int) string {
 		return fmt.Sprint("login ", login.status)
 	}
 	p.token = parsed.Auth.Token
-	for n := 0; n < readsPerPod; n++ {
+	for n := range readsPerPod {
 		if read := p.call("GET", wave.SecretPaths[(number+n)%len(wave.SecretPaths)], ""); read.status != http.StatusOK {
 			return fmt.Sprint("read ", read.status)
 		}
@@ -169,9 +169,7 @@ func main() {
 	var workers sync.WaitGroup
 	start := time.Now()
 	for n := 0; n < wave.AtOnce; n++ {
-		workers.Add(1)
-		go func() {
-			defer workers.Done()
+		workers.Go(func() {
 			for next := int(started.Add(1)); next <= wave.Pods; next = int(started.Add(1)) {
 				startedAt := time.Now()
 				outcome := runPod(wave.First + next - 1)
@@ -182,7 +180,7 @@ func main() {
 					}
 				})
 			}
-		}()
+		})
 	}
 	workers.Wait()
 	result.Seconds = time.Since(start).Seconds()

@@ -45,7 +45,7 @@ export async function measureLogins({
     });
   const appendFor = async (ms: number): Promise<number[]> => {
     syncs.length = 0;
-    for (const endAt = performance.now() + ms; performance.now() < endAt; ) await appendOnce();
+    for (const endAt = performance.now() + ms; performance.now() < endAt;) await appendOnce();
     return [...syncs];
   };
   await appendFor(roundMs);

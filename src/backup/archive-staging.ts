@@ -73,7 +73,7 @@ export class ArchiveStaging {
 
   /** Adds the next part of the state. @throws VaultError when this or an earlier part cannot be stored */
   async add(part: Uint8Array): Promise<void> {
-    for (let rest = part; rest.length > 0; ) {
+    for (let rest = part; rest.length > 0;) {
       const taken = rest.subarray(0, this.#pieceBytes - this.#held);
       rest = rest.subarray(taken.length);
       this.#parts.push(taken);

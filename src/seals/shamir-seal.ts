@@ -14,8 +14,7 @@ export const SHAMIR: SealKind = { type: "shamir", unsealsBy: "shares" };
 
 /** The shares do not combine; the reason is for the server's log, not for the operators who entered them. */
 export type ShamirOpening =
-  | { readonly kind: "opened"; readonly seal: Seal }
-  | { readonly kind: "refused"; readonly reason: string };
+  { readonly kind: "opened"; readonly seal: Seal } | { readonly kind: "refused"; readonly reason: string };
 
 /** A new seal and its key's shares, which the caller must wipe. @throws ShamirError share-counts */
 export function createShamirSeal(

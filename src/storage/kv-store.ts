@@ -56,7 +56,7 @@ export async function* entryPages(
   store: Pick<KvReader, "entries">,
   { prefix, limit }: Omit<KeyRange, "after">,
 ): AsyncIterable<{ readonly entries: readonly [string, StoredValue][]; readonly isLast: boolean }> {
-  for (let after: string | undefined; ; ) {
+  for (let after: string | undefined; ;) {
     const entries = await store.entries({ prefix, after, limit, maxBytes: PAGE_BYTES });
     const isLast = entries.length < limit && valueBytesOf(entries) < PAGE_BYTES;
     yield { entries, isLast };

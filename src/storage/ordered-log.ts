@@ -126,8 +126,7 @@ export type AppendOutcome =
   | { readonly kind: "forwarded" };
 
 export type ReadRequest =
-  | { readonly kind: "pending"; readonly context: number }
-  | { readonly kind: "dropped" };
+  { readonly kind: "pending"; readonly context: number } | { readonly kind: "dropped" };
 
 /** The rest of the node, as the log calls it. */
 export interface LogUser {

@@ -1,7 +1,7 @@
 // Accounts of a real Cassandra.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Cassandra } from "#test/databases/cassandra.ts";
+import { Cassandra, JAVA_17 } from "#test/databases/cassandra.ts";
 import { withLease } from "#test/databases/database-lease.ts";
 import { missing } from "#test/databases/database-process.ts";
 import { runDatabaseContract } from "../conformance/database-contract.ts";
@@ -11,7 +11,7 @@ const CREATE = "CREATE USER '{{username}}' WITH PASSWORD '{{password}}'";
 runDatabaseContract(
   "Cassandra 5",
   {
-    missing: missing("java", "mvn"),
+    missing: missing(JAVA_17, "mvn"),
     start: () => Cassandra.start(),
     creation: [],
     statements: { failing: "REVOKE NOTHING" },

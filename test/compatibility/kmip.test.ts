@@ -13,7 +13,7 @@ import { foreignTool, runTool } from "./foreign-tool.ts";
 import { pythonPackages } from "./python-packages.ts";
 
 const PYKMIP = ["PyKMIP==0.11.0"];
-const MONGODB = ["pymongocrypt==1.21.3", "pymongo==4.20.3"];
+const MONGODB = ["pymongocrypt==1.21.4", "pymongo==4.21.0"];
 const python = foreignTool("python3", ["--version"]);
 
 describe("KMIP clients", { skip: python.skip }, () => {

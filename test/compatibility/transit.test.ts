@@ -10,7 +10,7 @@ import { foreignTool, runTool } from "./foreign-tool.ts";
 import { pythonPackages } from "./python-packages.ts";
 
 const HVAC = "2.4.0";
-const CRYPTOGRAPHY = "50.0.2";
+const CRYPTOGRAPHY = "51.0.1";
 const STEPS = ["ciphers", "derived", "batches", "ecdsa", "ed25519", "rsa", "import", "versions", "backup"];
 const MESSAGE = "the quick brown fox";
 const CANARY = "transit-canary-7f3a9b1c5d2e4f60";

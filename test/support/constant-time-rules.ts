@@ -1,6 +1,6 @@
 // Finds source code whose time or memory access could depend on a secret. It permits only listed constructs, so that an
 // unforeseen one is reported.
-import ts from "typescript";
+import ts from "@typescript/typescript6";
 
 export interface ConstantTimeRules {
   /** Names of functions that may be called: themselves under these rules. */

@@ -20,7 +20,7 @@ const CRC_SOURCE = `${LEVELDB}/port/port_posix_sse.cc`;
 
 const FLAGS = [
   ...[
-    "-std=gnu++17",
+    "-std=gnu++23",
     "-O2",
     "-fPIC",
     "-pthread",

@@ -127,7 +127,7 @@ function bytesOf(chunks: Chunks): Readable {
 
 async function readStart(source: AsyncIterator<Buffer>, leastBytes: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  for (let bytes = 0; bytes < leastBytes; ) {
+  for (let bytes = 0; bytes < leastBytes;) {
     const { done, value } = await source.next();
     if (done) break;
     chunks.push(value);

@@ -5,14 +5,7 @@ import { fieldFlag, formatFlag, httpFlags } from "./flags/shared-flags.ts";
 
 /** The kind of candidates that completion offers for an argument. */
 export type Prediction =
-  | "nothing"
-  | "file"
-  | "path"
-  | "secret mount"
-  | "auth mount"
-  | "audit device"
-  | "policy"
-  | readonly string[];
+  "nothing" | "file" | "path" | "secret mount" | "auth mount" | "audit device" | "policy" | readonly string[];
 
 export interface CommandSpec<F extends FlagSet> {
   /** One line for the list of commands. */

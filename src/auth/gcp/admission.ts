@@ -96,7 +96,7 @@ async function requireMachine(google: GoogleApi, role: Role, machine: Machine): 
 }
 
 async function hasInstance(google: GoogleApi, group: string, selfLink: string): Promise<boolean> {
-  for (let pageToken = ""; ; ) {
+  for (let pageToken = ""; ;) {
     const query = new URLSearchParams({ maxResults: "500", ...(pageToken !== "" && { pageToken }) });
     const call = {
       method: "POST",

@@ -50,7 +50,7 @@ export class FormerMembers {
   async #load(): Promise<Member[]> {
     const { store, site } = this.#options;
     const removed: Member[] = [];
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const records = await store().entries({ prefix: MEMBER_PREFIX, after, limit: PAGE_RECORDS });
       const members = records.map(([, { value }]) => memberRecord.decode(value));
       removed.push(...members.filter((one) => one.removedAtMs !== undefined && (one.site ?? site) !== site));

@@ -106,7 +106,7 @@ export function restoreCompletionTask(
 
 /** Skips removed members, which accumulate and need no proof. */
 async function proveMembers(transaction: Transaction, store: KvStore): Promise<void> {
-  for (let after: string | undefined; ; ) {
+  for (let after: string | undefined; ;) {
     const records = await store.entries({ prefix: MEMBER_PREFIX, after, limit: PAGE_RECORDS });
     for (const [key, { value, version }] of records) {
       const member = memberRecord.decode(value);

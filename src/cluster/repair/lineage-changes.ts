@@ -307,7 +307,7 @@ export class LineageChanges {
   /** The old data is not replaced until this has succeeded, so a failure is logged and retried. */
   async #keepReplacedData(former: Lineage): Promise<void> {
     const { cluster, keepReplacedData, logger } = this.#options;
-    for (let logged = ""; ; ) {
+    for (let logged = ""; ;) {
       const end = cluster.lineage && endFor(cluster.lineage, former);
       try {
         if (end) await keepReplacedData(end);

@@ -29,7 +29,7 @@ export function* piecesBack(descriptor: number, end: number): Generator<Buffer |
   /** The end of a line that starts in an earlier chunk. */
   let tail: Buffer = EMPTY;
   let isTooLong = false;
-  for (let to = end; to > 0; ) {
+  for (let to = end; to > 0;) {
     const from = Math.max(0, to - PIECE_BYTES);
     const length = to - from;
     const isLarge = length + tail.length > space.length;
@@ -124,7 +124,7 @@ export function patternOf(needles: readonly string[]): RegExp {
 export function* linesOf(piece: Buffer, pattern: RegExp): Generator<string> {
   // Latin-1 keeps the byte offsets.
   const bytes = piece.toString("latin1");
-  for (let from = 0; from < piece.length; ) {
+  for (let from = 0; from < piece.length;) {
     pattern.lastIndex = from;
     const hit = pattern.exec(bytes)?.index;
     if (hit === undefined) return;

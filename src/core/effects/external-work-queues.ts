@@ -191,7 +191,7 @@ export class ExternalWorkQueues {
     try {
       if (!(await this.#responses(queue))) return;
       if (this.#tasks.isBusy(queue)) await this.#anticipate(queue, signal);
-      for (let after: string | undefined; !signal.aborted && !this.#outages.has(queue); ) {
+      for (let after: string | undefined; !signal.aborted && !this.#outages.has(queue);) {
         const due = await this.#dueIn(queue, after);
         // Slow tasks continue on their own, so that they hold up no others.
         const ended = await this.#within(

@@ -29,7 +29,7 @@ export class Query implements StartedEffect {
 
   async perform(commit: (commitOutcome: CommitOutcome) => Promise<CoreResponse>): Promise<CoreResponse> {
     const { instance } = this.#origin.openMount;
-    for (let calls = 1; ; ) {
+    for (let calls = 1; ;) {
       const received = await this.#send();
       try {
         return await commit(async (call) => ({

@@ -175,7 +175,7 @@ export class EventFeed {
     const { clock, ring } = this.#options;
     let collectAtMs = clock.monotonicMs() + MAX_COLLECT_MS;
     let workMs = 0;
-    for (let isMore = true; isMore; ) {
+    for (let isMore = true; isMore;) {
       isMore = false;
       let beganMs = clock.monotonicMs();
       // A subscriber with a slow filter must not hold back new events from the others.

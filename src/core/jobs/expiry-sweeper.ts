@@ -78,7 +78,7 @@ export class ExpirySweeper extends PeriodicLeaderTask {
     if (appliedIndex === this.#next?.appliedIndex && horizon <= this.#next.key) return;
     this.#next = undefined;
     let netRemoved = 0;
-    for (let after: string | undefined; !signal.aborted; ) {
+    for (let after: string | undefined; !signal.aborted;) {
       const countBefore = status.get("expiring");
       const keys = await guard.search(
         () => store.keys({ prefix: EXPIRY_PREFIX, limit: PAGE, after }),
@@ -119,7 +119,7 @@ export class ExpirySweeper extends PeriodicLeaderTask {
       const { ordinary: due = [], suspect = [] } = Object.groupBy(all, (one) =>
         this.#guard.standingOf(workOf(one)),
       );
-      for (let from = 0; from < due.length && !signal.aborted; ) {
+      for (let from = 0; from < due.length && !signal.aborted;) {
         const startedMs = monotonicMs();
         from += await this.#expireSome(handler, due.slice(from, from + BATCH));
         const restMs = Math.min(monotonicMs() - startedMs, maxRestMs);

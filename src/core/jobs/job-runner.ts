@@ -173,7 +173,7 @@ export class JobRunner extends LeaderTask {
 
   /** Lists the keys of a queue, and at most one page of each other queue within its prefix. */
   async *#pages(queue: Queue, from: string | undefined): AsyncIterable<readonly string[]> {
-    for (let after = from; ; ) {
+    for (let after = from; ;) {
       const keys = await this.#options.store.keys({ prefix: queue.prefix, limit: PAGE, after });
       yield keys;
       const last = keys[PAGE - 1];

@@ -35,7 +35,7 @@ export class Jobs implements JobService {
       });
     if (!(await isDeleted(jobKey(id)))) return false;
     if (thenKind === undefined) return true;
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const keys = await store.keys({ prefix: jobKey(`${thenKind}-`), limit: PAGE, after });
       for (const key of keys) if (!(await isDeleted(key))) return false;
       if (keys.length < PAGE) return true;

@@ -45,7 +45,7 @@ export function nowOrAfterLoading<T>(work: () => T, again = work): T | (() => Pr
 
 /** Repeats `work` until all the policies that it needs are loaded. @param work as for `withoutBlocking` */
 export async function withPoliciesLoaded<T>(work: () => T): Promise<T> {
-  for (const loaded = new Set<string>(); ; ) {
+  for (const loaded = new Set<string>(); ;) {
     try {
       return withoutBlocking(work);
     } catch (error) {

@@ -71,7 +71,7 @@ async function shownNames(
 ): Promise<string[]> {
   const shown: string[] = [];
   const pause = timeSlices();
-  for (let last = after; shown.length < limit; ) {
+  for (let last = after; shown.length < limit;) {
     const page = await folder.list("", { after: last, limit: MAX_NAMES });
     for (const name of page) {
       await pause();

@@ -149,7 +149,7 @@ async function searchMount(
   if (part.changed) found.changes = Object.create(null);
   const { budget } = part;
   const below = part.expiring ? names.expiring?.storedBelow : names.storedBelow;
-  for (let after = from, size = PAGE; below && size === PAGE; ) {
+  for (let after = from, size = PAGE; below && size === PAGE;) {
     const page = await storage.scan(below, { after, limit: PAGE });
     for (const stored of page) {
       if (isSpent(budget)) return { ...found, last: after };

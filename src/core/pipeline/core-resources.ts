@@ -25,13 +25,7 @@ import { Transactor } from "../state/transactor.ts";
 
 /** The buffers that all threads of a node share, as far as the core uses them. */
 type SharedBuffer =
-  | "status"
-  | "keys"
-  | "changes"
-  | "events"
-  | "encryptions"
-  | "requestCounters"
-  | "connectionSlots";
+  "status" | "keys" | "changes" | "events" | "encryptions" | "requestCounters" | "connectionSlots";
 
 export interface ThreadDependencies {
   memory: Readonly<Record<SharedBuffer, SharedArrayBuffer>>;

@@ -408,7 +408,7 @@ export class Pipeline {
 
   /** Runs the handler again after a concurrent change of the same password, or once there is memory. */
   async #runInTurn(first: Attempt): Promise<CoreResponse> {
-    for (let attempt = first; ; ) {
+    for (let attempt = first; ;) {
       try {
         return await this.#runAndCommit(attempt);
       } catch (error) {

@@ -70,7 +70,7 @@ export class PolicySweeper {
   async #sweepNamespace(namespace: string): Promise<number> {
     const { transactor, policies } = this.#options;
     const isValid = (name: string): boolean => policies.current(namespace, name) !== undefined;
-    for (let total = 0; ; ) {
+    for (let total = 0; ;) {
       const { result } = await transactor.run((transaction) =>
         removeExpiredPolicies(transaction, namespace, { isValid, limit: BATCH }),
       );

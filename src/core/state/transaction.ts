@@ -355,7 +355,7 @@ export class Transaction implements WallTime {
 }
 
 async function* pages(read: (after: string | undefined) => Promise<string[]>): AsyncIterable<string[]> {
-  for (let page: string[] = []; ; ) {
+  for (let page: string[] = []; ;) {
     page = await read(page.at(-1));
     yield page;
     if (page.length < PAGE) return;

@@ -100,7 +100,7 @@ function inRoot(counts: Tally): JsonObject[] {
 /** Clients of a month in order, page by page. */
 async function* clientsOf(transaction: Transaction, month: string): AsyncGenerator<string, undefined> {
   const prefix = activityKey(month);
-  for (let after: string | undefined, size = PAGE; size === PAGE; ) {
+  for (let after: string | undefined, size = PAGE; size === PAGE;) {
     const page = await transaction.keys(prefix, PAGE, after);
     for (const key of page) yield key.slice(prefix.length);
     size = page.length;

@@ -178,7 +178,7 @@ export class UsageCount {
   }
 
   async *#keyPages(prefix: string, signal: AbortSignal) {
-    for (let after: string | undefined; !signal.aborted; ) {
+    for (let after: string | undefined; !signal.aborted;) {
       const range = { prefix, limit: KEYS_OF_A_PAGE, after };
       const page = await this.#options.store.keys(range);
       yield page;

@@ -46,7 +46,7 @@ type FindToken = (name: string) => TokenEntry | undefined;
 function foreignAncestors(token: Descendant, find: FindToken): TokenEntry[] {
   const found: TokenEntry[] = [];
   const seen = new Set<string>();
-  for (let name = token.parent; name !== undefined && !seen.has(name); ) {
+  for (let name = token.parent; name !== undefined && !seen.has(name);) {
     seen.add(name);
     const ancestor = find(name);
     if (!ancestor || ancestor.revoking === "orphans") break;

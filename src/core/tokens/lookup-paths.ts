@@ -172,7 +172,7 @@ async function list(
   const details = new ListDetails();
   let after = last === "" ? undefined : finder.accessorKeyOf(request.namespace, last);
   const pause = timeSlices();
-  for (let size = PAGE; size === PAGE && keys.length < most; ) {
+  for (let size = PAGE; size === PAGE && keys.length < most;) {
     const page = await transaction.records(accessorRecord, {
       prefix,
       limit: Math.min(PAGE, most - keys.length),

@@ -83,7 +83,7 @@ export class TokenLineage {
     const chain = new Map<string, Ancestor | undefined>();
     let inherited = NOTHING;
     // Any ancestor may be the revoked one, so only a cycle in damaged data stops the walk early.
-    for (let name: string | undefined = parent; name !== undefined; ) {
+    for (let name: string | undefined = parent; name !== undefined;) {
       const key = tokenKey(name);
       if (chain.has(key)) break;
       const known = this.#ancestors.get(key);

@@ -10,7 +10,7 @@ export function originOf(
   byName: (name: string) => TokenEntry | undefined,
 ): readonly TokenCreator[] {
   const origin: TokenCreator[] = [];
-  for (let entry: TokenEntry | undefined = token; entry && origin.length <= MAX_ORIGIN; ) {
+  for (let entry: TokenEntry | undefined = token; entry && origin.length <= MAX_ORIGIN;) {
     const entityId = entry.entityId || (entry.policies.includes(ROOT_POLICY) ? ROOT_CREATOR : "");
     origin.push({ accessor: entry.accessor, entityId }, ...(entry.origin ?? []));
     entry = entry.parent === undefined ? undefined : byName(entry.parent);

@@ -39,7 +39,7 @@ export async function keepRevocations(change: Change): Promise<() => Promise<voi
 
 async function closedAccounts(change: Change): Promise<Account[]> {
   const closed: Account[] = [];
-  for (let after = ""; ; ) {
+  for (let after = ""; ;) {
     const ids = await change(({ storage }) => listAccounts(storage, { after, limit: PAGE }));
     const page = await change(({ storage }) => ids.flatMap((id) => accountById(storage, id) ?? []));
     closed.push(...page.filter(({ status }) => status !== "valid"));

@@ -35,7 +35,7 @@ export async function allPages<P extends Page>(
 ): Promise<P[]> {
   const pages: P[] = [];
   const seen = new Set<string>();
-  for (let after: string | undefined; pages.length < MAX_PAGES; ) {
+  for (let after: string | undefined; pages.length < MAX_PAGES;) {
     const page = await fetchPage(after);
     if (!page) return pages;
     pages.push(page);

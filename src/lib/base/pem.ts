@@ -77,7 +77,7 @@ const ESCAPE = /\\+(?:u[0-9A-Fa-f]{4}|[nrt])?/y;
 function withoutJsonEscapes(text: string): string {
   const units = new Uint16Array(text.length);
   let length = 0;
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     if (text.charCodeAt(at) !== BACKSLASH) {
       units[length++] = text.charCodeAt(at++);
       continue;

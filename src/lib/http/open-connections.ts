@@ -145,7 +145,7 @@ async function untilQuiet(server: Server): Promise<void> {
   };
   server.on("connection", count);
   try {
-    for (let quietTurns = 0; quietTurns < 2; ) {
+    for (let quietTurns = 0; quietTurns < 2;) {
       const before = arrivals;
       await new Promise((resolve) => setImmediate(resolve));
       quietTurns = arrivals === before ? quietTurns + 1 : 0;

@@ -36,7 +36,7 @@ export class LineOutput {
   /** Completes a started line as far as possible. @returns whether a reader can see it */
   #writeWhole(text: Uint8Array, maxWaitMs: number): boolean {
     let written = 0;
-    for (let waitedMs = 0; written < text.length; ) {
+    for (let waitedMs = 0; written < text.length;) {
       try {
         written += writeSync(STANDARD_ERROR, text, written);
       } catch (error) {

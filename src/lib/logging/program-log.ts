@@ -7,8 +7,7 @@ import type { RotationLimits } from "./log-rotation.ts";
 import { LogRotation } from "./log-rotation.ts";
 
 export type ProgramLogSettings =
-  | LogStyle
-  | (LogStyle & RotationLimits & { readonly file: string | undefined });
+  LogStyle | (LogStyle & RotationLimits & { readonly file: string | undefined });
 
 interface LogStyle {
   readonly level: LogLevel;

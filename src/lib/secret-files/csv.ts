@@ -30,7 +30,7 @@ export function* csvRows(text: string, dialect: Dialect): Generator<Row> {
   let count = 0;
   // If `\"` was an escape and not the end of a cell, the real closing quote follows in an unquoted one.
   let mayBeOpen = false;
-  for (let at = 0, line = 1; at < text.length; ) {
+  for (let at = 0, line = 1; at < text.length;) {
     const start = at;
     const cells: string[] = [];
     let isPadded = false;

@@ -68,7 +68,7 @@ export function scanEnv(source: string, escapes = false): EnvFile {
     if (value.isShell) shell.push(line);
   };
   let previous = "";
-  for (let at = 0, line = 1; at < text.length; ) {
+  for (let at = 0, line = 1; at < text.length;) {
     const content = text.slice(at, endOfLine(text, at));
     const [head = "", name] = ASSIGNMENT.exec(content) ?? [];
     let end = at + content.length;
@@ -157,7 +157,7 @@ function isContinued(head: string, value: string, text: string, end: number): bo
 }
 
 function lineAfterComments(text: string, end: number): string {
-  for (let at = end + 1; ; ) {
+  for (let at = end + 1; ;) {
     const line = text.slice(at, endOfLine(text, at));
     if (!/^\s*[#;]/.test(line)) return line;
     at += line.length + 1;

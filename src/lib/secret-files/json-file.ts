@@ -93,7 +93,7 @@ export function relaxedJsonAsYaml(source: string): string {
   const text = withoutComments(source);
   const open: string[] = [];
   let [yaml, isKey] = ["", false];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const end = endOfToken(text, at);
     if (end === undefined)
       throw new UnreadableFile("not valid", `line ${text.slice(0, at).split("\n").length}`);

@@ -36,7 +36,7 @@ function wordsOfUrl(url: string): Map<string, string> {
 
 function wordsOfKeywords(text: string): Map<string, string> {
   const words = new Map<string, string>();
-  for (let rest = text; rest.trim() !== ""; ) {
+  for (let rest = text; rest.trim() !== "";) {
     const [whole = "", name = "", quoted, plain = ""] = KEYWORD.exec(rest) ?? rejectForm();
     words.set(name, (quoted ?? plain).replace(/\\(.)/g, "$1"));
     rest = rest.slice(whole.length);

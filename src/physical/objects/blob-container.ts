@@ -94,7 +94,7 @@ export class BlobContainer implements ObjectCalls {
     if (place && place.names.length >= limit) return this.#listed(place, limit);
     const names: string[] = [];
     const progress = new ListingProgress("Azure Blob Storage");
-    for (let marker = place?.marker ?? ""; ; ) {
+    for (let marker = place?.marker ?? ""; ;) {
       const page = await this.#page(folder, marker, after === "" ? Math.min(limit, MAX_PAGE) : MAX_PAGE);
       names.push(...page.names.filter((name) => name > after));
       if (names.length >= limit || page.next === "") return this.#listed({ folder, names, marker }, limit);

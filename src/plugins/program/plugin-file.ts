@@ -76,7 +76,7 @@ async function requireChecksum(
 async function hashOf(file: FileHandle, copy: FileHandle | undefined): Promise<string> {
   const hash = sha256Stream();
   const piece = new Uint8Array(PIECE_BYTES);
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const { bytesRead } = await file.read(piece, 0, piece.length, at);
     if (bytesRead === 0) return hash.digest().toHex();
     hash.update(piece.subarray(0, bytesRead));

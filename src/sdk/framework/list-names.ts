@@ -74,7 +74,7 @@ export async function listRows<Row>(
 ): Promise<Row[]> {
   const rows: Row[] = [];
   const size = limit > 0 ? Math.max(limit, MIN_BATCH) : 0;
-  for (let last = after; ; ) {
+  for (let last = after; ;) {
     const names = await folder.list("", { after: last, limit: size });
     for (const row of await mapInSlices(names, rowOf)) if (row !== undefined) rows.push(row);
     if (size === 0) return rows;

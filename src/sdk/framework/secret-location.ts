@@ -6,8 +6,7 @@ import { Secret } from "#lib/base/secret.ts";
 import { asUtf8 } from "#lib/base/text-file.ts";
 
 export type SecretLocation =
-  | { readonly kind: "value"; readonly secret: Secret }
-  | { readonly kind: "file"; readonly path: string };
+  { readonly kind: "value"; readonly secret: Secret } | { readonly kind: "file"; readonly path: string };
 
 /** The file paths among these locations, for change detection. */
 export function pathsOf(locations: readonly (SecretLocation | undefined)[]): string[] {

@@ -11,7 +11,7 @@ const CHECKSUM_BYTES = 4;
 export function unsnapStream(stream: Uint8Array, maxBytes: number): Uint8Array {
   const parts: Uint8Array[] = [];
   let bytes = 0;
-  for (let at = 0; at + 4 <= stream.length; ) {
+  for (let at = 0; at + 4 <= stream.length;) {
     const size = littleEndian(stream, at + 1, 3);
     const chunk = stream.subarray(at + 4 + CHECKSUM_BYTES, at + 4 + size);
     if (stream[at] === COMPRESSED || stream[at] === PLAIN) {
@@ -30,7 +30,7 @@ function unsnap(block: Uint8Array): Uint8Array {
   const [size, start] = varint(block);
   const out = new Uint8Array(size);
   let written = 0;
-  for (let at = start; at < block.length; ) {
+  for (let at = start; at < block.length;) {
     const tag = block[at++] ?? 0;
     if ((tag & 3) === 0) {
       const extra = Math.max(0, (tag >> 2) - 59);

@@ -69,7 +69,7 @@ export async function entriesOf(source: IteratorSource, range: EntryRange): Prom
   const entries: [string, StoredValue][] = [];
   const iterator = source.iterator({ ...walkOf(range), limit });
   try {
-    for (let total = 0; entries.length < limit && total < maxBytes; ) {
+    for (let total = 0; entries.length < limit && total < maxBytes;) {
       const rows = await iterator.nextv(MAX_AHEAD);
       if (rows.length === 0) break;
       const page = rows.map(([key, bytes]): [string, StoredValue] => [key, decodeStored(bytes)]);

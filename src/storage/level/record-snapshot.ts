@@ -76,7 +76,7 @@ export class RecordSnapshot implements AsyncDisposable {
   /** All records but those with one of the prefixes, of which it reads at most a page each. */
   async *pagesWithout(size: PageSize, prefixes: readonly string[]): AsyncIterable<readonly RawRecord[]> {
     const prefixOf = (key: string): string | undefined => prefixes.find((prefix) => key.startsWith(prefix));
-    for (let reader = { from: keyAfter("") }; ; ) {
+    for (let reader = { from: keyAfter("") }; ;) {
       const page = await this.#page(reader, size);
       const last = page.at(-1);
       if (last === undefined) return;

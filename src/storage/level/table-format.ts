@@ -76,7 +76,7 @@ export function* recordsIn(table: Uint8Array): Generator<readonly [key: string, 
   const index = blockAt(footer);
   for (const { offset, end } of listedIn(table.subarray(index.offset, index.end))) {
     const entries = entriesIn(table.subarray(offset, end));
-    for (let key = ""; !entries.isAtEnd; ) {
+    for (let key = ""; !entries.isAtEnd;) {
       const [sharedBytes, ownBytes, valueBytes] = [entries.integer(), entries.integer(), entries.integer()];
       key = key.slice(0, sharedBytes) + entries.text(ownBytes);
       yield [key, entries.take(valueBytes)];

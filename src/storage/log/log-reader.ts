@@ -114,7 +114,7 @@ export class LogReader {
     assert(high <= this.state.lastIndex + 1, "entries beyond the log's end are asked for");
     const entries: Entry[] = [];
     const end = this.#endWithin(low, high, maxBytes);
-    for (let next = low; next < end; ) {
+    for (let next = low; next < end;) {
       const extent = this.#extentFrom(next, end);
       for (const entry of this.#read(extent)) entries.push(entry);
       next = extent.high;

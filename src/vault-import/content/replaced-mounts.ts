@@ -23,7 +23,7 @@ export async function reportReplacement(
   const { store } = core.thread;
   const imported = store.get(mountAccessorKey(core.namespace, accessor))?.version ?? 0;
   const prefix = storageKey("logical", core.namespace, `${uuid}/${names.storedBelow}`);
-  for (let after: string | undefined; ; ) {
+  for (let after: string | undefined; ;) {
     const page = await store.entries({ prefix, after, limit: PAGE });
     for (const [key, { version }] of page)
       if (version > imported) report.overwritten(path + key.slice(prefix.length));
@@ -38,7 +38,7 @@ export async function reportLostWrites(
   { path, uuid }: MountEntry,
 ): Promise<void> {
   const prefix = storageKey("logical", core.namespace, `${uuid}/`);
-  for (let after: string | undefined; ; ) {
+  for (let after: string | undefined; ;) {
     const page = await core.thread.store.keys({ prefix, after, limit: PAGE });
     if (page.some((key) => core.isChangedHere(key))) return report.overwritten(`all data in ${path}`);
     if (page.length < PAGE) return;

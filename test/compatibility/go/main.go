@@ -72,13 +72,13 @@ func withVault(address, ca string) string {
 
 	kv := client.KVv2("gone")
 	for version := 1; version <= 3; version++ {
-		written, err := kv.Put(ctx, "a/b", map[string]interface{}{"n": version})
+		written, err := kv.Put(ctx, "a/b", map[string]any{"n": version})
 		must(err, "put")
 		want(written.VersionMetadata.Version == version, "versions count")
 	}
-	_, err = kv.Put(ctx, "a/b", map[string]interface{}{"n": 9}, vault.WithCheckAndSet(1))
+	_, err = kv.Put(ctx, "a/b", map[string]any{"n": 9}, vault.WithCheckAndSet(1))
 	want(err != nil && strings.Contains(err.Error(), "did not match"), "check-and-set")
-	_, err = kv.Patch(ctx, "a/b", map[string]interface{}{"more": true})
+	_, err = kv.Patch(ctx, "a/b", map[string]any{"more": true})
 	must(err, "patch")
 	secret, err := kv.Get(ctx, "a/b")
 	must(err, "get")
@@ -98,7 +98,7 @@ func withVault(address, ca string) string {
 	fmt.Println("vault: kv")
 
 	must(sys.Mount("one", &vault.MountInput{Type: "kv"}), "mount kv v1")
-	must(client.KVv1("one").Put(ctx, "a", map[string]interface{}{"k": "v"}), "put v1")
+	must(client.KVv1("one").Put(ctx, "a", map[string]any{"k": "v"}), "put v1")
 	first, err := client.KVv1("one").Get(ctx, "a")
 	must(err, "get v1")
 	want(first.Data["k"] == "v", "read back v1")
@@ -135,9 +135,9 @@ func withVault(address, ca string) string {
 	fmt.Println("vault: tokens")
 
 	must(sys.EnableAuthWithOptions("people", &vault.EnableAuthOptions{Type: "userpass"}), "auth")
-	_, err = client.Logical().Write("auth/people/users/eve", map[string]interface{}{"password": "a long one", "token_policies": "go"})
+	_, err = client.Logical().Write("auth/people/users/eve", map[string]any{"password": "a long one", "token_policies": "go"})
 	must(err, "user")
-	login, err := limited.Logical().Write("auth/people/login/eve", map[string]interface{}{"password": "a long one"})
+	login, err := limited.Logical().Write("auth/people/login/eve", map[string]any{"password": "a long one"})
 	must(err, "login")
 	want(login.Auth.Renewable && login.Auth.Metadata["username"] == "eve", "logged in")
 	fmt.Println("vault: userpass")
@@ -152,7 +152,7 @@ func withBao(address, ca, root string) {
 	must(err, "client")
 	client.SetToken(root)
 	must(client.Sys().Mount("bao", &bao.MountInput{Type: "kv"}), "mount")
-	must(client.KVv1("bao").Put(ctx, "x", map[string]interface{}{"a": "b"}), "put")
+	must(client.KVv1("bao").Put(ctx, "x", map[string]any{"a": "b"}), "put")
 	secret, err := client.KVv1("bao").Get(ctx, "x")
 	must(err, "get")
 	want(secret.Data["a"] == "b", "read back")

@@ -7,12 +7,12 @@
     <dependency>
       <groupId>io.github.jopenlibs</groupId>
       <artifactId>vault-java-driver</artifactId>
-      <version>6.2.1</version>
+      <version>7.0.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.vault</groupId>
       <artifactId>spring-vault-core</artifactId>
-      <version>3.2.0</version>
+      <version>4.1.2</version>
     </dependency>
   </dependencies>
 </project>

@@ -7,7 +7,7 @@
     <dependency>
       <groupId>io.quarkiverse.vault</groupId>
       <artifactId>quarkus-vault-client</artifactId>
-      <version>4.4.0</version>
+      <version>4.10.0</version>
     </dependency>
   </dependencies>
 </project>

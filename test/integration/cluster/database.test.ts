@@ -100,7 +100,7 @@ describe("databases", { skip: postgresqlMissing() }, async () => {
     const role = { db_name: "pg", username: "singer", rotation_period: "5s" };
     await writeUntilTaken(client, "/v1/database/static-roles/singer", role);
     const passwords = new Set<string>();
-    for (let from = cursor; passwords.size < 2; ) {
+    for (let from = cursor; passwords.size < 2;) {
       const heard = await listen(`wait=20&cursor=${from}`);
       from = heard.cursor;
       const [event] = heard.events;

@@ -102,7 +102,7 @@ async function flood(cluster: TestCluster, send: Send): Promise<HttpResponse[]> 
   const accepted: HttpResponse[] = [];
   let acceptedAtMs = performance.now();
   const isFull = async (): Promise<boolean> => {
-    for (const client = cluster.root(await cluster.leader()); ; ) {
+    for (const client = cluster.root(await cluster.leader()); ;) {
       const response = await send(client);
       if (!response.isDone) return response.status === 423 && performance.now() - acceptedAtMs > 10_000;
       accepted.push(response);

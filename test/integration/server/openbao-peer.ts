@@ -38,7 +38,7 @@ function startBao(): ChildProcess {
 
 async function prepare(): Promise<void> {
   const deadline = Date.now() + 20_000;
-  for (let isUp = false; !isUp; ) {
+  for (let isUp = false; !isUp;) {
     isUp = await root.get("/v1/sys/health").then(
       ({ status }) => status === 200,
       () => false,

@@ -9,13 +9,7 @@ import type { Keys } from "./moto.ts";
 import { type AwsAccount, signatureFault } from "./verify-signature.ts";
 
 export type AwsFault =
-  | "issuer away"
-  | "hang up"
-  | "throttled"
-  | "internal"
-  | "denied"
-  | "no JSON"
-  | "other key";
+  "issuer away" | "hang up" | "throttled" | "internal" | "denied" | "no JSON" | "other key";
 
 const NOTHING = new Uint8Array(0);
 const ACCOUNT = "111122223333";

@@ -86,7 +86,7 @@ function inSameOrder(list: readonly unknown[], kept: ReadonlyMap<string, string>
 function plain(text: string, kept: ReadonlyMap<string, string>): string {
   let result = text;
   // Go wraps one error in the frame of several, or does not, as its code happens to be written.
-  for (let whole = ""; whole !== result; ) {
+  for (let whole = ""; whole !== result;) {
     whole = result;
     result = result.replace(/^1 error occurred:\n\t\* (.*?)\n\n$/s, "$1");
   }

@@ -13,7 +13,7 @@ const CRASHES: Record<CrashKind, () => void> = {
       throw new Error("planted crash");
     }),
   "out-of-memory": () => {
-    for (const held = []; ; ) held.push(new Array(10_000).fill(0));
+    for (const held = []; ;) held.push(new Array(10_000).fill(0));
   },
   kill: () => process.kill(process.pid, "SIGKILL"),
   hang: () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),

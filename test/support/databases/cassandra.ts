@@ -1,6 +1,6 @@
 // A single Cassandra node, from the libraries that Maven fetches.
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Client } from "cassandra-driver";
@@ -10,6 +10,8 @@ import { PrintingProcess } from "../server/printing-process.ts";
 const BUILT_IN = { username: "cassandra", password: "cassandra" };
 const ROOT = { username: "admin", password: "root-pw" };
 const POM = join(import.meta.dirname, "../../compatibility/cassandra/pom.xml");
+/** Cassandra 5.0 needs the security manager, which Java 24 removed. */
+export const JAVA_17 = globSync("/usr/lib/jvm/java-17-*/bin/java")[0] ?? "java-17";
 const OPENED = [
   ...[
     "jdk.internal.misc",
@@ -40,7 +42,7 @@ export class Cassandra implements AsyncDisposable {
     this.#folder = folder;
     const lib = join(folder, "lib");
     const agent = readdirSync(lib).find((name) => name.startsWith("jamm-"));
-    this.#process = new PrintingProcess("java", [
+    this.#process = new PrintingProcess(JAVA_17, [
       ...["-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", `-javaagent:${lib}/${agent}`],
       ...OPENED.map((name) => `--add-opens=${name}=ALL-UNNAMED`),
       `-Dcassandra.config=file://${folder}/cassandra.yaml`,

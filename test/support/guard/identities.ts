@@ -124,7 +124,7 @@ export class Identities {
   #groupsOf(entity: string): readonly string[] {
     const found = new Set<string>();
     const groups = [...this.#groups];
-    for (let before = -1; before !== found.size; ) {
+    for (let before = -1; before !== found.size;) {
       before = found.size;
       for (const [id, { entities, groups: below }] of groups)
         if (entities.includes(entity) || below.some((one) => found.has(one))) found.add(id);

@@ -129,7 +129,7 @@ export class LoneNode {
 
   /** Time passes tick by tick; peers that are named answer each heartbeat at once. */
   pass(ms: number, alive: readonly number[] = []): void {
-    for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) this.#tickAt(this.nowMs + TICK_MS, alive);
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs;) this.#tickAt(this.nowMs + TICK_MS, alive);
   }
 
   /** These peers respond to their latest heartbeat. */

@@ -2,7 +2,7 @@
 // tables.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import ts from "typescript";
+import ts from "@typescript/typescript6";
 
 const ADVISORY = /(?<![\w%])(?:CVE-\d{4}-\d+|GHSA-[\w-]*\w|CL-\d[\d.]*\d[a-z]?)/;
 /** "S3" names Amazon's service, so no bad input has that ID. */

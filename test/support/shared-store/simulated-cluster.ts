@@ -94,7 +94,7 @@ export class SimulatedCluster {
 
   /** Lets time pass, in steps of 5 ms. */
   async pass(ms: number): Promise<void> {
-    for (const untilMs = this.nowMs + ms; this.nowMs < untilMs; ) {
+    for (const untilMs = this.nowMs + ms; this.nowMs < untilMs;) {
       this.nowMs += 5;
       const due = this.#events.filter(({ atMs }) => atMs <= this.nowMs);
       this.#events = this.#events.filter(({ atMs }) => atMs > this.nowMs);
@@ -105,7 +105,7 @@ export class SimulatedCluster {
   }
 
   async until(what: string, isSo: () => boolean, maxMs = 20_000): Promise<void> {
-    for (const endMs = this.nowMs + maxMs; !isSo(); ) {
+    for (const endMs = this.nowMs + maxMs; !isSo();) {
       assert.ok(this.nowMs < endMs, `${what}, after ${maxMs} ms`);
       await this.pass(25);
     }

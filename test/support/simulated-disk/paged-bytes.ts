@@ -36,7 +36,7 @@ export class PagedBytes {
   /** Returns how many bytes there were. */
   read(target: Uint8Array, offset: number): number {
     const length = Math.max(0, Math.min(target.length, this.#size - offset));
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const at = offset + done;
       const within = at % PAGE_BYTES;
       const count = Math.min(PAGE_BYTES - within, length - done);
@@ -49,7 +49,7 @@ export class PagedBytes {
 
   /** Whole pages are taken over, not copied: `bytes` must not change afterwards. */
   write(bytes: Uint8Array, offset: number): void {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const at = offset + done;
       const within = at % PAGE_BYTES;
       const count = Math.min(PAGE_BYTES - within, bytes.length - done);

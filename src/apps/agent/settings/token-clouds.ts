@@ -12,8 +12,7 @@ import { filledByForeign, ignored, used } from "#lib/config-reader/key-table.ts"
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export type TokenCredentials =
-  | ({ readonly cloud: "azure" } & AzureCredentialSettings)
-  | ({ readonly cloud: "gcp" } & GcpLoginSettings);
+  ({ readonly cloud: "azure" } & AzureCredentialSettings) | ({ readonly cloud: "gcp" } & GcpLoginSettings);
 
 const AUTHORITY = "https://login.microsoftonline.com";
 

@@ -34,7 +34,7 @@ function startOfLastWord(bytes: Buffer, separators: Separators): number {
     while (at > 0 && !separators[bytes[at - 1] ?? 0]) at--;
     return at;
   };
-  for (let start = wordStart(bytes.length); ; ) {
+  for (let start = wordStart(bytes.length); ;) {
     let lineEnd = bytes[start - 1] === LF ? start - 1 : start;
     if (bytes[lineEnd - 1] === CR) lineEnd--;
     // A complete line is sent immediately, unless it looks like wrapped base64.

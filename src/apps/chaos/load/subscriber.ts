@@ -78,7 +78,7 @@ export class Subscriber {
     const deadlineMs = performance.now() + DRAIN_MS;
     const isMissing = ({ since, keys, hasGap }: Subscription): boolean =>
       !hasGap && acknowledged.some(([key, { begunAt }]) => begunAt > since && !keys.has(key));
-    for (let emptyPolls = 0; isMissing(this.#subscriptions.at(-1) as Subscription); ) {
+    for (let emptyPolls = 0; isMissing(this.#subscriptions.at(-1) as Subscription);) {
       const events = this.#accept(await requester.retry(this.#nextRequest(1), undefined, this.#endpoint));
       emptyPolls = events === 0 ? emptyPolls + 1 : 0;
       // An empty poll waited a full second on a node that had caught up with the leader.

@@ -131,7 +131,7 @@ export async function deleteOwned(
   const isOwned = async (): Promise<boolean> => (await listOwned(requester, table)).includes(name);
   if (!(await isOwned())) return;
   const deadlineMs = performance.now() + MAX_DELETION_MS;
-  for (let lost = 0, sendsTwice = false; ; ) {
+  for (let lost = 0, sendsTwice = false; ;) {
     let error = await slowFailureOf(requester, request);
     // If reads separate them, a round-robin load balancer can send every DELETE to one unresponsive node.
     if (error !== undefined && sendsTwice) error = await slowFailureOf(requester, request);

@@ -151,7 +151,7 @@ const PAGE = 1000;
 async function keysNear(client: VaultClient, path: string, prefix: string): Promise<readonly string[]> {
   let keys: readonly string[] = [];
   // `after` is exclusive, and the prefix may be a whole name.
-  for (let after = [...prefix].slice(0, -1).join(""); ; ) {
+  for (let after = [...prefix].slice(0, -1).join(""); ;) {
     const page = textsOf(
       (await client.list(path, Object.entries({ after, limit: String(PAGE) })))?.data?.keys,
     );

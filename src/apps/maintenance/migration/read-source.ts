@@ -66,7 +66,7 @@ async function copyOfStore(
     mayRepeat: async () => false,
   });
   const log = new StoreLog(store, writes);
-  for (let isMore = true; isMore; ) {
+  for (let isMore = true; isMore;) {
     const { groups, mayHaveMore } = await log.read(machine.position, true);
     for (const entries of groups) {
       const lost = placeholders(machine.position, (entries[0]?.index ?? 0) - 1);

@@ -45,7 +45,7 @@ export async function withRoom<T>(
   bytes: () => number | Promise<number>,
   { room, dataDirectory }: StateDisk,
 ): Promise<T> {
-  for (let needed = (await bytes()) + SLACK_BYTES; ; ) {
+  for (let needed = (await bytes()) + SLACK_BYTES; ;) {
     using _wanted = room.want(needed);
     if ((await freeBytesAt(dataDirectory)) >= needed) return await write();
     await delay(AGAIN_MS);

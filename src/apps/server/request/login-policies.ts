@@ -112,7 +112,7 @@ export function sharedBy(mount: MountEntry, logins: GrantedLogins, views: MountV
 }
 
 export async function* namesIn({ storedBelow }: GrantedLogins, view: ReadStorageView): AsyncIterable<string> {
-  for (let after = "", size = PAGE; size === PAGE; ) {
+  for (let after = "", size = PAGE; size === PAGE;) {
     const names = await view.scan(storedBelow, { after, limit: PAGE });
     yield* names;
     size = names.length;

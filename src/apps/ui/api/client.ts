@@ -166,10 +166,7 @@ async function allPages(call: Call): Promise<ApiResponse> {
   const limit = Number(query.limit) || Number.POSITIVE_INFINITY;
   let keys: readonly string[] = [];
   const info = {};
-  for (
-    let { data } = response;
-    textsOf(data.keys).length > 0 && textsOf(data.keys).at(-1) !== keys.at(-1);
-  ) {
+  for (let { data } = response; textsOf(data.keys).length > 0 && textsOf(data.keys).at(-1) !== keys.at(-1);) {
     // Callers take any length other than `limit` for the end of the list.
     keys = [...keys, ...textsOf(data.keys)].slice(0, limit);
     Object.assign(info, data.key_info);

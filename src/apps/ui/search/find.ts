@@ -2,15 +2,7 @@
 // folders.
 
 export type ItemKind =
-  | "secret"
-  | "engine"
-  | "method"
-  | "policy"
-  | "entity"
-  | "group"
-  | "page"
-  | "action"
-  | "part";
+  "secret" | "engine" | "method" | "policy" | "entity" | "group" | "page" | "action" | "part";
 
 /** Names with a common prefix, as the response has them: there may be a hundred thousand. */
 export interface NameGroup {

@@ -234,9 +234,9 @@ class IndexUpdate {
     const miss = (): unknown => this.#missed.add(t.secrets);
     await ignoringRejections(async () => {
       const rest = await this.#readSecrets("", {});
-      for (let after = rest; after !== ""; ) after = await this.#readSecrets(after, { names_only: "true" });
+      for (let after = rest; after !== "";) after = await this.#readSecrets(after, { names_only: "true" });
       this.#reading.clear();
-      for (let after = rest; after !== ""; ) after = await this.#readSecrets(after, {}, true);
+      for (let after = rest; after !== "";) after = await this.#readSecrets(after, {}, true);
     }, miss);
     this.#reading.clear();
     this.#add();

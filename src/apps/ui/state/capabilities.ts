@@ -5,15 +5,7 @@ import { session } from "../api/session.ts";
 import { Store } from "./store.ts";
 
 export type Capability =
-  | "patch"
-  | "read"
-  | "list"
-  | "scan"
-  | "create"
-  | "update"
-  | "write"
-  | "delete"
-  | "sudo";
+  "patch" | "read" | "list" | "scan" | "create" | "update" | "write" | "delete" | "sudo";
 
 interface CapabilitiesResponse {
   readonly capabilities: readonly string[];

@@ -111,7 +111,7 @@ export class RawJsonText {
   }
 
   #closingQuote(start: number): number {
-    for (let from = start + 1; ; ) {
+    for (let from = start + 1; ;) {
       const end = this.#bytes.indexOf(QUOTE, from);
       assert(end > start, "audited JSON must be valid");
       let first = end;

@@ -125,7 +125,7 @@ function reload(
   if (first.remaining.length === 0 && !first.rewritten.some(({ plugin }) => plugin)) return response;
   call.afterCommit(async () => {
     const warnings = await startPlugins(options, call, first.rewritten);
-    for (let { remaining } = first; remaining.length > 0; ) {
+    for (let { remaining } = first; remaining.length > 0;) {
       const { result } = await transactor.run((next) => {
         call.authorizeAgain();
         return rewriteStep(mounts, next, remaining, request.id);

@@ -43,7 +43,7 @@ function parseFilter(text: string, reject: Reject): Value {
   if (text.length > MAX_LENGTH) reject(`it is longer than ${MAX_LENGTH} characters`);
   if (text.split(/\{\{|\|/).length > MAX_STEPS + 1) reject(`it has more than ${MAX_STEPS} actions and pipes`);
   const parts: Value[] = [];
-  for (let rest = text; rest !== ""; ) {
+  for (let rest = text; rest !== "";) {
     const action = ACTION.exec(rest);
     const literal = rest.slice(0, action?.index);
     if (literal.includes("{{")) reject("an action is not closed");

@@ -14,8 +14,7 @@ export interface PathPattern {
 }
 
 type PatternOrFault =
-  | { readonly pattern: PathPattern; readonly warning: string | undefined }
-  | { readonly fault: string };
+  { readonly pattern: PathPattern; readonly warning: string | undefined } | { readonly fault: string };
 
 /** Reads a path as written in a policy. */
 export function parsePathPattern(written: string): PatternOrFault {

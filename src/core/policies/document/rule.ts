@@ -5,11 +5,7 @@ import type { PathPattern } from "./path-pattern.ts";
 
 /** A value in a policy or request, without JSON's null. */
 export type ParameterValue =
-  | string
-  | number
-  | boolean
-  | readonly ParameterValue[]
-  | { readonly [name: string]: ParameterValue };
+  string | number | boolean | readonly ParameterValue[] | { readonly [name: string]: ParameterValue };
 
 /** Allowed or denied values by lower-case parameter name. An empty list means any value. */
 export type ParameterValues = ReadonlyMap<string, readonly ParameterValue[]>;

@@ -29,7 +29,7 @@ export function wildcardRule(text: string, isPrefix: boolean, grant: Grant, poli
   const first = firstWildcardSegment(text, 0);
   if (first < 0) return { stem: text, pieces: NONE, isPrefix, text, grant, policies };
   const pieces: string[] = [];
-  for (let at = first; at >= 0; ) {
+  for (let at = first; at >= 0;) {
     const next = firstWildcardSegment(text, at + 1);
     pieces.push(next < 0 ? text.slice(at + 1) : text.slice(at + 1, next));
     at = next;

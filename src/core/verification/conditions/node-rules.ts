@@ -7,13 +7,7 @@ import { type Finding, finding } from "./condition.ts";
 
 /** The first that applies. */
 export type NodeStanding =
-  | "removed"
-  | "wrong-storage"
-  | "joining"
-  | "uninitialized"
-  | "sealed"
-  | "leaderless"
-  | "serving";
+  "removed" | "wrong-storage" | "joining" | "uninitialized" | "sealed" | "leaderless" | "serving";
 
 export interface NodeFacts {
   readonly nowMs: number;

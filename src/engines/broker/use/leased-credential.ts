@@ -45,7 +45,7 @@ export interface Borrower {
 /** @throws VaultError */
 export async function leasedCredential(borrower: Borrower, service: Service): Promise<Credential> {
   const { mount, paths, request } = borrower;
-  for (let ended: string | undefined; ; ) {
+  for (let ended: string | undefined; ;) {
     const found = await claim(borrower, service, ended);
     if (!found) return make(borrower, service);
     const { made } = found;

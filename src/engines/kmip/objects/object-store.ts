@@ -272,7 +272,7 @@ export class ObjectStore {
   }
 
   async *#pagesOf(folder: string): AsyncIterable<readonly string[]> {
-    for (let names: string[] = []; ; ) {
+    for (let names: string[] = []; ;) {
       names = await this.#storage.list(folder, { after: names.at(-1), limit: LIST_PAGE });
       yield names;
       if (names.length < LIST_PAGE) return;

@@ -54,7 +54,7 @@ export function infoOf(storage: ReadStorageView, key: SecretKey, version: number
 
 /** Infos of all versions that are kept, in order. */
 export function* allInfos(storage: ReadStorageView, key: SecretKey): Generator<[number, VersionInfo]> {
-  for (let version = key.oldestVersion; version <= key.currentVersion; ) {
+  for (let version = key.oldestVersion; version <= key.currentVersion;) {
     const infos = infosWith(storage, key, version).since(version);
     yield* infos;
     version = infos.from + infos.count;

@@ -61,7 +61,7 @@ export class VersionValues {
   }
 
   *#values(): Generator<Uint8Array> {
-    for (let at = 0; at < this.bytes.length; ) {
+    for (let at = 0; at < this.bytes.length;) {
       const start = at + LENGTH_BYTES;
       at = start + uint32At(this.bytes, at);
       yield this.bytes.subarray(start, at);

@@ -66,7 +66,7 @@ export function decodeItem(bytes: Uint8Array, maxItems = MAX_ITEMS): Item {
 function decodeItems(bytes: Uint8Array, depth: number, budget: { items: number }): Item[] {
   if (depth > MAX_DEPTH) rejectKmip("invalidMessage", `items are nested deeper than ${MAX_DEPTH}`);
   const items: Item[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     if (--budget.items < 0) rejectKmip("invalidMessage", `the message has more than ${MAX_ITEMS} items`);
     if (bytes.length - at < HEADER_BYTES) rejectKmip("invalidMessage", "an item is truncated");
     const tagAndType = uint32At(bytes, at);

@@ -98,7 +98,7 @@ export function readHeredoc(cursor: Cursor): string {
   if (opening === null) throw cursor.error("heredoc must begin with << and a word, alone on its line");
   const anchor = opening[2] ?? "";
   const lines: string[] = [];
-  for (let lineStart = start + opening[0].length; ; ) {
+  for (let lineStart = start + opening[0].length; ;) {
     const lineEnd = endOfLine(cursor.text, lineStart);
     const line = cursor.text.slice(lineStart, lineEnd);
     if (line.trim() === anchor && line.endsWith(anchor)) {

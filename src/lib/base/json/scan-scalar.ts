@@ -23,7 +23,7 @@ const isDigit = (byte: number | undefined): boolean => byte !== undefined && byt
 /** @throws JsonError on control characters, bad escapes, lone surrogates and bytes that are not UTF-8 */
 export function scanString(bytes: Uint8Array, start: number): number {
   for (let at = start + 1; ; at = skipPlainWords(bytes, at)) {
-    for (const end = at + LONG_STRING_BYTES; at < end; ) {
+    for (const end = at + LONG_STRING_BYTES; at < end;) {
       const byte = bytes[at];
       if (byte === QUOTE) return at + 1;
       if (byte === undefined) throw new JsonError("syntax", "unterminated string");

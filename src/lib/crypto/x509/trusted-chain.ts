@@ -111,7 +111,7 @@ export function directChain({
     ...intermediates.filter((one) => one.isCa),
   ]);
   const chain = [client];
-  for (let last = client, casBelow = 0; !trusted.includes(last); ) {
+  for (let last = client, casBelow = 0; !trusted.includes(last);) {
     const issuer = unused
       .values()
       .find((one) => last.native.checkIssued(one.native) && mayIssue(one, casBelow, nowMs));

@@ -36,7 +36,7 @@ function textOfAll(values: readonly Value[]): string {
 function escapeScript(text: string): string {
   return text.replace(/[^ !#-%(-;?-[\]-~]+/g, (signs) => {
     let escaped = "";
-    for (let at = 0; at < signs.length; ) {
+    for (let at = 0; at < signs.length;) {
       const { code, bytes } = runeAt(signs, at);
       const isKept = code >= 0x80 && isPrintable(code);
       const escaping =

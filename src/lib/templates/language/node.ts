@@ -84,13 +84,7 @@ export interface ChainNode {
   fields: readonly string[];
 }
 export type Operand =
-  | LiteralNode
-  | NumberNode
-  | IdentifierNode
-  | FieldNode
-  | VariableNode
-  | ChainNode
-  | PipelineNode;
+  LiteralNode | NumberNode | IdentifierNode | FieldNode | VariableNode | ChainNode | PipelineNode;
 
 export type Node = Statement | CommandNode | Operand;
 

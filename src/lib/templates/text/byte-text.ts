@@ -78,7 +78,7 @@ export function runeAt(bytes: string, at: number): Rune {
 }
 
 export function* runesOf(bytes: string): Generator<Rune> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const rune = runeAt(bytes, at);
     yield rune;
     at += rune.bytes;

@@ -55,7 +55,7 @@ export function unquote(literal: string): string | undefined {
   const mark = literal.charAt(0);
   if (mark === "`") return literal.slice(1, -1).replaceAll("\r", "");
   let text = "";
-  for (let at = 1; at < literal.length - 1; ) {
+  for (let at = 1; at < literal.length - 1;) {
     const character = readCharacter(literal, at, mark);
     if (character === undefined) return undefined;
     text += character.text;

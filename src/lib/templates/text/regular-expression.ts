@@ -89,7 +89,7 @@ export class RegularExpression {
     const matcher = this.#matcher(subject);
     const found: Match[] = [];
     let previousEnd = -1;
-    for (let at = 0; at <= subject.length && (most < 0 || found.length < most); ) {
+    for (let at = 0; at <= subject.length && (most < 0 || found.length < most);) {
       if (!matcher.find(at)) break;
       const match = { start: matcher.start(), end: matcher.end() };
       const isEmptyHere = match.end === at;
@@ -105,7 +105,7 @@ export class RegularExpression {
     const matcher = this.#matcher(subject);
     let result = "";
     let end = 0;
-    for (let at = 0; at <= subject.length && matcher.find(at); ) {
+    for (let at = 0; at <= subject.length && matcher.find(at);) {
       const [start, matchEnd] = [matcher.start(), matcher.end()];
       result += subject.slice(end, start);
       if (matchEnd > end || start === 0) result += replacementOf(matcher);

@@ -2,17 +2,7 @@
 import { Count, Dict, Integer, JsonNumber, List, Struct, type Value } from "./value.ts";
 
 export type Kind =
-  | "invalid"
-  | "bool"
-  | "int"
-  | "uint"
-  | "float"
-  | "string"
-  | "slice"
-  | "map"
-  | "struct"
-  | "ptr"
-  | "chan";
+  "invalid" | "bool" | "int" | "uint" | "float" | "string" | "slice" | "map" | "struct" | "ptr" | "chan";
 
 export function kindOf(value: Value): Kind {
   if (value === undefined || value === null) return "invalid";

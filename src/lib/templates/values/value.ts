@@ -5,18 +5,7 @@
 // `undefined` is no value; `null` is a nil interface, which is the value of a missing map key.
 
 export type Value =
-  | undefined
-  | null
-  | string
-  | boolean
-  | number
-  | bigint
-  | Integer
-  | JsonNumber
-  | List
-  | Dict
-  | Struct
-  | Count;
+  undefined | null | string | boolean | number | bigint | Integer | JsonNumber | List | Dict | Struct | Count;
 
 export type IntegerType =
   | "int8"

@@ -30,14 +30,7 @@ import { childrenOf, type Expression, kindsBelow } from "./syntax-tree.ts";
 
 /** A value without the library's classes: numbers are plain, times are `Date`. */
 export type PlainValue =
-  | string
-  | number
-  | boolean
-  | null
-  | Date
-  | Uint8Array
-  | Message
-  | readonly PlainValue[];
+  string | number | boolean | null | Date | Uint8Array | Message | readonly PlainValue[];
 /** Fields that the program has set, by name. */
 export interface Message {
   readonly [field: string]: PlainValue;

@@ -106,7 +106,7 @@ export class UndoJournal {
     const bytes = this.#keys.read(start, end - start);
     if (bytes === undefined) return undefined;
     const entries: Undo[] = [];
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const valueBytes = bytes.readInt32LE(at + 8);
       const next = at + HEADER_BYTES + bytes.readInt32LE(at + 12);
       entries.push({

@@ -64,7 +64,7 @@ function lastRunIn(disk: Disk, directory: string, segment: number, before: Run |
   const { bytes, path } = image;
   const ack = newestAcknowledgement(image);
   let run = before;
-  for (let offset = RECORDS_OFFSET; offset < bytes.length; ) {
+  for (let offset = RECORDS_OFFSET; offset < bytes.length;) {
     const check = checkRecord(bytes, offset);
     if (check.kind === "blank" && offset % PAGE_BYTES !== 0) {
       offset = roundUp(offset, PAGE_BYTES);

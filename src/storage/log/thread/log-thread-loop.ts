@@ -87,7 +87,7 @@ const IDLE_MS = 10;
  */
 export function runLogThread(options: LogThreadOptions): void {
   const work = serveLog(options);
-  for (let step = work.next(); !step.done; )
+  for (let step = work.next(); !step.done;)
     step = work.next(options.wakeSignal.wait(step.value.rings, step.value.timeoutMs));
 }
 

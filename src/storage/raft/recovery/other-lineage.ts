@@ -30,7 +30,7 @@ export function* entriesBehind(
   isShared: (place: LogPlace) => boolean,
 ): Iterable<readonly Entry[]> {
   const end = log.lastIndex + 1;
-  for (let index = log.firstIndex; index < end; ) {
+  for (let index = log.firstIndex; index < end;) {
     const page = isShared(placeAt(log, index)) ? [] : (log.entries(index, end, PAGE_BYTES) ?? []);
     if (page.length > 0) yield page;
     index += Math.max(1, page.length);

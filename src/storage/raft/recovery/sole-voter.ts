@@ -29,7 +29,7 @@ type ReadLog = Pick<LogPort, "hardState" | "lastIndex" | "mark" | "term" | "entr
 export function membershipAtEnd(log: ReadLog, start: Membership): Membership {
   let membership = start;
   const end = log.lastIndex + 1;
-  for (let index = (log.mark?.index ?? 0) + 1; index < end; ) {
+  for (let index = (log.mark?.index ?? 0) + 1; index < end;) {
     const entries = log.entries(index, end, PAGE_BYTES);
     if (entries === undefined) throw new Error(`entry ${index} is missing in its log`);
     for (const entry of entries) membership = after(membership, entry);

@@ -1,5 +1,5 @@
 // Finds the possible mutants of a source file, and rewrites the file so that switch.ts can enable any one.
-import ts from "typescript";
+import ts from "@typescript/typescript6";
 import { type Operator, SWAPPED } from "./switch.ts";
 
 export interface Mutant {

@@ -102,7 +102,7 @@ export class FillingCluster {
 
   /** Calls `act` regularly until `isSo`. @throws Violation of `property` after `limitMs` */
   async until(property: string, limitMs: number, isSo: () => boolean, act = (): void => {}): Promise<void> {
-    for (const untilMs = this.nowMs + limitMs; !isSo(); ) {
+    for (const untilMs = this.nowMs + limitMs; !isSo();) {
       if (this.nowMs >= untilMs) throw this.violation(property);
       act();
       await this.#cluster.run(this.nowMs + STEP_MS);

@@ -10,13 +10,7 @@ import type { FaultKind } from "../world/fault-counts.ts";
 import { shuffled } from "./network-actions.ts";
 
 export type MembershipChange =
-  | "add"
-  | "remove"
-  | "remove-leader"
-  | "replace"
-  | "demote"
-  | "promote"
-  | "joint";
+  "add" | "remove" | "remove-leader" | "replace" | "demote" | "promote" | "joint";
 
 /** A change that stands in some log and may still come into force, or be overwritten. */
 interface UncertainChange {

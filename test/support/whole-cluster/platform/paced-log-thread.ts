@@ -6,7 +6,7 @@ import { type LogThreadOptions, serveLog } from "#storage/log/thread/log-thread-
 export async function runLogThread(options: LogThreadOptions): Promise<void> {
   const words = new Int32Array(options.wakeSignal.memory);
   const work = serveLog(options);
-  for (let step = work.next(); !step.done; ) {
+  for (let step = work.next(); !step.done;) {
     const result = await Atomics.waitAsync(words, 0, step.value.rings, step.value.timeoutMs).value;
     // Synchronous calls take no virtual time, so the disk's latency is paid before them.
     await access("/");

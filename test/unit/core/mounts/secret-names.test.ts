@@ -244,7 +244,7 @@ test("long names end a response early, across mounts, and the next one has the r
   for (let at = 0; at < 120; at++)
     await core.post(`team-${(at % MOUNTS) + 1}/data/${"x".repeat(20_000)}${at}`, { data: { a: "1" } });
   const counts: number[] = [];
-  for (let after: string | undefined = ""; after !== undefined; ) {
+  for (let after: string | undefined = ""; after !== undefined;) {
     const { data } = await core.request({ method: "GET", path: PATH, query: { after } });
     const names = Object.values<{ keys: string[] }>(data.mounts).flatMap(({ keys }) => keys);
     counts.push(names.filter((name) => name.length > 20_000).length);

@@ -20,7 +20,7 @@ class Works {
   };
 
   async endAll(count: number): Promise<void> {
-    for (let ended = 0; ended < count; ) {
+    for (let ended = 0; ended < count;) {
       const end = this.#ends.shift();
       if (end) ended++;
       end?.();

@@ -63,7 +63,7 @@ class Stage implements AsyncDisposable {
   /** Second by second, until `isDone`. None passes while the session waits for its peer, however long that takes on this machine. */
   async passUntil(isDone: () => boolean, seconds = 200): Promise<void> {
     const giveUpAt = Date.now() + 60_000;
-    for (let passed = 0; !isDone(); ) {
+    for (let passed = 0; !isDone();) {
       if (this.clock.isAwaited && passed++ < seconds) this.clock.advanceSeconds(1);
       for (let turn = 0; turn < 5; turn++) await setImmediate();
       assert.ok(Date.now() < giveUpAt, "it never came to pass");

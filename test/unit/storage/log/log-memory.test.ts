@@ -23,7 +23,7 @@ test("a million entries take at most 24 MiB of memory, and any of them is read a
   const options = { disk: new NodeDisk(), directory: join(scratch, "log"), limits: DEFAULT_LOG_LIMITS };
   let log = SegmentedLog.open(options);
   const data = new Uint8Array(8);
-  for (let index = 1; index <= ENTRIES; ) {
+  for (let index = 1; index <= ENTRIES;) {
     const entries = Array.from({ length: 5000 }, () => ({
       index: index++,
       term: 1,

@@ -29,7 +29,7 @@ test("any range of entries comes back, through records and segments", () => {
   const { log } = aLog();
   const random = new SeededRandom(3);
   const all = Array.from({ length: 90 }, (_, at) => bulk(at + 1, 1, 1, random.below(2500))).flat();
-  for (let at = 0; at < all.length; ) {
+  for (let at = 0; at < all.length;) {
     const count = random.between(1, 6);
     log.write([{ entries: all.slice(at, at + count) }]);
     at += count;

@@ -92,7 +92,7 @@ test("a store that answers after 1.5 seconds takes writes, and a dead leader is 
   for (const { store } of cluster.nodes) store.slowMs = 1500;
   await cluster.pass(15_000);
   let committed = 0;
-  for (const endMs = cluster.nowMs + 20_000; cluster.nowMs < endMs; ) {
+  for (const endMs = cluster.nowMs + 20_000; cluster.nowMs < endMs;) {
     const told = cluster.leaders[0]?.write("logical/a", `${committed}`);
     await cluster.pass(500);
     await cluster.until("there is an outcome", () => told?.outcome !== undefined);

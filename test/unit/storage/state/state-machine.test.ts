@@ -73,7 +73,7 @@ async function applyAll(
   entries: readonly CommittedEntry[],
   random: Random,
 ): Promise<void> {
-  for (let from = 0; from < entries.length; ) {
+  for (let from = 0; from < entries.length;) {
     const count = 1 + random.below(7);
     await machine.apply(entries.slice(from, from + count));
     from += count;

@@ -60,7 +60,7 @@ class EventSource {
 
   async #retryUntilResponse(waitSeconds: number, signal: AbortSignal): Promise<readonly JsonObject[]> {
     let lostAtMs: number | undefined;
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       const [address = ""] = this.#addresses;
       try {
         const response = await this.#ask(address, waitSeconds);
@@ -157,7 +157,7 @@ const subscribe = defineCommand({
     const { interrupted } = call.terminal;
     call.terminal.endWithReader();
     // The first request does not wait, so that the cursor marks the start.
-    for (let waitSeconds = 0; performance.now() < endsAtMs && !interrupted.aborted; ) {
+    for (let waitSeconds = 0; performance.now() < endsAtMs && !interrupted.aborted;) {
       const polled = source.next(waitSeconds, interrupted);
       for (const event of await call.attempt("Error subscribing to events", polled))
         call.terminal.out(await textOf(event, call.format));

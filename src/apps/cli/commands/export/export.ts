@@ -246,7 +246,7 @@ class ExportSpool implements AsyncDisposable {
 
   /** In insertion order. */
   async *all(): AsyncGenerator<SpooledItem> {
-    for (let at = 0; at < this.#end; ) {
+    for (let at = 0; at < this.#end;) {
       const length = uint32At(await this.#read(at, LENGTH_BYTES), 0);
       const text = decrypt(this.#key, await this.#read(at + LENGTH_BYTES, length), EMPTY_BYTES);
       if (!text) throw new Error("the temporary export file was modified");

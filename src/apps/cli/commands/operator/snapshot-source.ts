@@ -41,7 +41,7 @@ export class SnapshotSource implements AsyncDisposable {
 
   /** Destroying a stream of `node:fs` would close the file for later reads. */
   async *#chunks(): AsyncGenerator<Uint8Array> {
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const { buffer, bytesRead } = await this.#file.read(Buffer.alloc(CHUNK_BYTES), { position });
       if (bytesRead === 0) return;
       position += bytesRead;

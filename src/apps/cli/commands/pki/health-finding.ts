@@ -1,10 +1,5 @@
 export type Severity =
-  | "not_applicable"
-  | "ok"
-  | "informational"
-  | "warning"
-  | "critical"
-  | "insufficient_permissions";
+  "not_applicable" | "ok" | "informational" | "warning" | "critical" | "insufficient_permissions";
 
 export interface Finding {
   readonly status: Severity;

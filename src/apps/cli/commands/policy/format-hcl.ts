@@ -121,7 +121,7 @@ class Formatter {
   /** An object inside a list stays on its line. */
   #inlineObject(): string {
     const parts: string[] = [];
-    for (let depth = 1; depth > 0 && this.#at < this.#pieces.length; ) {
+    for (let depth = 1; depth > 0 && this.#at < this.#pieces.length;) {
       const piece = this.#take();
       if (piece.text === "{") depth++;
       if (piece.text === "}") depth--;

@@ -61,7 +61,7 @@ export class OverdueLeases {
 
   async #oldestBefore(prefix: string, knownMs: number): Promise<ExternalWork | undefined> {
     let oldest: ExternalWork | undefined;
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const keys = await this.#options.store.keys({ prefix, limit: PAGE, after });
       const page = keys.map(parseWorkKey);
       // Forced work has time 0.

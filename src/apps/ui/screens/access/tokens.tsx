@@ -78,7 +78,7 @@ function isUnused({ issue_time, last_use_time }: JsonObject): boolean {
 /** Reads all pages, since most contain no unused token. */
 async function readUnused(after: string): Promise<PartOfList<ListedToken>> {
   const items: ListedToken[] = [];
-  for (let next: string | undefined = after; next !== undefined; ) {
+  for (let next: string | undefined = after; next !== undefined;) {
     const part: PartOfList<ListedToken> = await readPart(next, isUnused);
     items.push(...part.items);
     next = part.next;

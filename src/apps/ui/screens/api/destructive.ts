@@ -46,12 +46,7 @@ export function lowersVersionLimit(from: number, to: number): boolean {
 }
 
 type Loss =
-  | "replaceAccount"
-  | "rotateSigningKey"
-  | "forgetAccounts"
-  | "fewerVersions"
-  | "newSnapshot"
-  | "reschedule";
+  "replaceAccount" | "rotateSigningKey" | "forgetAccounts" | "fewerVersions" | "newSnapshot" | "reschedule";
 type LossQuestion = `${Loss}Question`;
 
 /** The text that names what a change of stored settings destroys as a side effect. */

@@ -79,7 +79,7 @@ export async function expiringCertificatesPath(mount: string): Promise<string> {
 async function certificatesOf(mount: string, signal: AbortSignal): Promise<readonly ExpiringItem[]> {
   const path = await expiringCertificatesPath(mount);
   const found: ExpiringItem[] = [];
-  for (let after: string | undefined = ""; after !== undefined; ) {
+  for (let after: string | undefined = ""; after !== undefined;) {
     const query = { limit: String(PAGE), ...(after !== "" && { after }) };
     const data = await orEmpty(sendIfAllowed({ method: "LIST", path, query, signal, isQuiet: true }));
     const [serials, info] = [textsOf(data.keys), objectOf(data.key_info)];
@@ -159,7 +159,7 @@ export async function datedSecrets(
  * @param more further parameters of each request
  */
 export async function* partsOfSecrets(signal: AbortSignal, more: Readonly<Record<string, string>>) {
-  for (let after: string | undefined; after !== ""; ) {
+  for (let after: string | undefined; after !== "";) {
     const query = { ...more, ...(after !== undefined && { after }) };
     const path = "sys/internal/ui/secrets";
     const data = await orEmpty(send({ method: "GET", path, query, signal, isBackground: true }));

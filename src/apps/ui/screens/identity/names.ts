@@ -67,7 +67,7 @@ export async function identityPage(kind: Kind, after = "", isQuiet = true): Prom
 /** Reads every page. Only for questions that the API has no lookup for. */
 export async function listIdentities(kind: Kind): Promise<readonly Identity[]> {
   const pages: (readonly Identity[])[] = [];
-  for (let after: string | undefined = ""; after !== undefined; ) {
+  for (let after: string | undefined = ""; after !== undefined;) {
     const { items, next }: PartOfList<Identity> = await identityPage(kind, after);
     pages.push(items);
     after = next;

@@ -106,7 +106,7 @@ async function walkNames(
   const list = async (folder: string): Promise<readonly string[]> => {
     if (mayScan && (await scan(folder))) return [];
     const below: string[] = [];
-    for (let after: string | undefined = ""; after !== undefined; ) {
+    for (let after: string | undefined = ""; after !== undefined;) {
       const { items, next }: PartOfList<string> = await listPage(mount, folder, { after });
       const names = items.map((name) => folder + name);
       below.push(...names.filter((name) => name.endsWith("/")));

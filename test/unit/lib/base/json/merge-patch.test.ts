@@ -59,7 +59,7 @@ test("invalid numbers are rejected", () => {
 test("many numbers are parsed faster than with a reviver", () => {
   const text = JSON.stringify(Array(10).fill(Array(9999).fill(0)));
   const keepDigits = (_name: string, value: unknown, context?: { source?: string }) =>
-    typeof value === "number" ? Reflect.get(JSON, "rawJSON")(context?.source) : value;
+    typeof value === "number" ? JSON.rawJSON(context?.source ?? "") : value;
   const fastestMs = (parse: () => void) => Math.min(...[1, 2, 3, 4, 5].map(() => processorMs(parse)));
   const ratio =
     fastestMs(() => parseKeepingNumbers(utf8(text))) / fastestMs(() => JSON.parse(text, keepDigits));

@@ -10,7 +10,7 @@ test("each message is returned with its last byte, however the stream is cut", (
     const stream = Buffer.concat(messages.map((message) => framed(message)));
     const splitter = new MessageSplitter(10);
     const received: Uint8Array[] = [];
-    for (let at = 0; at < stream.length; ) {
+    for (let at = 0; at < stream.length;) {
       const chunk = stream.subarray(at, at + 1 + random.below(20));
       received.push(...splitter.push(chunk));
       at += chunk.length;
