@@ -14,5 +14,10 @@
       <artifactId>spring-vault-core</artifactId>
       <version>4.1.2</version>
     </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>3.3.0</version>
+    </dependency>
   </dependencies>
 </project>
