@@ -5,11 +5,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { createSecureContext } from "node:tls";
 import { BrokerProxy } from "#apps/broker/broker-proxy.ts";
 import { Origins } from "#apps/broker/origin/origins.ts";
 import { javaTrustStore } from "#apps/broker/program/java-trust-store.ts";
 import { programEnvironment } from "#apps/broker/program/program-environment.ts";
 import { SILENT_LOGGER } from "#lib/base/logger.ts";
+import { createCa, issueCertificate } from "#lib/crypto/own-authority.ts";
 import { Moto, motoMissing } from "#test/aws/moto.ts";
 import { aService, FakeBrokerCluster, SECRET } from "#test/broker/fake-broker-cluster.ts";
 import { gitHost } from "#test/broker/git-host.ts";
@@ -61,6 +63,12 @@ describe("with placeholders alone", () => {
     };
     const internet = stack.use(await LittleInternet.start({ hosts }));
     const cluster = new FakeBrokerCluster(await TestAuthority.root("CN=broker"));
+    // Python checks certificates strictly, so the programs get the same kind as from the engine.
+    const ca = await createCa("Coffer broker");
+    cluster.secureContext = async (host) => {
+      const { certificatePem, keyPem } = await issueCertificate(ca, { names: [host], addresses: [] });
+      return createSecureContext({ cert: certificatePem, key: keyPem });
+    };
     const services = [
       aService({ hosts: ["api.github.com", "github.com"] }),
       aService({ name: "npm", hosts: ["registry.npmjs.org"] }),
@@ -84,7 +92,7 @@ describe("with placeholders alone", () => {
     const proxy = new BrokerProxy({ ...place, cluster, origins, otherHosts: "none", logger, token: TOKEN });
     const port = await proxy.listen();
     stack.defer(() => proxy.close());
-    const pem = cluster.authority.own.pem;
+    const pem = ca.certificatePem;
     const files = { caFile: join(folder, "ca.pem"), javaTrustStore: join(folder, "ca.jks") };
     writeFileSync(files.caFile, pem);
     writeFileSync(files.javaTrustStore, javaTrustStore(pem));
