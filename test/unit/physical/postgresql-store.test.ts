@@ -218,8 +218,7 @@ runStoreContract({
     test("a changed sslcrl applies without a restart", async () => {
       using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-crl-"));
       const crl = join(folder.path, "crl.pem");
-      const pem = await (await TestAuthority.root()).revoke();
-      writeFileSync(crl, pem.replaceAll(" CRL-----", " X509 CRL-----"));
+      writeFileSync(crl, await (await TestAuthority.root()).revoke());
       const store = await storeIn(
         server(),
         urlOf(server(), undefined, `sslmode=require&sslcrl=${crl}`),
