@@ -12,8 +12,6 @@ const TARGETS = {
   x64: { platform: "linux-64", processor: "x86_64" },
   arm64: { platform: "linux-aarch64", processor: "aarch64" },
 } as const;
-/** Older systems lack this compiler's C++ library. Its symbols stay private, since Node loads another one. */
-const LINK_FLAGS = ["-static-libstdc++", "-static-libgcc", "-Wl,--exclude-libs,ALL"];
 
 /** Installs the compilers on first use. @throws Error if micromamba is missing */
 export function releaseToolchain(architecture: Architecture): Toolchain {
@@ -27,5 +25,5 @@ export function releaseToolchain(architecture: Architecture): Toolchain {
     const words = ["create", "--quiet", "--yes", "--prefix", prefix, "--channel", "conda-forge"];
     execFileSync("micromamba", [...words, ...packages], { stdio: "inherit" });
   }
-  return { architecture, compiler, linkFlags: LINK_FLAGS };
+  return { architecture, compiler };
 }

@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { copyFileSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, renameSync } from "node:fs";
 import { mkdtempDisposable } from "node:fs/promises";
 import { availableParallelism, homedir, tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, isAbsolute, join } from "node:path";
 import { promisify } from "node:util";
 import { PATCHES_DIGEST, patchedBindingPath, requireBindingVersion } from "#storage/level/native-binding.ts";
 import type { Architecture } from "../runtime-packages.ts";
@@ -37,18 +37,21 @@ const FLAGS = [
 ];
 /** Only for the file that checks at run time whether the processor has the CRC instruction. */
 const SSE_FLAGS = ["-msse4.2", "-DLEVELDB_PLATFORM_POSIX_SSE"];
+/**
+ * The host or image that runs the binding may have an older C++ library than the compiler. Its symbols stay
+ * private, since Node loads another one.
+ */
+const STATIC_FLAGS = ["-static-libstdc++", "-static-libgcc", "-Wl,--exclude-libs,ALL"];
 
 export interface Toolchain {
   /** The architecture that it compiles for. */
   readonly architecture: Architecture;
   readonly compiler: string;
-  readonly linkFlags: readonly string[];
 }
 
 export const HOST_TOOLCHAIN: Toolchain = {
   architecture: process.arch as Architecture,
   compiler: "g++",
-  linkFlags: [],
 };
 
 /** Shared by all checkouts of a user. */
@@ -77,7 +80,7 @@ function hashOf(inputs: readonly (string | Uint8Array)[]): string {
   return inputs.reduce((all, input) => all.update(input), createHash("sha256")).digest("hex");
 }
 
-async function compile({ compiler, architecture, linkFlags }: Toolchain, target: string): Promise<void> {
+async function compile({ compiler, architecture }: Toolchain, target: string): Promise<void> {
   await using work = await mkdtempDisposable(join(tmpdir(), "coffer-binding-"));
   const cwd = work.path;
   for (const part of ["binding.cc", "deps"])
@@ -94,6 +97,9 @@ async function compile({ compiler, architecture, linkFlags }: Toolchain, target:
   };
   await Promise.all(Array.from({ length: availableParallelism() }, compileWaiting));
   const objects = sources.map((source) => `${source}.o`);
+  // Some distributions package the static library separately.
+  const { stdout: library } = await run(compiler, ["-print-file-name=libstdc++.a"]);
+  const linkFlags = isAbsolute(library) ? STATIC_FLAGS : [];
   await run(compiler, ["-shared", "-pthread", "-s", ...linkFlags, ...objects, "-o", "binding.node"], { cwd });
   publish(join(cwd, "binding.node"), target);
 }
