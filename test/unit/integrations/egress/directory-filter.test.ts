@@ -29,6 +29,20 @@ test("a filter may lack its last closing parentheses", () => {
   assert.deepEqual(encoded("(&(uid=ann)(!(cn=\\28x)"), encoded("(&(uid=ann)(!(cn=\\28x)))"));
 });
 
+for (const [stored, meant] of [
+  ["(&(!(cn=x) (uid=ann))", "(&(!(cn=x))(uid=ann))"],
+  ["(&(uid=ann)(!(cn=x)\n", "(&(uid=ann)(!(cn=x)))"],
+  ["(&(uid=ann)(!(cn=x)()", "(&(uid=ann)(!(cn=x)))"],
+  ["&(uid=ann)(cn=x", "(&(uid=ann)(cn=x))"],
+] as const)
+  test(`${JSON.stringify(stored)} is read as ${meant}`, () => {
+    assert.deepEqual(encoded(stored), encoded(meant));
+  });
+
+test("a negation of two comparisons is rejected", () => {
+  assert.throws(() => parseFilter("(&(!(cn=x)(uid=ann)))"), /Unbalanced/);
+});
+
 test("a filter that ends within a value is rejected", () => {
   assert.throws(() => parseFilter("(&(uid=ann)(cn=x"), /Unbalanced/);
 });
