@@ -70,9 +70,11 @@ export async function installBinding(root: string, toolchain: Toolchain): Promis
     throw new Error(`the patches have changed: set PATCHES_DIGEST in native-binding.ts to ${digest}`);
   const { error, stdout: version } = spawnSync(toolchain.compiler, ["--version"]);
   if (error) throw new Error(`${toolchain.compiler} is not installed`);
-  const inputs = [JSON.stringify(toolchain), version, ...patches, FLAGS.join(" ").replaceAll(MODULES, "")];
+  const linkFlags = await linkFlagsOf(toolchain);
+  const flags = [...FLAGS, ...SSE_FLAGS, ...linkFlags].join(" ").replaceAll(MODULES, "");
+  const inputs = [JSON.stringify(toolchain), version, ...patches, flags];
   const cached = join(BUILD_CACHE, `${hashOf(inputs).slice(0, 32)}.node`);
-  if (!existsSync(cached)) await compile(toolchain, cached);
+  if (!existsSync(cached)) await compile(toolchain, linkFlags, cached);
   publish(cached, patchedBindingPath(root, toolchain.architecture));
 }
 
@@ -80,7 +82,14 @@ function hashOf(inputs: readonly (string | Uint8Array)[]): string {
   return inputs.reduce((all, input) => all.update(input), createHash("sha256")).digest("hex");
 }
 
-async function compile({ compiler, architecture }: Toolchain, target: string): Promise<void> {
+/** Some distributions package the static library separately. */
+async function linkFlagsOf({ compiler }: Toolchain): Promise<string[]> {
+  const { stdout: library } = await run(compiler, ["-print-file-name=libstdc++.a"]);
+  return isAbsolute(library) ? STATIC_FLAGS : [];
+}
+
+async function compile(toolchain: Toolchain, linkFlags: readonly string[], target: string): Promise<void> {
+  const { compiler, architecture } = toolchain;
   await using work = await mkdtempDisposable(join(tmpdir(), "coffer-binding-"));
   const cwd = work.path;
   for (const part of ["binding.cc", "deps"])
@@ -97,9 +106,6 @@ async function compile({ compiler, architecture }: Toolchain, target: string): P
   };
   await Promise.all(Array.from({ length: availableParallelism() }, compileWaiting));
   const objects = sources.map((source) => `${source}.o`);
-  // Some distributions package the static library separately.
-  const { stdout: library } = await run(compiler, ["-print-file-name=libstdc++.a"]);
-  const linkFlags = isAbsolute(library) ? STATIC_FLAGS : [];
   await run(compiler, ["-shared", "-pthread", "-s", ...linkFlags, ...objects, "-o", "binding.node"], { cwd });
   publish(join(cwd, "binding.node"), target);
 }
