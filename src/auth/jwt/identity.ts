@@ -6,7 +6,7 @@ import { settingsAt } from "#sdk/framework/token-settings.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { claimAt, scalarsOf, unmetClaim } from "./claims.ts";
 import type { JwtConfig } from "./jwt-config.ts";
-import type { Role } from "./role.ts";
+import { type Role, requiresGroupsClaim } from "./role.ts";
 
 export interface Expected {
   readonly config: JwtConfig;
@@ -26,11 +26,11 @@ export function faultOf(claims: JsonObject, { config, role, nowSeconds }: Expect
 }
 
 /** The same for a renewal. A claim that the role began to bind after the login is unknown, and passes. */
-export function faultAtRenewal(
-  { parties, bound }: CheckedClaims,
-  boundIssuer: string,
-  role: Role,
-): string | undefined {
+export function faultAtRenewal(identity: Identity, boundIssuer: string, role: Role): string | undefined {
+  if (identity.lacksGroupsClaim && requiresGroupsClaim(role))
+    return `"${role.groupsClaim}" claim not found in token`;
+  if (!identity.checked) return undefined;
+  const { parties, bound } = identity.checked;
   const known = Object.entries(role.boundClaims).filter(([name]) => Object.hasOwn(bound, name));
   return (
     faultOfParties(parties, boundIssuer, role) ??
@@ -116,15 +116,18 @@ export function identityOf(claims: JsonObject, roleName: string, role: Role): Id
   };
 }
 
-function groupsOf(claims: JsonObject, { groupsClaim, requiresGroups }: Role): string[] | undefined {
+function groupsOf(claims: JsonObject, role: Role): string[] | undefined {
+  const { groupsClaim } = role;
   if (groupsClaim === "") return [];
   const value = claimAt(claims, groupsClaim);
   if (value === undefined || value === null) {
     const isElsewhere = claimAt(claims, `/_claim_names/${groupsClaim.replace(/^\//, "")}`) !== undefined;
     if (isElsewhere)
       throwInvalid(`claim "${groupsClaim}": the token contains only a link to the user's groups`);
-    if (requiresGroups) throwInvalid(`"${groupsClaim}" claim not found in token`);
-    // Many providers leave the claim out for users who have no groups.
+    if (requiresGroupsClaim(role))
+      throwInvalid(
+        `"${groupsClaim}" claim not found in token. If the provider omits it only for users without groups, set require_groups_claim=false on the role`,
+      );
     return undefined;
   }
   const groups = scalarsOf(value);
@@ -134,18 +137,13 @@ function groupsOf(claims: JsonObject, { groupsClaim, requiresGroups }: Role): st
 }
 
 export function grantOf(identity: Identity, role: Role, address: string): AuthGrant {
-  const { settings, groupsClaim, protectsDenyRules } = role;
   const { user, metadata, groups } = identity;
   return {
-    settings: settingsAt(settings, address),
+    settings: settingsAt(role.settings, address),
     displayName: user,
     metadata,
     alias: { name: user, metadata },
     groupAliases: groups,
-    ...(identity.lacksGroupsClaim &&
-      protectsDenyRules && {
-        unknownGroupsError: `"${groupsClaim}" claim not found in token, and a group of this auth method has a deny rule. If the provider omits the claim only for users without groups, set require_groups_claim=false`,
-      }),
     renewable: true,
     internal: { ...identity },
   };

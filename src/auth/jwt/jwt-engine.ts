@@ -58,7 +58,6 @@ const vaultImport: VaultImport = {
         ...settingsOf(record),
         ...tokenParameters(record),
         role_type: record.role_type || "jwt",
-        require_groups_claim: Boolean(record.groups_claim),
       });
       mount.imported("JWT roles");
     }

@@ -57,7 +57,7 @@ export function renewLogin(_jwt: Jwt, internal: JsonObject, call: ReadCall): Aut
     readRole(call.storage, identity.role) ??
     throwInvalid("the role of the login no longer exists, not renewing");
   const boundIssuer = readConfig(call.storage)?.boundIssuer ?? "";
-  const fault = identity.checked && faultAtRenewal(identity.checked, boundIssuer, role);
+  const fault = faultAtRenewal(identity, boundIssuer, role);
   if (fault !== undefined) throwInvalid(`the role no longer admits the login, not renewing: ${fault}`);
   return { ...grantOf(identity, role, call.request.connection.remoteAddress), repeatsGroups: true };
 }

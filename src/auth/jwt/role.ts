@@ -121,13 +121,8 @@ const ownFields = {
   user_claim: setting("userClaim", text("Claim that names the user.")),
   user_claim_json_pointer: setting("userClaimIsPointer", boolean("user_claim is a JSON pointer.")),
   groups_claim: setting("groupsClaim", text("Claim, or JSON pointer to it, that lists the user's groups.")),
-  require_groups_claim: setting(
-    "requiresGroups",
-    narrowing(
-      boolean(
-        "Deny logins whose token lacks the claim that groups_claim names. Unset: if they could gain access.",
-      ),
-    ),
+  require_groups_claim: narrowing(
+    boolean("Deny logins whose token lacks the claim that groups_claim names. Default: true."),
   ),
 };
 const roleSettings = settingsOf(ownFields);
@@ -140,17 +135,18 @@ export const roleFields = {
 };
 
 export interface Role extends SettingsOf<typeof ownFields>, RoleTokens {
-  /**
-   * `require_groups_claim` is unset, so the claim is required only if a deny rule could apply. Versions
-   * before 0.3 ignore this, and their roles lack it. A new record version would make a rollback lose roles.
-   */
-  protectsDenyRules?: true;
+  /** The only member that earlier releases enforce. They also stored `false` if nobody had chosen it. */
+  requiresGroups: boolean;
+  /** An administrator set `require_groups_claim=false`. */
+  acceptsMissingGroups: boolean;
   leeways: Leeways;
   browser: SettingsOf<typeof browserFields>;
 }
 
 export const NEW_ROLE: Role = {
   ...roleSettings.first,
+  requiresGroups: false,
+  acceptsMissingGroups: false,
   leeways: leewaySettings.first,
   browser: browserSettings.first,
   ...NEW_ROLE_TOKENS,
@@ -225,7 +221,7 @@ export const rolePaths = defineRoles<Jwt>()({
 function describeRole(role: Role): JsonObject {
   return {
     ...roleSettings.describe(role),
-    require_groups_claim: hasGroupsChoice(role) ? role.requiresGroups : undefined,
+    require_groups_claim: !acceptsMissingGroups(role),
     ...leewaySettings.describe(role.leeways),
     token_policies_template_claims: false,
     ...browserSettings.describe(role.browser),
@@ -233,22 +229,27 @@ function describeRole(role: Role): JsonObject {
   };
 }
 
-function hasGroupsChoice({ requiresGroups, groupsClaim, protectsDenyRules }: Role): boolean {
-  return requiresGroups || (groupsClaim !== "" && !protectsDenyRules);
+function acceptsMissingGroups(role: Role): boolean {
+  return role.acceptsMissingGroups && !role.requiresGroups;
+}
+
+/** A login without the claim has no groups, and would avoid their `deny` rules. */
+export function requiresGroupsClaim(role: Role): boolean {
+  return role.groupsClaim !== "" && !acceptsMissingGroups(role);
 }
 
 function saveRole(jwt: Jwt, { storage, fields, warn }: WriteCall<typeof roleFields>): undefined {
   const { name = "" } = fields;
-  const stored = readRole(storage, name) ?? NEW_ROLE;
-  const { protectsDenyRules: _, ...before } = stored;
+  const before = readRole(storage, name) ?? NEW_ROLE;
   const role: Role = {
     ...roleSettings.after(before, fields),
     leeways: leewaySettings.after(before.leeways, fields),
     browser: browserAfter(before.browser, fields),
     ...tokensAfter(before, fields),
   };
-  if (role.groupsClaim !== "" && fields.require_groups_claim === undefined && !hasGroupsChoice(stored))
-    role.protectsDenyRules = true;
+  const isRequired = fields.require_groups_claim ?? !acceptsMissingGroups(before);
+  role.acceptsMissingGroups = !isRequired;
+  role.requiresGroups = isRequired && role.groupsClaim !== "";
   requireUsable(role);
   if (role.requiresGroups) jwt.requireUpgraded?.();
   if (role.browser.isVerbose)

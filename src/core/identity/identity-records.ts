@@ -95,14 +95,6 @@ export class IdentityRecords {
     return this.#byName(`group-alias/${mountUuid}`, name);
   }
 
-  /** Adds no conditions for later writes, since a mount can have more groups than a proposal can list. */
-  async groupsOfMount(mountUuid: string): Promise<Group[]> {
-    const groups: Group[] = [];
-    for await (const page of this.transaction.allKeys(this.#indexKey(`group-alias/${mountUuid}/`)))
-      groups.push(...page.flatMap((key) => this.groups.peekByIndex(key) ?? []));
-    return groups;
-  }
-
   groupByAliasId(id: string): Group | undefined {
     return this.groups.byIndex(this.#indexKey(`group-alias-id/${id}`));
   }

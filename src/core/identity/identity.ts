@@ -242,15 +242,6 @@ export class Identity implements IdentityService {
     return policiesWithInherited(records, direct);
   }
 
-  async policiesOfAllGroups(transaction: Transaction, mount: MountEntry): Promise<readonly string[]> {
-    const records = this.records(transaction, storedAt(mount).namespace);
-    return policiesWithInherited(records, await records.groupsOfMount(mount.uuid));
-  }
-
-  entityOfAlias(transaction: Transaction, mount: MountEntry, name: string): string {
-    return this.records(transaction, storedAt(mount).namespace).entityByAlias(mount.uuid, name)?.id ?? "";
-  }
-
   policiesOf(
     transaction: Transaction,
     { namespace, entityId }: Pick<TokenEntry, "namespace" | "entityId">,

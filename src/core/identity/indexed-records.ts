@@ -32,7 +32,7 @@ export class IndexedRecords<T extends { readonly id: string }> {
     return index && this.byId(index.id);
   }
 
-  peekByIndex(key: string): T | undefined {
+  #peekByIndex(key: string): T | undefined {
     const index = this.#transaction.peek(idRecord, key);
     return index && this.#transaction.peek(this.#kind.record, this.#kind.keyOf(index.id));
   }
@@ -65,7 +65,7 @@ export class IndexedRecords<T extends { readonly id: string }> {
   /** As `all`, in the order of an index. `after` and `name` are its keys without the prefix. */
   allByIndex(prefix: string, after = ""): AsyncIterable<{ name: string; owner: T }> {
     return this.#walk(prefix, after, (key) => {
-      const owner = this.peekByIndex(key);
+      const owner = this.#peekByIndex(key);
       return owner && { name: key.slice(prefix.length), owner };
     });
   }

@@ -119,10 +119,6 @@ export interface IdentityService {
   renew(transaction: Transaction, token: TokenEntry, reported: ReportedGroups): void;
   /** Policies of the external groups that an auth mount reports by these names, and of their parents. */
   policiesOfGroups(transaction: Transaction, mount: MountEntry, names: readonly string[]): readonly string[];
-  /** The same for all of the mount's external groups. */
-  policiesOfAllGroups(transaction: Transaction, mount: MountEntry): Promise<readonly string[]>;
-  /** The ID of the entity that has this alias; "": none. */
-  entityOfAlias(transaction: Transaction, mount: MountEntry, name: string): string;
   /** Policies of an entity and its groups as the transaction sees them. */
   policiesOf(transaction: Transaction, token: Pick<TokenEntry, "namespace" | "entityId">): readonly string[];
 }

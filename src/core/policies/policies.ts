@@ -8,20 +8,18 @@ import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { Check } from "#storage/consensus.ts";
 import type { Acl } from "../model/acl.ts";
 import type { TemplateContext } from "../model/caller-identity.ts";
-import type { MountLayout } from "../model/mount-layout.ts";
 import { canWaitForPolicies, PoliciesLoading } from "../model/policies-loading.ts";
 import type { PolicySubject } from "../model/policy-subject.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import { AclCache, type CachedAcl } from "./acl-cache.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
-import { bitOfWord, DENY, NOTHING } from "./capability-set.ts";
+import { bitOfWord, NOTHING } from "./capability-set.ts";
 import { CompileBudget } from "./compile-budget.ts";
 import type { Rule } from "./document/rule.ts";
 import { bytesOfPolicy, bytesOfRules, bytesOfTable } from "./matching/acl-size.ts";
 import { AclWithGrants } from "./matching/acl-with-grants.ts";
 import { compileAcl, compiledRules, mergeRules, rulesOfGrant } from "./matching/compile-acl.ts";
 import { CLOSED_ACL, CompiledAcl, ROOT_ACL } from "./matching/compiled-acl.ts";
-import { mayDeny } from "./matching/may-deny.ts";
 import { mayMatch } from "./matching/may-match.ts";
 import { RuleTable } from "./matching/rule-table.ts";
 import { type LibraryOptions, PolicyLibrary } from "./policy-library.ts";
@@ -229,36 +227,6 @@ export class Policies {
   /** Whether a policy of that name exists and has not expired. @param name normalized */
   exists(namespace: string, name: string): boolean {
     return this.current(namespace, name) !== undefined;
-  }
-
-  /** @param name normalized */
-  async hasDenyRule(namespace: string, name: string): Promise<boolean> {
-    const rules = await this.#rulesNamed(namespace, [name]);
-    return rules?.some(({ capabilities }) => capabilities === DENY) ?? true;
-  }
-
-  /** Whether the deny rules of `added` could take away anything that `held` grants. Names are normalized. */
-  async mayDeny(
-    namespace: string,
-    added: readonly string[],
-    held: readonly string[],
-    layout: MountLayout,
-  ): Promise<boolean> {
-    const denying = await this.#rulesNamed(namespace, added);
-    const granting = await this.#rulesNamed(namespace, held);
-    return !denying || !granting || (await mayDeny(denying, granting, layout));
-  }
-
-  /** `undefined`: a policy cannot be parsed, so it denies everything. */
-  async #rulesNamed(namespace: string, names: readonly string[]): Promise<readonly Rule[] | undefined> {
-    const found: (readonly Rule[])[] = [];
-    for (const name of names.filter((one) => this.exists(namespace, one))) {
-      await this.#library.load(namespace, name);
-      const rules = this.#library.find(namespace, name)?.parsed?.rules;
-      if (!rules) return undefined;
-      found.push(rules);
-    }
-    return found.flat();
   }
 
   /** The policy, unless it has expired. @param name normalized */

@@ -7,7 +7,6 @@ import type { Check } from "#storage/consensus.ts";
 import type { Acl } from "../model/acl.ts";
 import type { TemplateContext } from "../model/caller-identity.ts";
 import type { AuthMounts } from "../model/login-records.ts";
-import type { MountLayout } from "../model/mount-layout.ts";
 import type { PolicySubject } from "../model/policy-subject.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -23,14 +22,6 @@ export interface PolicyService {
   authPreconditions(): readonly Check[];
   /** @param name normalized */
   exists(namespace: string, name: string): boolean;
-  hasDenyRule(namespace: string, name: string): Promise<boolean>;
-  /** Whether the deny rules of `added` could take away anything that `held` grants. */
-  mayDeny(
-    namespace: string,
-    added: readonly string[],
-    held: readonly string[],
-    layout: MountLayout,
-  ): Promise<boolean>;
 }
 
 export interface MountService extends AuthMounts {

@@ -50,7 +50,6 @@ import { TokenTidy } from "./token-tidy.ts";
 import { TokenTree } from "./token-tree.ts";
 import { TokenUses } from "./token-uses.ts";
 import { TokensForWrapping } from "./tokens-for-wrapping.ts";
-import { unknownGroupsCheck } from "./unknown-groups.ts";
 
 export interface TokensOptions
   extends Pick<CoreThread, "cache" | "store" | "status" | "barrier" | "logTimeMs" | "transactor" | "logger"> {
@@ -206,23 +205,18 @@ export class Tokens implements TokenService {
   issueLogin(transaction: Transaction, grant: AuthGrant, origin: LoginOrigin): MaybePromise<IssuedLogin> {
     const { identities, mounts } = this.#options;
     const spec = loginToken(grant, origin, mounts.limitsOf(origin.mount), transaction.nowMs);
-    const checkGroups = unknownGroupsCheck(this.#options, transaction, grant, origin);
     const identity = identities.logIn(transaction, {
       ...origin,
       ...grant,
       customMetadata: grant.settings.aliasMetadata,
     });
     const { entityId = "", policies = [] } = identity ?? {};
-    const issue = (warnings?: readonly string[]): MaybePromise<IssuedLogin> =>
-      andThen(identities.missingMfa(transaction, { grant, origin, identity }), (lacking) => {
-        if (lacking && "rejection" in lacking) return lacking;
-        if (lacking)
-          return { minted: noTokenYet(entityId, lacking.requirement, [...spec.policies, ...policies]) };
-        const token = this.#issuer.issue(transaction, { ...spec, entityId });
-        if (warnings) token.warnings = [...(token.warnings ?? []), ...warnings];
-        return { minted: withIdentity(token, policies) };
-      });
-    return checkGroups ? checkGroups(spec.policies, policies).then(issue) : issue();
+    return andThen(identities.missingMfa(transaction, { grant, origin, identity }), (lacking) => {
+      if (lacking && "rejection" in lacking) return lacking;
+      if (lacking)
+        return { minted: noTokenYet(entityId, lacking.requirement, [...spec.policies, ...policies]) };
+      return { minted: withIdentity(this.#issuer.issue(transaction, { ...spec, entityId }), policies) };
+    });
   }
 
   /** Issues a root token that never expires, for generate-root only. */

@@ -40,8 +40,6 @@ export interface AuthGrant {
    * "possibly": they may also be current, so the user keeps only the groups that both report.
    */
   repeatsGroups?: true | "possibly";
-  /** The user's groups are unknown. The login fails with this message if it could avoid a group's `deny`. */
-  unknownGroupsError?: string;
 }
 
 /** A secret that is returned with a lease. The lease stores `internal` for renewal and revocation. */

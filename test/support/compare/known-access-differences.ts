@@ -46,6 +46,7 @@ export const ACCESS_DIFFERENCES: readonly { step?: RegExp; line?: RegExp; why: s
   { step: /secret-id-accessor\/lookup/, why: "a refusal stands in errors, where clients look for it" },
   { step: /tidy\/secret-id/, line: /warnings/, why: "nothing is printed" },
   { step: /auth\/token\/renew-self/, line: /errors/, why: "other words" },
+  { line: /\.require_groups_claim = true/, why: "Vault always requires the claim, and has no such field" },
   { step: /auth\/cert\/config/, line: /ocsp_cache_size/, why: "the standard is shown" },
   {
     step: /"bound_claims":\{"a":\{|kubernetes_ca_cert":"x"|"url":"nonsense"|aliases":"x"/,

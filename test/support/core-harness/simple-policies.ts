@@ -34,14 +34,6 @@ export class SimplePolicies {
     return name === "root" || name === "default" || this.#rules.has(name);
   }
 
-  async hasDenyRule(_namespace: string, name: string): Promise<boolean> {
-    return Object.values(this.#rules.get(name) ?? {}).some((capabilities) => capabilities.includes("deny"));
-  }
-
-  mayDeny(): Promise<boolean> {
-    throw new Error("comparing rules needs real policies: pass policyTexts");
-  }
-
   /** None is stored. */
   authPreconditions() {
     return [];

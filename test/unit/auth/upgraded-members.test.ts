@@ -8,11 +8,11 @@ import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.t
 import { aCore } from "#test/core-harness/a-core.ts";
 
 const { certificatePem } = await makeSelfSignedCertificate({ names: ["localhost"], addresses: [] });
-const JWT_ROLE = { role_type: "jwt", user_claim: "sub", bound_subject: "a", groups_claim: "groups" };
+const JWT_ROLE = { role_type: "jwt", user_claim: "sub", bound_subject: "a" };
 
 for (const [engine, path, usual, added] of [
   [certEngine, "certs/a", { certificate: certificatePem }, { require_cn: true }],
-  [jwtEngine, "role/a", JWT_ROLE, { require_groups_claim: true }],
+  [jwtEngine, "role/a", JWT_ROLE, { groups_claim: "groups" }],
   [ldapEngine, "config", { url: "ldap://127.0.0.1:1" }, { login_compatibility: "vault-2.0.1" }],
   [oktaEngine, "config", { org_name: "example" }, { require_mfa_on_renewal: true }],
 ] as const)

@@ -15,7 +15,7 @@ const MAX_COMPARED = 2_000_000;
 export type RuleOrigin = "literal" | "template" | "unresolved" | "control-group" | "templated-control-group";
 export const ANY_PATH = { text: "", isPrefix: true } as const;
 
-export type Paths = Pick<WildcardRule, "text" | "isPrefix">;
+type Paths = Pick<WildcardRule, "text" | "isPrefix">;
 
 interface Rules {
   readonly exact: ReadonlyMap<string, Grant>;
@@ -90,7 +90,7 @@ function overrides(rule: WildcardRule, wide: WildcardRule): boolean {
 }
 
 /** Whether some path matches both rules. */
-export function overlap(a: Paths, b: Paths): boolean {
+function overlap(a: Paths, b: Paths): boolean {
   const left = a.text.split("/");
   const right = b.text.split("/");
   if (left.length > right.length) return overlap(b, a);

@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { exportJWK, exportSPKI, generateKeyPair, type JWTPayload, SignJWT } from "jose";
 import { jwtEngine } from "#auth/jwt/jwt-engine.ts";
+import { NEW_ROLE, requiresGroupsClaim } from "#auth/jwt/role.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
@@ -108,42 +109,32 @@ test("a login that comes from a Vault keeps its groups", () => {
   assert.deepEqual(kept, { role: "ci", user: "ann", metadata: { role: "ci" }, groups: ["admins", "shop"] });
 });
 
-test("a user for whom the provider sends no groups has none", async () => {
-  const core = await withRole({ groups_claim: "groups" });
-  for (const claims of [{}, { groups: null }, { groups: [] }])
-    assert.equal((await login(core, await tokenOf(core, claims))).status, 200);
-});
-
 test("require_groups_claim denies a token without the claim", async () => {
-  const core = await withRole({ groups_claim: "groups", require_groups_claim: true });
-  assert.match((await login(core, await tokenOf(core))).errors.join(), /"groups" claim not found/);
+  const core = await withRole({ groups_claim: "groups" });
+  for (const claims of [{}, { groups: null }])
+    assert.match((await login(core, await tokenOf(core, claims))).errors.join(), /"groups" claim not found/);
   assert.equal((await login(core, await tokenOf(core, { groups: [] }))).status, 200);
 });
 
-for (const [rule, required, status] of [
-  ['path "kv/a" { capabilities = ["deny"] }', undefined, 400],
-  ['path "kv/{{identity.entity.id}}" { capabilities = ["deny"] }', undefined, 400],
-  ['path "ops/a" { capabilities = ["deny"] }', undefined, 200],
-  ['path "kv/a" { capabilities = ["read"] }', undefined, 200],
-  ['path "kv/a" { capabilities = ["deny"] }', false, 200],
-] as const)
-  test(`with require_groups_claim=${required} and a group's ${rule}, a missing claim gives ${status}`, async () => {
-    const core = await withRole(
-      { groups_claim: "groups", require_groups_claim: required },
-      {
-        mounts: [...mounts, { path: "identity/", type: "identity" }],
-        policyTexts: { default: 'path "kv/*" { capabilities = ["read"] }', rule },
-      },
-    );
-    const { id } = (await core.post("identity/group", { type: "external" })).data;
-    const mount_accessor = core.thread.mounts.at("root", `${MOUNT}/`)?.accessor;
-    demand(await core.post("identity/group-alias", { name: "guests", canonical_id: id, mount_accessor }));
-    demand(await core.post("identity/group", { policies: "default,rule,absent", member_group_ids: id }));
-    demand(await core.post(`${MOUNT}/role/ci`, { groups_claim: "groups" }));
-    assert.equal((await core.get(`${MOUNT}/role/ci`)).data.require_groups_claim, required);
-    assert.equal((await login(core, await tokenOf(core))).status, status);
-    assert.equal((await login(core, await tokenOf(core, { groups: [] }))).status, 200);
-  });
+test("require_groups_claim=false admits a token without the claim, also after other updates", async () => {
+  const core = await withRole({ require_groups_claim: false });
+  demand(await core.post(`${MOUNT}/role/ci`, { groups_claim: "groups" }));
+  assert.equal((await core.get(`${MOUNT}/role/ci`)).data.require_groups_claim, false);
+  assert.equal((await login(core, await tokenOf(core))).status, 200);
+});
+
+test("a login without the groups claim is not renewed once the role requires it", async () => {
+  const core = await withRole({ groups_claim: "groups", require_groups_claim: false });
+  const strict = () => core.post(`${MOUNT}/role/ci`, { require_groups_claim: true });
+  assert.match((await renewAfter(core, strict)).errors.join(), /not renewing: "groups" claim not found/);
+});
+
+test("a stored role requires its groups claim unless the opt-out is recorded and still in force", () => {
+  const stored = { ...NEW_ROLE, groupsClaim: "groups" };
+  const optedOut = { ...stored, acceptsMissingGroups: true };
+  const roles = [stored, optedOut, { ...optedOut, requiresGroups: true }];
+  assert.deepEqual(roles.map(requiresGroupsClaim), [true, false, true]);
+});
 
 const rejected: [string, object, JWTPayload, RegExp][] = [
   ["another issuer", {}, { iss: "https://other" }, /invalid issuer/],

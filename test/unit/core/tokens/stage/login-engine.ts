@@ -14,7 +14,6 @@ export type Users = Record<string, Partial<TokenSettings> & Reported>;
 interface Reported {
   groups?: readonly string[];
   renewable?: boolean;
-  unknownGroupsError?: string;
   about?: Readonly<Record<string, string>>;
 }
 
@@ -30,7 +29,6 @@ export function loginEngine(users: Users) {
         metadata: { username: name },
         alias: { name, metadata: settings.about ?? {} },
         groupAliases: settings.groups ?? [],
-        ...(settings.unknownGroupsError && { unknownGroupsError: settings.unknownGroupsError }),
         renewable: settings.renewable ?? true,
         internal: { name },
       }
