@@ -1,2 +1,2 @@
 /** The commit of the previous release: the baseline of every upgrade, compatibility and speed check. */
-export const RELEASED = "881151a";
+export const RELEASED = "eb205ed";

@@ -39,6 +39,6 @@ await server.end("SIGTERM");
 mkdirSync(folder, { recursive: true });
 execFileSync("tar", ["-czf", join(folder, "data.tar.gz"), ...ROOT_OWNS, "-C", server.dataDirectory, "."]);
 writeFileSync(join(folder, "snapshot.gz"), snapshot);
-writeFileSync(join(folder, "api.json"), `${JSON.stringify(api, null, 1)}\n`);
+writeFileSync(join(RECORDINGS, "api.json"), `${JSON.stringify(api, null, 1)}\n`);
 writeFileSync(join(folder, "answers.json"), `${JSON.stringify({ commit, token, answers }, null, 1)}\n`);
 console.log(`recorded ${answers.length} responses and ${Object.keys(api).length} paths in ${folder}`);

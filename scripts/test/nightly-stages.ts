@@ -29,7 +29,7 @@ export function stagesOf(profile: Profile): Stage[] {
   return [
     stage("files", "npm test -- --nightly"),
     stage("external-data", "npm test -- core/traces core/purity injector/charts recorded-reviews", noData),
-    stage("released-tests", "npm test -- --released", noData),
+    stage("released-tests", "npm test -- --released"),
     stage("kubernetes", `npm test -- --kubernetes${forRelease(`--stages=${CHART_STAGES}`)}`, noCluster),
     stage("kubernetes-overview", "npm test -- --kubernetes --overview", noCluster),
     stage(

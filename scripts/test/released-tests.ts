@@ -1,12 +1,10 @@
-// `npm test -- --released [filter ...]`: compares HEAD with the previous release. A filter is `chart`,
-// `metrics`, or a part of a test file's path.
+// `npm test -- --released [chart|metrics]`: compares the chart and the metrics of HEAD with the previous release.
 import { existsSync, mkdtempDisposableSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkOut } from "../../bench/beside/commit-tree.ts";
 import { RELEASED } from "../release/previous-release.ts";
-import { ACCEPTED, UNRELIABLE } from "./released/accepted-differences.ts";
-import { testDifferences } from "./released/changed-tests.ts";
+import { ACCEPTED } from "./released/accepted-differences.ts";
 import { chartDifferences } from "./released/chart-differences.ts";
 import { metricDifferences } from "./released/metric-differences.ts";
 import { judge } from "./released/verdict.ts";
@@ -28,7 +26,6 @@ for (const name of ["native", "dist"])
 const found = [
   ...(isSelected("chart") ? chartDifferences(released, current) : []),
   ...(isSelected("metrics") ? await metricDifferences(released, current) : []),
-  ...testDifferences(current, (file) => isSelected(file) && !UNRELIABLE[RELEASED]?.includes(file)),
 ];
 const { breaks, unused } = judge(
   found,

@@ -1,6 +1,5 @@
 // A reporter for Node's test runner that prints progress, and each failure as it happens. It appends the
 // results to the file COFFER_TEST_RESULTS, or prints them if that is not set.
-import type { AssertionError } from "node:assert";
 import { relative, resolve } from "node:path";
 import type { TestEvent } from "node:test/reporters";
 import { inspect } from "node:util";
@@ -13,19 +12,15 @@ const PROGRESS_MS = 15_000;
 
 // biome-ignore lint/style/noDefaultExport: the runner takes a reporter as a default export
 export default async function* reporter(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
-  const results: Results = { passed: 0, failed: [], errors: [], skipped: [] };
+  const results: Results = { passed: 0, failed: [], skipped: [] };
   const processes = { queued: 0, finished: 0 };
   const printed = new Set<string>();
-  // A process that crashes reports only its exit code, so the reason comes from its output.
-  const lastErrors = new Map<string, string>();
   let progressAt = performance.now();
 
   for await (const { type, data } of events) {
     if (type === "test:enqueue" && isProcess(data)) processes.queued++;
     if (type === "test:complete" && isProcess(data)) processes.finished++;
     if (type === "test:stdout" || type === "test:stderr") yield data.message;
-    if (type === "test:stderr" && /^\w*Error\b/.test(data.message))
-      lastErrors.set(fileOf(data), data.message);
     // This is how Node reports an exception that is thrown after its test has ended.
     if (type === "test:diagnostic" && data.message.startsWith("Error:")) yield `${data.message}\n`;
 
@@ -38,11 +33,7 @@ export default async function* reporter(events: AsyncIterable<TestEvent>): Async
     if ((type === "test:fail" || (type === "test:complete" && !isProcess(data))) && failedItself(data)) {
       const title = `${data.name} (${fileOf(data)}:${data.line})`;
       const text = `\n✖ ${title}\n${describeError(data)}\n\n`;
-      if (type === "test:fail") {
-        results.failed.push(title);
-        const crash = isProcess(data) ? lastErrors.get(fileOf(data)) : undefined;
-        results.errors.push({ file: fileOf(data), name: data.name, message: crash ?? messageOf(data) });
-      }
+      if (type === "test:fail") results.failed.push(title);
       if (!printed.has(text)) yield text;
       printed.add(text);
     }
@@ -66,14 +57,6 @@ function fileOf({ file = "" }: { file?: string | undefined }): string {
 
 function failedItself({ details: { error }, todo }: Failure): boolean {
   return error !== undefined && !todo && (error as { failureType?: string }).failureType !== "subtestsFailed";
-}
-
-/** An assertion with its own message omits the values, which tell one failure from another. */
-function messageOf(failure: Failure): string {
-  const cause = failure.details.error?.cause as Partial<AssertionError> | undefined;
-  if (cause?.message === undefined) return describeError(failure);
-  const { message, generatedMessage, actual } = cause;
-  return generatedMessage === false ? `${message.trim()}\nactual: ${inspect(actual)}` : message;
 }
 
 function describeError({ details: { error } }: Failure): string {

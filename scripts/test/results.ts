@@ -5,8 +5,6 @@ import { join } from "node:path";
 export interface Results {
   passed: number;
   readonly failed: string[];
-  /** What the failed tests threw. */
-  readonly errors: { readonly file: string; readonly name: string; readonly message: string }[];
   readonly skipped: { readonly file: string; readonly reason: string }[];
 }
 
@@ -22,7 +20,6 @@ export function readResults(file: string): Results {
   return {
     passed: runs.reduce((sum, { passed }) => sum + passed, 0),
     failed: runs.flatMap(({ failed }) => failed),
-    errors: runs.flatMap(({ errors }) => errors),
     skipped: runs.flatMap(({ skipped }) => skipped),
   };
 }

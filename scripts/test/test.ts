@@ -22,7 +22,7 @@ const CONCURRENCY: Readonly<Record<Part, number>> = {
   nodes: availableParallelism() + 2,
   alone: 1,
 };
-const OWN_FLAGS = [...SUITES, "verbose", "list", "unshared"].map((name) => `--${name}`);
+const OWN_FLAGS = [...SUITES, "verbose", "list"].map((name) => `--${name}`);
 
 const words = process.argv
   .slice(2)
@@ -107,9 +107,7 @@ async function runPart(part: Part, folder: string, env: NodeJS.ProcessEnv): Prom
       ...["--disable-proto=delete", "--no-warnings"],
       ...["--test", "--test-timeout=300000", `--test-concurrency=${concurrency}`],
       ...[...reporters, ...flags],
-      ...(part === "alone" || words.includes("--unshared")
-        ? some
-        : shareProcesses(some, folder, filesPerProcess)),
+      ...(part === "alone" ? some : shareProcesses(some, folder, filesPerProcess)),
     ],
     { stdio: "inherit", env },
   );

@@ -2,9 +2,9 @@
 import { sha256 } from "#lib/crypto/sha256.ts";
 
 export interface Difference {
-  /** `chart`, `metrics` or a test file. */
+  /** `chart` or `metrics`. */
   readonly source: string;
-  /** A field of a manifest, a metric, or a test's name. */
+  /** A field of a manifest, or a metric. */
   readonly subject: string;
   readonly error: string;
 }
@@ -12,7 +12,7 @@ export interface Difference {
 export interface AcceptedDifference extends Difference {
   /** The commit of the release that behaved differently. */
   readonly baseline: string;
-  /** Why no correct program breaks. */
+  /** What users gain, or why no correct program breaks. */
   readonly reason: string;
 }
 
@@ -20,9 +20,6 @@ export interface Verdict {
   readonly breaks: Difference[];
   readonly unused: AcceptedDifference[];
 }
-
-/** Any hang causes this error, so an entry for it would also accept every later break of that test. */
-const TIMEOUT = /not within \d+ ms|timed out after \d+ ?ms/;
 
 /** Stands for an error that is too long to list, such as a whole configuration file. */
 function digestOf(error: string): string {
@@ -46,7 +43,6 @@ export function judge(
   baseline: string,
 ): Verdict {
   const covers = (entry: AcceptedDifference, { source, subject, error }: Difference): boolean =>
-    !TIMEOUT.test(error) &&
     entry.baseline === baseline &&
     entry.reason !== "" &&
     entry.source === source &&

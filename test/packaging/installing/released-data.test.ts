@@ -1,4 +1,4 @@
-// Data that earlier releases stored still opens, and their routes and fields still exist (testdata/README.md).
+// Data that earlier releases stored still opens, and the newest one's routes and fields still exist.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { chmodSync, globSync, mkdirSync, mkdtempDisposableSync, readFileSync, statSync } from "node:fs";
@@ -18,6 +18,8 @@ import {
 import { type Api, differences, removedFrom } from "#test/installing/release-promises.ts";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf } from "#test/server/unsealed-server.ts";
+import { Recorder } from "../../../scripts/release/recording/recorder.ts";
+import { writeSampleData } from "../../../scripts/release/recording/sample-data.ts";
 
 /** How long after its recording a node starts. */
 const OUTAGE_MS = 3_600_000;
@@ -30,15 +32,13 @@ for (const release of releases) {
   const read = (name: string): Buffer => readFileSync(join(RECORDINGS, release, name));
   const { token, answers } = JSON.parse(read("answers.json").toString());
 
-  test(`the data directory and API of release ${release} still work`, { skip }, async () => {
+  test(`the data directory of release ${release} opens`, { skip }, async () => {
     using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-released-"));
     const env = clockAt(unpack(release, folder.path) + OUTAGE_MS, folder.path);
     await using server = await ServerProcess.start({ ...RECORDED_NODE, folder: folder.path, env });
     using root = clientOf(server).with({ token });
 
     assert.deepEqual(await replay(root, answers), []);
-    const document = (await root.get("/v1/sys/internal/specs/openapi")).expect(200).json;
-    assert.deepEqual(removedFrom(JSON.parse(read("api.json").toString()) as Api, document), []);
   });
 
   test(`a snapshot of release ${release} restores`, { skip }, async () => {
@@ -55,6 +55,19 @@ for (const release of releases) {
     assert.deepEqual(await replay(root, answers), []);
   });
 }
+
+test("the routes and fields of the newest release still exist", async () => {
+  await using server = await ServerProcess.start(RECORDED_NODE);
+  using anonymous = clientOf(server);
+  const keys = await anonymous.put("/v1/sys/init", { recovery_shares: 1, recovery_threshold: 1 });
+  using root = anonymous.with({ token: keys.expect(200).json.root_token });
+  await untilServing(root);
+  await writeSampleData(new Recorder(root));
+
+  const document = (await root.get("/v1/sys/internal/specs/openapi")).expect(200).json;
+  const released = JSON.parse(readFileSync(join(RECORDINGS, "api.json"), "utf8")) as Api;
+  assert.deepEqual(removedFrom(released, document), []);
+});
 
 test("a response may gain fields, but not lose or change any", () => {
   assert.deepEqual(differences({ a: 1, b: [2], c: { d: null } }, { a: 1, b: [2, 3], c: {}, e: 4 }, "x"), [

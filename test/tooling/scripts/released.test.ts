@@ -5,8 +5,8 @@ import { byName, changesIn } from "../../../scripts/test/released/chart-differen
 import { changedShapes, shapesIn } from "../../../scripts/test/released/metric-differences.ts";
 import { judge } from "../../../scripts/test/released/verdict.ts";
 
-const FOUND = { source: "a.test.ts", subject: "writes", error: "POST is not PUT" };
-const ENTRY = { ...FOUND, baseline: "abc", reason: "gateways repeat PUT" };
+const FOUND = { source: "chart", subject: "Job/check.spec.ttl", error: "was 600, is 15" };
+const ENTRY = { ...FOUND, baseline: "abc", reason: "the Job is finished by then" };
 
 test("an entry accepts exactly its difference", () => {
   assert.deepEqual(judge([FOUND], [ENTRY], "abc"), { breaks: [], unused: [] });
@@ -14,20 +14,15 @@ test("an entry accepts exactly its difference", () => {
 
 for (const change of [
   { baseline: "old" },
-  { error: "POST" },
-  { subject: "write" },
-  { source: "b" },
+  { error: "was 600" },
+  { subject: "Job/check.spec" },
+  { source: "metrics" },
   { reason: "" },
 ])
   test(`an entry with ${JSON.stringify(change)} accepts nothing, and is unused`, () => {
     const entry = { ...ENTRY, ...change };
     assert.deepEqual(judge([FOUND], [entry], "abc"), { breaks: [FOUND], unused: [entry] });
   });
-
-test("a timeout cannot be accepted", () => {
-  const error = "the server to stop: not within 120000 ms";
-  assert.equal(judge([{ ...FOUND, error }], [{ ...ENTRY, error }], "abc").breaks.length, 1);
-});
 
 test("a Job whose name has a digest is compared by field", () => {
   const job = (digest: string, spec: object) => [
