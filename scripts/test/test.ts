@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { copyFileSync, globSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { whyUnsafe } from "#apps/server/main/unsafe-installation.ts";
 import { appendResults, REPORTER, readResults, summarize } from "./results.ts";
 import { selectFiles } from "./select-files.ts";
 import { shareProcesses } from "./shared-processes.ts";
@@ -52,6 +53,8 @@ async function runAll(): Promise<void> {
     NODE_COMPILE_CACHE: resolve(".cache/compile"),
     ...process.env,
     ...NO_CLOUD,
+    // The tests also run without the patched LevelDB binding.
+    ...(whyUnsafe() && { COFFER_TRIAL: "1" }),
     ...(await startWebUi(cleanup)),
     COFFER_TEST_TIMES: join(folder, "times"),
     COFFER_TEST_RESULTS: join(folder, "results"),

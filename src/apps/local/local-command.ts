@@ -1,14 +1,14 @@
 // `coffer local`: runs a durable three-node test cluster from one directory, and stops its nodes on exit.
+
 import { dirname, relative, resolve } from "node:path";
 import { createDataDirectory } from "#apps/server/disk/data-directory.ts";
+import { whyUnsafe } from "#apps/server/main/unsafe-installation.ts";
 import { shellCommand } from "#config/installation.ts";
 import { flagSection } from "#lib/base/flags/describe-flags.ts";
 import { integerFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { processStat } from "#lib/process/platform.ts";
-import { selectBinding } from "#storage/level/native-binding.ts";
-import { UNVERIFIED_READS, VERIFY_READS } from "#storage/storage-errors.ts";
 import { LocalServer } from "./local-server.ts";
 import {
   type LocalNode,
@@ -82,9 +82,8 @@ async function runCluster(settings: LocalSettings): Promise<number> {
     const { leader, isNew } = await startCluster(settings, servers);
     const rootToken = await ensureRootToken(settings, leader.setupClient);
     if (rootToken === "made") say("the root token was revoked; created a new one with the recovery key");
-    // The nodes warn too, but only in their log files.
-    const reason = selectBinding();
-    if (reason !== undefined) say(`warning: ${UNVERIFIED_READS}: ${reason}. ${VERIFY_READS}`);
+    const unsafe = whyUnsafe();
+    if (unsafe) say(`warning: ${unsafe}`);
     const running = { leader: leader.node, isNew, hasRootToken: rootToken !== undefined };
     process.stdout.write(welcome(settings, running));
   } catch (error) {

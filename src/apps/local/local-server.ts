@@ -147,7 +147,7 @@ function spawnNode(
   // The node exits when this channel closes (apps/server/server-command.ts). Nothing is sent on it.
   const stdio: ("ignore" | "ipc" | number)[] = ["ignore", log, log, "ipc"];
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !SERVER_VARIABLE.test(name)));
-  const options = { stdio, env, detached: ignoresCtrlC };
+  const options = { stdio, env: { ...env, COFFER_TRIAL: "1" }, detached: ignoresCtrlC };
   const child = spawn(launcher, ["server", `-config=${node.configPath}`], options);
   // A program that cannot be executed then appears as a node that exited, with the reason in its log.
   child.once("error", ({ message }) => appendFileSync(node.logPath, `${message}\n`));

@@ -25,6 +25,7 @@ import type { RunningServer } from "./main/running-server.ts";
 import { banner, reportProblems, reportStart, type StartReportOptions } from "./main/start-report.ts";
 import { startServer } from "./main/start-server.ts";
 import { stopInTime } from "./main/stop-in-time.ts";
+import { whyUnsafe } from "./main/unsafe-installation.ts";
 import { beginConsulRegistration } from "./registration/consul-registration.ts";
 import { beginRegistration } from "./registration/kubernetes-registration.ts";
 import { podDeparture } from "./registration/pod-departure.ts";
@@ -59,6 +60,11 @@ export async function run(words: readonly string[]): Promise<number> {
     process.stdout.write(serverHelp(program));
     return 0;
   }
+  const unsafe = flags.dev || process.env.COFFER_TRIAL === "1" ? undefined : whyUnsafe();
+  if (unsafe)
+    return reject(
+      `Error starting the server: ${unsafe} To try Coffer without real data, set COFFER_TRIAL=1.`,
+    );
   const dev = flags.dev ? await DevMode.prepare(flags) : undefined;
   const [devProblem] = dev?.errors ?? [];
   if (devProblem) return reject(formatProblem(devProblem));

@@ -36,8 +36,16 @@ test("three local nodes start and fail over without Linux's capabilities", async
   );
 });
 
+test("without the patched LevelDB binding, a server that is no trial does not start", async () => {
+  await assert.rejects(
+    ServerProcess.start({ tls: false, env: { NODE_OPTIONS, COFFER_TRIAL: "" } }),
+    /Error starting the server: reads are not verified/,
+  );
+});
+
 test("without port sharing, a server uses one request thread and says so", async () => {
-  await using server = await ServerProcess.start({ tls: false, requestThreads: 4, env: { NODE_OPTIONS } });
+  const env = { NODE_OPTIONS, COFFER_TRIAL: "1" };
+  await using server = await ServerProcess.start({ tls: false, requestThreads: 4, env });
   assert.match(server.output, /Request Threads: 1$/m);
   await until("the warning", () => server.output.includes("request_threads is ignored"));
 });
