@@ -110,13 +110,29 @@ describe("the Helm chart in operation", { skip }, () => {
   });
 
   test("the injector's disruption budget selects its pods", () => {
-    const manifests = manifestsWith({ injector: { podDisruptionBudget: { maxUnavailable: 1 } } });
+    const manifests = manifestsWith({});
     const { selector } = find(manifests, "Deployment", "vault-agent-injector").spec;
     assert.deepEqual(find(manifests, "PodDisruptionBudget", "vault-agent-injector").spec, {
       selector,
       maxUnavailable: 1,
     });
   });
+
+  for (const [version, policy] of [
+    ["1.27.0", "Ignore"],
+    ["1.28.0", "Fail"],
+  ])
+    test(`the injector's failure policy on Kubernetes ${version} is ${policy}`, () => {
+      const manifests = manifestsWith({}, [`--kube-version=${version}`]);
+      const { webhooks } = find(manifests, "MutatingWebhookConfiguration", "vault-vault-agent-injector");
+      assert.equal(webhooks[0].failurePolicy, policy);
+    });
+
+  for (const value of ["none", "listener", "serviceMonitor", "alerts"])
+    test(`metrics need no token only on request: ${value}`, () => {
+      const manifests = manifestsWith({ serverTelemetry: { [value]: { enabled: true } } });
+      assert.equal(JSON.stringify(manifests).includes("unauthenticated_metrics_access"), value !== "none");
+    });
 
   test("a webhook with a namespace selector opts out of AKS's changes", () => {
     const webhook = { namespaceSelector: { matchLabels: { a: "b" } }, annotations: { team: "a" } };

@@ -225,12 +225,13 @@ injector:
   # Resources of injected agent containers.
   agentDefaults: { cpuLimit: 500m, cpuRequest: 50m, memLimit: 128Mi, memRequest: 40Mi }
   webhook:
-    # With Fail, no annotated pod starts while the injector is down.
-    failurePolicy: Ignore
+    # With Ignore, annotated pods start without their secrets while the injector is down. If empty, Fail, except on
+    # Kubernetes 1.27, where that would stop all pods.
+    failurePolicy: ""
     timeoutSeconds: 30
     namespaceSelector: {}
     annotations: {}
-  # Such as { maxUnavailable: 1 }, which keeps a drain from evicting all replicas.
+  # If empty, { maxUnavailable: 1 }, which keeps a drain from evicting all replicas.
   podDisruptionBudget: {}
   # If empty, the replicas prefer different hosts.
   affinity: {}
@@ -276,6 +277,8 @@ operator:
 
 # serviceMonitor and prometheusRules require the Prometheus Operator. alerts and dashboard are plain ConfigMaps.
 serverTelemetry:
+  # Serve metrics on port 8210, without a token. Each of the following values also enables this.
+  listener: { enabled: false }
   serviceMonitor: { enabled: false, interval: 30s, scrapeTimeout: 10s, selectors: {} }
   prometheusRules: { enabled: false, selectors: {} }
   alerts: { enabled: false, labels: {} }

@@ -42,6 +42,13 @@ beside another seal. The chart's numbers are high, so that a seal of the values 
 {{- end }}
 {{- end }}
 
+{{/* The metrics name namespaces and mounts, so they are served without a token only on request. */}}
+{{- define "coffer.servesMetrics" -}}
+{{- with .Values.serverTelemetry }}
+{{- if or (.listener).enabled .serviceMonitor.enabled .prometheusRules.enabled .alerts.enabled .dashboard.enabled }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{/* The configuration files other than initialize.hcl, as YAML. */}}
 {{- define "coffer.configFiles" -}}
 {{- $name := include "coffer.name" . }}
@@ -69,6 +76,7 @@ beside another seal. The chart's numbers are high, so that a seal of the values 
       tls_disable = true
 {{- end }}
     }
+{{- if include "coffer.servesMetrics" . }}
 
     # Serves only metrics, without authentication.
     listener "tcp" {
@@ -86,6 +94,7 @@ beside another seal. The chart's numbers are high, so that a seal of the values 
         metrics_path                   = "/metrics"
       }
     }
+{{- end }}
 
     service_registration "kubernetes" {
       stateful_set = {{ $name | quote }}

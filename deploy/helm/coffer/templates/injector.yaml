@@ -58,7 +58,7 @@ webhooks:
   - name: vault.hashicorp.com
     admissionReviewVersions: [v1]
     sideEffects: None
-    failurePolicy: {{ $injector.webhook.failurePolicy }}
+    failurePolicy: {{ $injector.webhook.failurePolicy | default (ternary "Fail" "Ignore" $hasConditions) }}
     timeoutSeconds: {{ $injector.webhook.timeoutSeconds }}
     clientConfig:
       service: { name: {{ $name }}-svc, namespace: {{ .Release.Namespace }}, path: /mutate }
@@ -74,7 +74,6 @@ webhooks:
       - name: annotated
         expression: has(object.metadata.annotations) && 'vault.hashicorp.com/agent-inject' in object.metadata.annotations
     {{- end }}
-{{- with $injector.podDisruptionBudget }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -84,8 +83,7 @@ metadata:
   labels: {{- include "coffer.labels" (list $ "webhook") | nindent 4 }}
 spec:
   selector: { matchLabels: {{ $selector }} }
-  {{- toYaml . | nindent 2 }}
-{{- end }}
+  {{- $injector.podDisruptionBudget | default (dict "maxUnavailable" 1) | toYaml | nindent 2 }}
 ---
 apiVersion: apps/v1
 kind: Deployment

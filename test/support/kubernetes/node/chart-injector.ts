@@ -23,15 +23,13 @@ export async function replaceInjector(release: ChartRelease): Promise<void> {
   const admitAll = async (): Promise<void> => {
     for (; isRolling; admitted++) assert.match(await admit("default", ANNOTATED), /vault-agent/);
   };
-  const rollout = replace("injector.logLevel=debug,injector.podDisruptionBudget.maxUnavailable=1").finally(
-    () => {
-      isRolling = false;
-    },
-  );
+  const rollout = replace("injector.logLevel=debug").finally(() => {
+    isRolling = false;
+  });
   await Promise.all([rollout, admitAll()]);
   console.log(`${admitted} pods got their agent during the injector's rollout`);
-  await replace("injector.replicas=0,injector.webhook.failurePolicy=Fail");
+  await replace("injector.replicas=0");
   assert.equal(await admit("kube-system"), "probe");
   await assert.rejects(admit("default", ANNOTATED), /failed calling webhook/);
-  await replace("injector.replicas=2,injector.webhook.failurePolicy=Ignore");
+  await replace("injector.replicas=2");
 }
