@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { DEFAULT_POLICY_TEXT, fixedPolicy } from "#core/policies/built-in-policies.ts";
 import { wordsOf } from "#core/policies/capability-set.ts";
+import { problemsOf } from "#core/policies/document/ineffective-rules.ts";
 import { type PolicyOptions, parsePolicy, pathBlocks } from "#core/policies/document/parse-policy.ts";
-import { parseRule } from "#core/policies/document/parse-rule.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { type LibraryEntry, segmentsIn } from "#core/policies/policy-library.ts";
 import { DEFAULT_POLICY, normalizePolicyName } from "#sdk/logical/policy-names.ts";
@@ -36,6 +36,8 @@ function haveSameRules(first: readonly Rule[], second: readonly Rule[]): boolean
 
 export class PolicyFiles {
   readonly warnings: Message[] = [];
+  /** The rules that a write would reject. They are evaluated, as those of a stored policy are. */
+  readonly rejected: Message[] = [];
   readonly omissions: Omission[] = [];
   /** The paths of the namespaces that have a policy file. */
   readonly namespaces = new Set<string>();
@@ -87,7 +89,7 @@ export class PolicyFiles {
 
   #parse(file: string, text: string, options?: PolicyOptions): LibraryEntry {
     const parsed = parsePolicy(text, options);
-    // A parsed policy keeps neither its paths as written nor the lines of its warnings.
+    // A parsed policy does not keep its paths as written.
     for (const [index, block] of pathBlocks(text).entries()) {
       const rule = parsed.rules[index] as Rule;
       const { line, capabilities } = rule;
@@ -97,8 +99,9 @@ export class PolicyFiles {
         path: block.labels[0] ?? "",
         capabilities: wordsOf(capabilities),
       });
-      for (const message of parseRule(block).warnings) this.warnings.push({ file, line, message });
     }
+    for (const { line, message, restrictsLess } of problemsOf(parsed.rules))
+      (restrictsLess ? this.rejected : this.warnings).push({ file, line, message });
     const size = { bytes: Buffer.byteLength(text), segments: segmentsIn(parsed.rules) };
     return { ...size, parsed, version: 0, expiresAtMs: Number.POSITIVE_INFINITY };
   }

@@ -19,6 +19,7 @@ export async function testPolicies(directory: PolicyDirectory, logs: readonly Au
   const { policies, testFiles, errors } = parseFiles(directory.files, routes);
   const { cases, acceptances } = testFiles;
   const isValid = errors.length === 0;
+  errors.push(...policies.rejected);
   const reportOmissions = ({ omissions }: { readonly omissions: readonly Omission[] }): void => {
     for (const { file, line, message } of omissions.filter((one) => !acceptances.acceptOmission(one)))
       errors.push({ file, line, message: `${message} (not evaluated)` });

@@ -167,7 +167,7 @@ export class StagedCore {
       namespace: this.namespace,
       namespacePath: this.namespacePath,
       parameters: new Map(given.map(([name, value]) => [name, new RawJson(utf8(JSON.stringify(value)))])),
-      keepsItems: true,
+      isImport: true,
       token: undefined,
       connection: { remoteAddress: "127.0.0.1", remotePort: 0 },
       headers: NO_HEADERS,

@@ -81,7 +81,7 @@ export function authorizeRequest({
     anyCase: path.anyCase,
     printable: path.printable,
     keepsOthers: path.keepsOthers,
-    keepsItems: request.keepsItems,
+    keepsItems: request.isImport,
     takesBounds: path.takesBounds === true && !isReadOperation(operation) && operation !== "delete",
   });
   return {

@@ -75,8 +75,8 @@ export interface Request {
   wrapTtlSeconds?: number;
   /** Set on the sub-requests of a recovery. Policies must allow `recover` in place of their operation. */
   recovery?: { readonly source?: RecoverySource };
-  /** Set by imports: a list item that a field would split into several is rejected. */
-  keepsItems?: true;
+  /** Copies an object from another server. A list item that a field would split into several is rejected. */
+  isImport?: true;
   /** The parameters are not known yet, so policy rules about them are skipped. */
   isWithoutBody?: true;
   /** Set when a held request runs. Absent: a rule with a control group denies the request. */

@@ -40,7 +40,7 @@ export const CONTROL_GROUP =
   'control_group = { factor "f" { identity { group_names = ["g"], approvals = 1 } } }';
 
 /** One rule with further settings, such as constraints. */
-export function ruleText(path: string, words: string, settings: string): string {
+export function ruleText(path: string, words: string, settings = ""): string {
   return `${policyText({ [path]: words }).slice(0, -1)}\n${settings}\n}\n`;
 }
 

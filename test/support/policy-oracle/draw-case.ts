@@ -5,7 +5,7 @@ import type { DrawnPolicy, DrawnQuestion, DrawnRule, DrawnValue } from "./policy
 /** A whole number from 0, below the limit. */
 export type Below = (limit: number) => number;
 
-const SEGMENTS = ["a", "b", "ab", "c", "a+", "+", "*", "x*y"];
+const SEGMENTS = ["a", "b", "ab", "A", "a+", "+", "*", "x*y"];
 const RULE_SEGMENTS = [
   ...SEGMENTS,
   "+",

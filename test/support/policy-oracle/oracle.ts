@@ -75,8 +75,8 @@ function isStoppedByTemplate(policies: DrawnPolicy[], entityName: string | undef
   return policies
     .flat()
     .filter((rule) => rule.path.includes(ENTITY_NAME) && wordsIn(rule).has("deny"))
-    .map((rule) => expressionFor(unslashed(rule.path)))
-    .some((expression) => expression.test(path) || expression.test(path.replace(/\/$/, "")));
+    .map((rule) => expressionFor(unslashed(rule.path).toLowerCase()))
+    .some((expression) => [path, path.replace(/\/$/, "")].some((one) => expression.test(one.toLowerCase())));
 }
 
 function statementsOf(policies: DrawnPolicy[], entityName: string | undefined): Statement[] {
@@ -105,7 +105,11 @@ function decidingStatement(statements: Statement[], path: string, isList: boolea
   const bare = path.replace(/\/$/, "");
   const named = isList && hasSlash ? bestWild(wild, bare) : undefined;
   const isDenied = named && !named.path.endsWith("*") && grantedBy(named).size === 0;
-  const exactly = (asked: string): Statement | undefined => exact.find(({ path: own }) => own === asked);
+  const exactly = (asked: string): Statement | undefined => {
+    const same = exact.find(({ path: own }) => own === asked);
+    if (same && grantedBy(same).size === 0) return same;
+    return exact.find((one) => isDeny(one) && one.path.toLowerCase() === asked.toLowerCase()) ?? same;
+  };
   return (
     exactly(path) ??
     (isList && hasSlash ? exactly(bare) : undefined) ??
@@ -125,7 +129,33 @@ function listingStatement(statements: Statement[], path: string, needed: string[
   return folder && suffices(folder) && preferred(folder, usual) < 0 ? folder : usual;
 }
 
+/** Coffer's addition: a deny matches in any case, and yields only to a rule that leaves some of its paths. */
 function bestWild(wild: Statement[], path: string): Statement | undefined {
+  const best = bestAsWritten(wild, path);
+  if (best && grantedBy(best).size === 0) return best;
+  const lower = (one: Statement): Statement => ({ ...one, path: one.path.toLowerCase() });
+  const granting = wild.filter((one) => grantedBy(one).size > 0 && expressionFor(one.path).test(path));
+  const applies = (deny: Statement): boolean =>
+    expressionFor(deny.path).test(path.toLowerCase()) &&
+    granting
+      .map(lower)
+      .filter((one) => one.path !== deny.path && preferred(one, deny) < 0)
+      .every((one) => samplesOf(deny.path).every((sample) => expressionFor(one.path).test(sample)));
+  const denies = wild.filter((one) => isDeny(one) && applies(lower(one)));
+  return denies.toSorted((a, b) => preferred(lower(a), lower(b)))[0] ?? best;
+}
+
+/** No rule has a `z`, so one that matches these paths matches all paths of the rule. */
+function samplesOf(rulePath: string): string[] {
+  const filled = rulePath.replaceAll(/(?<=^|\/)\+(?=\/|$)/g, "z");
+  return filled.endsWith("*") ? ["", "z", "z/z/z/z/z/z"].map((end) => filled.slice(0, -1) + end) : [filled];
+}
+
+function isDeny({ rules }: Statement): boolean {
+  return rules.some((rule) => wordsIn(rule).has("deny"));
+}
+
+function bestAsWritten(wild: Statement[], path: string): Statement | undefined {
   const matching = wild.filter(({ path: own }) => expressionFor(own).test(path));
   const prefixes = matching.filter(({ path: own }) => plusSegments(own) === 0);
   const longestPrefix = prefixes.toSorted((a, b) => b.path.length - a.path.length).slice(0, 1);

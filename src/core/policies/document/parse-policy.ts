@@ -5,7 +5,7 @@ import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
-import { parseRule, type ReadRule } from "./parse-rule.ts";
+import { parseRule } from "./parse-rule.ts";
 import type { PathPattern } from "./path-pattern.ts";
 import { POLICY_LIMITS } from "./policy-limits.ts";
 import { quoted, rejecting, rejectPolicy } from "./reject-policy.ts";
@@ -15,11 +15,7 @@ export interface ParsedPolicy {
   readonly rules: readonly Rule[];
   /** The path of some rule contains a template. */
   readonly isTemplated: boolean;
-  /** Shown to the author. */
-  readonly warnings: readonly string[];
 }
-
-const MAX_WARNINGS = 20;
 
 /** Options that are stored with the policy, outside of its text. */
 export type PolicyOptions = Pick<PathPattern, "allowsSlashes"> & Pick<Constraints, "matchesExactly">;
@@ -49,13 +45,9 @@ export function pathBlocks(text: string): readonly HclBlock[] {
   return blocks;
 }
 
-function policyOf(read: readonly ReadRule[], options: PolicyOptions): ParsedPolicy {
-  const rules = read.map(({ rule }) => withOptions(rule, options));
-  return {
-    rules,
-    isTemplated: rules.some((rule) => rule.pattern.isTemplate),
-    warnings: shortened(read.flatMap(({ warnings }) => warnings)),
-  };
+function policyOf(read: readonly Rule[], options: PolicyOptions): ParsedPolicy {
+  const rules = read.map((rule) => withOptions(rule, options));
+  return { rules, isTemplated: rules.some((rule) => rule.pattern.isTemplate) };
 }
 
 function withOptions(rule: Rule, { allowsSlashes, matchesExactly }: PolicyOptions): Rule {
@@ -77,9 +69,4 @@ function parseDocument(text: string): ReturnType<typeof parseHcl> {
     if (!(error instanceof HclError)) throw error;
     throwInvalid(`failed to parse policy: ${error.message}`);
   }
-}
-
-function shortened(warnings: readonly string[]): readonly string[] {
-  if (warnings.length <= MAX_WARNINGS) return warnings;
-  return [...warnings.slice(0, MAX_WARNINGS), `and ${warnings.length - MAX_WARNINGS} more warnings`];
 }

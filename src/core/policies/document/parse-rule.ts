@@ -3,7 +3,6 @@ import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
 import type { HclItem, HclObject, HclValue } from "#lib/base/hcl/ast.ts";
 import { toList, unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
-import { PATH_LIST, UNSUPPORTED_PARAMETER } from "#lib/broker/request-pattern.ts";
 import { bitOfWord, bitsOfLegacyWord, type CapabilitySet, DENY, NOTHING, unite } from "../capability-set.ts";
 import { parseControlGroup } from "./parse-control-group.ts";
 import { parseListRule } from "./parse-list-rule.ts";
@@ -11,30 +10,23 @@ import { parsePathPattern } from "./path-pattern.ts";
 import { quoted, rejecting, rejectPolicy } from "./reject-policy.ts";
 import type { Constraints, ParameterValue, ParameterValues, Rule } from "./rule.ts";
 
-export interface ReadRule {
-  rule: Rule;
-  warnings: string[];
-}
-
-export function parseRule(block: HclBlock): ReadRule {
+export function parseRule(block: HclBlock): Rule {
   const path = block.labels[0] ?? "";
   const subject = `path ${quoted(path)}`;
   const read = parsePathPattern(path);
   if ("fault" in read) throw rejectPolicy(`${subject}: ${read.fault}`, block.position.line);
   const reader = new HclReader(block.object);
   const { capabilities, eventTypes } = readCapabilities(reader, subject);
-  const { constraints, warnings } = parseConstraints(reader, subject, capabilities);
+  const constraints = parseConstraints(reader, subject, capabilities);
   rejecting(`${subject}: comment`, () => reader.text("comment"));
   rejectUnknownKeys(reader, subject);
-  const rule = {
+  return {
     line: block.position.line,
     pattern: read.pattern,
     capabilities,
     constraints: capabilities === DENY ? undefined : constraints,
     ...(eventTypes.length > 0 && { eventTypes }),
   };
-  if (read.warning) warnings.unshift(`${subject}: ${read.warning}`);
-  return { rule, warnings };
 }
 
 interface ReadCapabilities {
@@ -76,14 +68,12 @@ function rejectUnknownKeys(reader: HclReader, subject: string): void {
   throw rejectPolicy(`${subject}: invalid key ${quoted(name)}${why}`, position.line);
 }
 
-interface ReadConstraints {
-  /** `undefined`: the rule has none. */
-  constraints: Constraints | undefined;
-  warnings: string[];
-}
-
 /** @param subject identifies the rule in error messages. @throws VaultError invalid_request */
-function parseConstraints(reader: HclReader, subject: string, granted: CapabilitySet): ReadConstraints {
+function parseConstraints(
+  reader: HclReader,
+  subject: string,
+  granted: CapabilitySet,
+): Constraints | undefined {
   const of = (key: string): string => `${subject}: ${key}`;
   const parameters = (key: string): ParameterValues =>
     rejecting(of(key), () => readParameters(reader, key, of(key)));
@@ -100,10 +90,7 @@ function parseConstraints(reader: HclReader, subject: string, granted: Capabilit
     maxWrappingTtlSeconds: readTtl(reader, "max_wrapping_ttl", of("max_wrapping_ttl")),
   };
   rejectCrossedTtls(reader, constraints, subject);
-  return {
-    constraints: isEmpty(constraints) ? undefined : constraints,
-    warnings: warningsOf(constraints, subject),
-  };
+  return isEmpty(constraints) ? undefined : constraints;
 }
 
 function isEmpty({ allowed, denied, required, list, factors, ...ttls }: Constraints): boolean {
@@ -182,41 +169,4 @@ function rejectCrossedTtls(reader: HclReader, constraints: Constraints, subject:
   if (max === 0 || min <= max) return;
   const { line } = reader.positionOf("max_wrapping_ttl");
   throw rejectPolicy(`${subject}: max_wrapping_ttl cannot be less than min_wrapping_ttl`, line);
-}
-
-/** Syntax that no engine interprets in a denied `path`, so that the value would deny too little. */
-const UNSUPPORTED_PATHS: readonly RegExp[] = [
-  /^https?:\/\//i,
-  // A regular expression.
-  /^\^|[[\\|]|\/\.[*+]|\$$/,
-  // A `*` that is neither a whole segment nor at an end.
-  /[^/ ]\*.|.\*[^/]/,
-  // A wildcard segment or path parameter after a leading `*`.
-  /^(?:\S+ +)?\*\S*(?:[{<]|\/:\w|\/\*\/)/,
-  // A path parameter for several segments or a query.
-  /\{[+?/]|(?:\+|\.\.\.)\}|<path:|:path\}/,
-  UNSUPPORTED_PARAMETER,
-  PATH_LIST,
-  // A comma or space inside the path.
-  /^[^/]*\/.*[,\s]/,
-  // Several methods.
-  /^(?:any|all|[\w-]+,[\w, -]*|[\w-]+(?:[ /][\w-]+)+) [/*]/i,
-];
-
-function warningsOf({ allowed, denied }: Constraints, subject: string): string[] {
-  const hasLoneStar = [...allowed.values(), ...denied.values()].some((values) => values.includes("*"));
-  const hasMethodList = denied
-    .get("method")
-    ?.some((value) => typeof value === "string" && /[^\w*-]/.test(value));
-  const literal = (denied.get("path") ?? [])
-    .filter((value) => typeof value === "string")
-    .filter((value) => UNSUPPORTED_PATHS.some((syntax) => syntax.test(value)));
-  return [
-    ...(hasLoneStar ? [`${subject}: the parameter value "*" matches only itself; [] matches any value`] : []),
-    ...(hasMethodList ? [`${subject}: each denied method must be its own value`] : []),
-    ...literal.map(
-      (value) =>
-        `${subject}: the denied path ${quoted(value)} has unsupported syntax and may deny less than intended`,
-    ),
-  ];
 }

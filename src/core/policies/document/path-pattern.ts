@@ -1,7 +1,8 @@
 // The path of a rule: literal text, `+` for one whole segment, and `*` as the last character for any
 // remainder. In other places both characters are literal.
-import { isUnknownTemplate, splitTemplate, type TemplatePart } from "./path-template.ts";
+import { isUnknownTemplate, splitTemplate, type TemplatePart, templateText } from "./path-template.ts";
 import { POLICY_LIMITS } from "./policy-limits.ts";
+import { quoted } from "./reject-policy.ts";
 
 export interface PathPattern {
   /** Without leading slash and without a final `*`, split at its templates. */
@@ -13,8 +14,7 @@ export interface PathPattern {
   readonly allowsSlashes?: boolean;
 }
 
-type PatternOrFault =
-  { readonly pattern: PathPattern; readonly warning: string | undefined } | { readonly fault: string };
+type PatternOrFault = { readonly pattern: PathPattern } | { readonly fault: string };
 
 /** Reads a path as written in a policy. */
 export function parsePathPattern(written: string): PatternOrFault {
@@ -28,16 +28,23 @@ export function parsePathPattern(written: string): PatternOrFault {
   const parts = splitTemplate(text);
   if ("fault" in parts) return { fault: `failed to validate policy templating: ${parts.fault}` };
   const isTemplate = parts.some((part) => typeof part !== "string");
-  return { pattern: { parts, isPrefix, isTemplate }, warning: warningOf(text, parts) };
+  return { pattern: { parts, isPrefix, isTemplate } };
 }
 
-/** Warns about patterns that are valid but probably a mistake. */
-function warningOf(text: string, parts: readonly TemplatePart[]): string | undefined {
-  if (parts.some(isUnknownTemplate))
-    return "unknown template: the rule grants nothing, and a deny or control group in it applies to every value";
+/** As in the policy, except for a leading slash and spaces in templates. */
+export function patternText({ parts, isPrefix }: PathPattern): string {
+  return parts.map(templateText).join("") + (isPrefix ? "*" : "");
+}
+
+/** Why a valid pattern does not match the paths that it appears to. */
+export function mistakeIn({ parts, isPrefix }: PathPattern): string | undefined {
+  const unknown = parts.find(isUnknownTemplate);
+  if (unknown) return `unknown template ${quoted(unknown.text)}: correct it`;
+  const text = parts.map((part) => (typeof part === "string" ? part : "x")).join("");
   if (text.includes("*"))
-    return "'*' is a wildcard only as the last character of a path; it is taken literally here";
-  if (text.includes("//") || text.startsWith("/"))
-    return "matches nothing: request paths never contain an empty segment";
+    return "'*' is a wildcard only as the last character of a path: use '+' for one whole segment";
+  if (/[-_]\+(?:\/|$)|(?:^|\/)\+[-_.]/.test(text)) return "'+' is a wildcard only as a whole segment";
+  if (/^\/|\/\/|(?:^|\/)\.\.?(?:\/|$)|\p{Cc}/u.test(isPrefix ? `${text}x` : text))
+    return "matches nothing: request paths have no control characters, and no empty, '.' or '..' segments";
   return undefined;
 }

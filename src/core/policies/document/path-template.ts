@@ -48,6 +48,15 @@ export function splitTemplate(path: string): readonly TemplatePart[] | TemplateF
   return parts;
 }
 
+/** The inverse of `splitTemplate`, for one part. */
+export function templateText(part: TemplatePart): string {
+  if (typeof part === "string") return part;
+  if (part.of === "unknown") return OPEN + part.text + CLOSE;
+  const field = "key" in part ? `${part.field}.${part.key}` : part.field;
+  if (part.of === "group") return `${OPEN}identity.groups.${part.by}s.${part.group}.${field}${CLOSE}`;
+  return `${OPEN}identity.entity.${part.of === "alias" ? `aliases.${part.accessor}.` : ""}${field}${CLOSE}`;
+}
+
 /** The path for one caller; `undefined` when a value is missing or unsafe. */
 export function renderTemplate(
   parts: readonly TemplatePart[],

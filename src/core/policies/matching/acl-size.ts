@@ -16,16 +16,16 @@ export function bytesOfPolicy(textBytes: number, ruleCount: number, segments: nu
 }
 
 /** Without the rules that it shares with other tables. */
-export function bytesOfTable({ merged }: RuleTable, ruleCount: number): number {
+export function bytesOfTable({ merged, denies }: RuleTable, ruleCount: number): number {
   return merged.reduce(
     (bytes, { grant }) => bytes + BYTES_PER_RULE + bytesOfGrant(grant),
-    ruleCount * BYTES_PER_REFERENCE,
+    (ruleCount + denies.length) * BYTES_PER_REFERENCE,
   );
 }
 
 /** Without the text of the paths. @param ruleCount before rules of the same path were merged */
 export function bytesOfRules(rules: PolicyRules, ruleCount: number): number {
-  let bytes = ruleCount * BYTES_PER_RULE;
+  let bytes = (ruleCount + rules.denies.length) * BYTES_PER_RULE;
   for (const { grant } of rules.exact.values()) bytes += bytesOfGrant(grant);
   for (const { grant, pieces } of rules.wildcards)
     bytes += bytesOfGrant(grant) + pieces.length * BYTES_PER_SEGMENT;

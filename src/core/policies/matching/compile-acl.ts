@@ -7,6 +7,7 @@ import { renderTemplate } from "../document/path-template.ts";
 import type { Rule } from "../document/rule.ts";
 import type { Reason } from "../reason.ts";
 import { CompiledAcl, type PoliciesWith } from "./compiled-acl.ts";
+import { foldedDeny } from "./deny-index.ts";
 import { type Grant, mergeGrants } from "./grant.ts";
 import { type ExactRule, type PolicyRules, RuleTable } from "./rule-table.ts";
 import { type UnresolvedControl, UnresolvedDeny } from "./unresolved-deny.ts";
@@ -40,12 +41,15 @@ export function mergeRules(
     const text = renderTemplate(pattern.parts, templates, pattern.allowsSlashes);
     if (text !== undefined) add(pattern.isPrefix ? prefixes : others, text, rule);
     // A granting rule is dropped if its template has no value.
-    else if (capabilities === DENY) unresolvedDenies.push(new UnresolvedDeny(pattern));
+    else if (capabilities === DENY) unresolvedDenies.push(new UnresolvedDeny(pattern).folded());
     else if (constraints?.factors)
       unresolvedControls.push({ paths: new UnresolvedDeny(pattern), grant: rule });
   }
   const { exact, wildcards } = split(prefixes, others, policies);
-  return { exact, wildcards, unresolvedDenies, unresolvedControls };
+  const denies = [...exact.values(), ...wildcards]
+    .filter(({ grant }) => grant.capabilities === DENY)
+    .map((rule) => foldedDeny(rule.text, "isPrefix" in rule && rule.isPrefix, rule.grant));
+  return { exact, wildcards, denies, unresolvedDenies, unresolvedControls };
 }
 
 function add(byPath: Map<string, Grant[]>, text: string, grant: Grant): void {

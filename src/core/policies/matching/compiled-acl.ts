@@ -1,5 +1,5 @@
-// The compiled rules of a caller's policies. One rule applies to a path: the exact one, or the wildcard rule
-// of highest priority. `allows` does not allocate, unless it also tries a list without its slash.
+// The compiled rules of a caller's policies. `allows` does not allocate, unless it also tries a list without
+// its slash, or the policies have deny rules.
 
 import { MatchBudget } from "#lib/base/match-budget.ts";
 import type { Factor } from "#sdk/logical/control-group.ts";
@@ -21,14 +21,16 @@ import {
   UPDATE,
   wordsOf,
 } from "../capability-set.ts";
-import { factorsOf, type Grant } from "./grant.ts";
+import { foldCase } from "./deny-index.ts";
+import { factorsOf, type Grant, hasCapability } from "./grant.ts";
 import { meetsConstraints } from "./meets-constraints.ts";
 import { grantsInAnyCase, otherCases } from "./other-cases.ts";
 import { ANY_PATH, type RuleOrigin, restrictingPolicies } from "./restricting-policies.ts";
+import { lookupOf, RuleLookup } from "./rule-lookup.ts";
 import type { AclRules, RulePath, RuleTable } from "./rule-table.ts";
 import { isCoveredByAny, unresolvedFactors } from "./unresolved-deny.ts";
 import { countUpTo, WildcardIndex } from "./wildcard-index.ts";
-import { byPriority, matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
+import { matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
 
 /** Each pattern is parsed again for each event. */
 const STEPS_PER_EVENT_TYPE = 1024;
@@ -41,9 +43,8 @@ export class CompiledAcl implements Acl {
   readonly #rules: RuleTable;
   readonly #shared: CompiledAcl | undefined;
   readonly #wildcards: WildcardIndex;
-  /** Whether a rule with `+` and no final `*` denies. It also denies lists, whose path ends in a slash. */
-  readonly #hasSegmentDenies: boolean;
-  /** The same for a control group, which adds to the rule that applies to the list. */
+  readonly #lookup: RuleLookup;
+  /** Whether a rule with `+` and no final `*` has a control group, which also applies to lists. */
   readonly #hasSegmentControls: boolean;
   /** Sorted exact paths that grant something; built when first needed. */
   #openPaths: readonly string[] | undefined;
@@ -61,8 +62,7 @@ export class CompiledAcl implements Acl {
     this.#rules = rules;
     this.#shared = shared;
     this.#wildcards = new WildcardIndex(rules.wildcards, shared ? shared.#wildcards : undefined);
-    this.#hasSegmentDenies =
-      (shared ? shared.#hasSegmentDenies : false) || rules.wildcards.some(isSegmentDeny);
+    this.#lookup = lookupOf(rules, this.#wildcards, shared ? shared.#lookup : undefined);
     this.#hasSegmentControls =
       (shared ? shared.#hasSegmentControls : false) || rules.wildcards.some(isSegmentControl);
     this.#policiesWith = policiesWith;
@@ -71,7 +71,7 @@ export class CompiledAcl implements Acl {
 
   /** Cached, since audit entries contain them for every request. */
   grantingPolicies(path: string): readonly string[] {
-    const grant = this.#forListing(path, LIST);
+    const grant = this.#lookup.forListing(path, LIST);
     if (!grant || this.#isDeniedByTemplate(path)) return [];
     const known = this.#policiesOf.get(grant);
     if (known) return known;
@@ -85,24 +85,22 @@ export class CompiledAcl implements Acl {
     if (question.operation === "help") return true;
     if (this.#isDeniedByTemplate(question.path)) return false;
     const grant = this.#deciding(question);
-    return (
-      (grant !== undefined && this.#permits(grant, question)) || this.#allowsAsRequested(grant, question)
-    );
+    return (grant !== undefined && this.#permits(grant, question)) || this.#allowsAsRequested(question);
   }
 
   /**
    * As in Vault, a rule that spells a case-insensitive name as the request does is enough. It never overrides
    * a deny rule or control group of the stored spelling, or an equally specific rule for any spelling.
    */
-  #allowsAsRequested(stored: Grant | undefined, question: AclQuestion): boolean {
+  #allowsAsRequested(question: AclQuestion): boolean {
     const { path, requestedPath } = question;
     if (requestedPath === undefined || requestedPath.toLowerCase() !== path.toLowerCase()) return false;
     const requested = { ...question, path: requestedPath };
     const own = this.#deciding(requested);
+    // `own` may be an exception to a deny rule that matches the stored spelling only in another case.
+    const stored = this.#deciding(question, new RuleLookup(this.#lookup.rules));
     if (!own || own === stored || (stored && !grantsSomething(stored.capabilities))) return false;
     if (this.#lacksApproval(stored, question)) return false;
-    const denies = this.#rules.unresolvedDenies.map((deny) => deny.inLowerCase());
-    if (isCoveredByAny(denies, path.toLowerCase())) return false;
     return [own, ...grantsInAnyCase(this.rules, requestedPath, own)].every((one) =>
       this.#permits(one, requested),
     );
@@ -116,7 +114,7 @@ export class CompiledAcl implements Acl {
   }
 
   lacksApproval(question: AclQuestion): boolean {
-    return this.#lacksApproval(this.#forList(question.path), question);
+    return this.#lacksApproval(this.#lookup.forList(question.path), question);
   }
 
   listRule(question: AclQuestion): ListRule | undefined {
@@ -131,7 +129,7 @@ export class CompiledAcl implements Acl {
   }
 
   maySubscribe(path: string, eventType: string): boolean | undefined {
-    const grant = this.#forList(path);
+    const grant = this.#lookup.forList(path);
     if (!grant?.eventTypes || (grant.capabilities & SUBSCRIBE) === NOTHING) return undefined;
     // A filtered list does not reveal every name.
     const showing = grant.capabilities & (grant.constraints?.list?.filters.length ? READ : SHOWS_NAME);
@@ -148,14 +146,15 @@ export class CompiledAcl implements Acl {
     while (path[start] === "/") start++;
     const requested = path.slice(start);
     if (this.#isDeniedByTemplate(requested)) return ["deny"];
-    const listing = (bit: CapabilitySet) => (this.#forListing(requested, bit)?.capabilities ?? NOTHING) & bit;
+    const listing = (bit: CapabilitySet) =>
+      (this.#lookup.forListing(requested, bit)?.capabilities ?? NOTHING) & bit;
     const lists = requested.endsWith("/") ? listing(LIST) | listing(SCAN) : NOTHING;
-    return wordsOf((this.#forList(requested)?.capabilities ?? NOTHING) | lists);
+    return wordsOf((this.#lookup.forList(requested)?.capabilities ?? NOTHING) | lists);
   }
 
   denies(path: string, allowed?: string, ignoresControlGroups?: boolean): boolean {
     if (this.#isDeniedByTemplate(path)) return true;
-    const grant = this.#forList(path);
+    const grant = this.#lookup.forList(path);
     if (!ignoresControlGroups && this.#controlsRead(path, grant, allowed)) return true;
     if (grant?.capabilities !== DENY) return false;
     if (allowed === undefined) return true;
@@ -165,7 +164,7 @@ export class CompiledAcl implements Acl {
 
   breaksConstraint(question: AclQuestion): boolean {
     if (question.operation === "help" || question.isWithoutBody) return false;
-    const constraints = this.#forList(question.path)?.constraints;
+    const constraints = this.#lookup.forList(question.path)?.constraints;
     return constraints !== undefined && !meetsConstraints(constraints, question);
   }
 
@@ -180,7 +179,7 @@ export class CompiledAcl implements Acl {
   /** The path of the rule that applies; `undefined`: none, or a deny rule whose template has no value. */
   decidingRule(path: string): RulePath | undefined {
     const requested = path.replace(/^\/+/, "");
-    const grant = this.#isDeniedByTemplate(requested) ? undefined : this.#forListing(requested, LIST);
+    const grant = this.#isDeniedByTemplate(requested) ? undefined : this.#lookup.forListing(requested, LIST);
     return grant && this.#pathOf(grant);
   }
 
@@ -220,7 +219,7 @@ export class CompiledAcl implements Acl {
   }
 
   mayReachBelow(prefix: string): boolean {
-    const here = this.#forList(prefix);
+    const here = this.#lookup.forList(prefix);
     if (here && grantsSomething(here.capabilities)) return true;
     if (this.#opensBelow(prefix) || this.#wildcards.reachesBelow(prefix)) return true;
     return this.#shared ? this.#shared.#opensBelow(prefix, this.#rules) : false;
@@ -236,40 +235,11 @@ export class CompiledAcl implements Acl {
     }
   }
 
-  #exact(path: string): Grant | undefined {
-    return this.#rules.exact(path)?.grant ?? (this.#shared ? this.#shared.#exact(path) : undefined);
-  }
-
-  #find(path: string): Grant | undefined {
-    return this.#exact(path) ?? this.#wildcards.find(path)?.grant;
-  }
-
-  /** The path with its slash comes first, so that no deny rule for a prefix is missed (CVE-2026-12624). */
-  #forList(path: string): Grant | undefined {
-    if (!path.endsWith("/")) return this.#find(path);
-    const bare = path.slice(0, -1);
-    const exact = this.#exact(path) ?? this.#exact(bare);
-    if (exact) return exact;
-    const denied = this.#hasSegmentDenies ? this.#wildcards.find(bare) : undefined;
-    if (denied && isSegmentDeny(denied)) return denied.grant;
-    return (this.#wildcards.find(path) ?? this.#wildcards.find(bare))?.grant;
-  }
-
-  /** A more specific `+` rule for the folder can grant a list that the glob omits, but not one it denies. */
-  #forListing(path: string, bit: CapabilitySet, needsSudo = false): Grant | undefined {
-    const grant = this.#forList(path);
-    if (!grant || !path.endsWith("/") || !grantsSomething(grant.capabilities)) return grant;
-    if (hasCapability(grant, bit, needsSudo)) return grant;
-    const [glob, folder] = [this.#wildcards.find(path), this.#wildcards.find(path.slice(0, -1))];
-    if (glob?.grant !== grant || !folder || byPriority(folder, glob) > 0) return grant;
-    return hasCapability(folder.grant, bit, needsSudo) ? folder.grant : grant;
-  }
-
-  #deciding(question: AclQuestion): Grant | undefined {
+  #deciding(question: AclQuestion, lookup = this.#lookup): Grant | undefined {
     const { operation, path, needsSudo } = question;
     return isListOperation(operation)
-      ? this.#forListing(path, sufficientBits(question), needsSudo)
-      : this.#find(path);
+      ? lookup.forListing(path, sufficientBits(question), needsSudo)
+      : lookup.find(path);
   }
 
   #lacksApproval(grant: Grant | undefined, question: AclQuestion): boolean {
@@ -283,7 +253,7 @@ export class CompiledAcl implements Acl {
   #controlsRead(path: string, grant: Grant | undefined, allowed: string | undefined): boolean {
     const factors = this.#factorsAt(path, grant, READ);
     if (factors.length === 0 || allowed === undefined) return factors.length > 0;
-    const met = new Set(this.#factorsAt(allowed, this.#forList(allowed), READ));
+    const met = new Set(this.#factorsAt(allowed, this.#lookup.forList(allowed), READ));
     return factors.some((factor) => !met.has(factor));
   }
 
@@ -301,28 +271,20 @@ export class CompiledAcl implements Acl {
   #folderControl(path: string, deciding: Grant | undefined): Grant | undefined {
     if (!this.#hasSegmentControls || !path.endsWith("/")) return undefined;
     const bare = path.slice(0, -1);
-    if (this.#exact(path) || this.#exact(bare)) return undefined;
+    if (this.#lookup.exact(path) || this.#lookup.exact(bare)) return undefined;
     const rule = this.#wildcards.find(bare);
     return rule && rule.grant !== deciding && isSegmentControl(rule) ? rule.grant : undefined;
   }
 
   #isDeniedByTemplate(path: string): boolean {
     const { unresolvedDenies } = this.#rules;
-    return unresolvedDenies.length > 0 && isCoveredByAny(unresolvedDenies, path);
+    return unresolvedDenies.length > 0 && isCoveredByAny(unresolvedDenies, foldCase(path));
   }
 }
 
 /** Any of these capabilities allows the operation, and a control group on any of them holds it. */
 function sufficientBits({ operation, createsWithUpdate }: AclQuestion): CapabilitySet {
   return operation === "help" ? NOTHING : bitOfOperation(operation) | (createsWithUpdate ? UPDATE : NOTHING);
-}
-
-function hasCapability({ capabilities }: Grant, anyOf: CapabilitySet, needsSudo: boolean): boolean {
-  return (capabilities & anyOf) !== NOTHING && (!needsSudo || (capabilities & SUDO) !== NOTHING);
-}
-
-function isSegmentDeny({ isPrefix, grant }: WildcardRule): boolean {
-  return !isPrefix && !grantsSomething(grant.capabilities);
 }
 
 function isSegmentControl({ isPrefix, grant }: WildcardRule): boolean {

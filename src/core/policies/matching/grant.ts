@@ -1,7 +1,7 @@
 // The combined grant of all rules that a caller's policies have for one path.
 import type { Factor } from "#sdk/logical/control-group.ts";
 import { allListRules } from "../../model/list-rule.ts";
-import { type CapabilitySet, DENY, unite } from "../capability-set.ts";
+import { type CapabilitySet, DENY, NOTHING, SUDO, unite } from "../capability-set.ts";
 import type { Constraints, ParameterValue, ParameterValues } from "../document/rule.ts";
 
 export interface Grant {
@@ -11,6 +11,10 @@ export interface Grant {
 }
 
 const NO_FACTORS: readonly Factor[] = [];
+
+export function hasCapability({ capabilities }: Grant, anyOf: CapabilitySet, needsSudo: boolean): boolean {
+  return (capabilities & anyOf) !== NOTHING && (!needsSudo || (capabilities & SUDO) !== NOTHING);
+}
 
 /** The factors that control any of these capabilities. */
 export function factorsOf(grant: Grant | undefined, used: CapabilitySet): readonly Factor[] {

@@ -2,6 +2,7 @@
 // with that subset could read more than the caller.
 import type { DenyScope } from "../../model/acl.ts";
 import { DENY, NOTHING, READ } from "../capability-set.ts";
+import { foldedRule, isException } from "./deny-index.ts";
 import type { Grant } from "./grant.ts";
 import { byPriority, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
@@ -35,9 +36,13 @@ export function restrictingPolicies(
 ): string[] {
   const subsetNames = new Set(subset);
   const isInSubset = (name: string) => subsetNames.has(name);
-  const reading = wildcards.filter((rule) => allowsRead(rule.grant) && policiesWith(rule).some(isInSubset));
-  const overridesReading = overridesAny(reading);
   const all = [...exact].map(([text, grant]) => wildcardRule(text, false, grant)).concat(wildcards);
+  const reading = all.filter((rule) => allowsRead(rule.grant) && policiesWith(rule).some(isInSubset));
+  const overridesReading = overridesAny(
+    reading.filter((rule) => !isExact(rule)),
+    overrides,
+  );
+  const deniesReading = overridesAny(reading.map(foldedRule), denies);
   const restricting = all.filter((rule) => {
     const { grant } = rule;
     if (allowsRead(grant) && !grant.constraints) return false;
@@ -47,7 +52,7 @@ export function restrictingPolicies(
     // Rules for one path merge: a deny or a constraint restricts the others, but a missing capability does
     // not.
     if (policiesWith(rule).some(isInSubset)) return isDenied || allowsRead(grant);
-    return overridesReading(rule);
+    return isDenied ? deniesReading(foldedRule(rule)) : overridesReading(rule);
   });
   const omitted = restricting
     .flatMap((rule) => policiesWith(rule))
@@ -66,7 +71,10 @@ export function restrictingPolicies(
 }
 
 /** A rule can only override rules whose stem is a prefix of its own, so only those are compared. */
-function overridesAny(rules: readonly WildcardRule[]): (rule: WildcardRule) => boolean {
+function overridesAny(
+  rules: readonly WildcardRule[],
+  wins: typeof overrides,
+): (rule: WildcardRule) => boolean {
   const byStem = Map.groupBy(rules, ({ stem }) => stem);
   const lengths = [...new Set(rules.map(({ stem }) => stem.length))];
   let compared = 0;
@@ -75,7 +83,7 @@ function overridesAny(rules: readonly WildcardRule[]): (rule: WildcardRule) => b
       if (length > rule.stem.length) return false;
       return byStem.get(rule.stem.slice(0, length))?.some((wide) => {
         compared += rule.text.length + wide.text.length;
-        return compared > MAX_COMPARED || overrides(rule, wide);
+        return compared > MAX_COMPARED || wins(rule, wide);
       });
     });
 }
@@ -85,12 +93,19 @@ function allowsRead({ capabilities }: Grant): boolean {
 }
 
 function overrides(rule: WildcardRule, wide: WildcardRule): boolean {
-  const isExact = !rule.isPrefix && rule.pieces.length === 0;
-  return (isExact || byPriority(rule, wide) < 0) && overlap(rule, wide);
+  return (isExact(rule) || byPriority(rule, wide) < 0) && overlap(rule, wide);
+}
+
+function denies(deny: WildcardRule, rule: WildcardRule): boolean {
+  return overlap(deny, rule) && !isException(rule, deny);
+}
+
+function isExact({ isPrefix, pieces }: WildcardRule): boolean {
+  return !isPrefix && pieces.length === 0;
 }
 
 /** Whether some path matches both rules. */
-function overlap(a: Paths, b: Paths): boolean {
+export function overlap(a: Paths, b: Paths): boolean {
   const left = a.text.split("/");
   const right = b.text.split("/");
   if (left.length > right.length) return overlap(b, a);

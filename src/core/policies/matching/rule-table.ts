@@ -1,5 +1,6 @@
 // The rules of several policies, by path. Each policy is compiled once, and a table only refers to its rules.
 // It has rules of its own only for the paths that occur in more than one policy.
+import type { FoldedDeny } from "./deny-index.ts";
 import { type Grant, mergeGrants } from "./grant.ts";
 import type { UnresolvedControl, UnresolvedDeny } from "./unresolved-deny.ts";
 import {
@@ -33,6 +34,8 @@ export interface ExactRule {
 /** The rules of one policy, one per path. */
 export interface PolicyRules extends Omit<AclRules, "exact"> {
   readonly exact: ReadonlyMap<string, ExactRule>;
+  /** Those of `exact` and `wildcards` that deny. */
+  readonly denies: readonly FoldedDeny[];
 }
 
 /** A map is faster than a sorted array, but five times as large. */
@@ -84,12 +87,18 @@ export class RuleTable {
     return search(this.#otherExact, path, byLength) ?? rule;
   }
 
-  policiesWith({ text, isPrefix }: RulePath): readonly string[] {
-    const rule =
-      isPrefix || hasWildcardSegment(text)
-        ? search(this.wildcards, wildcardRule(text, isPrefix, NO_GRANT), byStem)
-        : this.exact(text);
-    return rule?.policies ?? NONE;
+  get denies(): readonly FoldedDeny[] {
+    return joined(this.#policies.map((one) => one.denies));
+  }
+
+  policiesWith(path: RulePath): readonly string[] {
+    return this.at(path)?.policies ?? NONE;
+  }
+
+  at({ text, isPrefix }: RulePath): ExactRule | undefined {
+    return isPrefix || hasWildcardSegment(text)
+      ? search(this.wildcards, wildcardRule(text, isPrefix, NO_GRANT), byStem)
+      : this.exact(text);
   }
 
   /** Each rule path has its own grant object. */

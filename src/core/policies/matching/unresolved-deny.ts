@@ -8,6 +8,7 @@ import type { Factor } from "#sdk/logical/control-group.ts";
 import type { CapabilitySet } from "../capability-set.ts";
 import type { PathPattern } from "../document/path-pattern.ts";
 import type { TemplatePart } from "../document/path-template.ts";
+import { foldCase } from "./deny-index.ts";
 import { factorsOf, type Grant } from "./grant.ts";
 
 /** The literal parts of one path segment around its templates. Without a template there is one part. */
@@ -53,8 +54,8 @@ export class UnresolvedDeny {
     this.#pattern = pattern;
   }
 
-  inLowerCase(): UnresolvedDeny {
-    const parts = this.#pattern.parts.map((part) => (typeof part === "string" ? part.toLowerCase() : part));
+  folded(): UnresolvedDeny {
+    const parts = this.#pattern.parts.map((part) => (typeof part === "string" ? foldCase(part) : part));
     return new UnresolvedDeny({ ...this.#pattern, parts });
   }
 

@@ -59,6 +59,11 @@ export class WildcardIndex {
     return shared && (!own || byPriority(shared, own) < 0) ? shared : own;
   }
 
+  /** All matching rules, by falling priority. */
+  findAll(path: string): WildcardRule[] {
+    return this.#allAbove(path).filter((rule) => matchesAfterStem(rule, path));
+  }
+
   #findOwn(path: string): WildcardRule | undefined {
     for (let at = this.#first(path); at >= 0; at = this.#next(at))
       if (matchesAfterStem(this.#rule(at), path)) return this.#rule(at);
@@ -76,8 +81,7 @@ export class WildcardIndex {
     const shared = this.#shared;
     if (this.#startsBelow(prefix, () => true)) return true;
     if (shared ? shared.#startsBelow(prefix, this.keeps) : false) return true;
-    const inherited = shared ? shared.#rulesAbove(prefix).filter(this.keeps) : [];
-    for (const rule of this.#rulesAbove(prefix).concat(inherited).sort(byPriority)) {
+    for (const rule of this.#allAbove(prefix)) {
       // This rule matches everything below the prefix, so later rules cannot apply there.
       if (rule.pieces.length === 0) return isOpen(rule);
       if (isOpen(rule) && reachesBelow(rule, prefix)) return true;
@@ -93,6 +97,13 @@ export class WildcardIndex {
       if (!rule?.stem.startsWith(prefix)) return false;
       if (applies(rule)) return true;
     }
+  }
+
+  /** `#rulesAbove` with the shared rules, by falling priority. */
+  #allAbove(prefix: string): WildcardRule[] {
+    const own = this.#rulesAbove(prefix);
+    const inherited = this.#shared ? this.#shared.#rulesAbove(prefix).filter(this.keeps) : [];
+    return inherited.length > 0 ? own.concat(inherited).sort(byPriority) : own;
   }
 
   /** The rules with whose stem `prefix` begins. */

@@ -72,6 +72,24 @@ export function byPriority(a: WildcardRule, b: WildcardRule): number {
   return bySpecificity(a, b) || (a.text > b.text ? -1 : 1);
 }
 
+/** Whether `wide` matches every path that `narrow` matches. */
+export function covers(wide: WildcardRule, narrow: WildcardRule): boolean {
+  const [outer, inner] = [wide.text.split(SLASH), narrow.text.split(SLASH)];
+  if (wide.isPrefix ? inner.length < outer.length : narrow.isPrefix || inner.length !== outer.length)
+    return false;
+  return outer.every((segment, at) => {
+    const other = inner[at] as string;
+    return wide.isPrefix && at === outer.length - 1
+      ? other.startsWith(segment)
+      : [other, "+"].includes(segment);
+  });
+}
+
+/** Whether `wide` has priority for every path of `narrow`, as `a/*` has for those of `a/+/b*`. */
+export function hides(wide: WildcardRule, narrow: WildcardRule): boolean {
+  return byPriority(wide, narrow) < 0 && covers(wide, narrow);
+}
+
 /** By stem, and then by rising priority. 0: the rules have the same path. */
 export function byStem(a: WildcardRule, b: WildcardRule): number {
   return compareTexts(a.stem, b.stem) || bySpecificity(b, a) || compareTexts(a.text, b.text);

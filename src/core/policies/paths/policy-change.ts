@@ -7,10 +7,13 @@ import { apiOnly, longText } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import { decodePolicyText } from "../document/decode-policy.ts";
+import { problemsOf } from "../document/ineffective-rules.ts";
 import { parsePolicyInSlices } from "../document/parse-policy.ts";
+import { nameProblem } from "../document/policy-name.ts";
 import type { Rule } from "../document/rule.ts";
 import type { PolicyRecord } from "../policy-record.ts";
 
+const MAX_PROBLEMS = 20;
 const UNIX_SECONDS = /^\d{1,11}$/;
 
 /** A field for an expiry time: RFC 3339 or Unix seconds, read as milliseconds. JSON's null means never. */
@@ -60,45 +63,40 @@ export interface PolicyChange {
 const SLASHES =
   "allow_slashes_in_identity_templates: a caller with the value a/b gets access to paths under a, so users must not be able to choose this value";
 
-interface ChangeInput {
+export interface ChangeInput {
   name: string;
   /** The stored policy, unless it has expired. */
   stored: PolicyRecord | undefined;
   sent: SentPolicy;
   nowMs: number;
+  /** An import or a recovery: the policy has been in force, so its ineffective rules are no reason to lose it. */
+  isRestored?: boolean;
 }
 
 /** Replaces the policy. @throws VaultError invalid_request, too_large */
-export function replacePolicy({ name, stored, sent, nowMs }: ChangeInput): Promise<PolicyChange> {
+export function replacePolicy(input: ChangeInput): Promise<PolicyChange> {
+  const { stored, sent } = input;
   const isCasRequired = sent.cas_required ?? false;
   checkVersion(stored, sent.cas, isCasRequired || stored?.casRequired === true);
-  return changed(
-    { name, stored, sent, nowMs },
-    {
-      casRequired: isCasRequired,
-      text: sent.policy ?? "",
-    },
-  );
+  return changed(input, { casRequired: isCasRequired, text: sent.policy ?? "" });
 }
 
 /** Changes only the given fields. @throws VaultError invalid_request, too_large */
-export function patchPolicy({ name, stored, sent, nowMs }: ChangeInput): Promise<PolicyChange> {
+export function patchPolicy(input: ChangeInput): Promise<PolicyChange> {
+  const { stored, sent } = input;
   if (!stored) throwInvalid("policy not found");
   // A patch is applied to the record that the transaction read, so it needs no `cas`.
   checkVersion(stored, sent.cas, false);
   const kept = sent.expiration === undefined && sent.ttl === undefined ? stored.expiresAtMs : undefined;
-  return changed(
-    { name, stored, sent, nowMs },
-    {
-      casRequired: sent.cas_required ?? stored.casRequired,
-      text: sent.policy ?? stored.text,
-      ...(kept !== undefined && { expiresAtMs: kept }),
-    },
-  );
+  return changed(input, {
+    casRequired: sent.cas_required ?? stored.casRequired,
+    text: sent.policy ?? stored.text,
+    ...(kept !== undefined && { expiresAtMs: kept }),
+  });
 }
 
 async function changed(
-  { name, stored, sent, nowMs }: ChangeInput,
+  { name, stored, sent, nowMs, isRestored }: ChangeInput,
   content: Pick<PolicyRecord, "text" | "casRequired" | "expiresAtMs">,
 ): Promise<PolicyChange> {
   if (sent.allow_wildcards_in_identity_templates) {
@@ -108,7 +106,8 @@ async function changed(
   }
   if (content.text === "") throwInvalid("'policy' parameter not supplied or empty");
   const text = decodePolicyText(content.text);
-  const { warnings, isTemplated, rules } = await parsePolicyInSlices(text);
+  const { isTemplated, rules } = await parsePolicyInSlices(text);
+  const warnings = isRestored || sent.policy === undefined ? [] : checkRules(name, rules);
   const expiresAtMs = content.expiresAtMs ?? endOf(sent, nowMs);
   if (expiresAtMs !== undefined) rejectEnd(name, expiresAtMs, nowMs);
   // `vault policy write` cannot send these settings, and must not change access by omitting them.
@@ -129,6 +128,20 @@ async function changed(
     newFeature: newFeatureOf(record, rules),
     warnings: allowsSlashes && isTemplated ? [...warnings, SLASHES] : warnings,
   };
+}
+
+/** @returns warnings about rules that grant less than they say @throws VaultError if one restricts less */
+function checkRules(name: string, rules: readonly Rule[]): string[] {
+  const problems = problemsOf(rules);
+  const described = (some: typeof problems): string[] => [
+    ...some.slice(0, MAX_PROBLEMS).map(({ line, message }) => `line ${line}: ${message}`),
+    ...(some.length > MAX_PROBLEMS ? [`and ${some.length - MAX_PROBLEMS} more`] : []),
+  ];
+  const errors = described(problems.filter(({ restrictsLess }) => restrictsLess));
+  if (errors.length > 0) throwInvalid(`the policy would not restrict as written: ${errors.join("; ")}`);
+  const ofName = nameProblem(name);
+  if (ofName !== undefined) throwInvalid(ofName);
+  return described(problems);
 }
 
 function newFeatureOf({ matchesExactly }: PolicyRecord, rules: readonly Rule[]): string | undefined {

@@ -33,6 +33,7 @@ import type { PolicyRecord } from "../policy-record.ts";
 import { deletePolicy, readForChange, storedNames, writePolicy } from "../policy-store.ts";
 import { capabilityPaths, type RouteOf, type TokenLookup } from "./capability-paths.ts";
 import {
+  type ChangeInput,
   type PolicyChange,
   patchPolicy,
   policyFields,
@@ -209,7 +210,7 @@ class PolicyHandlers {
   async write(
     call: SystemWriteCall,
     route: PolicyRoute,
-    change: (input: WriteInput) => Promise<PolicyChange>,
+    change: (input: ChangeInput) => Promise<PolicyChange>,
   ): Promise<Response | undefined> {
     const given = nameIn(call) ?? "";
     const name = policyNameOf(call, route.stem, given);
@@ -223,6 +224,7 @@ class PolicyHandlers {
       stored,
       sent: inLogTime(sent, call.transaction),
       nowMs: call.nowMs,
+      isRestored: Boolean(call.request.recovery ?? call.request.isImport),
     });
     const outdated = newFeature ? this.#outdatedMembers() : [];
     if (outdated.length > 0) throwInvalid(`${newFeature}: upgrade ${outdated.join(", ")} first`);
@@ -231,7 +233,7 @@ class PolicyHandlers {
       dataPath: route.stem.slice(SYSTEM_MOUNT.length) + name,
       metadata: { name },
     });
-    const all = [...remarksOn(name, given), ...warnings];
+    const all = name === given ? warnings : [`policy name was converted to ${name}`, ...warnings];
     return all.length > 0 ? { warnings: all } : undefined;
   }
 
@@ -281,20 +283,6 @@ class PolicyHandlers {
     }
     return { data: { keys, key_info: info } };
   }
-}
-
-function remarksOn(name: string, given: string): string[] {
-  const remarks = name === given ? [] : [`policy name was converted to ${name}`];
-  return name.includes(",")
-    ? [...remarks, "no token can have this policy, because lists of policies are split at commas"]
-    : remarks;
-}
-
-interface WriteInput {
-  name: string;
-  stored: PolicyRecord | undefined;
-  sent: SentPolicy;
-  nowMs: number;
 }
 
 function nameIn(call: SystemReadCall): string | undefined {

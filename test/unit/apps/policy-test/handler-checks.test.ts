@@ -73,6 +73,12 @@ const CASES: readonly [path: string, body: object | undefined, narrow: Rules, fi
     "sys/policies/acl/App",
     undefined,
     { ...PLAIN, "sys/policies/acl/app": "deny" },
+    ["now_denied", "now_allowed"],
+  ],
+  [
+    "sys/policies/acl/App",
+    undefined,
+    { ...PLAIN, "sys/policies/acl/app": "list" },
     ["now_denied", "undecidable"],
   ],
   [

@@ -34,7 +34,7 @@ test("A2: an unknown capability is refused with its path and line", () => {
 });
 
 test("subscribe is a capability, with the types of events that it grants; so is recover", () => {
-  const { rules, warnings } = parsePolicy(`path "secret/data/a" {
+  const { rules } = parsePolicy(`path "secret/data/a" {
     capabilities = ["read", "subscribe", "recover"]
     subscribe_event_types = ["kv*"]
   }`);
@@ -42,7 +42,6 @@ test("subscribe is a capability, with the types of events that it grants; so is 
     rules.map((rule) => [wordsOf(rule.capabilities), rule.eventTypes]),
     [[["read", "subscribe", "recover"], ["kv*"]]],
   );
-  assert.deepEqual(warnings, []);
 });
 
 test("A3: +* is refused wherever it stands", () => {
@@ -54,11 +53,8 @@ test("A3: +* is refused wherever it stands", () => {
   }
 });
 
-test("A4: * in the middle of a path is literal, with a warning", () => {
-  const { warnings, rules } = parsePolicy('path "a/*/b" { capabilities = ["read"] }');
-  assert.deepEqual(warnings, [
-    `path "a/*/b": '*' is a wildcard only as the last character of a path; it is taken literally here`,
-  ]);
+test("A4: * in the middle of a path is literal", () => {
+  const { rules } = parsePolicy('path "a/*/b" { capabilities = ["read"] }');
   assert.deepEqual(rules[0]?.pattern, { parts: ["a/*/b"], isPrefix: false, isTemplate: false });
 });
 
@@ -92,9 +88,9 @@ test("A9: a path that stands twice is two rules", () => {
   ]);
 });
 
-test("A11: an unknown template gets a warning, and unbalanced braces are rejected", () => {
+test("A11: an unknown template parses, and unbalanced braces are rejected", () => {
   for (const path of ["{{identity.entity.nope}}", "x/{{foo}}", "a/{{}}", "{{identity.entity.metadata.}}"]) {
-    assert.match(parsePolicy(`path "${path}" {}`).warnings.join(), /unknown template/);
+    assert.equal(parsePolicy(`path "${path}" {}`).isTemplated, true);
   }
   for (const path of ["{{identity.entity.id", "x}}", "{{a {{identity.entity.id}}"]) {
     assert.match(rejection(`path "${path}" {}`).message, /unbalanced templating characters/);
@@ -199,51 +195,8 @@ test("an empty policy, blanks and comments are a policy without rules", () => {
   for (const text of ["", "   \n", "# nothing\n", "{}"]) assert.deepEqual(parsePolicy(text).rules, []);
 });
 
-test("a value * alone is warned about: it is no wildcard", () => {
-  const { warnings } = parsePolicy('path "x" { allowed_parameters = { "a" = ["*"] } }');
-  assert.match(warnings[0] ?? "", /matches only itself/);
-});
-
-test("warns about denied paths whose syntax is not supported", () => {
-  const supported = ["/a/*/b*", "*/b", "/a/{id}", "POST /a", "POST */b", "* /a"];
-  const unsupported = [
-    "/a/[0-9]+",
-    "/a/**/b",
-    "/a*/b",
-    "/a/*.json",
-    "*/{id}/b",
-    "GET,PUT /a",
-    "GET PUT /a",
-    "/a,/b",
-    "/a /b",
-    "POST /a, POST /b",
-    "/a/{proxy+}",
-    "/a/<path:rest>",
-    "/a/{rest:path}",
-    "/a/:name.:ext",
-    "/a(.:format)",
-    "/a{?query}",
-    "https://example.com/a",
-  ];
-  const warns = (path: string): boolean =>
-    parsePolicy(`path "x" { denied_parameters = { path = ["${path}"] } }`).warnings.length > 0;
-  assert.deepEqual([...supported, ...unsupported].filter(warns), unsupported);
-});
-
-test("a path with an empty segment is warned about; warnings have an end", () => {
-  const { warnings } = parsePolicy('path "//a" {}\n'.repeat(25));
-  assert.equal(warnings.length, 21);
-  assert.match(warnings[0] ?? "", /matches nothing/);
-  assert.equal(warnings.at(-1), "and 5 more warnings");
-});
-
 test("a long path in a refusal is cut", () => {
   const { message } = rejection(`path "${"a".repeat(5000)}" { foo = 1 }`);
   assert.ok(message.length < 400, `${message.length}`);
   assert.match(rejection(`path "${"a".repeat(40_000)}" {}`).message, /path is longer than 32768/);
-});
-
-test("warns about several denied methods in one value", () => {
-  const { warnings } = parsePolicy('path "x" { denied_parameters = { method = ["POST,DELETE"] } }');
-  assert.match(warnings.join(), /each denied method/);
 });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { patchPolicy, replacePolicy } from "#core/policies/paths/policy-change.ts";
 import { policyText } from "#test/policies/acl-of.ts";
 import { PolicyHarness } from "#test/policies/policy-harness.ts";
 import { invalid, list, patch, read, POLICY_TEXT as TEXT, write } from "#test/policies/policy-requests.ts";
@@ -120,4 +121,24 @@ test("CVE-2026-5006: templates cannot be told to take wildcards", async () => {
   const key = "allow_wildcards_in_identity_templates";
   await assert.rejects(write(harness, "p", { [key]: true }), invalid(/could widen a rule/));
   await write(harness, "p", { [key]: false });
+});
+
+describe("a rule that restricts less than it says", () => {
+  const policy = policyText({ "a/*": "read", "a/*/b": "deny" });
+  test("is rejected with its line and path", async () => {
+    await assert.rejects(
+      write(new PolicyHarness(), "p", { policy }),
+      /as written: line 2: path "a\/\*\/b": /,
+    );
+  });
+  test("is listed only up to a limit", async () => {
+    const many = { policy: 'path "//a" {}\n'.repeat(25) };
+    await assert.rejects(write(new PolicyHarness(), "p", many), /line 20: [^;]*; and 5 more$/);
+  });
+  test("stays in a restored policy, whose settings can still be patched", async () => {
+    const input = { name: "p", stored: undefined, sent: { policy }, nowMs: 1 };
+    const { record } = await replacePolicy({ ...input, isRestored: true });
+    const patched = await patchPolicy({ ...input, stored: record, sent: { cas_required: true } });
+    assert.equal(patched.record.text, policy);
+  });
 });

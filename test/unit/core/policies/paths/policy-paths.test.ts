@@ -76,10 +76,10 @@ test("exact_allowed_parameters is kept until a write disables it", async () => {
   }
 });
 
-test("a blank name is rejected, and a name with a comma gets a warning", async () => {
+test("a blank name and a name with a comma are rejected", async () => {
   const harness = new PolicyHarness();
   await assert.rejects(write(harness, " "), invalid("missing policy name"));
-  assert.match((await write(harness, "a,b")).warnings.join(), /^no token can have this policy/);
+  await assert.rejects(write(harness, "a,b"), /cannot contain a comma/);
 });
 
 test("allowing slashes gives no warning for a policy without templates", async () => {

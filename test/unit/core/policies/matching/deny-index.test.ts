@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parsePolicy } from "#core/policies/document/parse-policy.ts";
+import { compileAcl, tableOf } from "#core/policies/matching/compile-acl.ts";
+import { CompiledAcl } from "#core/policies/matching/compiled-acl.ts";
+import { aclOf, policyText, questionOf } from "#test/policies/acl-of.ts";
+
+/** Each rule is in a policy of its own. Those with a leading `!` deny, and the others allow reads. */
+function policiesOf(rules: string): string[] {
+  return rules
+    .split(" ")
+    .map((rule) => policyText(rule.startsWith("!") ? { [rule.slice(1)]: "deny" } : { [rule]: "read" }));
+}
+
+const reads = (acl: CompiledAcl, path: string) => acl.allows(questionOf("read", path));
+
+for (const [rules, denied, allowed] of [
+  ["a/* !a/+/prod/*", "a/x/prod/db", "a/x/test/db"],
+  ["a/* !a/+/prod*", "a/x/production", "a/prod"],
+  ["a/* !a/+/*", "a/x/y", "a/x"],
+  ["* !+/prod/*", "a/prod/db", "a/test/db"],
+  ["a/+/* !a/+/+/prod/*", "a/x/y/prod/db", "a/x/prod/db"],
+  ["a/* a/+/b/* !a/+/b/+/prod/*", "a/x/b/y/prod/db", "a/x/b/y/test/db"],
+  ["a/* !a/+/prod/* a/x/*", "a/y/prod/db", "a/x/prod/db"],
+  ["a/* !a/+/prod/* a/x/prod/db", "a/x/prod/ca", "a/x/prod/db"],
+  ["a/* !a/+/prod/* a/+/prod/db", "a/x/prod/ca", "a/x/prod/db"],
+  ["a/* !a/+/prod/* a/+/prod/public/*", "a/x/prod/ca", "a/x/prod/public/ca"],
+  ["a/* !a/+/prod/* a/+/prod/public/* !a/+/prod/public/key*", "a/x/prod/public/key", "a/x/prod/public/ca"],
+  ["a/+/b/* !a/+/+/prod/*", "a/x/c/prod/db", "a/x/b/prod/db"],
+  ["a/* !a/Admin", "a/admin", "a/admins"],
+  ["a/* !a/admin", "a/ADMIN", "a/ADMINS"],
+  ["a/admin a/b !a/Admin", "a/admin", "a/b"],
+  ["a/* !a/+/prod/*", "a/x/PROD/db", "a/x/TEST/db"],
+  ["a/* !a/prod/* a/PROD/db", "a/PROD/ca", "a/PROD/db"],
+  ["a/* !a/ΟΣ*", "a/οσο", "a/οο"],
+  ["a/* !a/Team/{{identity.entity.name}}", "a/team/x", "a/other/x"],
+] as const)
+  test(`${rules} denies ${denied} and allows ${allowed}`, () => {
+    const acl = aclOf(...policiesOf(rules));
+    assert.deepEqual([reads(acl, denied), reads(acl, allowed)], [false, true]);
+  });
+
+test("a deny rule that overrides a broader rule is reported as the deciding rule", () => {
+  const acl = aclOf(...policiesOf("a/* !a/+/Prod/* !a/+/Prod/*"));
+  assert.deepEqual(acl.decidingRule("a/x/prod/db"), { text: "a/+/Prod/", isPrefix: true });
+  assert.deepEqual(acl.capabilities("a/x/prod/"), ["deny"]);
+  assert.equal(acl.denies("a/x/prod/db"), true);
+});
+
+test("an exception that the broader rule also hides grants nothing of its own", () => {
+  const acl = aclOf(policyText({ "a/*": "read", "a/+/b/*": "deny", "a/+/b/c/*": "update" }));
+  assert.deepEqual(acl.capabilities("a/x/b/c/d"), ["read"]);
+});
+
+test("either rule may be an entity's own, or shared by all entities", () => {
+  const rulesOf = (rules: string) => policiesOf(rules).flatMap((text) => parsePolicy(text).rules);
+  for (const [shared, own] of [
+    ["a/ann/*", "!a/{{identity.entity.name}}/+/prod/*"],
+    ["!a/ann/+/prod/*", "a/{{identity.entity.name}}/*"],
+  ] as const) {
+    const table = tableOf(rulesOf(own), { valueOf: () => "ann" });
+    const acl = new CompiledAcl(table, undefined, compileAcl(rulesOf(shared), undefined));
+    assert.deepEqual([reads(acl, "a/ann/x/prod/db"), reads(acl, "a/ann/x/test/db")], [false, true]);
+  }
+});
