@@ -94,8 +94,10 @@ const OWN_KEYS = {
     defaultValue: "false",
   }),
   chroot_namespace: rejected("it is not supported: name the namespace in each request"),
-  disable_replication_status_endpoints: ignored(
+  operator_namespace_path: rejected("it is not supported: name the namespace in each request"),
+  disable_replication_status_endpoints: rejected(
     "the endpoints stay open; redact_addresses omits their node addresses",
+    { acceptsFalse: true },
   ),
   disable_request_limiter: ignored("the adaptive request limiter is not supported"),
   purpose: ignored("listener roles are not supported"),
