@@ -1,6 +1,6 @@
 // The policy checks that handlers add after a request is authorized. Handlers need stored data and cannot run
 // here, so test/unit/apps/policy-test/handler-checks.test.ts compares these with the real ones.
-import { type Acl, requireNoneDenied, requireStoredPath } from "#core/model/acl.ts";
+import { type Acl, requireNoneDenied, requireStoredPath, requireSudoToTune } from "#core/model/acl.ts";
 import type { AccessCheck } from "#core/model/authorize.ts";
 import { hasSudo } from "#core/model/given-policies.ts";
 import { MAX_MOUNT_SEGMENTS, type Route } from "#core/model/route.ts";
@@ -28,11 +28,8 @@ export function handlerCheckOf(
     return denying((acl, { request }) =>
       requireStoredPath({ acl, request, needsSudo: false }, path.toLowerCase()),
     );
-  if (path.startsWith("sys/mounts/auth/"))
-    return denying((acl, { request }) =>
-      requireNoneDenied({ acl, request }, [withoutLastSlashes(path).replace("mounts/", "")]),
-    );
   const fields: Fields = route.match.path.fields;
+  if (path.startsWith("sys/mounts/auth/")) return authMountCheck(question, fields);
   const createsToken = path.startsWith("auth/token/create");
   const objection = createsToken ? privilegedOption(question, fields) : assignedPolicies(question, fields);
   if (!objection) return undefined;
@@ -41,6 +38,15 @@ export function handlerCheckOf(
     needsSudo: true,
     run: (acl, check) => (hasSudo(acl, check, fields) ? undefined : objection),
   };
+}
+
+function authMountCheck({ path, operation }: Question, fields: Fields): HandlerCheck {
+  const own = withoutLastSlashes(path).replace("mounts/", "");
+  const tuned = operation === "update" ? /^sys\/(.+\/)tune$/.exec(own)?.[1] : undefined;
+  return denying((acl, { request }) => {
+    requireNoneDenied({ acl, request }, [own]);
+    if (tuned) requireSudoToTune({ acl, request }, tuned, fields);
+  });
 }
 
 /** The first request of every `kv` command. An undeclared mount can be at any prefix of the path. */

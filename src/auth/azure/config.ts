@@ -22,7 +22,7 @@ import { secretHalf } from "#sdk/framework/stored-secret.ts";
 import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { apiOnly, choice } from "#sdk/logical/fields/form.ts";
-import { ignored, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { ignored, integer, seconds, secretText, text, unsupported } from "#sdk/logical/fields/scalars.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -72,6 +72,7 @@ const fields = {
   ),
   client_secret: secretText("Client secret of the application. Never returned."),
   ...IDENTITY_TOKEN_FIELDS,
+  auth_type: unsupported("the credentials follow from client_secret and identity_token_audience, so omit it"),
   root_password_ttl: seconds("Lifetime of a secret that rotate-root creates. Default: 6 months."),
   rotation_period: ignored(LICENSED),
   rotation_schedule: ignored(LICENSED),

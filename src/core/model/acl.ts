@@ -122,6 +122,20 @@ export function requireStoredPath(
   requireAllowed(acl, respelled(question, path));
 }
 
+/**
+ * `sys/mounts/auth/NAME/tune` changes what `sys/auth/NAME/tune` protects with `sudo`. The capability counts
+ * on either path: Vault's CLI and Terraform use the first, and policies usually grant it on the second.
+ */
+export function requireSudoToTune(
+  { acl, request }: { readonly acl: Acl | undefined; readonly request: Request },
+  authPath: string,
+  fields: Fields,
+): void {
+  const paths = [`sys/mounts/${authPath}tune`, `sys/${authPath}tune`];
+  if (paths.some((path) => acl?.allows({ ...questionAt(request, path), fields, needsSudo: true }))) return;
+  throw deniedByPolicy(`no sudo on ${paths.join(" or ")}`);
+}
+
 /** The same question for another spelling of its path. */
 export function respelled(question: AclQuestion, path: string): AclQuestion {
   const requestedPath = path.endsWith("/") ? question.path : withoutLastSlashes(question.path);

@@ -7,7 +7,7 @@ import { declaredName, type Field, type Fields } from "#sdk/logical/fields/field
 import { jsonOf } from "#sdk/logical/fields/scalars.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
 import { printableName } from "./printable-name.ts";
-import { isEmpty, rejectBound } from "./unknown-parameter.ts";
+import { isEmpty, rejectBound, rejectUnsupported } from "./unknown-parameter.ts";
 
 interface ReadFields {
   values: Record<string, unknown>;
@@ -50,7 +50,7 @@ export function readFields(given: GivenFields): ReadFields {
     if (captured.has(name)) replaced.push(name);
     else if (!isPatch && isUnset(fields[name], parameter)) continue;
     else if (isTaken(fields, name)) values[name] = parse(fields, name, parameter);
-    else if (!UNIVERSAL.has(name) && !hasNoEffect(name, parameter)) others.set(name, parameter);
+    else if (!hasNoEffect(name, parameter, fields[name])) others.set(name, parameter);
   }
   const shortened = others.size > 0 ? takeShortened(others, fields, values) : [];
   const unknown = keepsOthers?.(values) ? [] : [...others.keys()];
@@ -162,7 +162,10 @@ function isUnset(field: Field<unknown> | undefined, parameter: Parameter): boole
   return field?.type === "duration" && parameter instanceof RawJson && parameter.isNull;
 }
 
-function hasNoEffect(name: string, parameter: Parameter): boolean {
+/** @throws VaultError invalid_request if the value needs a feature that Coffer lacks */
+function hasNoEffect(name: string, parameter: Parameter, field: Field<unknown> | undefined): boolean {
+  if (field?.unsupportedReason) rejectUnsupported(name, field, parameter);
+  if (field?.unsupportedReason || UNIVERSAL.has(name)) return true;
   if (!(parameter instanceof RawJson) || parameter.bytes.length > 8) return false;
   const value = parameter.parse();
   return isEmpty(value) || ((value === false || value === 0) && UNSET.has(name));

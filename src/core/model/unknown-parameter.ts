@@ -1,8 +1,11 @@
 // Vault ignores unknown parameters with a warning, and clients rely on that. But ignoring a restriction would
-// grant more than intended, so parameters that may be one are rejected by name.
+// grant more than intended. Paths declare the known ones as `unsupported`; the name is only a fallback, for
+// misspellings and for parameters of later releases.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { distance, nearestWord } from "#lib/base/nearest-word.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import type { Field } from "#sdk/logical/fields/field.ts";
+import type { Parameter } from "#sdk/logical/request.ts";
 
 const MAX_SHOWN = 64;
 /** Words that occur in the names of restricting parameters in Vault, OpenBao and Coffer. */
@@ -10,6 +13,11 @@ const BOUNDING =
   /(^|_)(allow|allowed|deny|denied|disallow|disallowed|forbid|forbidden|permitted|excluded|only|bound|bind|max|min|limit|limits|require|required|enforce|restrict|restricted|constraints|cidr|cidrs|disable|disabled|expiration|control_group|mfa_methods)(_|$)/;
 /** Ignoring these would weaken a key or a connection. */
 const PROTECTING = /^(managed_key_(name|id)|tls_cipher_suites)$/;
+
+/** @param field declared as `unsupported` @throws VaultError invalid_request unless the value is harmless */
+export function rejectUnsupported(name: string, field: Field<unknown>, value: Parameter): void {
+  if (field.parse(value) === undefined) throwInvalid(`${name} is not supported: ${field.unsupportedReason}`);
+}
 
 export function mayRestrict(name: string): boolean {
   return BOUNDING.test(name);
@@ -38,6 +46,7 @@ export function isEmpty(value: unknown): boolean {
 /** For the members of an object that is a parameter. @throws VaultError invalid_request */
 export function rejectBounds(given: JsonObject, known: readonly string[]): void {
   for (const [name, value] of Object.entries(given)) {
-    if (!known.includes(name) && value !== false && !isEmpty(value)) rejectBound(name, known);
+    const isOff = value === false && !name.startsWith("allow_");
+    if (!known.includes(name) && !isOff && !isEmpty(value)) rejectBound(name, known);
   }
 }

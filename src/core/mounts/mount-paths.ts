@@ -25,7 +25,7 @@ import { requireAllowedManagedKeys } from "./managed-key-rules.ts";
 import { eventOfMount, mountInfo, shownPath } from "./mount-info.ts";
 import { mountPath, requireFreeName } from "./mount-names.ts";
 import type { MountRemoval } from "./mount-removal.ts";
-import { newSettings, requireSettingsSize, withListingTime } from "./mount-settings.ts";
+import { CASE_SENSITIVE_ALIAS, newSettings, requireSettingsSize, withListingTime } from "./mount-settings.ts";
 import type { MountUpgrade } from "./mount-upgrade.ts";
 import type { Mounts } from "./mounts.ts";
 import { requireBuiltinVersion } from "./plugins/catalog-paths.ts";
@@ -45,6 +45,7 @@ const FIELDS = {
   external_entropy_access: apiOnly(boolean("Accepted for compatibility.")),
   plugin_name: text('Name of the plugin, if type is "plugin".'),
   plugin_version: text("Version of a registered plugin."),
+  case_sensitive_alias: CASE_SENSITIVE_ALIAS,
 };
 type EnableCall = SystemWriteCall<typeof FIELDS>;
 type TuneCall = SystemWriteCall<typeof TUNING>;

@@ -1,11 +1,13 @@
 // Parses the settings of a mount as leniently as Vault does: durations as a string or number, and "system"
 // for the server's default.
+import { utf8 } from "#lib/base/bytes.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
-import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { itemsIn } from "#sdk/logical/fields/collections.ts";
+import { unsupported } from "#sdk/logical/fields/scalars.ts";
 import type { TokenSettings } from "#sdk/logical/grants.ts";
-import { rejectBounds } from "../model/unknown-parameter.ts";
+import { rejectBounds, rejectUnsupported } from "../model/unknown-parameter.ts";
 import {
   allowedManagedKeys,
   DEFAULT_MOUNT_CONFIG,
@@ -43,6 +45,10 @@ const SETTINGS = [
   "identity_token_key",
   "trim_request_trailing_slashes",
 ];
+export const CASE_SENSITIVE_ALIAS = unsupported(
+  "alias names that differ only in case always share an entity or group, so use names that are unique in any case",
+  false,
+);
 const LOCKOUT_SETTINGS = [
   "lockout_threshold",
   "lockout_duration",
@@ -69,7 +75,13 @@ export function listWarnings(settings: JsonObject): string[] {
 
 /** The settings of a new mount. @throws VaultError invalid_request naming the field */
 export function newSettings(given: JsonObject): MountConfig {
-  rejectBounds(given, SETTINGS);
+  const { case_sensitive_alias: isSensitive = null, ...others } = given;
+  rejectUnsupported(
+    "case_sensitive_alias",
+    CASE_SENSITIVE_ALIAS,
+    new RawJson(utf8(JSON.stringify(isSensitive))),
+  );
+  rejectBounds(others, SETTINGS);
   return withSettings(DEFAULT_MOUNT_CONFIG, given);
 }
 

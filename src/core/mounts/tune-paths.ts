@@ -10,14 +10,20 @@ import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { ignored, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import { requireNoneDenied, requireStoredPath } from "../model/acl.ts";
+import { requireNoneDenied, requireStoredPath, requireSudoToTune } from "../model/acl.ts";
 import type { SystemReadCall, SystemWriteCall } from "../model/system-path.ts";
 import type { MountConfig, MountEntry } from "../state/mount-entry.ts";
 import type { MountedPlugin } from "../state/mounted-plugin.ts";
 import { requireManagedKeysAt } from "./managed-key-rules.ts";
 import { eventOfMount, shownPath, tuneInfo } from "./mount-info.ts";
 import { pathAndAbove } from "./mount-names.ts";
-import { listWarnings, requireSettingsSize, withListingTime, withSettings } from "./mount-settings.ts";
+import {
+  CASE_SENSITIVE_ALIAS,
+  listWarnings,
+  requireSettingsSize,
+  withListingTime,
+  withSettings,
+} from "./mount-settings.ts";
 import type { MountUpgrade } from "./mount-upgrade.ts";
 import type { Mounts } from "./mounts.ts";
 import { requireBuiltinVersion } from "./plugins/catalog-paths.ts";
@@ -46,6 +52,7 @@ export const TUNING = {
   user_lockout_config: setting("User lockout after failed logins."),
   plugin_version: setting("Version of a registered plugin. Applies from the next reload of the mount."),
   allowed_managed_keys: allowing(setting("Names of the managed keys that the mount may use.")),
+  case_sensitive_alias: CASE_SENSITIVE_ALIAS,
   override_pinned_version: ignored("Vault Enterprise only"),
   delegated_auth_accessors: setting("Stored but ignored: Coffer does not support delegated authentication."),
   identity_token_key: setting(
@@ -100,6 +107,7 @@ export function writeTuning(
   const entry = mountAround(mounts, call.request.namespace, path);
   if (!entry) throwInvalid(`tune of path "${path}" failed: no mount entry found`);
   requireOwnPath(call, path, entry);
+  if (entry.kind === "auth" && !call.needsSudo) requireSudoToTune(call, entry.path, TUNING);
   const settings = settingsOf(call.request.parameters);
   const config = tunedConfig(entry, settings, mounts.hasLockout(entry));
   const changed: MountEntry = {

@@ -123,6 +123,18 @@ const vaultImport: VaultImport = {
         );
         continue;
       }
+      const {
+        kubernetes_role_ref_type: boundKind,
+        kubernetes_role_type: kind,
+        kubernetes_role_name,
+      } = record;
+      if (boundKind && boundKind !== kind && kubernetes_role_name) {
+        mount.skipped(
+          `the role ${name}`,
+          `Coffer does not support kubernetes_role_ref_type: write the role again with kubernetes_role_type=${boundKind}`,
+        );
+        continue;
+      }
       await mount.write(`roles/${name}`, parameters);
       mount.imported("Kubernetes roles");
     }

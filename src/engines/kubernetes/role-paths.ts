@@ -9,7 +9,7 @@ import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { nameList, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { allowing, narrowing } from "#sdk/logical/fields/field.ts";
 import { choice, longText } from "#sdk/logical/fields/form.ts";
-import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { seconds, text, unsupported } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { callCluster, type KubernetesMount } from "./cluster.ts";
 
@@ -58,7 +58,12 @@ export const storedRoles = roleSettings.storedIn<RoleRecord>("role/", "kubernete
 export const rolePaths = defineRoles<KubernetesMount>()({
   pattern: "roles/:name",
   keepsOmitted: true,
-  fields: roleFields,
+  fields: {
+    ...roleFields,
+    kubernetes_role_ref_type: unsupported(
+      "a binding refers to the kind in kubernetes_role_type, so set that",
+    ),
+  },
   summary: "A role for creating tokens of service accounts.",
   listSummary: "Roles for creating tokens of service accounts.",
   afterDeletion: "Its accounts stay valid until their leases expire.",

@@ -1,12 +1,13 @@
 // Parameters that name a managed key, the same in all engines.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { caseless } from "#sdk/logical/fields/field.ts";
-import { text } from "#sdk/logical/fields/scalars.ts";
+import { text, unsupported } from "#sdk/logical/fields/scalars.ts";
 import type { FindManagedKey, ManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 
 export const managedKeyFields = {
   managed_key_name: caseless(text("Name of the managed key.")),
   managed_key_id: text("ID of the managed key. An alternative to its name."),
+  external_key_ref: unsupported("keys in an HSM are managed keys, so use managed_key_name"),
 };
 
 export function managedKeyIn(fields: {

@@ -97,6 +97,7 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
     }),
     systemPath(MERGE_FIELDS, {
       pattern: "entity/merge",
+      access: "sudo",
       changesAccess: true,
       writeEffect: "destroys",
       summary: "Merge entities into one, which takes over their aliases, groups and tokens.",

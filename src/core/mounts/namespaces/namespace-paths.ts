@@ -9,7 +9,8 @@ import { MemberEncoder } from "#sdk/framework/encoded-members.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import { apiOnly } from "#sdk/logical/fields/form.ts";
-import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, secretText, text, unsupported } from "#sdk/logical/fields/scalars.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
 import type { AnyPath, ListedItem } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -38,8 +39,11 @@ const FIELDS = {
   path: text("Namespace path, relative to the request's namespace."),
   custom_metadata: object("Custom metadata as string key-value pairs."),
 };
+const NO_SEALS = "namespaces have no seals of their own. To block access to one, use `vault namespace lock`";
 const DELETE_FIELDS = {
   ...FIELDS,
+  seal: unsupported(NO_SEALS),
+  pgp_keys: unsupported(NO_SEALS),
   force: apiOnly(
     boolean(
       "DELETE: discard leases that cannot be revoked. Their credentials may remain valid in external systems.",
@@ -88,7 +92,7 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
       summary: "Manage a namespace, which has its own mounts, policies, tokens and identities.",
       operations: {
         read: systemReads(async (call) => {
-          const found = find(call);
+          const found = findManaged(call);
           const left = found?.isClosing ? await obstacle(options, call, found) : {};
           return found && { data: describe(found), ...left };
         }),
@@ -145,6 +149,28 @@ function find(call: ReadCall, endpoint?: string): NamespaceRecord | undefined {
   return transaction.read(namespaceRecord, namespaceKey(path));
 }
 
+/** OpenBao's endpoints below `sys/namespaces/NAME`, with their operations. */
+const SEAL_ENDPOINTS: ReadonlyMap<string, Operation> = new Map([
+  ["seal", "update"],
+  ["unseal", "update"],
+  ["seal-status", "read"],
+  ["delete-sealed", "delete"],
+]);
+
+/** A seal endpoint looks like a nested namespace, and counts as one only if the request acts on one. */
+function findManaged(call: ReadCall): NamespaceRecord | undefined {
+  const found = find(call);
+  const { operation } = call.request;
+  const [, ...below] = withoutSlashes(call.fields.path ?? "").split("/");
+  const name = below.at(-1) ?? "";
+  const hasEffect = found && (operation !== "update" || call.fields.custom_metadata);
+  if (SEAL_ENDPOINTS.get(name) === operation && !hasEffect)
+    throwInvalid(
+      `${name} is not supported: ${NO_SEALS}. To manage a namespace named ${name}, send the request in its parent namespace`,
+    );
+  return found;
+}
+
 function parentOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/", path.length - 2) + 1);
 }
@@ -195,7 +221,7 @@ async function list(
 async function create(options: NamespacePathOptions, call: WriteCall): Promise<Response> {
   const { transaction, request, fields } = call;
   const path = pathFrom(request, fields.path);
-  const before = find(call);
+  const before = findManaged(call);
   if (before) return { data: describe(changed(transaction, before, fields.custom_metadata)) };
   const outdated = options.outdatedMembers();
   if (outdated.length > 0)
@@ -243,7 +269,7 @@ function patch(call: WriteCall): Response {
 async function remove(options: NamespacePathOptions, call: DeleteCall): Promise<Response | undefined> {
   const { transaction, fields } = call;
   const { removal } = options;
-  const found = find(call);
+  const found = findManaged(call);
   if (!found) return { warnings: ["requested namespace does not exist"] };
   if (!found.isClosing) {
     const below = await transaction.keys(namespaceKey(found.path), 2);

@@ -9,7 +9,7 @@ import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { itemsIn, object } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { apiOnly, choice, longText, onlyFor, withDefault } from "#sdk/logical/fields/form.ts";
-import { boolean, commaText, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, commaText, integer, seconds, text, unsupported } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { RSA_ALGORITHMS, type RsaAlgorithm } from "../keys/private-key.ts";
@@ -58,6 +58,10 @@ const roleFields = {
     boolean("Allow certificates without principals. OpenSSH does not accept them for any user."),
   ),
   allow_commas_in_identity_templates: boolean("Allow comma-separated lists in identity template values."),
+  allow_wildcards_in_identity_templates: unsupported(
+    "users could widen a role by their choice of name",
+    false,
+  ),
   key_id_format: longText(
     "Key ID template, with {{token_display_name}}, {{role_name}} and {{public_key_hash}}.",
   ),

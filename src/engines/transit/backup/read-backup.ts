@@ -115,6 +115,10 @@ async function versionsOf(root: BackupNode, frame: Frame): Promise<KeyVersion[]>
   for (let number = latest; number >= Math.max(1, settings.minAvailable); number--) {
     const entry = entries.get(number);
     if (!entry) break;
+    // Vault can change a key's type at a rotation.
+    const algorithm = entry.at("algorithm").big();
+    if (algorithm !== undefined && algorithm !== (root.at("policy").at("type").big() ?? 0n))
+      rejectBackup(`version ${number} has another algorithm than the key, which is not supported`);
     await pause();
     versions.unshift(versionOf(frame, number, entry));
   }

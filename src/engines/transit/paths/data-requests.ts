@@ -3,7 +3,7 @@ import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { base64, secretBase64 } from "#sdk/framework/json/base64-field.ts";
 import { choice } from "#sdk/logical/fields/form.ts";
-import { integer } from "#sdk/logical/fields/scalars.ts";
+import { integer, unsupported } from "#sdk/logical/fields/scalars.ts";
 import type { EncryptionPadding } from "../key-types/key-type.ts";
 import type { EncryptOptions } from "../use-key.ts";
 import { type VersionedText, versionedText } from "../versioned-text.ts";
@@ -17,6 +17,7 @@ export const paddingField = choice(
   ["oaep", "pkcs1v15"],
   'RSA padding: "oaep" (default), or "pkcs1v15" for legacy applications.',
 );
+export const oaepHashField = unsupported("RSA encryption always uses SHA-256", "sha2-256");
 /** Declared only to be rejected: the server chooses nonces (CVE-2023-4680). */
 export const nonceField = base64("Not allowed: nonces are never chosen by a caller.");
 

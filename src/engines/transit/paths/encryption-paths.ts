@@ -22,6 +22,7 @@ import {
   contextOf,
   keyVersionField,
   nonceField,
+  oaepHashField,
   optionsOf,
   paddingField,
   plaintextField,
@@ -39,6 +40,7 @@ const itemFields = {
   key_version: keyVersionField,
   nonce: nonceField,
   padding_scheme: paddingField,
+  hash_algorithm: oaepHashField,
 };
 
 const encryptFields = {
@@ -137,6 +139,7 @@ const decryptItemFields = {
   // Accepted from old clients; the ciphertext contains its own nonce.
   nonce: nonceField,
   padding_scheme: paddingField,
+  hash_algorithm: oaepHashField,
 };
 
 const decryptFields = {

@@ -78,6 +78,8 @@ export interface Field<T> {
   hasCommas?: true;
   /** A Vault parameter that is dropped with a warning; ignoring it widens no access. */
   isIgnored?: true;
+  /** With `isIgnored`: only the values that `parse` accepts are harmless. Others get this reason. */
+  unsupportedReason?: string;
   /** Marks an alias of that parameter. A policy rule on either name applies to both. */
   currentName?: string;
   /** An optional prefix: the name also matches without it, unless another field has that name. */

@@ -87,6 +87,27 @@ export function ignored(what: string): Field<undefined> {
   };
 }
 
+/**
+ * A parameter of Vault or OpenBao that Coffer lacks, and whose loss could widen access or change a result.
+ * @param reason says what to do instead @param inEffect the value that Coffer's behavior amounts to
+ */
+export function unsupported(reason: string, inEffect: boolean | string = ""): Field<true> {
+  const isFlag = typeof inEffect === "boolean";
+  return {
+    type: "any",
+    description: `${inEffect === "" ? "Not" : `Only ${inEffect} is`} supported: ${reason}.`,
+    expected: `${inEffect === "" ? "no value" : inEffect}, because ${reason}`,
+    parse(parameter) {
+      const value = jsonOf(parameter);
+      // Some clients send every parameter that they know.
+      const isUnset = value === null || value === "" || (Array.isArray(value) && value.length === 0);
+      return isUnset || (isFlag ? booleanOf(value) : value) === inEffect ? true : undefined;
+    },
+    isIgnored: true,
+    unsupportedReason: reason,
+  };
+}
+
 /** Any JSON, kept as the bytes of the request. */
 export function json(description: string): Field<RawJson> {
   return {

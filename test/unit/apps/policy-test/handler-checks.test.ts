@@ -87,6 +87,7 @@ const CASES: readonly [path: string, body: object | undefined, narrow: Rules, fi
     { ...PLAIN, "sys/auth/*": "deny" },
     ["now_denied", "undecidable"],
   ],
+  ["sys/mounts/auth/token/tune", { description: "a" }, PLAIN, ["now_denied", "undecidable"]],
 ];
 
 for (const [path, parameters, narrow, findings] of CASES)

@@ -31,3 +31,16 @@ for (const [action, constraint, status] of [
   test(`${action} with a merged ID under ${constraint} returns ${status}`, async () => {
     assert.equal(await statusOf(action, constraint), status);
   });
+
+for (const [capabilities, status] of [
+  ['["update"]', 403],
+  ['["update", "sudo"]', 204],
+] as const)
+  test(`a merge with ${capabilities} returns ${status}`, async () => {
+    const { core, setPolicy, child } = await aCompany();
+    const entity = async (name: string) => (await done(core.post("identity/entity", { name }))).data.id;
+    const merge = { to_entity_id: await entity("new"), from_entity_ids: [await entity("old")] };
+    await setPolicy("merger", `path "identity/*" { capabilities = ${capabilities} }`);
+    const token = await child({ policies: ["merger"] });
+    assert.equal((await core.post("identity/entity/merge", merge, token)).status, status);
+  });

@@ -40,3 +40,18 @@ for (const { name, type, backup, context, isConvergent, ciphertext, signature, h
     assert.equal((await core.post(`transit/keys/${name}/rotate`)).data?.latest_version, 3);
   });
 }
+
+for (const [title, algorithm, status] of [
+  ["the key's own algorithm is restored", 0, 204],
+  ["another algorithm is rejected", 5, 400],
+] as const)
+  test(`a backup whose version names ${title}`, async () => {
+    const { backup = "" } = recorded.find(({ type }) => type === "aes256-gcm96") ?? {};
+    const changed = JSON.parse(Buffer.from(backup, "base64").toString());
+    changed.policy.keys[2].algorithm = algorithm;
+    const core = await withTransit();
+    assert.equal(
+      (await core.post("transit/restore", { backup: b64(JSON.stringify(changed)) })).status,
+      status,
+    );
+  });

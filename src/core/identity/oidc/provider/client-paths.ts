@@ -5,7 +5,7 @@ import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { nameList, urlList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
 import { choice, withDefault } from "#sdk/logical/fields/form.ts";
-import { seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { seconds, text, unsupported } from "#sdk/logical/fields/scalars.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../model/system-path.ts";
@@ -27,6 +27,10 @@ const FIELDS = {
   client_type: choice(
     ["confidential", "public"],
     '"confidential" (the default) has a secret; "public" has none, and must use PKCE. Cannot be changed later.',
+  ),
+  authorization_code: unsupported(
+    "every client uses this flow, so remove its assignments to block logins",
+    true,
   ),
 };
 type WriteClient = SystemWriteCall<typeof FIELDS>;
