@@ -100,7 +100,7 @@ const NODE_KEYS = {
   ),
   kmip_namespace_ports: used(
     'Ports that KMIP mounts outside the root namespace may listen on, such as ["5700-5799"]. [] allows none.',
-    { defaultValue: '["1-65535"]' },
+    { defaultValue: '["5696-5799"]' },
   ),
   introspection_endpoint: used("Enable sys/internal/inspect, which lists mounts and their storage paths.", {
     defaultValue: "false",
