@@ -3,10 +3,9 @@
 import type { SystemReadCall } from "#core/model/system-path.ts";
 import { azureProofs } from "#integrations/clouds/azure/blob-service.ts";
 import type { CredentialSource, Granted } from "#integrations/clouds/cloud-account.ts";
-import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
+import { gcpKeySource } from "#integrations/clouds/gcp/gcp-token.ts";
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
 import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
-import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import type { StoreAccount } from "#physical/cloud-access.ts";
@@ -137,9 +136,8 @@ const openS3: OpenBucket<"aws-s3"> = async (storage, access) => {
 const openGcs: OpenBucket<"google-gcs"> = async (storage, access) => {
   const { GcsBucket } = await import("#physical/objects/gcs-bucket.ts");
   const { google_gcs_bucket: bucket = "", google_service_account_key: key } = storage;
-  const accountKey = key ? ({ kind: "value", secret: Secret.ofText(key) } as const) : undefined;
-  const credentials = accountKey
-    ? gcpTokenSource({ accountKey, metadataAddress: undefined }, GOOGLE_SCOPE, access.context)
+  const credentials = key
+    ? gcpKeySource(key, GOOGLE_SCOPE, access.context)
     : own(() => access.identity.googleToken?.(GOOGLE_SCOPE));
   return new GcsBucket({ ...access, bucket, credentials });
 };

@@ -1,10 +1,9 @@
 // Access tokens of role sets and static accounts. They expire after an hour and cannot be revoked.
 import type { Granted } from "#integrations/clouds/cloud-account.ts";
 import { BRIEF_WAIT_MS, eventually } from "#integrations/clouds/eventually.ts";
-import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
+import { gcpKeySource } from "#integrations/clouds/gcp/gcp-token.ts";
 import { explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { type AnyPath, definePath, type ReadCall } from "#sdk/logical/path.ts";
@@ -32,9 +31,8 @@ function tokenPath(pattern: string, folder: string): AnyPath<GcpMount> {
     {
       async ask(mount, call, externalCall) {
         const { file, scopes, madeAtMs } = requireKey(call, folder);
-        const accountKey = { kind: "value", secret: Secret.ofText(file) } as const;
         const { context } = mount;
-        const source = gcpTokenSource({ accountKey, metadataAddress: undefined }, scopes.join(" "), context);
+        const source = gcpKeySource(file, scopes.join(" "), context);
         const isNew = isReplicating({ madeAtMs }, context.wallMs());
         const isEarly = ({ code }: { code: string }, waitedMs: number) =>
           code === "invalid_grant" && (isNew || waitedMs < BRIEF_WAIT_MS);

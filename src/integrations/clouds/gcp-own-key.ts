@@ -1,9 +1,8 @@
 // The key of a mount's service account, as a rotatable access key.
-import { Secret } from "#lib/base/secret.ts";
 import type { AccessKey } from "./access-keys/key-ring.ts";
 import type { UserKeys } from "./access-keys/key-rotation.ts";
 import { accountKeyFacts } from "./gcp/account-key.ts";
-import { gcpTokenSource } from "./gcp/gcp-token.ts";
+import { gcpKeySource } from "./gcp/gcp-token.ts";
 import { type GoogleApi, SCOPE } from "./gcp/google-api.ts";
 import { createKey, deleteKey } from "./gcp/service-accounts.ts";
 import { explained } from "./rejected-call.ts";
@@ -39,9 +38,8 @@ export function ownKeys(
 
 /** Only requests a token: the account may have no permissions on itself. */
 async function isAccepted(keyFile: string, context: CloudContext): Promise<boolean> {
-  const accountKey = { kind: "value", secret: Secret.ofText(keyFile) } as const;
   try {
-    await gcpTokenSource({ accountKey, metadataAddress: undefined }, SCOPE, context).obtain();
+    await gcpKeySource(keyFile, SCOPE, context).obtain();
     return true;
   } catch (error) {
     if (error instanceof ServiceRejection && error.isFinal) return false;

@@ -1,4 +1,5 @@
 // The server's own identity at a cloud, as the credentials of a mount that was given none.
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { CredentialSource } from "./cloud-account.ts";
@@ -18,6 +19,13 @@ export function serverIdentity<C>(
         throw explained(missing, error);
       }),
   };
+}
+
+/** For a mount that is not offered the identity. @throws VaultError invalid_request */
+export function throwWithheld(missing: string): never {
+  throwInvalid(
+    `${missing}, and only mounts of the root namespace may use the server's cloud identity: set credentials or identity_token_audience`,
+  );
 }
 
 /** Transient errors stay retryable. */

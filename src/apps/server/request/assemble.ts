@@ -70,7 +70,7 @@ import { createEffectServices } from "./effect-services.ts";
 import { hasIdentityKey, type IdentityTokens, identityTokens } from "./identity-tokens.ts";
 import { listenProblem } from "./kmip/node-ports.ts";
 import { mountCode, withMountCode } from "./mount-code.ts";
-import { ownCloudIdentity } from "./own-cloud-identity.ts";
+import { cloudIdentityIn, ownCloudIdentity } from "./own-cloud-identity.ts";
 import { lastCleanup } from "./plugins/last-cleanup.ts";
 import type { AssembleOptions, ServerServices, SystemPathServices } from "./server-services.ts";
 import { systemPaths } from "./system-paths.ts";
@@ -265,7 +265,7 @@ function mountContext(
     passwords: thread.passwords,
     makePassword: (policy) => passwords.makePassword(namespace, policy),
     egress,
-    ownIdentity: ownCloudIdentity({ egress, pause, wallMs }),
+    ownIdentity: cloudIdentityIn(namespace, ownCloudIdentity({ egress, pause, wallMs })),
     identityToken: (wanted) => tokensOf(entry, wanted),
     otherListeners: async () => {
       const { otherListeners } = await mountCode.kmip();

@@ -2,6 +2,7 @@
 import type { ServerCloudAccess } from "#backup/schedule/open-storage.ts";
 import { awsNetworkOf } from "#integrations/clouds/aws/aws-network.ts";
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
 import type {
   OwnAwsKeys,
@@ -28,6 +29,12 @@ export function ownCloudIdentity(
     azureToken: (wanted) => azureToken(wanted, environment, context),
     googleToken: (scope = WHOLE_GOOGLE_CLOUD) => googleToken(scope, environment, context),
   };
+}
+
+/** The identity can include the seal's KMS key, so the mounts of other namespaces get only its network settings. */
+export function cloudIdentityIn(namespace: string, own: OwnCloudIdentity): OwnCloudIdentity {
+  const { awsEnvironment } = own;
+  return namespace === ROOT_NAMESPACE ? own : { ...(awsEnvironment && { awsEnvironment }) };
 }
 
 export function serverCloudAccess(context: CloudContext = cloudContext()): ServerCloudAccess {

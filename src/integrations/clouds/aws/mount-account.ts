@@ -1,9 +1,8 @@
 // A mount's AWS identity: its access key, a role that trusts its identity tokens, or the server's own.
-import { throwInvalid } from "#lib/base/vault-error.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { CloudAccount } from "../cloud-account.ts";
-import { serverIdentity } from "../server-identity.ts";
+import { serverIdentity, throwWithheld } from "../server-identity.ts";
 import { isAboutAwsCredentials } from "./aws-credentials.ts";
 import { type AwsApi, queryAws } from "./aws-query.ts";
 import type { AwsCredentials } from "./aws-request.ts";
@@ -31,7 +30,7 @@ export function awsMountAccount(
     const obtain = () => firstReached(stsApis, (sts) => assumeByIdentity(identity, sts, context));
     return new CloudAccount({ files: [], isAboutCredentials, obtain }, context);
   }
-  const obtain = context.ownIdentity.awsKeys ?? throwInvalid(missing);
+  const obtain = context.ownIdentity.awsKeys ?? throwWithheld(missing);
   return new CloudAccount(serverIdentity(missing, { obtain, isAboutCredentials }), context);
 }
 

@@ -1,10 +1,9 @@
 // A mount's Azure identity: an application, by its secret or by identity tokens, or the server's own.
-import { throwInvalid } from "#lib/base/vault-error.ts";
 import { identityTokens } from "#sdk/framework/identity-token-fields.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import { isAboutToken } from "../bearer-token.ts";
 import { CloudAccount } from "../cloud-account.ts";
-import { serverIdentity } from "../server-identity.ts";
+import { serverIdentity, throwWithheld } from "../server-identity.ts";
 import { type Application, type AzurePart, applicationAccount } from "./azure-client.ts";
 import { azureCloud } from "./azure-cloud.ts";
 
@@ -25,7 +24,7 @@ export function mountAccount(
   if (clientSecret !== "") return applicationAccount(credentials, clientSecret, part, context);
   if (identity) return applicationAccount(credentials, identityTokens(context, identity), part, context);
   const missing = "config has no client_secret";
-  const make = context.ownIdentity.azureToken ?? throwInvalid(missing);
+  const make = context.ownIdentity.azureToken ?? throwWithheld(missing);
   const cloud = azureCloud(environment);
   const wanted = { resource: cloud[part], authority: cloud.authority, tenantId, clientId };
   const source = { obtain: () => make(wanted), isAboutCredentials: isAboutToken };

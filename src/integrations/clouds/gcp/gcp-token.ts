@@ -48,13 +48,30 @@ async function fromFile(key: SecretLocation, scope: string, context: CloudContex
   const file = jsonObjectOf(readCredentialText(key, "credentials"));
   if (file.type === "external_account") return await fromFederation(file, scope, context);
   if (file.type === "authorized_user") return await fromUser(file, context);
+  return await fromKey(accountIn(file, key.kind === "file" ? key.path : "the credentials"), scope, context);
+}
+
+/**
+ * For a key that came through the API. Other types of credentials can name files and URLs, and so could send
+ * the server's own tokens anywhere.
+ */
+export function gcpKeySource(
+  keyFile: string,
+  scope: string,
+  context: CloudContext,
+): CredentialSource<string> {
+  return {
+    files: [],
+    isAboutCredentials: isAboutToken,
+    obtain: async () => await fromKey(accountIn(jsonObjectOf(keyFile), "the credentials"), scope, context),
+  };
+}
+
+function accountIn(file: Readonly<Record<string, unknown>>, place: string): ServiceAccount {
   const { type, client_email: email, private_key: privateKey, ...more } = file;
-  if (type !== "service_account" || typeof email !== "string" || typeof privateKey !== "string") {
-    const place = key.kind === "file" ? key.path : "the credentials";
+  if (type !== "service_account" || typeof email !== "string" || typeof privateKey !== "string")
     throw new CredentialError(`${place}: this type of credential file is not supported`);
-  }
-  const account = { email, privateKey, keyId: String(more.private_key_id ?? ""), tokenUrl: tokenUrlOf(file) };
-  return await fromKey(account, scope, context);
+  return { email, privateKey, keyId: String(more.private_key_id ?? ""), tokenUrl: tokenUrlOf(file) };
 }
 
 function tokenUrlOf({ token_uri: url }: Readonly<Record<string, unknown>>): string {

@@ -1,17 +1,15 @@
 // Calls Google Cloud APIs with a key file, as an account that trusts identity tokens, or as the server.
 import { utf8 } from "#lib/base/bytes.ts";
-import { Secret } from "#lib/base/secret.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
 import { identityTokens } from "#sdk/framework/identity-token-fields.ts";
 import type { EgressExchangeRequest } from "#sdk/logical/egress.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import { bearerCall, isAboutToken } from "../bearer-token.ts";
 import { CloudAccount, type CredentialSource } from "../cloud-account.ts";
 import { responseObject } from "../metadata-service.ts";
-import { serverIdentity } from "../server-identity.ts";
+import { serverIdentity, throwWithheld } from "../server-identity.ts";
 import type { CloudContext } from "../service-call.ts";
 import { tokenForAccount } from "./gcp-federation.ts";
-import { gcpTokenSource } from "./gcp-token.ts";
+import { gcpKeySource } from "./gcp-token.ts";
 import { type GoogleEndpoints, urlAt } from "./google-endpoints.ts";
 
 /** All services; what an account may do there is up to its roles. */
@@ -49,8 +47,7 @@ export class GoogleApi {
 
   /** @param keyFile its JSON */
   static byKey(keyFile: string, context: CloudContext, endpoints: GoogleEndpoints = {}): GoogleApi {
-    const accountKey = { kind: "value", secret: Secret.ofText(keyFile) } as const;
-    const source = gcpTokenSource({ accountKey, metadataAddress: undefined }, SCOPE, context);
+    const source = gcpKeySource(keyFile, SCOPE, context);
     return new GoogleApi(source, context, endpoints);
   }
 
@@ -69,7 +66,7 @@ export class GoogleApi {
       return new GoogleApi({ files: [], isAboutCredentials, obtain }, context, endpoints);
     }
     const missing = "config has no credentials";
-    const obtain = context.ownIdentity.googleToken ?? throwInvalid(missing);
+    const obtain = context.ownIdentity.googleToken ?? throwWithheld(missing);
     return new GoogleApi(serverIdentity(missing, { obtain, isAboutCredentials }), context, endpoints);
   }
 

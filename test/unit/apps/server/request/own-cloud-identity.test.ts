@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { ownCloudIdentity } from "#apps/server/request/own-cloud-identity.ts";
+import { cloudIdentityIn, ownCloudIdentity } from "#apps/server/request/own-cloud-identity.ts";
+import { gcpKeySource } from "#integrations/clouds/gcp/gcp-token.ts";
 import { CLIENT_SECRET, FakeAzure } from "#test/azure/fake-azure.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import { FakeGcp } from "#test/gcp/fake-gcp.ts";
@@ -71,4 +72,16 @@ test("a server without an identity says where it has looked", async () => {
   await assert.rejects(async () => nowhere.azureToken?.(WANTED), /there are no credentials for Azure/);
   await assert.rejects(async () => nowhere.googleToken?.(), /there are no credentials for Google Cloud/);
   await assert.rejects(async () => nowhere.awsKeys?.(), /there are no credentials for AWS/);
+});
+
+test("only the root namespace is offered the server's identities", () => {
+  const own = identityBy({});
+  assert.equal(cloudIdentityIn("root", own), own);
+  assert.deepEqual(Object.keys(cloudIdentityIn("team", own)), ["awsEnvironment"]);
+});
+
+test("a key from the API cannot be a federation file, which would read the server's files", async () => {
+  const context = { egress: connectOnlyTo([]), pause: async () => {}, wallMs: Date.now };
+  const source = gcpKeySource('{"type":"external_account"}', "scope", context);
+  await assert.rejects(source.obtain(), /this type of credential file is not supported/);
 });
