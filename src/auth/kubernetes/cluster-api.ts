@@ -2,16 +2,27 @@
 
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
-import { type Egress, EgressError, type EgressRequest, type EgressResponse } from "#sdk/logical/egress.ts";
+import {
+  type Egress,
+  EgressError,
+  type EgressRequest,
+  type EgressResponse,
+  type OwnClusterAccess,
+} from "#sdk/logical/egress.ts";
 import type { UncheckedReason } from "#sdk/logical/mount-context.ts";
 import type { Labels } from "./binding.ts";
 import type { ClusterConfig } from "./config.ts";
 import type { Rejection, RejectionLog } from "./rejection-log.ts";
-import { isBoundToPod, localReviewerToken, POD_BOUND_REMEDY } from "./reviewer-token.ts";
+import { isBoundToPod, localReviewer, POD_BOUND_REMEDY } from "./reviewer-token.ts";
 import type { ReviewedAccount } from "./service-account.ts";
 
 /** The token with which the API is called. */
 type BearerSource = "config" | "otherPod" | "pod" | "login";
+
+interface Bearer extends Partial<OwnClusterAccess> {
+  readonly token: string;
+  readonly source: BearerSource;
+}
 
 const REMEDIES_FOR_401: Readonly<Record<BearerSource, string>> = {
   config:
@@ -72,8 +83,9 @@ export class ClusterApi {
   /** @returns the parsed response. @throws VaultError permission_denied, upstream_failed (logged) */
   async call(method: EgressRequest["method"], path: string, body?: object): Promise<unknown> {
     const { rejections, role } = this.#options;
-    const { token, source } = await this.#bearer();
-    const response = await this.#ask({ method, ...(await this.#requestTo(path, token, body)) });
+    const bearer = await this.#bearer();
+    const { source } = bearer;
+    const response = await this.#ask({ method, ...(await this.#requestTo(path, bearer, body)) });
     const json = jsonOf(response);
     const rejection = rejectionIn(response.status, json, source);
     if (rejection) {
@@ -90,12 +102,13 @@ export class ClusterApi {
 
   /** Reads an object for a renewal. Without a definite response, it logs and returns the reason. */
   async find(path: string, signal: AbortSignal): Promise<ObjectMetadata | "deleted" | UncheckedReason> {
-    const { token, source } = await this.#bearer();
+    const bearer = await this.#bearer();
+    const { source } = bearer;
     if (source === "login")
       return this.#unchecked("no_reviewer", "the mount has no token reviewer", "set token_reviewer_jwt");
     let response: EgressResponse;
     try {
-      response = await this.#getUntil(await this.#requestTo(path, token), signal);
+      response = await this.#getUntil(await this.#requestTo(path, bearer), signal);
     } catch (error) {
       if (!(error instanceof EgressError)) throw error;
       return this.#unchecked("unavailable", error.message, REMEDY_FOR_OUTAGE);
@@ -129,11 +142,17 @@ export class ClusterApi {
     return reason;
   }
 
-  async #requestTo(path: string, token: string, body?: object): Promise<Omit<EgressRequest, "method">> {
+  async #requestTo(
+    path: string,
+    { token, trust }: Bearer,
+    body?: object,
+  ): Promise<Omit<EgressRequest, "method">> {
     const { egress, config } = this.#options;
     return {
       url: `${apiAddress(config.host)}${path}`,
-      caPem: config.caCert || (config.disableLocalCaJwt ? undefined : await egress.readPodFile("ca.crt")),
+      ...(trust ?? {
+        caPem: config.caCert || (config.disableLocalCaJwt ? undefined : await egress.readPodCa()),
+      }),
       headers: {
         Authorization: `Bearer ${token}`,
         Accept: "application/json",
@@ -143,10 +162,10 @@ export class ClusterApi {
     };
   }
 
-  async #bearer(): Promise<{ token: string; source: BearerSource }> {
+  async #bearer(): Promise<Bearer> {
     const { egress, config, jwt } = this.#options;
-    const own = await localReviewerToken(egress, config);
-    if (own !== undefined) return { token: own, source: "pod" };
+    const own = await localReviewer(egress, config);
+    if (own) return { ...own, source: "pod" };
     if (config.reviewerJwt === "") return { token: jwt, source: "login" };
     return { token: config.reviewerJwt, source: isBoundToPod(config.reviewerJwt) ? "otherPod" : "config" };
   }
@@ -158,7 +177,8 @@ export class ClusterApi {
     } catch (error) {
       if (!(error instanceof EgressError)) throw error;
       if (error.failure !== "untrusted") throw this.#failed(error.message, REMEDY_FOR_OUTAGE);
-      const remedy = "write the config with kubernetes_ca_cert=@ca.crt of this cluster";
+      const remedy =
+        "write the config with kubernetes_ca_cert=@ca.crt of this cluster, and with token_reviewer_jwt unless kubernetes_host is the API server of the server's own pod";
       throw rejections.errorFor({ role, reason: error.message, remedy });
     }
   }
@@ -192,9 +212,9 @@ function rejectionIn(
       "lookup failed: service account unauthorized; this could mean it has been deleted or recreated with a new token";
     return { reason, remedy: REMEDIES_FOR_401[source] };
   }
-  return status === 403
-    ? { reason: `the cluster rejected the call: ${messageIn(json)}`, remedy: REMEDY_FOR_403 }
-    : undefined;
+  if (status !== 403) return undefined;
+  const remedy = source === "login" ? `set token_reviewer_jwt, or ${REMEDY_FOR_403}` : REMEDY_FOR_403;
+  return { reason: `the cluster rejected the call: ${messageIn(json)}`, remedy };
 }
 
 function jsonOf({ text }: EgressResponse): unknown {
@@ -221,8 +241,8 @@ interface ReviewStatus {
 
 const REVIEWS = "/apis/authentication.k8s.io/v1/tokenreviews";
 const NOT_VALID =
-  "the token has expired, its account or pod was deleted, or it is from another cluster: log in with a " +
-  "fresh one, or check kubernetes_host";
+  "the token has expired, its account or pod was deleted, or it is for another cluster or service: log in " +
+  "with a fresh one, or check kubernetes_host and the role's audience";
 
 /** @param audiences the token must have one of them; none: the API server's. @throws VaultError */
 export async function reviewToken(

@@ -19,7 +19,7 @@ import { jsonRecord, shared } from "#sdk/logical/record.ts";
 import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { RejectionLog } from "./rejection-log.ts";
-import { isBoundToPod, localReviewerToken, POD_BOUND_REMEDY } from "./reviewer-token.ts";
+import { isBoundToPod, localReviewer, POD_BOUND_REMEDY } from "./reviewer-token.ts";
 
 const END_LINE = "-----END CERTIFICATE-----";
 
@@ -40,7 +40,7 @@ const configFields = {
   token_reviewer_jwt: setting(
     "reviewerJwt",
     secretText(
-      "Service account JWT for the TokenReview API. Default: the local pod's token, or else the client's.",
+      "Service account JWT for the TokenReview API. Default: the local pod's token for its own cluster, or else the client's.",
     ),
     { take: (token) => token.trim(), show: () => undefined },
   ),
@@ -125,7 +125,7 @@ async function saveConfig(
     warn("kubernetes_ca_cert contains no readable certificate: no login will succeed");
   requirePublicKeys("pem_keys", pemKeys, warn);
   if (/[^\x21-\x7e]/.test(reviewerJwt)) throwInvalid("token_reviewer_jwt contains invalid characters");
-  if (isBoundToPod(reviewerJwt) && !(await localReviewerToken(egress, config))) warn(POD_BOUND_REMEDY);
+  if (isBoundToPod(reviewerJwt) && !(await localReviewer(egress, config))) warn(POD_BOUND_REMEDY);
   if (!config.disableIssValidation && config.issuer === "") warn(LEGACY_ISSUER_WARNING);
   storage.write(configRecord, CONFIG_KEY, config);
 }

@@ -176,13 +176,21 @@ function reviewOf(
   request: Request,
   { config, role, roleName, jwt, api, account }: Login & { account: ServiceAccount },
 ): Promise<ReviewedAccount & { annotations: Readonly<Record<string, unknown>> }> {
-  const audiences = role.audience === "" ? account.audiences : [role.audience];
+  const audiences = role.audience === "" ? account.audiences.filter(namesVault) : [role.audience];
   const ask = async () => {
     const found = await reviewToken(api, jwt, audiences);
     if ("reason" in found) throw rejections.errorFor({ role: roleName, ...found });
     return { ...found, annotations: config.usesAnnotations ? await readAnnotations(api, found) : {} };
   };
   return asked.run(request, ask, JSON.stringify([config, audiences]));
+}
+
+/**
+ * The audiences of the CSI providers and of cert-manager's issuers. A token without one is reviewed for the
+ * API server's audience, so that a service cannot log in with a token that a pod gave to it.
+ */
+function namesVault(audience: string): boolean {
+  return audience === "vault" || audience === "openbao" || audience.startsWith("vault://");
 }
 
 function isSame(account: ServiceAccount, reviewed: ReviewedAccount): boolean {

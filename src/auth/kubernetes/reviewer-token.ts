@@ -1,6 +1,7 @@
 // Many guides copy `token_reviewer_jwt` from the server pod's token file. That token ends with the pod.
 import { claimsOf } from "#sdk/framework/jwt/key-set.ts";
-import type { Egress } from "#sdk/logical/egress.ts";
+import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
+import type { Egress, OwnClusterAccess } from "#sdk/logical/egress.ts";
 import { hasPodClaim, serviceAccountOf } from "./service-account.ts";
 
 export const POD_BOUND_REMEDY =
@@ -13,16 +14,15 @@ export function isBoundToPod(token: string): boolean {
 }
 
 /** This pod's current token, if there is no reviewer token or it was copied from one of the server's pods. */
-export async function localReviewerToken(
+export async function localReviewer(
   egress: Egress,
-  { reviewerJwt, disableLocalCaJwt }: { reviewerJwt: string; disableLocalCaJwt: boolean },
-): Promise<string | undefined> {
-  if (disableLocalCaJwt) return undefined;
-  if (reviewerJwt === "") return egress.readPodFile("token");
+  config: { host: string; caCert: string; reviewerJwt: string; disableLocalCaJwt: boolean },
+): Promise<OwnClusterAccess | undefined> {
+  const { host, caCert, reviewerJwt, disableLocalCaJwt } = config;
   const copied = isBoundToPod(reviewerJwt) ? identityOf(reviewerJwt) : undefined;
-  if (copied === undefined) return undefined;
-  const own = await egress.readPodFile("token");
-  return own !== undefined && identityOf(own) === copied ? own : undefined;
+  if (disableLocalCaJwt || (reviewerJwt !== "" && copied === undefined)) return undefined;
+  const own = await egress.ownClusterAccess({ url: apiAddress(host) ?? "", caPem: caCert });
+  return own && (reviewerJwt === "" || identityOf(own.token) === copied) ? own : undefined;
 }
 
 /** Clusters share account names and issuers, so only the account's UID shows that the cluster is the same. */

@@ -19,7 +19,6 @@ import { choice } from "#sdk/logical/fields/form.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord, shared } from "#sdk/logical/record.ts";
-import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Kubernetes } from "./config.ts";
 
@@ -37,9 +36,17 @@ const roleFields = {
     "namespaceSelector",
     text("Label selector, as JSON or YAML, for additional allowed namespaces."),
   ),
-  audience: setting("audience", narrowing(text("Required audience of tokens.")), {
-    show: unlessEmpty,
-  }),
+  audience: setting(
+    "audience",
+    narrowing(
+      text(
+        'Required audience of tokens. Default: that of the API server, "vault", "openbao", or any "vault://" audience.',
+      ),
+    ),
+    {
+      show: unlessEmpty,
+    },
+  ),
   alias_name_source: setting(
     "aliasNameSource",
     choice(
@@ -81,18 +88,12 @@ export const rolePaths = defineRoles<Kubernetes>()({
 async function saveRole(
   _kubernetes: Kubernetes,
   { storage, fields }: WriteCall<typeof roleFields>,
-): Promise<Response | undefined> {
+): Promise<undefined> {
   const { name = "" } = fields;
   const before = readRole(storage, name) ?? NEW_ROLE;
   const role: Role = { ...roleSettings.after(before, fields), ...tokensAfter(before, fields) };
   await requireBindings(role);
   storage.write(roleRecord, ROLES + name, role);
-  if (role.audience.trim() !== "") return undefined;
-  return {
-    warnings: [
-      "This role does not specify an audience: it accepts tokens that were issued for other services.",
-    ],
-  };
 }
 
 function aliasSource(given: string): "serviceaccount_uid" | "serviceaccount_name" | undefined {

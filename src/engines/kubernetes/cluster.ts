@@ -1,5 +1,6 @@
 // kubernetes/config and check, and the API client.
 
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { pemFault } from "#lib/base/pem.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
@@ -8,7 +9,7 @@ import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts"
 import { kept } from "#sdk/framework/stored-secret.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
-import { EgressError } from "#sdk/logical/egress.ts";
+import { EgressError, type OwnClusterAccess } from "#sdk/logical/egress.ts";
 import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
@@ -35,7 +36,9 @@ const fields = {
   ),
   service_account_jwt: setting(
     "token",
-    secretText("Token that Coffer uses to call the API. Default: the local pod's. Never returned."),
+    secretText(
+      "Token that Coffer uses to call the API. Default in the root namespace: the local pod's, for its own cluster. Never returned.",
+    ),
     { show: () => undefined },
   ),
   disable_local_ca_jwt: setting(
@@ -52,29 +55,40 @@ const configRecord = jsonRecord<ConfigRecord>("kubernetes-secrets-config", 1, {
 const CONFIG = "config";
 /** The in-cluster API address. */
 const OWN_CLUSTER = "https://kubernetes.default.svc";
+const NO_TOKEN =
+  "config has no service_account_jwt: the server's own token is used only in a pod, by mounts of the root " +
+  "namespace, and for the API server of that pod";
+
 function readConfig(cachedStorage: ReadStorageView): ConfigRecord {
   return cachedStorage.read(configRecord, CONFIG) ?? configSettings.first;
 }
 
+function addressOf({ host }: ConfigRecord): string {
+  return apiAddress(host || OWN_CLUSTER) ?? OWN_CLUSTER;
+}
+
+/** A role can issue tokens for any account that the pod's token reaches, including the server's own. */
+async function ownAccess(context: MountContext, config: ConfigRecord): Promise<OwnClusterAccess | undefined> {
+  if (config.isElsewhere || context.namespace !== ROOT_NAMESPACE) return undefined;
+  return await context.egress.ownClusterAccess({ url: addressOf(config), caPem: config.caCert });
+}
+
 /** @returns the response's JSON. @throws VaultError invalid_request, RejectedCallError, EgressError */
 export async function callCluster(
-  { context: { egress } }: KubernetesMount,
+  { context }: KubernetesMount,
   call: ApiCall,
   { cachedStorage, signal }: Pick<ExternalCall, "cachedStorage" | "signal">,
 ): Promise<Record<string, unknown>> {
-  const { host, caCert, token, isElsewhere } = readConfig(cachedStorage);
-  const own = async (name: "token" | "ca.crt") => (isElsewhere ? undefined : await egress.readPodFile(name));
-  const bearer = token || (await own("token"));
-  if (!bearer)
-    throwInvalid(
-      "config has no service_account_jwt, and this server is not running in a pod whose token it could use",
-    );
-  const server = {
-    product: "Kubernetes",
-    url: apiAddress(host || OWN_CLUSTER) ?? OWN_CLUSTER,
-    headers: { Authorization: `Bearer ${bearer}` },
-    caPem: caCert || (await own("ca.crt")),
-  };
+  const { egress } = context;
+  const config = readConfig(cachedStorage);
+  const { token, trust } = config.token
+    ? {
+        token: config.token,
+        trust: { caPem: config.caCert || (config.isElsewhere ? undefined : await egress.readPodCa()) },
+      }
+    : ((await ownAccess(context, config)) ?? throwInvalid(NO_TOKEN));
+  const headers = { Authorization: `Bearer ${token}` };
+  const server = { product: "Kubernetes", url: addressOf(config), headers, ...trust };
   return ((await callApi(egress, server, call, { signal })) ?? {}) as Record<string, unknown>;
 }
 
@@ -118,7 +132,7 @@ async function saveConfig(
   const token = (sent.service_account_jwt ?? kept(host === before.host, before.token)).trim();
   if (host !== "" && apiAddress(host) === undefined)
     throwInvalid("kubernetes_host is not a URL: write it as https://host:port");
-  if (host === "" && (await egress.readPodFile("token")) === undefined)
+  if (host === "" && (await egress.readPodCa()) === undefined)
     warn("Cannot reach a cluster yet: kubernetes_host is missing, and this server is not running in a pod");
   const fault = caCert === "" ? undefined : pemFault(caCert);
   if (fault && !caCert.includes(END_LINE))

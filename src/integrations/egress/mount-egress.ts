@@ -1,8 +1,6 @@
 // The outbound connections of one mount: pooled HTTP with limits on time, queueing and response size.
 
-import { readFile } from "node:fs/promises";
 import { isIP, Socket } from "node:net";
-import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { cleanPem } from "#lib/base/pem.ts";
@@ -19,6 +17,7 @@ import { HandlerQueue, type WaitOptions } from "#lib/queues/handler-queue.ts";
 import { QueueHost } from "#lib/queues/queue-host.ts";
 import {
   type ClientIdentity,
+  type ClusterPlace,
   type DatagramExchange,
   type Directory,
   type DirectoryServer,
@@ -31,13 +30,14 @@ import {
   type EgressRequest,
   type EgressResponse,
   type HostProof,
-  type PodFile,
+  type OwnClusterAccess,
   type ProofRules,
   type SocketPlace,
 } from "#sdk/logical/egress.ts";
 import { exchangeDatagrams } from "./datagrams.ts";
 import { type ProofPorts, readProof } from "./host-proof.ts";
 import { publicLookup, requirePublicName } from "./named-by-responses.ts";
+import { ownClusterAccess, type PodOptions, readPodFile } from "./own-cluster.ts";
 
 /**
  * Opens a socket for a driver. A driver never chooses the address: a server's response, an environment
@@ -73,8 +73,6 @@ class PlacedSocket extends Socket {
   }
 }
 
-/** The directory at which Kubernetes mounts a pod's service account. */
-const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TIMEOUT_MS = 10_000;
 /** Local services respond immediately, or do not exist. */
 const NEARBY_TIMEOUT_MS = 1000;
@@ -89,7 +87,7 @@ const MAX_POOLS = 4;
 const MAX_OPTIONAL_CALLS = 16;
 const NO_PROXY: ProxySettings = {};
 
-export interface MountEgressOptions {
+export interface MountEgressOptions extends PodOptions {
   readonly proxy?: ProxySettings;
   readonly timeoutMs?: number;
   readonly host?: QueueHost | undefined;
@@ -97,8 +95,6 @@ export interface MountEgressOptions {
   readonly maxCalls?: (() => number) | undefined;
   /** Ports of ACME challenges; default 80 and 443. */
   readonly proofPorts?: ProofPorts;
-  /** The directory of `token` and `ca.crt`. */
-  readonly serviceAccountDirectory?: string;
 }
 
 interface PoolOptions {
@@ -185,13 +181,12 @@ export class MountEgress implements Egress {
     return this.#inTurn({}, () => readProof(proof, rules, this.#options.proofPorts));
   }
 
-  async readPodFile(name: PodFile): Promise<string | undefined> {
-    const { serviceAccountDirectory = SERVICE_ACCOUNT } = this.#options;
-    try {
-      return (await readFile(join(serviceAccountDirectory, name), "utf8")).trim() || undefined;
-    } catch {
-      return undefined;
-    }
+  readPodCa(): Promise<string | undefined> {
+    return readPodFile(this.#options, "ca.crt");
+  }
+
+  ownClusterAccess(place: ClusterPlace): Promise<OwnClusterAccess | undefined> {
+    return ownClusterAccess(this.#options, place);
   }
 
   close(): void {

@@ -217,8 +217,18 @@ export interface DatagramExchange {
   isResponse(datagram: Uint8Array): boolean;
 }
 
-/** A file that Kubernetes puts into every pod. */
-export type PodFile = "token" | "ca.crt";
+/** A Kubernetes API server as the mount's configuration names it. */
+export interface ClusterPlace {
+  readonly url: string;
+  /** "": none is configured. */
+  readonly caPem: string;
+}
+
+export interface OwnClusterAccess {
+  readonly token: string;
+  /** Every request with the token must use these settings instead of the configured CA. */
+  readonly trust: Pick<EgressRequest, "caPem" | "certifiedName">;
+}
 
 /** Proof that a client controls a name: an HTTP file, DNS records, or a TLS certificate for a protocol. */
 export type HostProof =
@@ -258,8 +268,10 @@ export interface Egress extends EgressExchange {
    * @param release called instead, also if the mount is already closed, so that a running call can finish
    */
   openSocket(place: SocketPlace, release?: () => void): DriverSocket;
-  /** Not cached, since Kubernetes replaces the file. `undefined`: not in a pod, or not readable. */
-  readPodFile(name: PodFile): Promise<string | undefined>;
+  /** The CA of the cluster that the server runs in. `undefined`: not in a pod. */
+  readPodCa(): Promise<string | undefined>;
+  /** The token of the server's pod. `undefined`: not in a pod, or `place` is not that pod's API server. */
+  ownClusterAccess(place: ClusterPlace): Promise<OwnClusterAccess | undefined>;
   /** Called by the core when the mount closes. Running external calls finish within their deadline. */
   close(): void;
 }

@@ -42,7 +42,8 @@ export function connectOnlyTo(origins: readonly string[], options: MountEgressOp
         return inRealTime(() => real.readProof(proof, rules));
       throw new EgressError("unreachable", "the test has no such server");
     },
-    readPodFile: (name) => real.readPodFile(name),
+    readPodCa: () => real.readPodCa(),
+    ownClusterAccess: (place) => real.ownClusterAccess(place),
     close: () => real.close(),
   };
 }

@@ -29,7 +29,8 @@ export class FakeEgress implements Egress {
   withDirectory = async (): Promise<never> => assert.fail("there is no directory");
   exchangeDatagrams = async (): Promise<never> => assert.fail("there are no datagrams");
   readProof = async (): Promise<never> => assert.fail("no names are proven");
-  readPodFile = async (): Promise<undefined> => undefined;
+  readPodCa = async (): Promise<undefined> => undefined;
+  ownClusterAccess = async (): Promise<undefined> => undefined;
   openSocket = (): never => assert.fail("there is no driver");
   close(): void {}
 }

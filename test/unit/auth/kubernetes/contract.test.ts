@@ -18,7 +18,8 @@ const egress: Egress = {
   exchangeDatagrams: async () => assert.fail("there are no datagrams"),
   openSocket: () => assert.fail("there is no driver"),
   readProof: async () => assert.fail("kubernetes proves no names"),
-  readPodFile: async () => undefined,
+  readPodCa: async () => undefined,
+  ownClusterAccess: async () => undefined,
   close: () => {},
 };
 

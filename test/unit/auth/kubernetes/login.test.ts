@@ -165,6 +165,20 @@ for (const [what, tokenOf, reason] of badTokens) {
   });
 }
 
+for (const [audience, status] of [
+  ["vault", 200],
+  ["openbao", 200],
+  ["vault://shop/issuer", 200],
+  ["vault://cluster-issuer", 200],
+  ["partner.example.com", 403],
+  ["vault.example.com", 403],
+] as const)
+  test(`a role without an audience gives ${status} to a token for ${audience}`, async () => {
+    const { cluster, core } = await withCluster();
+    await using _ = cluster;
+    assert.equal((await login(core, await cluster.token("shop", "web", { audience }))).status, status);
+  });
+
 test("a role's audience is demanded of the token", async () => {
   const { cluster, core } = await withCluster({ audience: "coffer" });
   await using _ = cluster;
@@ -255,7 +269,10 @@ test("a CA that is not whole is refused; one that is made up is taken with a war
 
 test("in a pod, CA and token are its own; while Kubernetes does not accept them, clients try again", async () => {
   const directory = mkdtempSync(join(tmpdir(), "coffer-pod-"));
-  const { cluster, core } = await withCluster({}, { serviceAccountDirectory: directory });
+  const { cluster, core } = await withCluster(
+    {},
+    { serviceAccountDirectory: directory, apiHost: "127.0.0.1" },
+  );
   await using _ = cluster;
   try {
     writeFileSync(join(directory, "ca.crt"), cluster.caPem);

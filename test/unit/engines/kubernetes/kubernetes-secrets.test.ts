@@ -143,3 +143,17 @@ test("a name with capitals finds the lowercase role, unless it has its own", asy
   assert.match((await core.post("kubernetes/creds/Web")).body.lease_id, /creds\/web\//);
   assert.match((await core.post("kubernetes/creds/WEB")).body.lease_id, /creds\/WEB\//);
 });
+
+test("only a mount of the root namespace uses the token of the server's pod", async () => {
+  const core = await aCore({
+    engines: [kubernetesSecretsEngine],
+    mounts: [{ path: "kubernetes/", type: "kubernetes" }],
+    namespaces: ["team/"],
+    egress: () => ({
+      ...apiEverywhere(() => ({})),
+      ownClusterAccess: async () => ({ token: "own", trust: {} }),
+    }),
+  });
+  assert.equal((await core.get("kubernetes/check")).status, 204);
+  assert.match((await core.get("team/kubernetes/check")).errors.join(), /no service_account_jwt/);
+});
