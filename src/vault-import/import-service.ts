@@ -154,7 +154,7 @@ export class ImportService {
     if (since && earlier) requireNotOlder(earlier, source.index);
     const vault = earlier ? source.vault : source.vault.whole;
     const core = StagedCore.of({ thread, staged, assemble, earlier });
-    await importVault({ core, vault, report }, source.choice);
+    await importVault({ core, vault, report }, source.choice, received.keys.limits);
     for (const lost of lostLimits(received.keys.limits, thread, source.choice)) report.obstacle(lost);
     // The report may hold transient failures, such as those caused by losing leadership.
     progress.check();

@@ -1,4 +1,5 @@
 // Converts all data of a Vault into the staged core, kind by kind.
+
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { NamespaceRecord } from "#core/state/namespace-record.ts";
 import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";
@@ -18,7 +19,9 @@ import { checkPolicyPaths } from "./checks/policy-paths.ts";
 import { checkPolicyTemplates } from "./checks/policy-templates.ts";
 import { checkPolicyVerdicts } from "./checks/policy-verdicts.ts";
 import { checkPolicyVersions } from "./checks/policy-versions.ts";
+import type { OldLimits } from "./checks/server-limits.ts";
 import { checkSharedCredentials } from "./checks/shared-credentials.ts";
+import { checkTemplatedUris, requireKnownSlashBan } from "./checks/slash-ban.ts";
 import { warnOfWiderAccess } from "./checks/wider-access.ts";
 import { type CopiedMount, copyMounts } from "./content/copy-mounts.ts";
 import { copyNamespaces, folderOf } from "./content/copy-namespaces.ts";
@@ -45,14 +48,14 @@ import {
   removeIdentityKeys,
 } from "./content/imported-signatures.ts";
 import { importTokens } from "./content/imported-tokens.ts";
-import { type OldServer, oldServerOf } from "./content/old-server.ts";
+import { isUnknownRelease, type OldServer, oldServerOf } from "./content/old-server.ts";
 import { checkSystemData } from "./content/unknown-data.ts";
 import { EVERY_MOUNT, type ImportChoice } from "./import-choice.ts";
 
 /** Mounts with their paths on both servers, by the path of their namespace. */
 type MountsByNamespace = ReadonlyMap<string, readonly CopiedMount[]>;
 
-export async function importVault(root: ImportPart, choice: ImportChoice): Promise<void> {
+export async function importVault(root: ImportPart, choice: ImportChoice, limits?: OldLimits): Promise<void> {
   const { core, vault, report } = root;
   const isWhole = choice.only.length === 0;
   if (choice.skipsUnknown) report.skipUnknown();
@@ -62,7 +65,8 @@ export async function importVault(root: ImportPart, choice: ImportChoice): Promi
     );
   if (isWhole) await checkOwnAccess(root, choice);
   if (isWhole) await warnOfHold(root);
-  const server = await oldServerOf(vault);
+  const server = { ...(await oldServerOf(vault)), deniesSlashes: limits?.deniesSlashes };
+  if (isUnknownRelease(server.version)) report.unknown(`the release ${server.version.name}`);
   const copied = new Map([["", await importMounts(root, server, choice)]]);
   if (!isWhole) return await finishChosen(root, copied.get("") ?? [], choice, server);
   const imported: ImportedNamespace[] = [{ part: root, copied: copied.get("") ?? [] }];
@@ -102,14 +106,16 @@ async function importMounts(
   );
   const isWhole = choice.only.length === 0;
   // Before the mounts are filled: roles may name password policies.
-  if (isWhole) await importPolicies(part, server.version);
+  if (isWhole) await importPolicies(part, server);
   else await importPasswordPoliciesOf(part, copied);
   if (isWhole) await checkPolicyVersions(part, server.version);
+  if (isWhole) await requireKnownSlashBan(part, server);
   if (isWhole) await importPlugins(part);
   if (isWhole) await listWorkflows(part);
   if (isWhole) await listTaintedMounts(part);
   for (const one of copied) await fillMount({ ...part, server }, one, former);
   for (const one of copied) await warnOfWiderAccess(part, one);
+  for (const one of copied) await checkTemplatedUris(part, one, server);
   return copied;
 }
 
@@ -165,10 +171,10 @@ async function finishChosen(
   root: ImportPart,
   copied: readonly CopiedMount[],
   choice: ImportChoice,
-  { version }: OldServer,
+  server: OldServer,
 ): Promise<void> {
   await checkSharedCredentials(root, copied, choice);
-  await checkLoginRestrictions(root, copied, version);
+  await checkLoginRestrictions(root, copied, server);
   await checkLoginPaths(root, copied);
   await checkMovedMounts(root, copied);
   await importLockouts(root, copied);

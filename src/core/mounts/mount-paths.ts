@@ -106,6 +106,7 @@ function tunePath(
     dataAtTop: true,
     takesBounds: true,
     summary: "Read or change the settings of a mount.",
+    description: "Changing an auth method needs sudo on sys/auth/NAME/tune or sys/mounts/auth/NAME/tune.",
     operations: {
       read: systemReads((call) => readTuning(options.mounts, call, pathOf(call))),
       update: systemWrites((call) => writeTuning(options, call, pathOf(call))),

@@ -1,4 +1,5 @@
 // kv: one type of engine with two APIs. The mount option `version` selects one; the default is 1.
+
 import { assert } from "#lib/base/assert.ts";
 import { EMPTY_BYTES, encodeHex, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
@@ -8,6 +9,7 @@ import { randomBytes, secureRandom } from "#lib/crypto/secure-random.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { fittingStep, scanNames } from "#sdk/framework/list-names.ts";
 import { defineEngine, type MountOptions, type OptionsChange } from "#sdk/logical/engine.ts";
+import { hasChange } from "#sdk/logical/server-version.ts";
 import type { MountViews, StorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
 import { Message } from "#sdk/vault-format/message.ts";
@@ -88,9 +90,17 @@ const upgrade = {
 /** More than a key can have, so that no version is dropped on the way. */
 const ALL_VERSIONS = Number.MAX_SAFE_INTEGER;
 
+interface ServerRules {
+  /** A secret's `max_versions` applies even if the mount's is larger. */
+  readonly prefersSecretLimit: boolean;
+}
+
 /** Imports Vault's KV secrets with all versions, timestamps and authors. */
-const vaultImport: VaultImport = {
+const vaultImport: VaultImport<ServerRules> = {
   takesChanges: true,
+  serverRules: (server) => ({
+    prefersSecretLimit: hasChange(server, { vault: "never", openbao: ["2.7.3"] }),
+  }),
   derivedRecords: new RegExp(`^${EXPIRY_INDEX}`),
   fill: (mount) => (mount.options.version === "2" ? fillVersion2(mount) : fillVersion1(mount)),
 };
@@ -169,7 +179,7 @@ async function fillVersion1(mount: ImportedMount): Promise<void> {
   }
 }
 
-async function fillVersion2(mount: ImportedMount): Promise<void> {
+async function fillVersion2(mount: ImportedMount<ServerRules>): Promise<void> {
   const { data } = mount;
   const root = `${mount.backendUuid}/`;
   const upgrade = data.bytes(`${root}upgrading`);
@@ -180,11 +190,15 @@ async function fillVersion2(mount: ImportedMount): Promise<void> {
     );
   const settings = (await data.hasChanged(`${root}config`)) ? data.bytes(`${root}config`) : undefined;
   if (settings) await writeSettings(mount, new Message(settings));
+  const mountLimit = new Message(data.bytes(`${root}config`) ?? EMPTY_BYTES).number(1);
   const salt = utf8Text(data.bytes(`${root}salt`) ?? EMPTY_BYTES);
   for await (const { value: stored, isGone } of data.changes(`${root}metadata/`)) {
     const metadata = new Message(stored);
     const path = metadata.text(1);
     if (!isGone && !mount.canName(path)) continue;
+    const limit = isGone ? 0 : metadata.number(7);
+    if (limit > 0 && limit < mountLimit && mount.serverRules.prefersSecretLimit)
+      mount.stop(`metadata/${path}`, "Coffer keeps the larger of its max_versions and the mount's");
     const readVersion = (version: number): Uint8Array | undefined => {
       const hash = encodeHex(sha256(`${salt}${path}|${version}`));
       const value = data.bytes(`${root}versions/${hash.slice(0, 3)}/${hash.slice(3)}`);

@@ -5,11 +5,11 @@ import { grantsSomething } from "#core/policies/capability-set.ts";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
-import type { ServerVersion } from "#sdk/logical/server-version.ts";
 import { needsExactMatching } from "../content/exact-matching.ts";
 import { failureOf, type ImportPart } from "../content/import-part.ts";
-import { expirationConflict } from "../content/imported-policies.ts";
+import { allowsSlashes, expirationConflict } from "../content/imported-policies.ts";
 import { POLICIES, presentPolicy } from "../content/imported-settings.ts";
+import type { OldServer } from "../content/old-server.ts";
 import { presentRules, type RulesByName } from "./policy-index.ts";
 import { isCoveredBy, isSameRule, restricts } from "./policy-reach.ts";
 
@@ -43,7 +43,7 @@ export function builtInRules(): readonly Rule[] {
 export async function checkLoginPolicies(
   part: ImportPart,
   { direct, ofIdentities }: LoginPolicies,
-  version: ServerVersion,
+  server: OldServer,
 ): Promise<void> {
   const { report } = part;
   const attached = new Set([DEFAULT_POLICY, ...direct]);
@@ -77,14 +77,14 @@ export async function checkLoginPolicies(
       );
     else if (there && !here) report.skipped(`the policy ${name}`, "-only does not import policies");
   }
-  await checkSettings(part, present, version);
+  await checkSettings(part, present, server);
 }
 
 /** Equal rules still grant more if they expire at another time, or their templates or values match more. */
 async function checkSettings(
   { core, vault, report }: ImportPart,
   present: RulesByName,
-  version: ServerVersion,
+  server: OldServer,
 ): Promise<void> {
   for (const [name, rules] of present) {
     const here = await presentPolicy(core, name);
@@ -93,11 +93,11 @@ async function checkSettings(
     const conflict = expirationConflict(name, here, there);
     if (conflict) report.obstacle(conflict);
     const isTemplated = rules.some(({ pattern }) => pattern.isTemplate);
-    if (isTemplated && here.allowsSlashes && there.AllowSlashesInIdentityTemplates === false)
+    if (isTemplated && here.allowsSlashes && !allowsSlashes(there, server))
       report.obstacle(
         `the policy ${name} has allow_slashes_in_identity_templates only in this cluster: use the same setting on both servers`,
       );
-    if (!here.matchesExactly && needsExactMatching(version, rules))
+    if (!here.matchesExactly && needsExactMatching(server.version, rules))
       report.obstacle(
         `the policy ${name} allows more values in this cluster than on the old server: set exact_allowed_parameters=true on it`,
       );

@@ -1,8 +1,6 @@
 // An auth method that is imported alone has no policies, identities or MFA enforcements. The import stops if
 // these restrict its logins on the old server.
 import { resolvePolicyName } from "#sdk/logical/policy-names.ts";
-import type { ServerVersion } from "#sdk/logical/server-version.ts";
-
 import type { CopiedMount } from "../content/copy-mounts.ts";
 import type { StoredGroup } from "../content/deleted-identities.ts";
 import { withAncestors } from "../content/group-ancestors.ts";
@@ -10,6 +8,7 @@ import type { ImportPart } from "../content/import-part.ts";
 import { storedGroups, storedIdentities } from "../content/imported-identity.ts";
 import { storedEnforcements } from "../content/imported-mfa.ts";
 import { vaultMounts } from "../content/imported-mounts.ts";
+import type { OldServer } from "../content/old-server.ts";
 import { checkLoginData } from "../content/unknown-data.ts";
 import { checkLoginPolicies } from "./login-policies.ts";
 import { listsBelow } from "./policy-names.ts";
@@ -17,7 +16,7 @@ import { listsBelow } from "./policy-names.ts";
 export async function checkLoginRestrictions(
   part: ImportPart,
   copied: readonly CopiedMount[],
-  version: ServerVersion,
+  server: OldServer,
 ): Promise<void> {
   const { vault, report } = part;
   const methods = copied.map(({ entry }) => entry).filter(({ kind }) => kind === "auth");
@@ -48,7 +47,7 @@ export async function checkLoginRestrictions(
   const groups = prefix ? await storedGroups({ ...part, mounts, prefix }) : [];
   addNames(ofIdentities, groupPolicies(groups, entityIds));
   const direct = await policiesOfMethods(vault, copied);
-  await checkLoginPolicies(part, { direct, ofIdentities }, version);
+  await checkLoginPolicies(part, { direct, ofIdentities }, server);
 }
 
 /** The policies that the roles and users of the auth methods among `mounts` name. */

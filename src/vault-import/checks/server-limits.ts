@@ -13,6 +13,8 @@ export interface OldLimits {
   readonly ttls?: Settings;
   /** The `user_lockout` blocks, by auth method or "all". */
   readonly lockouts?: Readonly<Record<string, Settings>>;
+  /** Vault's `deny_slash_in_templated_paths`, which the imported policies keep. */
+  readonly deniesSlashes?: boolean;
 }
 
 interface OwnLimits {

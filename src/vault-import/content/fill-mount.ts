@@ -154,6 +154,12 @@ async function warnAboutCase(
 
 async function checkMount(part: ImportPart, copied: CopiedMount, former: FormerMounts): Promise<void> {
   const { old, entry, presentData } = copied;
+  // Also for a mount that keeps its data, because its aliases are imported.
+  if (old.hasCaseSensitiveAliases)
+    part.report.restrictionLost(
+      `case_sensitive_alias of ${entry.path}`,
+      "in Coffer, users and groups whose names differ only in case share their access. If there can be none, set it to false",
+    );
   if (presentData === "keep") return;
   for (const field of old.unknownFields)
     if (!former.hasUnknownField(old, field)) part.report.unknown(`the setting ${field} of ${entry.path}`);

@@ -27,6 +27,8 @@ export interface VaultMount {
   readonly prefix: string;
   /** Fields of its entry and tuning that the import does not know. */
   readonly unknownFields: readonly string[];
+  /** OpenBao's `case_sensitive_alias`. */
+  readonly hasCaseSensitiveAliases?: boolean;
 }
 
 const TABLES = ["core/mounts", "core/local-mounts", "core/auth", "core/local-auth"];
@@ -82,6 +84,7 @@ function mountOf(stored: StoredJson, isAuth: boolean): VaultMount {
       ...unknownFields(stored, wordsOf(MOUNT_FIELDS)),
       ...unknownFields(stored.config, wordsOf(TUNING_FIELDS)),
     ],
+    hasCaseSensitiveAliases: stored.config?.case_sensitive_alias === true,
     entry: {
       path: isAuth ? `auth/${stored.path}` : stored.path,
       kind: isAuth ? "auth" : "secret",

@@ -2,7 +2,6 @@
 import { listsAllowedValues } from "#core/policies/document/rule.ts";
 import { type PolicyRecord, policyKey } from "#core/policies/policy-record.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import type { ServerVersion } from "#sdk/logical/server-version.ts";
 import { timeMsOf } from "#sdk/vault-format/values.ts";
 import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
 import { numberFault } from "../checks/dormant-grants.ts";
@@ -12,25 +11,27 @@ import type { CopiedMount } from "./copy-mounts.ts";
 import { needsExactMatching } from "./exact-matching.ts";
 import { attemptRestriction, type ImportPart } from "./import-part.ts";
 import { importKind, POLICIES, presentPolicy, type SettingKind } from "./imported-settings.ts";
+import type { OldServer } from "./old-server.ts";
 import { isVaultPolicy } from "./vault-policies.ts";
 
-/** Vault always allows slashes in template values (GitLab project shop/web); OpenBao has a setting. */
-function allowsSlashes({ Raw: text, AllowSlashesInIdentityTemplates: allows = true }: StoredJson): boolean {
-  return String(text).includes("{{") && allows === true;
+/** Slashes in template values (GitLab project shop/web) are a setting of Vault's server or OpenBao's policy. */
+export function allowsSlashes(stored: StoredJson, { deniesSlashes }: OldServer): boolean {
+  const { Raw: text, AllowSlashesInIdentityTemplates: allows = true } = stored;
+  return String(text).includes("{{") && allows === true && !deniesSlashes;
 }
 
-function matchesExactly({ Raw: text }: StoredJson, version: ServerVersion): boolean {
+function matchesExactly({ Raw: text }: StoredJson, { version }: OldServer): boolean {
   return needsExactMatching(version, rulesOf(text));
 }
 
-function policyParameters(stored: StoredJson, version: ServerVersion, nowMs: number): JsonObject | undefined {
+function policyParameters(stored: StoredJson, server: OldServer, nowMs: number): JsonObject | undefined {
   const expiresAtMs = timeMsOf(stored.Expiration);
   if (expiresAtMs > 0 && expiresAtMs <= nowMs) return undefined;
   return {
     policy: stored.Raw,
     cas_required: stored.CASRequired === true,
-    allow_slashes_in_identity_templates: allowsSlashes(stored),
-    exact_allowed_parameters: matchesExactly(stored, version),
+    allow_slashes_in_identity_templates: allowsSlashes(stored, server),
+    exact_allowed_parameters: matchesExactly(stored, server),
     ...(expiresAtMs > 0 && { expiration: new Date(expiresAtMs).toISOString() }),
   };
 }
@@ -63,7 +64,7 @@ export function expirationConflict(
 const DELETE_POLICY = "unassign the policy here, revoke its tokens and delete it. Then import again";
 
 /** Replacing a policy that this cluster created would change the access of its holders. */
-async function checkSameNames(part: ImportPart, version: ServerVersion): Promise<void> {
+async function checkSameNames(part: ImportPart, server: OldServer): Promise<void> {
   const { core, vault, report } = part;
   for await (const { name, isGone } of vault.changes(POLICIES.folder)) {
     const key = POLICIES.folder + name;
@@ -74,8 +75,8 @@ async function checkSameNames(part: ImportPart, version: ServerVersion): Promise
     if (present.text.trim() === String(vault.json(key)?.Raw).trim()) {
       const conflict = expirationConflict(core.namespacePath + name, present, vault.json(key));
       if (conflict) report.obstacle(conflict);
-      checkOtherSettings(part, present, vault.json(key));
-      checkMatching(part, present, matchesExactly(vault.json(key), version));
+      checkOtherSettings(part, present, vault.json(key), server);
+      checkMatching(part, present, matchesExactly(vault.json(key), server));
     } else if (name !== "default")
       report.obstacle(
         `the policy ${core.namespacePath}${name} differs between this cluster and the old server, and replacing it would change existing access. Make the rules identical, or ${report.login.adviceOnPolicy(core.namespacePath + name, DELETE_POLICY)}`,
@@ -84,13 +85,19 @@ async function checkSameNames(part: ImportPart, version: ServerVersion): Promise
   }
 }
 
-function checkOtherSettings({ core, report }: ImportPart, present: PolicyRecord, stored: StoredJson): void {
+function checkOtherSettings(
+  { core, report }: ImportPart,
+  present: PolicyRecord,
+  stored: StoredJson,
+  server: OldServer,
+): void {
   const { name, text, version, casRequired } = present;
-  const changesSlashes = text.includes("{{") && Boolean(present.allowsSlashes) !== allowsSlashes(stored);
+  const changesSlashes =
+    text.includes("{{") && Boolean(present.allowsSlashes) !== allowsSlashes(stored, server);
   // The old server's default policy always replaces this cluster's.
   if (changesSlashes && name !== "default")
     report.obstacle(
-      `the policy ${core.namespacePath}${name} would change existing access, because the old server has allow_slashes_in_identity_templates=${allowsSlashes(stored)}: use the same setting, or rename the policy in this cluster`,
+      `the policy ${core.namespacePath}${name} would change existing access, because the old server has allow_slashes_in_identity_templates=${allowsSlashes(stored, server)}: use the same setting, or rename the policy in this cluster`,
     );
   else if ((changesSlashes && version > 1) || (casRequired && stored.CASRequired !== true))
     report.overwritten(`the policy ${name}`);
@@ -104,16 +111,24 @@ function checkMatching({ core, report }: ImportPart, present: PolicyRecord, isEx
   );
 }
 
-/** An upgrade of the old server or of Coffer can change the setting that an unchanged policy needs. */
-async function updateMatching({ core, vault, report }: ImportPart, version: ServerVersion): Promise<void> {
+/** The old server's version and configuration can change the settings that an unchanged policy needs. */
+async function updateMatching({ core, vault, report }: ImportPart, server: OldServer): Promise<void> {
   for await (const name of vault.names(POLICIES.folder)) {
     const key = POLICIES.folder + name;
     if (core.isChangedHere(policyKey(core.namespace, name))) continue;
     const present = await presentPolicy(core, name);
-    const isExact = matchesExactly(vault.json(key), version);
-    if (!present || Boolean(present.matchesExactly) === isExact) continue;
+    const isExact = matchesExactly(vault.json(key), server);
+    const hasSlashes = allowsSlashes(vault.json(key), server);
+    if (!present) continue;
+    const changes = {
+      ...(Boolean(present.matchesExactly) !== isExact && { exact_allowed_parameters: isExact }),
+      // Only a configuration shows that the ban was lifted.
+      ...(server.deniesSlashes !== undefined &&
+        Boolean(present.allowsSlashes) !== hasSlashes && { allow_slashes_in_identity_templates: hasSlashes }),
+    };
+    if (Object.keys(changes).length === 0) continue;
     await attemptRestriction(report, `the policy ${name}`, async () => {
-      await core.request("patch", POLICIES.path + name, { exact_allowed_parameters: isExact });
+      await core.request("patch", POLICIES.path + name, changes);
       report.imported("policies");
     });
   }
@@ -151,13 +166,13 @@ function* passwordPoliciesIn(record: object): Generator<unknown> {
   }
 }
 
-export async function importPolicies(part: ImportPart, version: ServerVersion): Promise<void> {
+export async function importPolicies(part: ImportPart, server: OldServer): Promise<void> {
   const { core, vault, report } = part;
   const nowMs = core.thread.clock.wallMs();
-  await checkSameNames(part, version);
+  await checkSameNames(part, server);
   await checkAllowedNumbers(part);
-  await importKind(part, { ...POLICIES, parametersOf: (stored) => policyParameters(stored, version, nowMs) });
-  if (vault.isIncremental) await updateMatching(part, version);
+  await importKind(part, { ...POLICIES, parametersOf: (stored) => policyParameters(stored, server, nowMs) });
+  if (vault.isIncremental) await updateMatching(part, server);
   for (const folder of SENTINEL_POLICIES)
     for await (const name of vault.names(folder))
       report.restrictionLost(`the Sentinel policy ${name}`, "Coffer does not support Sentinel");

@@ -44,7 +44,7 @@ const KNOWN: Readonly<Record<string, KnownData>> = {
   "auth/ldap": DIRECTORY,
   "auth/oidc": JWT,
   "auth/okta": DIRECTORY,
-  "auth/radius": { records: "config user/" },
+  "auth/radius": { records: "config user/", fields: "case_insensitive_names" },
   "auth/userpass": { records: "user/" },
   "secret/alicloud": { records: "config role/" },
   "secret/aws": { records: "config/root config/lease role/ static-roles/ static-creds/" },

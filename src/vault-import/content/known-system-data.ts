@@ -48,9 +48,9 @@ export const IDENTITY_FIELDS: Readonly<Record<string, string>> = {
 
 export const MOUNT_FIELDS = `table type path description uuid backend_aware_uuid accessor config options local
   seal_wrap external_entropy_access tainted mount_state namespace_id plugin_version running_plugin_version
-  running_sha256`;
+  running_sha256 needs_seal_rewrap reload`;
 
 export const TUNING_FIELDS = `default_lease_ttl max_lease_ttl force_no_cache audit_non_hmac_request_keys
   audit_non_hmac_response_keys listing_visibility passthrough_request_headers allowed_response_headers token_type
   user_lockout_config identity_token_key plugin_name allowed_managed_keys delegated_auth_accessors
-  trim_request_trailing_slashes override_pinned_version`;
+  trim_request_trailing_slashes override_pinned_version case_sensitive_alias`;

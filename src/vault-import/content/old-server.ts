@@ -1,5 +1,10 @@
 // Determines the product and version of the old server from the version history that it stores.
-import { parseServerVersion, type ServerVersion, UNRECORDED_VERSION } from "#sdk/logical/server-version.ts";
+import {
+  hasChange,
+  parseServerVersion,
+  type ServerVersion,
+  UNRECORDED_VERSION,
+} from "#sdk/logical/server-version.ts";
 import { timeMsOf } from "#sdk/vault-format/values.ts";
 import type { StoredJson, StoredVault } from "#vault-import/reader/stored-vault.ts";
 
@@ -9,12 +14,19 @@ export interface OldServer {
   readonly version: ServerVersion;
   /** At the last import; without one, the same. */
   readonly formerVersion: ServerVersion;
+  /** Vault's `deny_slash_in_templated_paths`. Absent: the import was not given the configuration. */
+  readonly deniesSlashes?: boolean | undefined;
 }
 
 /** @param vault the root namespace */
 export async function oldServerOf(vault: StoredVault): Promise<OldServer> {
   const version = await versionOf(vault);
   return { version, formerVersion: vault.before ? await versionOf(vault.before) : version };
+}
+
+/** Whether the release is newer than those whose restrictions the import knows. */
+export function isUnknownRelease(version: ServerVersion): boolean {
+  return hasChange(version, { vault: ["2.3.0"], openbao: ["2.8.0"] });
 }
 
 async function versionOf(vault: StoredVault): Promise<ServerVersion> {

@@ -24,7 +24,8 @@ async function obstaclesOf(limits: string, here: Record<string, string> = {}, en
   });
   const report = new ImportReport();
   const core = await aStagedCore({ writer: WRITER, ...here });
-  await checkLoginRestrictions({ core, vault, report }, [METHOD as CopiedMount], UNRECORDED_VERSION);
+  const server = { version: UNRECORDED_VERSION, formerVersion: UNRECORDED_VERSION };
+  await checkLoginRestrictions({ core, vault, report }, [METHOD as CopiedMount], server);
   return String(report.describe().obstacles);
 }
 

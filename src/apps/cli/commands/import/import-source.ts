@@ -118,7 +118,7 @@ export async function findStorage(
   }
   const known = [...Object.keys(STORAGES), "raft", "file"].join(", ");
   throw new CliError(
-    `The storage "${type}" cannot be read, only ${known}: copy it into one of these with \`vault operator migrate\``,
+    `The storage "${type}" cannot be read, only ${known}: copy it into one of these with the old server's \`operator migrate\` command`,
   );
 }
 

@@ -1,4 +1,5 @@
 // `import`: imports data from Vault or OpenBao after the user confirms the plan.
+
 import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { Readable } from "node:stream";
@@ -19,13 +20,14 @@ import { printTable, printValue } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
 import { findSource, findStorage, type ImportSource } from "./import-source.ts";
 import { type OldConfig, readOldConfig } from "./old-config.ts";
+import { withEnvironment } from "./old-limits.ts";
 import { ServerProgress, timeLeft } from "./server-progress.ts";
 import { SourceUpload } from "./source-upload.ts";
 import { scanMinioDirectories } from "./storages/minio-directories.ts";
 
 const flags = {
   config: textsFlag(
-    "Configuration file of the old server, or its configuration directory. The import uses its storage and seal blocks, and checks its lease TTLs and user lockouts. Repeat the flag if the old server has several.",
+    "Configuration file of the old server, or its configuration directory. The import uses its storage and seal blocks, checks its lease TTLs and user lockouts, and keeps deny_slash_in_templated_paths. Repeat the flag if the old server has several.",
   ),
   share: textsFlag(
     "Unseal key of the old server, or @FILE with one key per line or the output of `operator init`. If omitted, the command prompts for the keys.",
@@ -100,8 +102,9 @@ export const importData = defineCommand({
       ? await sealIn(call.flags.seal)
       : call.flags.share.length === 0 && config?.seal;
     const keys = seal ? { seal } : { shares: await sharesOf(call) };
-    const plan = await prepare(call, source, { ...keys, ...(config && { limits: config.limits }) }).finally(
-      () => source.close?.(),
+    const limits = config && withEnvironment(config.limits, call.terminal.environment);
+    const plan = await prepare(call, source, { ...keys, ...(limits && { limits }) }).finally(() =>
+      source.close?.(),
     );
     const { id, obstacles } = plan;
     await printPlan(call, plan);

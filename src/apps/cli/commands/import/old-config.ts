@@ -1,7 +1,9 @@
 // Reads the storage, seals and limits from the configuration of the old server.
+
 import { join } from "node:path";
 import { type ConfigSource, parseSources, readConfigSources } from "#config/files/config-sources.ts";
 import { nodeFiles } from "#config/files/file-access.ts";
+import { parseBoolean } from "#lib/base/boolean-text.ts";
 import type { HclItem, HclObject, HclValue } from "#lib/base/hcl/ast.ts";
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { HclReader } from "#lib/base/hcl/hcl-block.ts";
@@ -99,7 +101,9 @@ function limitsIn(source: ConfigSource): ServerLimits {
     ({ labels: [method = ""], object: block }) =>
       [method, Object.fromEntries(textsIn(withLowercaseNames(block)))] as const,
   );
-  return { ttls: Object.fromEntries(ttls), lockouts: Object.fromEntries(lockouts) };
+  const deniesSlashes =
+    parseBoolean(textsIn(object).get("deny_slash_in_templated_paths") || "false") !== false;
+  return { ttls: Object.fromEntries(ttls), lockouts: Object.fromEntries(lockouts), deniesSlashes };
 }
 
 /** A block's attributes, without nested lists and blocks. */

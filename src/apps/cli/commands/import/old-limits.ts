@@ -1,6 +1,7 @@
 // Merges the limits of the old server's configuration files, so that the import misses none that applied.
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
+import type { StorageAccess } from "./storages/storage-settings.ts";
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -8,6 +9,8 @@ export type ServerLimits = {
   readonly ttls: Settings;
   /** By auth method or "all". */
   readonly lockouts: Readonly<Record<string, Settings>>;
+  /** `deny_slash_in_templated_paths`. */
+  readonly deniesSlashes: boolean;
 };
 
 const LOCKOUT_LIMITS = ["lockout_threshold", "lockout_duration", "lockout_counter_reset"];
@@ -29,6 +32,7 @@ export function mergedLimits(files: readonly ServerLimits[]): ServerLimits {
   return {
     ttls: extremes(ttls, ["default_lease_ttl", "max_lease_ttl"]),
     lockouts: Object.fromEntries([...methods].map((method) => [method, lockoutOf(method)])),
+    deniesSlashes: files.some((file) => file.deniesSlashes),
   };
 }
 
@@ -49,4 +53,13 @@ function extremes(blocks: readonly Settings[], names: readonly string[]): Settin
     return text === undefined ? [] : [[name, text] as const];
   });
   return Object.fromEntries(found);
+}
+
+/** The variable overrides the files, as in Vault. */
+export function withEnvironment(
+  limits: ServerLimits,
+  environment: StorageAccess["environment"],
+): ServerLimits {
+  const text = environment.VAULT_DENY_SLASH_IN_TEMPLATED_PATHS;
+  return text ? { ...limits, deniesSlashes: parseBoolean(text) !== false } : limits;
 }

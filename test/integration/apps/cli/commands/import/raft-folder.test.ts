@@ -121,7 +121,7 @@ test("the configured storage is read if a directory has both formats", async (t)
     Buffer.concat(await Array.fromAsync((await source).data())).toString();
   const configured = (type: string) => {
     const storages = [{ file: "vault.hcl", type, settings: new Map([["path", folder]]) }];
-    const config = { storages, seal: undefined, limits: { ttls: {}, lockouts: {} } };
+    const config = { storages, seal: undefined, limits: { ttls: {}, lockouts: {}, deniesSlashes: false } };
     return read(findStorage(config, { environment: {}, warn: assert.fail }));
   };
   utimesSync(join(folder, "vault.db"), 1, 1);
@@ -141,7 +141,7 @@ test("leftover file storage is not read in place of the configured Raft storage"
   t.after(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, "core"));
   const storages = [{ file: "vault.hcl", type: "raft", settings: new Map([["path", folder]]) }];
-  const config = { storages, seal: undefined, limits: { ttls: {}, lockouts: {} } };
+  const config = { storages, seal: undefined, limits: { ttls: {}, lockouts: {}, deniesSlashes: false } };
   await assert.rejects(findStorage(config, { environment: {}, warn: assert.fail }), /has no raft storage/);
 });
 

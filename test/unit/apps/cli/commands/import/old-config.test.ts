@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { findStorage } from "#apps/cli/commands/import/import-source.ts";
 import { readOldConfig } from "#apps/cli/commands/import/old-config.ts";
+import { withEnvironment } from "#apps/cli/commands/import/old-limits.ts";
 
 /** @param paths below the directory of the files */
 function configOf(files: string | Record<string, string>, paths = ["."]) {
@@ -42,6 +43,7 @@ test("lease TTLs and user lockouts are sent for comparison", () => {
   assert.deepEqual(limits, {
     ttls: { max_lease_ttl: "1h", default_lease_ttl: "600" },
     lockouts: { ldap: { lockout_threshold: "2" } },
+    deniesSlashes: false,
   });
 });
 
@@ -73,7 +75,11 @@ test("several paths are merged, and the last storage block wins", () => {
 
 test("limits are found in any case", () => {
   const { limits } = configOf('Max_Lease_TTL = "1h"\nUser_Lockout "ldap" { Lockout_Threshold = "2" }');
-  assert.deepEqual(limits, { ttls: { max_lease_ttl: "1h" }, lockouts: { ldap: { lockout_threshold: "2" } } });
+  assert.deepEqual(limits, {
+    ttls: { max_lease_ttl: "1h" },
+    lockouts: { ldap: { lockout_threshold: "2" } },
+    deniesSlashes: false,
+  });
 });
 
 test("hidden files count, and the largest TTL wins over 0 and smaller ones", () => {
@@ -109,4 +115,12 @@ test("a server with unseal keys has no seal to pass on", () => {
 test("a kms block is a seal", () => {
   const { seal = "" } = configOf('kms "transit" { key_name = "unseal" }');
   assert.deepEqual(JSON.parse(seal), { seal: [{ transit: { key_name: "unseal" } }] });
+});
+
+test("deny_slash_in_templated_paths applies if any file sets it, unless the environment overrides it", () => {
+  const setting = "deny_slash_in_templated_paths";
+  const { limits } = configOf({ "a.hcl": `${setting} = true`, "b.hcl": `${setting} = false` });
+  assert.equal(limits.deniesSlashes, true);
+  const overridden = (text: string) => withEnvironment(limits, { VAULT_DENY_SLASH_IN_TEMPLATED_PATHS: text });
+  assert.deepEqual([overridden("").deniesSlashes, overridden("false").deniesSlashes], [true, false]);
 });
