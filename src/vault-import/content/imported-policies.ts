@@ -14,7 +14,7 @@ import { importKind, POLICIES, presentPolicy, type SettingKind } from "./importe
 import type { OldServer } from "./old-server.ts";
 import { isVaultPolicy } from "./vault-policies.ts";
 
-/** Slashes in template values (GitLab project shop/web) are a setting of Vault's server or OpenBao's policy. */
+/** Slashes in template values (GitLab project shop/web) depend on Vault's server or OpenBao's policy. */
 export function allowsSlashes(stored: StoredJson, { deniesSlashes }: OldServer): boolean {
   const { Raw: text, AllowSlashesInIdentityTemplates: allows = true } = stored;
   return String(text).includes("{{") && allows === true && !deniesSlashes;
