@@ -1,5 +1,6 @@
 // Scheduled rotations of credentials. A plugin registers them, and the server calls the plugin when a
 // rotation is due. The jobs are stored, so that a new leader continues them.
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import {
@@ -54,8 +55,7 @@ export function rotationInfo({ id, dueAtMs, changedAtMs }: RotationJob) {
   };
 }
 
-const FIRST_RETRY_MS = 10_000;
-const MAX_RETRY_MS = 3_600_000;
+const RETRY: Backoff = { firstMs: 10_000, maxMs: 3_600_000 };
 const record = jsonRecord<RotationJob>("plugin-rotation", 1);
 
 export class RotationJobs {
@@ -110,14 +110,18 @@ export class RotationJobs {
     return (await this.#all()).get(path);
   }
 
+  /** Moves the jobs that missed their window to the next one first. */
   async due(): Promise<RotationJob[]> {
     const nowMs = this.#options.wallMs();
+    for (const job of (await this.#all()).values())
+      if (hasMissedWindow(job, nowMs)) await this.commitOutcome(job, scheduled(job, job.dueAtMs, nowMs));
     return [...(await this.#all()).values()].filter(({ triedAgainAtMs }) => triedAgainAtMs <= nowMs);
   }
 
   /** The job's state after a successful rotation at this moment. */
   changedNow(job: RotationJob): RotationJob {
-    return changed(job, this.wallMs());
+    const nowMs = this.wallMs();
+    return { ...scheduled(job, nowMs, nowMs), changedAtMs: nowMs };
   }
 
   /** Records a result. @param before the job at the start: if the plugin changed it since, it is ignored */
@@ -151,16 +155,16 @@ export class RotationJobs {
   }
 }
 
-function changed(job: RotationJob, nowMs: number): RotationJob {
-  const dueAtMs = nextRotationMs(job.schedule, { changedAtMs: nowMs, nowMs }) ?? Number.MAX_SAFE_INTEGER;
-  return { ...job, dueAtMs, changedAtMs: nowMs, failures: 0, triedAgainAtMs: dueAtMs };
+function hasMissedWindow({ schedule: { windowSeconds }, dueAtMs }: RotationJob, nowMs: number): boolean {
+  return windowSeconds > 0 && nowMs > dueAtMs + windowSeconds * 1000;
 }
 
-/** Retries after 10, 20, 40 … seconds, at most an hour. After its window, the job waits for its next time. */
+function scheduled(job: RotationJob, afterMs: number, nowMs: number): RotationJob {
+  const dueAtMs = nextRotationMs(job.schedule, { changedAtMs: afterMs, nowMs }) ?? Number.MAX_SAFE_INTEGER;
+  return { ...job, dueAtMs, failures: 0, triedAgainAtMs: dueAtMs };
+}
+
 function failed(job: RotationJob, nowMs: number): RotationJob {
-  const triedAgainAtMs = nowMs + Math.min(FIRST_RETRY_MS * 2 ** job.failures, MAX_RETRY_MS);
-  const { windowSeconds } = job.schedule;
-  const isPast = windowSeconds > 0 && triedAgainAtMs > job.dueAtMs + windowSeconds * 1000;
-  if (isPast) return { ...changed(job, nowMs), changedAtMs: job.changedAtMs };
-  return { ...job, failures: job.failures + 1, triedAgainAtMs };
+  const failures = job.failures + 1;
+  return { ...job, failures, triedAgainAtMs: nowMs + backoffMs(failures, RETRY) };
 }

@@ -1,19 +1,17 @@
 // Schedules automatic password rotation, by period or by cron expression.
-import { Cron } from "croner";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
 import { secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
+import { type CronSchedule, nextByCron, parseCron } from "./cron-schedule.ts";
 
 const MIN_PERIOD_SECONDS = 5;
 const MIN_WINDOW_SECONDS = 3600;
 
-export interface RotationSchedule {
+export interface RotationSchedule extends CronSchedule {
   /** 0: by `cron`, or never. */
   readonly periodSeconds: number;
-  /** Minute, hour, day, month and day of the week in UTC; empty: none. */
-  readonly cron: string;
   /** A rotation that misses this window waits for the next one. 0: no window. */
   readonly windowSeconds: number;
 }
@@ -22,7 +20,9 @@ export const NO_ROTATION: RotationSchedule = { periodSeconds: 0, cron: "", windo
 
 export const ROTATION_FIELDS = {
   rotation_period: seconds("Interval between password rotations."),
-  rotation_schedule: text("Cron-style rotation schedule in UTC: minute, hour, day, month, day of the week."),
+  rotation_schedule: text(
+    "Cron-style rotation schedule: minute, hour, day, month, day of the week. Uses UTC, unless it starts with a time zone such as CRON_TZ=Europe/Berlin.",
+  ),
   rotation_window: seconds("How long after its scheduled time a rotation may still start."),
 };
 
@@ -40,9 +40,10 @@ export function withRotationFields(before: RotationSchedule, sent: SentRotation)
       "mutually exclusive fields rotation_period and rotation_schedule were both specified; only one of them can be provided",
     );
   }
+  const { periodSeconds: _, windowSeconds: __, ...keptCron } = before;
   const after = {
     periodSeconds: cron ? 0 : (period ?? before.periodSeconds),
-    cron: period ? "" : (cron ?? before.cron),
+    ...(period || cron !== undefined ? parseCron(cron ?? "") : keptCron),
     windowSeconds: window ?? (period || cron === "" ? 0 : before.windowSeconds),
   };
   requireValid(after);
@@ -56,40 +57,27 @@ function requireValid({ periodSeconds, cron, windowSeconds }: RotationSchedule):
     throwInvalid("rotation_window is invalid without a rotation_schedule");
   if (windowSeconds !== 0 && windowSeconds < MIN_WINDOW_SECONDS)
     throwInvalid(`rotation_window must be ${MIN_WINDOW_SECONDS} seconds or more`);
-  if (cron !== "" && nextByCron(cron, Date.UTC(2026, 0)) === undefined)
-    throwInvalid("could not parse rotation_schedule: it never matches");
 }
 
 /** In wall-clock time; the rotation is due once `nowMs` passes the result. `undefined`: never. */
 export function nextRotationMs(
-  { periodSeconds, cron, windowSeconds }: RotationSchedule,
+  schedule: RotationSchedule,
   { changedAtMs, nowMs }: { changedAtMs: number; nowMs: number },
 ): number | undefined {
+  const { periodSeconds, cron, windowSeconds } = schedule;
   if (cron === "") return periodSeconds === 0 ? undefined : changedAtMs + periodSeconds * 1000;
-  const next = nextByCron(cron, changedAtMs);
-  const isMissed = next !== undefined && windowSeconds > 0 && nowMs > next + windowSeconds * 1000;
-  return isMissed ? nextByCron(cron, nowMs) : next;
+  // Only the times whose window has closed are skipped, however many there are.
+  const lastMissedMs = windowSeconds > 0 ? nowMs - windowSeconds * 1000 - 1 : changedAtMs;
+  return nextByCron(schedule, Math.max(changedAtMs, lastMissedMs));
 }
 
-function nextByCron(cron: string, afterMs: number): number | undefined {
-  return parsed(cron).nextRun(new Date(afterMs))?.getTime();
-}
-
-function parsed(cron: string): Cron {
-  try {
-    return new Cron(cron, { mode: "5-part", utcOffset: 0, paused: true });
-  } catch {
-    return throwInvalid("could not parse rotation_schedule: expected five cron fields, such as 0 3 * * SAT");
-  }
-}
-
-export function describeRotation({ periodSeconds, cron, windowSeconds }: RotationSchedule): {
+export function describeRotation({ periodSeconds, cron, written, windowSeconds }: RotationSchedule): {
   rotation_period?: number;
   rotation_schedule?: string;
   rotation_window?: number;
 } {
   if (cron === "") return { rotation_period: periodSeconds };
-  return { rotation_schedule: cron, ...(windowSeconds > 0 && { rotation_window: windowSeconds }) };
+  return { rotation_schedule: written ?? cron, ...(windowSeconds > 0 && { rotation_window: windowSeconds }) };
 }
 
 /** Includes unset fields. */

@@ -61,6 +61,13 @@ test("past its window a change waits for the next time of its schedule", async (
   assert.deepEqual([await dueAfter(2 * hour + 10), await dueAfter(25 * hour)], [false, true]);
 });
 
+test("after an outage, a change waits for the next open window", async () => {
+  const { jobs, dueAfter } = plugin();
+  const hour = 3600;
+  await jobs.register({ ...WANTED, periodSeconds: 0, cron: "0 13 * * *", windowSeconds: hour });
+  assert.deepEqual([await dueAfter(5 * hour), await dueAfter(73.5 * hour)], [false, true]);
+});
+
 test("the next leader's plugin finds the jobs of the last one", async () => {
   const { jobs, stored } = plugin();
   const { id } = await jobs.register(WANTED);
