@@ -13,11 +13,13 @@ const SUDO_PATHS = [
   /^sys\/(site\/(move|retire|take-over|missing-writes)|replication\/dr\/secondary\/promote)$/,
   /^sys\/storage\/raft\/snapshot-(force|auto\/config(\/.*)?)$/,
   /^auth\/token\/(accessors\/?|revoke-orphan)$/,
+  /^identity\/entity\/merge$/,
   /\/root\/sign-self-issued$/,
 ];
 
 /** The mount's type is unknown without a request, so the name has to identify a PKI mount. */
 const PKI_ROOT = /^[^/]*pki[^/]*\/root$/;
+const AUTH_TUNING = /^sys\/mounts\/auth\/.+\/tune$/;
 
 export function policyString(request: Request): string {
   const [path = "", query = ""] = request.target.replace(/^.*?\/v1\//, "").split("?");
@@ -25,8 +27,11 @@ export function policyString(request: Request): string {
   const decoded = decodeURIComponent(path);
   const isFolder = capabilities.includes("list") || capabilities.includes("scan");
   const name = isFolder && !decoded.endsWith("/") ? `${decoded}/` : decoded;
-  if (SUDO_PATHS.some((one) => one.test(name)) || (request.method === "DELETE" && PKI_ROOT.test(name)))
-    capabilities.push("sudo");
+  const needsSudo =
+    SUDO_PATHS.some((one) => one.test(name)) ||
+    (request.method === "DELETE" && PKI_ROOT.test(name)) ||
+    (capabilities.includes("update") && AUTH_TUNING.test(name));
+  if (needsSudo) capabilities.push("sudo");
   const list = capabilities.map((capability) => `"${capability}"`).join(", ");
   return `path ${JSON.stringify(name)} {\n  capabilities = [${list}]\n}`;
 }

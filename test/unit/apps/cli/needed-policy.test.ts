@@ -47,3 +47,10 @@ test("recover needs the recover capability", async () => {
   });
   assert.match(stdout, /capabilities = \["recover"\]/);
 });
+
+test("tuning an auth method at sys/mounts needs sudo, and reading its settings does not", () => {
+  const policyOf = (method: string) =>
+    policyString({ method, target: "/v1/sys/mounts/auth/people/tune", headers: [] });
+  assert.match(policyOf("POST"), /"sudo"/);
+  assert.doesNotMatch(policyOf("GET"), /"sudo"/);
+});

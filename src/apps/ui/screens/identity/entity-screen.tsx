@@ -45,7 +45,7 @@ export function EntityScreen({ path, data, onChange }: IdentityScreenProps) {
   return (
     <>
       <IdentityHead kind="entity" id={id} name={name}>
-        <May to={["write"]} at="identity/entity/merge">
+        <May to={["write", "sudo"]} at="identity/entity/merge">
           <Button text={t.merge} onClick={() => setMerging(true)} />
         </May>
         <May to={["write"]} at={`identity/entity/id/${id}`}>
