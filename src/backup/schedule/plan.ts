@@ -1,9 +1,9 @@
 // When the next snapshot is due, how it is named, and which old ones retention deletes. Pure.
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import type { Schedule, ScheduleStatus } from "./schedule-record.ts";
 
-const FIRST_PAUSE_MS = 60_000;
-const LONGEST_PAUSE_MS = 3_600_000;
+const RETRY: Backoff = { firstMs: 60_000, maxMs: 3_600_000 };
 const CHECK_MS = 15_000;
 const CHECK_BYTES_PER_MS = 1000;
 
@@ -19,7 +19,7 @@ export function dueAfter(
   endedMs: number,
 ): number {
   if (failures === 0) return startedMs + interval * 1000;
-  return endedMs + Math.min(interval * 1000, LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (failures - 1));
+  return endedMs + Math.min(interval * 1000, backoffMs(failures, RETRY));
 }
 
 /**

@@ -1,6 +1,7 @@
 // Replaces a damaged state with that of another member (docs/decisions/state-repair.md). The node takes no
 // part in Raft meanwhile, and keeps its log, term and vote. Time, peers and disks are injected, so the
 // simulator runs this same class.
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
@@ -60,8 +61,7 @@ export interface StateRepairOptions {
 
 const HANDOVER_MS = 2000;
 const POLL_MS = 5;
-const FIRST_RETRY_MS = 500;
-const MAX_RETRY_MS = 30_000;
+const RETRY: Backoff = { firstMs: 500, maxMs: 30_000 };
 
 const NO_SOURCE = `the state is damaged, and no other member can repair it: ${WITHOUT_SOURCE}`;
 const CANNOT_FETCH =
@@ -129,7 +129,7 @@ export class StateRepair {
   async #reportAgain(reason: string): Promise<void> {
     const { status, pause } = this.#options;
     this.#isReportDue = true;
-    await pause(FIRST_RETRY_MS);
+    await pause(RETRY.firstMs);
     this.#isReportDue = false;
     if (status.get("stateDamaged") === 1) this.reported(reason);
   }
@@ -186,7 +186,7 @@ export class StateRepair {
   async #replaceState(): Promise<void> {
     const { lifecycle, peers, log, pause, logger } = this.#options;
     await log.settle();
-    for (let waitMs = FIRST_RETRY_MS; lifecycle.isRepairing; waitMs = Math.min(2 * waitMs, MAX_RETRY_MS)) {
+    for (let attempt = 1; lifecycle.isRepairing; attempt++) {
       const failures: string[] = [];
       for (const source of peers.sources()) {
         // A peer that is behind will do, as long as this node's log has the entries that it lacks.
@@ -200,7 +200,7 @@ export class StateRepair {
         return;
       }
       logger.error(CANNOT_FETCH, { reasons: failures.join("; ") });
-      await pause(waitMs);
+      await pause(backoffMs(attempt, RETRY));
     }
   }
 }

@@ -4,6 +4,7 @@ import type { NodeCredentials } from "#cluster/membership/network/node-credentia
 import { dialTimeouts } from "#cluster/membership/network/pinned-dial.ts";
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
 import { parseMemberAddress } from "#lib/address/host-port.ts";
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
 import type { MemberContact } from "#raft/grpc/peer-protocol.ts";
@@ -22,9 +23,8 @@ export interface PulledState {
   readonly snapshot: Snapshot;
 }
 
-/** Each failed transfer lengthens the timeouts of the next. */
-const SLACK_STEP_MS = 15_000;
-const MAX_SLACK_MS = 105_000;
+/** Each failed transfer lengthens the timeouts of the next, by as much as this delay has grown. */
+const SLACK: Backoff = { firstMs: 15_000, maxMs: 120_000 };
 
 export interface StatePullsOptions {
   /** @returns the path of a directory that does not exist yet */
@@ -37,7 +37,8 @@ export interface StatePullsOptions {
 export class StatePulls {
   readonly #options: StatePullsOptions;
   #current: AbortController | undefined;
-  #slackMs = 0;
+  /** Transfers since the last one that succeeded. */
+  #attempts = 0;
 
   constructor(options: StatePullsOptions) {
     this.#options = options;
@@ -56,8 +57,7 @@ export class StatePulls {
     const address = parseMemberAddress(from.forwardingAddr);
     if (address === undefined) return undefined;
     const { newDirectory, credentials, dialer, clock } = this.#options;
-    const slackMs = this.#slackMs;
-    this.#slackMs = Math.min(2 * slackMs + SLACK_STEP_MS, MAX_SLACK_MS);
+    const slackMs = backoffMs(++this.#attempts, SLACK) - SLACK.firstMs;
     const directory = newDirectory();
     const aborts = new AbortController();
     this.#current = aborts;
@@ -72,7 +72,7 @@ export class StatePulls {
         signal: aborts.signal,
       }),
     );
-    this.#slackMs = 0;
+    this.#attempts = 0;
     return { directory, snapshot };
   }
 }

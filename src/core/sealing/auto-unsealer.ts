@@ -1,5 +1,6 @@
 // Auto-unseals a node once, retrying until the KMS is reachable and the node has joined a cluster. A node
 // that an operator seals stays sealed until it is restarted or unsealed manually.
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import type { SealManager } from "./seal-manager.ts";
@@ -10,9 +11,7 @@ export interface AutoUnsealerOptions extends Pick<CoreThread, "logger" | "pause"
 
 /** Check interval of a node that has no data to unseal yet. */
 const IDLE_MS = 100;
-const FIRST_WAIT_MS = 250;
-/** Longest pause between attempts. */
-const MAX_WAIT_MS = 5000;
+const RETRY: Backoff = { firstMs: 250, maxMs: 5000 };
 /** The same reason is logged again after this many attempts: about once a minute. */
 const LOG_EVERY = 12;
 
@@ -42,10 +41,8 @@ export class AutoUnsealer {
     const { signal } = this.#stopping;
     const { epoch } = sealManager;
     const reports = new FailureReports(logger);
-    for (
-      let waitMs = FIRST_WAIT_MS;
-      !signal.aborted && sealManager.isSealed && sealManager.epoch === epoch;
-    ) {
+    let failures = 0;
+    while (!signal.aborted && sealManager.isSealed && sealManager.epoch === epoch) {
       if (!sealManager.hasState) {
         attempted();
         await pause(IDLE_MS, signal);
@@ -54,10 +51,10 @@ export class AutoUnsealer {
       const reason = await this.#attempt();
       attempted();
       if (reason === undefined || sealManager.epoch !== epoch) break;
+      const waitMs = backoffMs(++failures, RETRY);
       if (sealManager.progress.isMigrating) reports.migrating(reason);
       else reports.failed(reason, waitMs);
       await pause(waitMs, signal);
-      waitMs = Math.min(waitMs * 2, MAX_WAIT_MS);
     }
     attempted();
     if (!sealManager.isSealed) reports.unsealed();

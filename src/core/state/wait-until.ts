@@ -1,7 +1,7 @@
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Pause } from "#lib/base/clock.ts";
 
-const MIN_CHECK_INTERVAL_MS = 2;
-const MAX_CHECK_INTERVAL_MS = 100;
+const CHECKS: Backoff = { firstMs: 2, maxMs: 100 };
 
 export interface Patience {
   readonly pause: Pause;
@@ -13,13 +13,9 @@ export async function waitUntil(
   isOver: () => boolean | Promise<boolean>,
   { pause, leftMs }: Patience,
 ): Promise<boolean> {
-  for (
-    let checkMs = MIN_CHECK_INTERVAL_MS;
-    !(await isOver());
-    checkMs = Math.min(checkMs * 2, MAX_CHECK_INTERVAL_MS)
-  ) {
+  for (let check = 1; !(await isOver()); check++) {
     if (leftMs() <= 0) return false;
-    await pause(checkMs);
+    await pause(backoffMs(check, CHECKS));
   }
   return true;
 }

@@ -1,5 +1,6 @@
 // Calls a cloud service, and retries transient failures as the vendors' clients do: several attempts,
 // each signed again, with randomized exponential backoff that honors throttling and Retry-After.
+import { backoffMs } from "#lib/base/backoff.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
@@ -121,7 +122,7 @@ export async function callService(
     const isLasting = failure instanceof ServiceRejection && mayLast?.(failure) === true;
     const { attempts, firstMs } = patienceFor(failure, isLasting);
     if (attempt >= attempts || !isWorthIt || askedMs > LONGEST_WAIT_MS) throw failure;
-    await pause(askedMs + Math.random() * firstMs * 2 ** (attempt - 1), made.signal);
+    await pause(askedMs + Math.random() * backoffMs(attempt, { firstMs, maxMs: Infinity }), made.signal);
   }
 }
 

@@ -1,4 +1,5 @@
 // Retries a throttled, and therefore unexecuted, request with growing waits, as the clouds' clients do.
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import { ServiceRejection } from "./service-call.ts";
 
@@ -14,8 +15,7 @@ export const PATIENCE_MS = {
   /** For work in the background. */
   long: 60_000,
 };
-const FIRST_WAIT_MS = 50;
-const LONGEST_WAIT_MS = 1000;
+const RETRY: Backoff = { firstMs: 50, maxMs: 1000 };
 
 /** @throws as `send` */
 export async function whileThrottled<T>(
@@ -23,14 +23,14 @@ export async function whileThrottled<T>(
   send: () => Promise<T>,
 ): Promise<T> {
   let waitedMs = 0;
-  for (let nextMs = FIRST_WAIT_MS; ; nextMs = Math.min(nextMs * 2, LONGEST_WAIT_MS)) {
+  for (let attempt = 1; ; attempt++) {
     try {
       return await send();
     } catch (error) {
       const isThrottled = error instanceof ServiceRejection && error.isThrottled;
       if (!isThrottled || waitedMs >= patienceMs || isClosed()) throw error;
     }
-    const waitMs = nextMs * (0.5 + Math.random() / 2);
+    const waitMs = backoffMs(attempt, RETRY) * (0.5 + Math.random() / 2);
     await pause(waitMs);
     waitedMs += waitMs;
   }

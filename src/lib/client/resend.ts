@@ -3,6 +3,7 @@
 // or the server says so (412, 429 with Retry-After, 503). A gateway's own status proves nothing: Envoy
 // responds with 503 when a connection breaks, even after the request was delivered. After that status,
 // only harmless writes are repeated.
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import { isHarmlessWrite, type SentRequest } from "./harmless-writes.ts";
 import { isServerError } from "./response.ts";
 import { parseServerAddress, type ServerAddress } from "./server-address.ts";
@@ -50,8 +51,7 @@ export function failureOf(
   };
 }
 
-const FIRST_WAIT_MS = 1000;
-const MAX_WAIT_MS = 1500;
+const RETRY: Backoff = { firstMs: 1000, maxMs: 1500 };
 /** Caps the wait that a Retry-After header may request. */
 const MAX_RETRY_AFTER_MS = 30_000;
 
@@ -59,7 +59,7 @@ const MAX_RETRY_AFTER_MS = 30_000;
 export function waitBeforeRetry(attempt: Attempt, failure: Failure, nowMs: number): number | undefined {
   if (attempt.number >= attempt.limit || !mayRepeat(attempt, failure)) return undefined;
   const requested = retryAfterMs(failure.retryAfter, nowMs);
-  return requested ?? Math.min(FIRST_WAIT_MS * 2 ** attempt.number, MAX_WAIT_MS);
+  return requested ?? backoffMs(attempt.number + 1, RETRY);
 }
 
 function mayRepeat(

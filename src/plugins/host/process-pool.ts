@@ -1,5 +1,6 @@
 // Plugin processes. One process serves all mounts of its program if it supports that. A failing program is
 // restarted with exponential backoff.
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
@@ -29,8 +30,7 @@ interface Failures {
   untilMs: number;
 }
 
-const FIRST_PAUSE_MS = 1000;
-const MAX_PAUSE_MS = 60_000;
+const RESTART: Backoff = { firstMs: 1000, maxMs: 60_000 };
 /** A killed process exits immediately, unless it is waiting for a broken disk. */
 const END_MS = 2000;
 /** How long a process without mounts is kept running. */
@@ -132,7 +132,7 @@ export class ProcessPool {
   #failed(key: string): void {
     const count = (this.#failures.get(key)?.count ?? 0) + 1;
     // The first restart is not delayed.
-    const pauseMs = count === 1 ? 0 : Math.min(FIRST_PAUSE_MS * 2 ** (count - 2), MAX_PAUSE_MS);
+    const pauseMs = count === 1 ? 0 : backoffMs(count - 1, RESTART);
     this.#failures.set(key, { count, untilMs: this.#options.monotonicMs() + pauseMs });
   }
 

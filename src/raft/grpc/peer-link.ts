@@ -1,6 +1,7 @@
 // One stream to one peer over a dedicated connection, kept up while the peer is a member: dials, sends the
 // greeting and then messages, pings, and redials when the connection breaks.
 import type { Duplex } from "node:stream";
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import { alignedInterval } from "./aligned-interval.ts";
 import { decodeResponse, encodeFacts, encodeGreeting } from "./codec/frame-codec.ts";
@@ -17,10 +18,9 @@ import {
 } from "./wire/grpc-session.ts";
 
 const MIN_DELAY_MS = 20;
-const SHORT_DELAY_MS = 50;
-/** Attempts that wait about `SHORT_DELAY_MS`. Redialing faster would slow the concurrent election. */
+const REDIAL: Backoff = { firstMs: 50, maxMs: 1000 };
+/** Attempts that wait about `REDIAL.firstMs`. Redialing faster would slow the concurrent election. */
 const SHORT_ATTEMPTS = 6;
-const MAX_DELAY_MS = 1000;
 
 /**
  * The delay before redialing: short at first, since a killed process may restart immediately, then longer. A
@@ -36,9 +36,8 @@ export class BackOff {
   }
 
   nextMs(): number {
-    const doublings = Math.max(0, Math.min(this.#attempts - SHORT_ATTEMPTS, 10));
     this.#attempts++;
-    const longestMs = Math.min(SHORT_DELAY_MS * 2 ** doublings, MAX_DELAY_MS);
+    const longestMs = backoffMs(this.#attempts - SHORT_ATTEMPTS, REDIAL);
     return MIN_DELAY_MS + this.#random(longestMs - MIN_DELAY_MS);
   }
 
@@ -128,14 +127,13 @@ export class PeerLink {
   /** Whether the last event reported the link as up. */
   #isSaidToBeUp = false;
   #timer: NodeJS.Timeout | undefined;
-  /** Doubles after each greeting that timed out. */
-  #helloMs: number;
+  /** Consecutive greetings that timed out. Each lengthens the timeout of the next. */
+  #lateHellos = 0;
   #isDialling = false;
   #isClosed = false;
 
   constructor(options: PeerLinkOptions) {
     this.#options = options;
-    this.#helloMs = options.limits.helloMs;
     this.#backOff = new BackOff(options.random);
     this.#dial();
   }
@@ -266,7 +264,7 @@ export class PeerLink {
     if (connection.isUp) return;
     connection.isUp = true;
     connection.process = hello.process;
-    this.#helloMs = this.#options.limits.helloMs;
+    this.#lateHellos = 0;
     this.#backOff.reset();
     clearTimeout(this.#timer);
     if (connection === this.#successor) {
@@ -297,11 +295,12 @@ export class PeerLink {
   #watch(connection: Connection): void {
     const { clock, limits, events, slackMs } = this.#options;
     const silentMs = clock.monotonicMs() - connection.heardAtMs;
-    if (silentMs > (connection.isUp ? limits.silenceMs : this.#helloMs) + slackMs()) {
+    const helloMs = backoffMs(this.#lateHellos + 1, { firstMs: limits.helloMs, maxMs: limits.maxHelloMs });
+    if (silentMs > (connection.isUp ? limits.silenceMs : helloMs) + slackMs()) {
       setImmediate(() => {
         const isStillSilent = clock.monotonicMs() - connection.heardAtMs >= silentMs;
         if (!isStillSilent) return;
-        if (!connection.isUp) this.#helloMs = Math.min(2 * this.#helloMs, limits.maxHelloMs);
+        if (!connection.isUp) this.#lateHellos++;
         connection.session.destroy();
       });
       return;

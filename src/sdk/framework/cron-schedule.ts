@@ -66,7 +66,9 @@ function translated(text = "", { min, max }: Field): string {
   const results = items.map((item) => {
     const parts = ITEM.exec(item.replace(/(?<=^|[-/])\+(?=\d)/g, ""));
     if (!parts) return item;
-    const [, first, last, stepText] = parts;
+    const [, first, end, stepText] = parts;
+    // croner reads a range from 0 to SUN as the whole week.
+    const last = Number(first) === 0 && end?.toLowerCase() === "sun" ? "0" : end;
     // Every step beyond the field selects only the first value.
     const step = Math.min(Number(stepText ?? 1), max - min + 1);
     if (first === undefined) return step === 1 ? "*" : `*/${step}`;

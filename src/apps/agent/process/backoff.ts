@@ -1,6 +1,7 @@
 // Helpers for waiting: timers that can be aborted, increasing intervals after failures, and a limit for
 // concurrent tasks.
 import { setTimeout as delay } from "node:timers/promises";
+import { backoffMs } from "#lib/base/backoff.ts";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 
 /** At most 24 days, since an earlier renewal does no harm. Never rejects. */
@@ -24,7 +25,8 @@ export class Backoff {
 
   next(): number {
     const ms = this.#nextMs;
-    const doubled = Math.min(2 * ms, this.#maxMs);
+    // Doubles the last interval with its jitter, so that agents drift further apart.
+    const doubled = backoffMs(2, { firstMs: ms, maxMs: this.#maxMs });
     this.#nextMs = Math.max(doubled * (1 - this.#random() / 4), this.#minMs);
     return ms;
   }

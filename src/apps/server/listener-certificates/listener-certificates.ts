@@ -1,6 +1,7 @@
 // Renews the certificates of listeners that a pki mount of the cluster issues. This first request thread only
 // replaces files, which all threads watch; open connections are not affected.
 import type { TlsIssuer } from "#config/listener/tls-issuer.ts";
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import { sameBytes } from "#lib/base/bytes.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -72,7 +73,7 @@ export interface ListenerCertificatesOptions {
 }
 
 const CHECK_INTERVAL_MS = 1000;
-const AGAIN_MS = { first: 2000, most: 600_000 };
+const RETRY: Backoff = { firstMs: 2000, maxMs: 600_000 };
 
 export class ListenerCertificates {
   readonly #options: ListenerCertificatesOptions;
@@ -138,7 +139,7 @@ class ManagedCertificate {
   readonly #logger: Logger;
   #current: ListenerCertificate | undefined;
   #spread: number;
-  #waitMs = 0;
+  #failures = 0;
   #nextTryMs = Number.NEGATIVE_INFINITY;
   #lastComplaint = "";
 
@@ -200,7 +201,7 @@ class ManagedCertificate {
       );
     // A role that omits names, or a validity of one second, must not cause endless requests.
     if (renewalReason(made, required, { ...moment, nowMs: clock.wallMs() })) this.#wait();
-    else this.#waitMs = 0;
+    else this.#failures = 0;
   }
 
   #failed({ message }: Error): void {
@@ -208,14 +209,13 @@ class ManagedCertificate {
     this.#logger[this.#isLate ? "error" : "warn"]("could not renew the listener's certificate; will retry", {
       listener: this.#kept.at + 1,
       reason: message,
-      again_in_s: Math.round(this.#waitMs / 1000),
+      again_in_s: Math.round(backoffMs(this.#failures, RETRY) / 1000),
       ...(this.#current && { until: describeCertificate(leafOf(this.#current)).until }),
     });
   }
 
   #wait(): void {
-    this.#waitMs = Math.min(Math.max(AGAIN_MS.first, 2 * this.#waitMs), AGAIN_MS.most);
-    this.#nextTryMs = this.#options.clock.monotonicMs() + this.#waitMs;
+    this.#nextTryMs = this.#options.clock.monotonicMs() + backoffMs(++this.#failures, RETRY);
   }
 
   /** Logs what an operator still has to create: once, and again when the certificate expires soon. */

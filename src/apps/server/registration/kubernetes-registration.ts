@@ -6,6 +6,7 @@ import {
   type KubernetesEndpoint,
   kubernetesEndpoint,
 } from "#integrations/kubernetes/call-kubernetes.ts";
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { pause } from "../system-clock.ts";
@@ -166,8 +167,7 @@ export interface KubernetesRegistrationOptions {
 const CHECK_INTERVAL_MS = 100;
 /** Other programs may change the labels, so the pod is read again after this many checks. */
 const CHECKS_TRUSTED = 600;
-const RETRY_FIRST_MS = 500;
-const RETRY_LAST_MS = 5000;
+const RETRY: Backoff = { firstMs: 500, maxMs: 5000 };
 /** A stopping node does not wait longer for the API. */
 const CLOSE_MS = 3000;
 /** The longest time for which a former leader keeps its label while no other pod has one. */
@@ -253,20 +253,20 @@ export class KubernetesRegistration {
   async #run(): Promise<void> {
     const { signal } = this.#ended;
     const { state, pause, logger } = this.#options;
-    let retryMs = RETRY_FIRST_MS;
+    let failures = 0;
     for (let checks = 1; !signal.aborted; checks++) {
       try {
         if (this.#isLabeledActive) await this.#awaitSuccessor();
         if (checks % CHECKS_TRUSTED === 0) this.#known = { labels: await this.#options.pod.labels() };
         await this.#set(state());
-        retryMs = RETRY_FIRST_MS;
+        failures = 0;
         if (!(await this.#formerLeaders.correct())) this.#known = undefined;
         await pause(CHECK_INTERVAL_MS, signal);
       } catch (error) {
         this.#known = undefined;
+        const retryMs = backoffMs(++failures, RETRY);
         logger.warn("could not set the pod's labels; will retry", { error: String(error), retryMs });
         await pause(retryMs, signal);
-        retryMs = Math.min(2 * retryMs, RETRY_LAST_MS);
       }
     }
   }

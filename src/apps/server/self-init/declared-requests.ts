@@ -13,6 +13,7 @@ import {
 } from "#core/sealing/self-init-record.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { UNGUARDED, type WorkGuard } from "#core/state/work-guard.ts";
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { isMembers } from "#lib/base/json/merge-patch.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -34,8 +35,7 @@ export interface DeclaredRequestsOptions
   readonly send: SendRequest;
 }
 
-const MIN_PAUSE_MS = 250;
-const MAX_PAUSE_MS = 30_000;
+const RETRY: Backoff = { firstMs: 250, maxMs: 30_000 };
 /** These say nothing about the request, which may even have been committed. `allow_failure` skips none. */
 const INTERRUPTIONS: ReadonlySet<ErrorCode> = new Set([
   "outcome_unknown",
@@ -72,7 +72,7 @@ export class DeclaredRequests {
         const reason = (error as Error).message;
         logger.error("self-initialization failed, so the cluster is not ready; retrying", { reason });
       }
-      await pause(Math.min(MIN_PAUSE_MS * 2 ** attempt, MAX_PAUSE_MS), signal);
+      await pause(backoffMs(attempt + 1, RETRY), signal);
     }
   }
 

@@ -6,6 +6,7 @@ import type { OwnIdentity } from "#cluster/membership/own-identity.ts";
 import type { RecoveryOptions, SelfInitOptions } from "#config/initialize/initialize.ts";
 import type { InitRequest } from "#core/sealing/init-request.ts";
 import { SEAL_CONFIG_KEY } from "#core/sealing/seal-records.ts";
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { PgpKey, pgpKeyOfFile } from "#lib/crypto/pgp-key.ts";
@@ -33,8 +34,7 @@ export interface SelfInitializerOptions {
   readonly logger: Logger;
 }
 
-const MIN_PAUSE_MS = 100;
-const MAX_PAUSE_MS = 2000;
+const RETRY: Backoff = { firstMs: 100, maxMs: 2000, factor: 1.5 };
 /** Nodes that start together wait for each other, which deserves no warning. */
 const STARTUP_MS = 15_000;
 const REPEAT_WARNING_MS = 60_000;
@@ -74,7 +74,7 @@ export class SelfInitializer {
 
   async #run(signal: AbortSignal): Promise<void> {
     const startedAtMs = systemClock.monotonicMs();
-    for (let pauseMs = MIN_PAUSE_MS; !this.#isDone; pauseMs = Math.min(pauseMs * 1.5, MAX_PAUSE_MS)) {
+    for (let attempt = 1; !this.#isDone; attempt++) {
       try {
         const reason = await this.#round();
         const isLate = systemClock.monotonicMs() - startedAtMs > STARTUP_MS;
@@ -84,7 +84,7 @@ export class SelfInitializer {
         this.#candidate = undefined;
         this.#report("error", "self-initialization cannot start; retrying", (error as Error).message);
       }
-      await pause(pauseMs, signal);
+      await pause(backoffMs(attempt, RETRY), signal);
     }
   }
 

@@ -2,6 +2,7 @@
 // look like a first start (docs/decisions/self-initialization.md).
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
@@ -28,8 +29,7 @@ export interface ServedClusterOptions {
 /** `undefined`: the node has served no cluster. */
 type Earlier = { readonly id: string } | "unnamed" | undefined;
 
-const FIRST_RETRY_MS = 1000;
-const LAST_RETRY_MS = 60_000;
+const RETRY: Backoff = { firstMs: 1000, maxMs: 60_000 };
 const CLUSTER_ID = /^[\w-]{1,64}$/;
 const EMPTY = "this node has served a cluster, but its storage is empty";
 const REMEDY =
@@ -113,7 +113,7 @@ export class ServedCluster {
 
   async #record(record: string, write: () => unknown, closing: AbortSignal): Promise<void> {
     const { pause, logger, noteUnwritten } = this.#options;
-    for (let retryMs = FIRST_RETRY_MS; !closing.aborted; retryMs = Math.min(2 * retryMs, LAST_RETRY_MS)) {
+    for (let attempt = 1; !closing.aborted; attempt++) {
       try {
         await write();
         this.#unwritten.delete(record);
@@ -123,7 +123,7 @@ export class ServedCluster {
         logger.warn("cannot record which cluster this node serves; retrying", { record, reason });
         noteUnwritten(this.#unwritten.add(record).size);
       }
-      await pause(retryMs, closing);
+      await pause(backoffMs(attempt, RETRY), closing);
     }
   }
 

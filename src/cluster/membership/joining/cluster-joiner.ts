@@ -1,5 +1,6 @@
 // Joins this node to a cluster, on request (sys/storage/raft/join) or by configuration (retry_join).
 import { setTimeout as delay } from "node:timers/promises";
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -55,10 +56,9 @@ export interface ClusterJoinerOptions {
 }
 
 /** Backoff between two rounds of attempts. */
-const MIN_PAUSE_MS = 250;
-const MAX_PAUSE_MS = 5000;
+const ROUNDS: Backoff = { firstMs: 250, maxMs: 5000, factor: 1.5 };
 const DEFAULT_MAX_WAIT_MS = 4000;
-const MAX_TIMEOUT_MS = 40_000;
+const TIMEOUTS: Backoff = { firstMs: JOIN_TIMEOUT_MS, maxMs: 40_000 };
 const POLL_MS = 100;
 /** Nodes that start together are not all reachable immediately, so early failures log no warning. */
 const STARTUP_MS = 15_000;
@@ -73,8 +73,8 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
   #hasJoined = false;
   /** By address. Asked once: an extra request in each round could keep a round-robin on the same node. */
   readonly #isSelf = new Map<string, boolean>();
-  /** Doubles after each round of attempts that lasted this long. */
-  #timeoutMs = JOIN_TIMEOUT_MS;
+  /** Rounds of attempts that lasted as long as the timeout. Each lengthens it. */
+  #slowRounds = 0;
   /** Why the last attempt failed, and how long the pause after it is. */
   #lastFailure = { reason: "", pauseMs: 0 };
 
@@ -144,19 +144,18 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
     const addresses = targets.map(({ leaderApiAddr }) => leaderApiAddr || "auto_join").join(", ");
     if (!this.#isDone) this.#options.logger.info("searching for the cluster to join", { addresses });
     this.#startedAtMs = performance.now();
-    for (let pauseMs = MIN_PAUSE_MS; ; pauseMs = Math.min(pauseMs * 1.5, MAX_PAUSE_MS)) {
+    for (let round = 1; ; round++) {
       const roundAtMs = performance.now();
       for (const target of targets) {
         if (this.#isDone) return;
         // An admitted node repeats its request until it has the state, in case the leader lost the first.
         if (!(await this.#try(target, logged))) continue;
-        pauseMs = MAX_PAUSE_MS;
+        round = Infinity;
         // After a DR failover, the next target may be another primary.
         break;
       }
-      if (performance.now() - roundAtMs >= this.#timeoutMs)
-        this.#timeoutMs = Math.min(2 * this.#timeoutMs, MAX_TIMEOUT_MS);
-      const jitteredMs = pauseMs * (0.75 + Math.random() / 2);
+      if (performance.now() - roundAtMs >= this.#timeoutMs) this.#slowRounds++;
+      const jitteredMs = backoffMs(round, ROUNDS) * (0.75 + Math.random() / 2);
       this.#lastFailure = { ...this.#lastFailure, pauseMs: jitteredMs };
       await this.#pause(jitteredMs);
     }
@@ -171,6 +170,10 @@ export class ClusterJoiner implements Pick<JoiningPort, "join"> {
         resolve();
       };
     });
+  }
+
+  get #timeoutMs(): number {
+    return backoffMs(this.#slowRounds + 1, TIMEOUTS);
   }
 
   /**

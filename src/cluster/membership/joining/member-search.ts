@@ -2,6 +2,7 @@
 // asks the API addresses of retry_join for cluster addresses and dials those. Members are recognized there by
 // their certificates.
 import { setTimeout as delay } from "node:timers/promises";
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { FAILOVER_PENDING } from "../lineage/plan-failover.ts";
@@ -21,9 +22,8 @@ export interface MemberSearchOptions {
   readonly logger: Logger;
 }
 
-/** The search begins after this time without a leader: an election is usually over by then. */
-const FIRST_PAUSE_MS = 3000;
-const MAX_PAUSE_MS = 15_000;
+/** The search begins after the first delay without a leader: an election is usually over by then. */
+const SEARCHES: Backoff = { firstMs: 3000, maxMs: 15_000, factor: 1.5 };
 const CHECK_INTERVAL_MS = 1000;
 const LOG_INTERVAL_MS = 60_000;
 /**
@@ -79,17 +79,17 @@ export class MemberSearch {
   async #run(targets: readonly JoinTarget[]): Promise<void> {
     const { isLost, logger } = this.#options;
     const { signal } = this.#stopping;
-    let pauseMs = FIRST_PAUSE_MS;
+    let search = 1;
     let loggedAtMs = Number.NEGATIVE_INFINITY;
     while (!signal.aborted) {
-      await this.#pause(isLost() ? pauseMs : CHECK_INTERVAL_MS);
+      await this.#pause(isLost() ? backoffMs(search, SEARCHES) : CHECK_INTERVAL_MS);
       if (signal.aborted) return;
       if (!isLost()) {
-        pauseMs = FIRST_PAUSE_MS;
+        search = 1;
         continue;
       }
       const found = await Promise.all(targets.map((target) => this.#describeSearch(target)));
-      pauseMs = Math.min(pauseMs * 1.5, MAX_PAUSE_MS);
+      search++;
       if (performance.now() - loggedAtMs < LOG_INTERVAL_MS) continue;
       loggedAtMs = performance.now();
       const searching = "no leader is known: searching for the other members at the retry_join addresses";

@@ -1,5 +1,6 @@
 // The TOTP secret of a user's authenticator app. Each code is valid once, and wrong codes block for a growing
 // time. Both facts are stored, so a leader change resets nothing (CVE-2025-6015).
+import { backoffMs } from "#lib/base/backoff.ts";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { type CodeSettings, stepsOfCode, withUsed } from "#sdk/framework/totp/one-time-code.ts";
@@ -119,5 +120,5 @@ export class Authenticators {
 /** One period after the first `maxAttempts` failures, then twice as long each time. */
 function blockAfter(failures: number, { maxAttempts, periodSeconds }: TotpMethod): number {
   if (failures % maxAttempts !== 0) return 0;
-  return Math.min(MAX_BLOCK_MS, periodSeconds * 1000 * 2 ** (failures / maxAttempts - 1));
+  return backoffMs(failures / maxAttempts, { firstMs: periodSeconds * 1000, maxMs: MAX_BLOCK_MS });
 }

@@ -1,6 +1,7 @@
 // Adds and removes a service account's roles in the IAM policies of resources.
 import type { GoogleApi } from "#integrations/clouds/gcp/google-api.ts";
 import { isAbsent, ServiceRejection } from "#integrations/clouds/service-call.ts";
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { Bindings } from "../bindings.ts";
 import type { GcpMount } from "../gcp-mount.ts";
@@ -31,8 +32,7 @@ interface Change {
 }
 
 const ATTEMPTS = 10;
-const FIRST_WAIT_MS = 100;
-const LONGEST_WAIT_MS = 2000;
+const RETRY: Backoff = { firstMs: 200, maxMs: 2000 };
 
 export async function changeGrants(
   work: GoogleWork,
@@ -83,10 +83,7 @@ async function changePolicy(
       if (!isLate || attempt === ATTEMPTS) throw error;
     }
     // Random waits keep concurrent writers from meeting again.
-    await mount.context.pause(
-      Math.random() * Math.min(FIRST_WAIT_MS * 2 ** attempt, LONGEST_WAIT_MS),
-      signal,
-    );
+    await mount.context.pause(Math.random() * backoffMs(attempt, RETRY), signal);
   }
 }
 

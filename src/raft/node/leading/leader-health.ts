@@ -1,5 +1,6 @@
 // Detects a leader whose heartbeats arrive while its entries are lost (on a path that drops large packets,
 // for instance): it would keep its place and commit nothing. Others may reach each other, so it steps down.
+import { backoffMs } from "#lib/base/backoff.ts";
 import { jointVote } from "#raft/core/quorum.ts";
 import type { Status } from "#raft/core/status.ts";
 
@@ -15,14 +16,14 @@ const ELECTION_TIMEOUTS = 6;
 /** A slower connection than this counts as broken. */
 const LEAST_BYTES_PER_MS = 256;
 /** Each futile step-down doubles the wait, up to this factor: if all links are bad, no leader does better. */
-const MAX_TIMEOUT = 16;
+const MAX_FACTOR = 16;
 const FORGET_MS = 120_000;
 
 export class CommitWatch {
   readonly #options: CommitWatchOptions;
   #progress = -1;
   #sinceMs = 0;
-  #timeout = 1;
+  #resignations = 0;
   #resignedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: CommitWatchOptions) {
@@ -41,11 +42,12 @@ export class CommitWatch {
       this.#sinceMs = nowMs;
       return undefined;
     }
-    if (nowMs - this.#resignedAtMs >= FORGET_MS) this.#timeout = 1;
+    if (nowMs - this.#resignedAtMs >= FORGET_MS) this.#resignations = 0;
     const stillMs = nowMs - this.#sinceMs;
     const timeoutMs = ELECTION_TIMEOUTS * electionMs + this.#options.nextBytes(status) / LEAST_BYTES_PER_MS;
-    if (stillMs < timeoutMs * this.#timeout || !this.#othersCanLead(status)) return undefined;
-    this.#timeout = Math.min(2 * this.#timeout, MAX_TIMEOUT);
+    const waitMs = backoffMs(this.#resignations + 1, { firstMs: timeoutMs, maxMs: MAX_FACTOR * timeoutMs });
+    if (stillMs < waitMs || !this.#othersCanLead(status)) return undefined;
+    this.#resignations++;
     this.#resignedAtMs = nowMs;
     return stillMs;
   }

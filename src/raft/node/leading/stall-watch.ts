@@ -1,6 +1,7 @@
 // Detects a leader whose disk or request threads stall: its heartbeats would keep it in place forever
 // (hashicorp/raft issue 503). It hands over only to a healthier voter, and waits longer each time, because a
 // cause that all nodes share would otherwise rotate the leadership.
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import type { RawNode } from "#raft/core/raw-node.ts";
 import type { Status } from "#raft/core/status.ts";
 import { successor } from "./leader-health.ts";
@@ -24,16 +25,15 @@ type Phase =
   | { readonly kind: "handing-over"; readonly to: number; readonly untilMs: number };
 
 const HEALTHY: Phase = { kind: "healthy" };
-const FIRST_BACKOFF_MS = 2000;
-const MAX_BACKOFF_MS = 30_000;
+/** How long a stall must last before a repeated handover. */
+const HANDOVER: Backoff = { firstMs: 2000, maxMs: 30_000 };
 /** The backoff ends after this long without a stall as leader. */
 const FORGET_MS = 600_000;
 
 export class StallWatch {
   readonly #options: StallWatchOptions;
   #phase: Phase = HEALTHY;
-  /** How long a stall must last before the next handover. */
-  #backoffMs = 0;
+  #handovers = 0;
   #stalledAtMs = 0;
   /** The last voter that did not take over. */
   #failed = 0;
@@ -48,13 +48,14 @@ export class StallWatch {
       this.reset();
       return;
     }
-    if (nowMs - this.#stalledAtMs >= FORGET_MS) this.#backoffMs = 0;
+    if (nowMs - this.#stalledAtMs >= FORGET_MS) this.#handovers = 0;
     this.#stalledAtMs = nowMs;
     const phase =
       this.#phase.kind === "healthy" ? ({ kind: "stalled", sinceMs: nowMs } as const) : this.#phase;
     this.#phase = phase;
     if (phase.kind === "stalled") {
-      if (nowMs - phase.sinceMs >= this.#backoffMs) this.#handOver(stalls, nowMs + electionMs);
+      const waitMs = this.#handovers === 0 ? 0 : backoffMs(this.#handovers, HANDOVER);
+      if (nowMs - phase.sinceMs >= waitMs) this.#handOver(stalls, nowMs + electionMs);
     } else if (nowMs >= phase.untilMs) {
       this.#failed = phase.to;
       this.#phase = { kind: "stalled", sinceMs: nowMs };
@@ -80,7 +81,7 @@ export class StallWatch {
     onHandover(requests ?? "the leader's disk is stalled");
     raw.transferLeader(to);
     this.#phase = { kind: "handing-over", to, untilMs };
-    this.#backoffMs = Math.min(Math.max(2 * this.#backoffMs, FIRST_BACKOFF_MS), MAX_BACKOFF_MS);
+    this.#handovers++;
   }
 }
 

@@ -19,3 +19,7 @@ test("a very long run of failures still gives a number", () => {
   assert.equal(backoffMs(5000, { firstMs: 100, maxMs: 500 }), 500);
   assert.equal(backoffMs(5000, { firstMs: 0, maxMs: 500 }), 0);
 });
+
+test("a factor replaces the doubling", () => {
+  assert.equal(backoffMs(3, { firstMs: 100, maxMs: 500, factor: 1.5 }), 225);
+});

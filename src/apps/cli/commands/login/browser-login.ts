@@ -1,5 +1,6 @@
 // `login -method=oidc`: the user logs in at the provider with a browser. The provider sends the browser back
 // to a listener of this command or to the server, or the user enters a code on another device.
+import { backoffMs } from "#lib/base/backoff.ts";
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
@@ -104,14 +105,15 @@ async function poll(
   const { setTimeout: pause } = await import("node:timers/promises");
   const { ApiError } = await import("#lib/client/response.ts");
   const untilMs = performance.now() + POLLING_MS;
-  let pauseMs = seconds * 1000;
+  const polling = { firstMs: seconds * 1000, maxMs: Infinity };
+  let slowdowns = 0;
   while (performance.now() < untilMs) {
-    await pause(pauseMs);
+    await pause(backoffMs(slowdowns + 1, polling));
     const asked = client.write(`auth/${mount}/oidc/poll`, { state, client_nonce: clientNonce });
     const outcome = await asked.catch((error: unknown) => {
       const [, unfinished] = error instanceof ApiError ? (UNFINISHED.exec(error.errors.join()) ?? []) : [];
       if (unfinished === undefined) return call.attempt(WHAT, Promise.reject(error));
-      if (unfinished === "slow_down") pauseMs *= 2;
+      if (unfinished === "slow_down") slowdowns++;
       return undefined;
     });
     if (outcome !== undefined) return outcome;

@@ -1,5 +1,6 @@
 // Logs in at an OIDC provider in a popup, so that this tab keeps its state. The provider redirects the popup
 // to the web UI's origin, where it forwards the response.
+import { backoffMs } from "#lib/base/backoff.ts";
 import { ApiError, type Call, send } from "../../api/client.ts";
 import { type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { withNamespace } from "../../state/namespace.ts";
@@ -80,16 +81,17 @@ async function poll(
   asked: Pick<Call, "path" | "body" | "at" | "signal">,
   firstSeconds: number,
 ): ReturnType<typeof send> {
-  let seconds = firstSeconds;
+  const polling = { firstMs: firstSeconds * 1000, maxMs: Infinity };
+  let slowdowns = 0;
   for (;;) {
-    await new Promise((resolve) => setTimeout(resolve, seconds * 1000));
+    await new Promise((resolve) => setTimeout(resolve, backoffMs(slowdowns + 1, polling)));
     asked.signal?.throwIfAborted();
     try {
       return await send({ method: "POST", ...asked, token: "", isQuiet: true });
     } catch (error) {
       const [pending] = (error instanceof ApiError && PENDING.exec(error.message)) || [];
       if (pending === undefined) throw error;
-      if (pending === "slow_down") seconds *= 2;
+      if (pending === "slow_down") slowdowns++;
     }
   }
 }
