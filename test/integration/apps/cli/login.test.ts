@@ -122,6 +122,27 @@ test("a wrapped login is unwrapped at once, without wrapping it again", async ()
   assert.equal(unwrap?.headers["x-vault-wrap-ttl"], undefined);
 });
 
+test("-no-print prints no token, even if it cannot be stored", async () => {
+  const run = await logIn(
+    () => ({ json: { auth } }),
+    "login -no-print -method=approle role_id=r secret_id=s",
+    {
+      environment: { VAULT_TOKEN_PATH: "/dev/null/none" },
+    },
+  );
+  assert.deepEqual([run.code, run.stdout], [2, ""]);
+  assert.match(run.stderr, /Error storing token/);
+  assert.doesNotMatch(run.stderr, /s\.new/);
+});
+
+test("-no-print with -token-only is rejected before the login", async () => {
+  const run = await logIn(
+    () => ({ json: { auth } }),
+    "login -no-print -token-only -method=approle role_id=r",
+  );
+  assert.deepEqual([run.code, run.stdout, run.requests], [1, "", []]);
+});
+
 const requirement = {
   mfa_request_id: "r1",
   mfa_constraints: { one: { any: [{ type: "totp", id: "m1", uses_passcode: true }] } },

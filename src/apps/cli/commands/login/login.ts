@@ -41,6 +41,7 @@ export const login = defineCommand({
     const { flags } = call;
     const tokenOnly = flags["token-only"];
     const store = !flags["no-store"] && !tokenOnly;
+    if (tokenOnly && flags["no-print"]) throw new CliError("-no-print cannot be combined with -token-only");
     const method = methodOf(call, flags.method ?? "token");
     const data = await loginData(call, method);
     const checked =
@@ -57,7 +58,7 @@ export const login = defineCommand({
         fieldValue(envelope, envelope.wrapInfo === undefined ? "token" : "wrapping_token"),
         "token",
       );
-    if (flags["no-print"] && kept !== "failed") return 0;
+    if (flags["no-print"]) return kept === "failed" ? 2 : 0;
     if (call.isHumanReadable) explainStorage(call, kept);
     await printEnvelope(call, envelope);
     return kept === "failed" ? 2 : 0;
@@ -126,9 +127,6 @@ async function storeToken(call: Call<FlagSet>, token: string): Promise<"kept" | 
     return "kept";
   } catch (error) {
     call.warn(`Error storing token: ${error instanceof Error ? error.message : error}`);
-    call.warn(
-      "Authentication was successful, but the token was not persisted. The resulting token is shown below for your records.\n",
-    );
     return "failed";
   }
 }
@@ -140,6 +138,9 @@ function explainStorage(call: Call<FlagSet>, kept: "kept" | "failed" | "not aske
     call.warn(
       `WARNING! The ${name} environment variable is set! Its value takes precedence over the stored token: unset ${name} or set it to the new token.\n`,
     );
+  }
+  if (kept === "failed") {
+    call.warn("The login succeeded, but the token was not stored. It is shown below.\n");
   }
   if (kept === "not asked") {
     call.warn(
