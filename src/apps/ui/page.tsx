@@ -11,7 +11,7 @@ import { forwardResponse } from "./screens/login/at-provider.ts";
 import { Login } from "./screens/login/login.tsx";
 import { SharedThing } from "./screens/share/one-time-link.tsx";
 import { KeysScreen } from "./screens/start/keys-screen.tsx";
-import { keptNewKeys, NewCluster, type NewKeys } from "./screens/start/new-cluster.tsx";
+import { NewCluster, type NewKeys } from "./screens/start/new-cluster.tsx";
 import { nodeState, watchNode } from "./screens/start/node-state.ts";
 import { SealedOthers } from "./screens/start/sealed-others.tsx";
 import { Unseal } from "./screens/start/unseal.tsx";
@@ -27,7 +27,7 @@ function Page() {
   const node = useStore(nodeState);
   const person = useStore(session);
   const [isResumed, setResumed] = useState(false);
-  const [keys, setKeys] = useState<NewKeys | undefined>(keptNewKeys);
+  const [keys, setKeys] = useState<NewKeys | undefined>(undefined);
   const [shared, setShared] = useState(tokenInAddress);
   useTheme();
   useEffect(() => {

@@ -1,12 +1,13 @@
-// The current login. The token stays in this module's memory unless the user opts to keep it across reloads.
+// The current login. The token stays in memory; reload-ticket.ts carries it over a reload.
 import { idleMinutes } from "../state/idle-lock.ts";
 import { chooseNamespace, loadNamespace, namespace, suggestNamespace } from "../state/namespace.ts";
-import { clearTabStorage, shownOnce } from "../state/shown-once.ts";
+import { shownOnce } from "../state/shown-once.ts";
 import { Store } from "../state/store.ts";
 import { hasUnsaved } from "../state/unsaved.ts";
 import { isNamespaceLocked, send, useSessionForRequests } from "./client.ts";
 import { type JsonObject, numberOf, objectOf, textOf, textsOf } from "./json.ts";
 import { hasStatus } from "./read.ts";
+import { REPLACE_MS, recordLogout, storeTicket, takeTicket } from "./reload-ticket.ts";
 
 export interface Session {
   readonly token: string;
@@ -35,15 +36,11 @@ export interface Session {
 
 export const session = new Store<Session | undefined>(undefined);
 
-const STORAGE_KEY = "coffer-session";
-/** Set while a session is stored for a single reload. */
-const ONCE = "coffer-session-once";
-/** Changes with each logout, so that a reopened tab cannot resume from its old storage. */
-const LOGOUTS = "coffer-logouts";
 /** Set at logout, so that this tab's next page load does not request a session from other tabs. */
 const LEFT = "coffer-left";
 let again: PromiseWithResolvers<boolean> | undefined;
 let isShared = false;
+let keptAtMs = 0;
 
 /** @param at the namespace of the login. @throws ApiError if the token is not valid */
 export async function logIn(token: string, keeps: boolean, at?: string): Promise<void> {
@@ -52,11 +49,9 @@ export async function logIn(token: string, keeps: boolean, at?: string): Promise
   if (!namespace.value.startsWith(now.home)) chooseNamespace(now.home);
   const isOther = before?.isOver === true && before.identity !== now.identity;
   if (keeps && !isShared) holdLock();
-  isShared ||= keeps;
-  if (keeps) {
-    keep(token);
-    tabs.postMessage({ token, home: now.home } satisfies TabMessage);
-  } else if (isOther) storeForReload(token);
+  isShared = keeps;
+  if (keeps || isOther) await keep(now, keeps);
+  if (keeps) tabs.postMessage({ token, home: now.home } satisfies TabMessage);
   // The tab still holds everything that the previous user loaded and typed.
   if (isOther) return window.location.reload();
   session.set(now);
@@ -91,44 +86,26 @@ function sessionOf(token: string, data: JsonObject): Session {
 }
 
 /** Called before the page reloads itself: keeps this session for that reload only. */
-export function keepForReload(): void {
+export async function keepForReload(): Promise<void> {
   const { value } = session;
-  if (!value || value.isOver || window.sessionStorage.getItem(STORAGE_KEY) !== null) return;
-  storeForReload(value.token);
+  if (value && !value.isOver) await keep(value, isShared);
 }
 
-function keep(token: string): void {
-  window.sessionStorage.setItem(STORAGE_KEY, token);
-  window.sessionStorage.setItem(LOGOUTS, window.localStorage.getItem(LOGOUTS) ?? "");
-}
-
-function keptToken(): string | undefined {
-  const isOld =
-    (window.sessionStorage.getItem(LOGOUTS) ?? "") !== (window.localStorage.getItem(LOGOUTS) ?? "");
-  if (isOld) window.sessionStorage.removeItem(STORAGE_KEY);
-  return window.sessionStorage.getItem(STORAGE_KEY) ?? undefined;
-}
-
-function storeForReload(token: string): void {
-  keep(token);
-  window.sessionStorage.setItem(ONCE, "");
+function keep({ token, home }: Session, isShared: boolean): Promise<void> {
+  keptAtMs = Date.now();
+  return storeTicket({ token, home, isShared });
 }
 
 /** After a reload, or in another tab. @returns whether a session was restored */
 export async function resume(): Promise<boolean> {
-  const keeps = window.sessionStorage.getItem(ONCE) === null;
   const hasLeft = window.sessionStorage.getItem(LEFT) !== null;
-  const token = keptToken() ?? (hasLeft ? undefined : await askOtherTabs());
   window.sessionStorage.removeItem(LEFT);
-  if (!keeps) for (const name of [ONCE, STORAGE_KEY]) window.sessionStorage.removeItem(name);
-  if (token === undefined) return false;
-  try {
-    await logIn(token, keeps);
-    return true;
-  } catch (error) {
-    if (hasStatus(error, 403)) window.sessionStorage.removeItem(STORAGE_KEY);
-    return false;
-  }
+  const carried = (await takeTicket()) ?? (hasLeft ? undefined : await askOtherTabs());
+  if (!carried) return false;
+  return await logIn(carried.token, carried.isShared).then(
+    () => true,
+    () => false,
+  );
 }
 
 /** Connects the web UI's tabs. Other origins cannot listen. */
@@ -164,7 +141,7 @@ interface TabMessage {
 }
 
 /** Only tabs whose session may survive a reload share it. */
-async function askOtherTabs(): Promise<string | undefined> {
+async function askOtherTabs(): Promise<{ token: string; isShared: true } | undefined> {
   const ms = await waitMs();
   if (ms === 0) return undefined;
   const { promise, resolve } = Promise.withResolvers<TabMessage | undefined>();
@@ -179,17 +156,16 @@ async function askOtherTabs(): Promise<string | undefined> {
   // Later logins belong to other users and tabs.
   tabs.removeEventListener("message", take);
   if (response) suggestNamespace(response.home ?? "");
-  return response?.token;
+  return response?.token === undefined ? undefined : { token: response.token, isShared: true };
 }
 
 tabs.addEventListener("message", ({ data }: MessageEvent<TabMessage>) => {
-  const token = keptToken();
-  const home = session.value?.home;
-  if (data.wants && token !== undefined) tabs.postMessage({ token, home } satisfies TabMessage);
+  const { token = "", home, isOver = true } = session.value ?? {};
+  if (data.wants && isShared && !isOver) tabs.postMessage({ token, home } satisfies TabMessage);
   if (data.token !== undefined) void follow(data.token);
   if (data.isUsed) usedAtMs = Date.now();
   if (data.left !== undefined && (data.left === session.value?.token || (data.wasShared && isShared)))
-    leaveWithOther();
+    void leaveWithOther();
 });
 
 /** Adopts the same user's new login from another tab. */
@@ -199,7 +175,7 @@ async function follow(token: string): Promise<void> {
   try {
     const now = sessionOf(token, await lookUp(token));
     if (now.identity !== value.identity || !session.value?.isOver) return;
-    keep(token);
+    void keep(now, true);
     session.set(now);
     again?.resolve(true);
     again = undefined;
@@ -232,9 +208,11 @@ export async function renew(): Promise<void> {
  */
 export async function logOut(revokes: boolean): Promise<void> {
   const { token = "", home = namespace.value } = session.value ?? {};
-  if (isShared) window.localStorage.setItem(LOGOUTS, String(Date.now()));
+  if (isShared) recordLogout();
   tabs.postMessage({ left: token, wasShared: isShared } satisfies TabMessage);
-  forget();
+  // The other tabs reload now, and must not get the token from this one.
+  isShared = false;
+  await forget();
   try {
     if (revokes) await send({ method: "POST", path: "auth/token/revoke-self", isQuiet: true });
   } finally {
@@ -243,27 +221,26 @@ export async function logOut(revokes: boolean): Promise<void> {
   }
 }
 
-function forget(): void {
-  window.sessionStorage.removeItem(STORAGE_KEY);
+async function forget(): Promise<void> {
   window.sessionStorage.setItem(LEFT, "");
-  clearTabStorage();
+  await takeTicket();
 }
 
 /**
  * Hides the screen immediately. It is kept only if it has unsaved content, so that the same user can log in
  * and continue.
  */
-function leaveWithOther(): void {
+async function leaveWithOther(): Promise<void> {
   const { value } = session;
   if (!value) return;
-  forget();
   session.set({ ...value, token: "", isOver: true, isLocked: false });
+  await forget();
   if (!hasUnsaved() && shownOnce.value.length === 0) loadNamespace(value.home);
 }
 
 /** Called before the browser leaves the page: revokes the token if it would be lost. */
 export async function revokeUnlessKept(): Promise<void> {
-  if (isShared || window.sessionStorage.getItem(STORAGE_KEY) !== null) return;
+  if (isShared) return;
   // If revocation fails, the token still expires.
   await send({ method: "POST", path: "auth/token/revoke-self", isQuiet: true }).catch(() => undefined);
 }
@@ -271,7 +248,7 @@ export async function revokeUnlessKept(): Promise<void> {
 function end(isLocked = false): void {
   const { value } = session;
   if (!value || value.isOver) return;
-  window.sessionStorage.removeItem(STORAGE_KEY);
+  void takeTicket();
   session.set({ ...value, isOver: true, isLocked });
 }
 
@@ -325,6 +302,7 @@ export function watchTime(): void {
   const idleMs = idleMinutes() * 60_000;
   if (idleMs > 0 && Date.now() - usedAtMs >= idleMs) end(true);
   else if (value.endsAtMs !== undefined && value.endsAtMs <= performance.now()) void checkExpiry(value);
+  else if (isShared && Date.now() - keptAtMs >= REPLACE_MS) void keep(value, true);
 }
 
 function recordActivity(): void {

@@ -114,9 +114,9 @@ const OPTIONS: readonly { value: Language | ""; text: string }[] = [
 ];
 
 function LanguageChoice() {
-  const choose = (language: Language | ""): void => {
+  const choose = async (language: Language | ""): Promise<void> => {
     chooseLanguage(language);
-    keepForReload();
+    await keepForReload();
     // Translations are loaded only at startup.
     window.location.reload();
   };

@@ -74,6 +74,8 @@ export function Field(props: FieldProps) {
   const id = useId();
   const listed = options && { list: `${id}-options` };
   const shared = {
+    // Otherwise browsers save the typed value to disk, to restore the tab.
+    autoComplete: "off",
     ...others,
     id,
     value,
@@ -92,7 +94,7 @@ export function Field(props: FieldProps) {
       {rows > 1 ? (
         <textarea {...(shared as TextareaHTMLAttributes)} rows={rows} />
       ) : (
-        <input {...({ autoComplete: "off", ...shared, ...listed } as InputHTMLAttributes)} />
+        <input {...({ ...shared, ...listed } as InputHTMLAttributes)} />
       )}
       {options && (
         <datalist id={`${id}-options`}>

@@ -33,8 +33,7 @@ export function NamespaceField({ value, onValue }: NamespaceFieldProps) {
 
 /** Reloads the web UI, since loaded data is not valid in another namespace. */
 export function openNamespace(path: string, screen?: string): void {
-  keepForReload();
-  loadNamespace(path, screen);
+  void keepForReload().then(() => loadNamespace(path, screen));
 }
 
 interface NamespaceLinkProps {

@@ -4,8 +4,8 @@ import { t } from "../texts/texts.ts";
 import { Button } from "./button.tsx";
 
 export function ReloadButton() {
-  const reload = (): void => {
-    keepForReload();
+  const reload = async (): Promise<void> => {
+    await keepForReload();
     window.location.reload();
   };
   return <Button text={t.reloadPage} onClick={reload} />;

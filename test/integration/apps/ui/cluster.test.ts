@@ -59,12 +59,11 @@ test("a new cluster is begun, all its nodes are unsealed, and it holds its first
   await page.getByRole("button", { name: "Show Unseal key 1" }).click();
   const firstKey = await first();
   const question = page.waitForEvent("dialog");
-  const reloading = page.reload();
+  await page.evaluate("setTimeout(() => location.reload())");
   assert.equal((await question).type(), "beforeunload");
-  await (await question).accept();
-  await reloading;
-  await page.getByRole("button", { name: "Show Unseal key 1" }).click();
+  await (await question).dismiss();
   assert.equal(await first(), firstKey);
+  assert.equal(await page.evaluate("sessionStorage.length + localStorage.length"), 0);
   const loading = page.waitForEvent("download");
   await page.getByRole("button", { name: "Download as a file" }).click();
   const file = await (await loading).createReadStream();
@@ -79,7 +78,6 @@ test("a new cluster is begun, all its nodes are unsealed, and it holds its first
     async () => ((await page.locator(".tag.good").count()) === 3 ? true : undefined),
     60_000,
   );
-  assert.equal(await page.evaluate("sessionStorage.length"), 0);
   // The stranger never opens, and nobody need wait for it.
   await page.getByRole("button", { name: "Continue now" }).click();
   await page.getByRole("button", { name: "Enable an engine" }).click();

@@ -69,21 +69,6 @@ test("values are hidden until they are asked for; a change can be compared and t
   await page.close();
 });
 
-test("CVE-2021-38554: the token is in no storage, address or history, unless its owner wants it to survive a reload", {
-  skip,
-}, async () => {
-  const page = await openPage();
-  await logIn(page);
-  const kept =
-    "JSON.stringify([localStorage, sessionStorage, location.href, history.state, document.cookie])";
-  assert.doesNotMatch(await page.evaluate(kept), /"root"/);
-  await page.reload();
-  await logIn(page, "root", true);
-  await page.reload();
-  await page.getByRole("heading", { name: "Home" }).waitFor();
-  await page.close();
-});
-
 test("a user sees only their own paths, even without list; an expired session loses no input", {
   skip,
 }, async () => {

@@ -292,7 +292,7 @@ for (const [button, others] of [
     for (const tab of [first, second]) {
       await tab.getByRole("heading", { name: "Log in" }).waitFor();
       await tab.waitForURL(at(""));
-      assert.equal(await tab.evaluate("sessionStorage.getItem('coffer-session')"), null);
+      assert.equal(await tab.evaluate("sessionStorage.getItem('coffer-ticket')"), null);
     }
     // Only the user who typed it gets it back.
     await third.getByRole("heading", { name: "Your session has expired" }).waitFor();

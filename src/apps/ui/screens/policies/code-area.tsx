@@ -41,6 +41,7 @@ export function CodeArea({ text, onText, error }: CodeAreaProps) {
             wrap="off"
             spellcheck={false}
             autocapitalize="off"
+            autocomplete="off"
             value={text}
             aria-autocomplete="list"
             aria-describedby={`${id}-hint ${id}-error`}

@@ -10,7 +10,7 @@ import { StartFrame } from "../../parts/start-frame.tsx";
 import { useUnsaved } from "../../state/unsaved.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { keepNewKeys, type NewKeys } from "./new-cluster.tsx";
+import type { NewKeys } from "./new-cluster.tsx";
 import { type ObservedNode, sendUnsealKeys, useAllNodes } from "./node-state.ts";
 import { NodeList } from "./unseal.tsx";
 
@@ -18,10 +18,6 @@ export function KeysScreen({ made, onDone }: { made: NewKeys; onDone(): void }) 
   const [isStored, setStored] = useState(false);
   const [isOpening, setOpening] = useState(false);
   useUnsaved(!isOpening);
-  const goOn = (): void => {
-    keepNewKeys(undefined);
-    setOpening(true);
-  };
   if (isOpening) return <Opening made={made} onDone={onDone} />;
   const keyText = made.hasAutoUnseal ? t.recoveryKeyNumber : t.keyNumber;
   const secrets = [
@@ -53,7 +49,7 @@ export function KeysScreen({ made, onDone }: { made: NewKeys; onDone(): void }) 
         class="primary"
         disabled={!isStored}
         text={made.areEncrypted || made.hasAutoUnseal ? t.goOn : t.openNodes}
-        onClick={goOn}
+        onClick={() => setOpening(true)}
       />
     </StartFrame>
   );

@@ -6,11 +6,11 @@ import { Button } from "../../parts/button.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
 import { Field, Form, fieldsFor } from "../../parts/field.tsx";
 import { Failure } from "../../parts/notice.tsx";
-import { storedInTab, storeInTab } from "../../state/shown-once.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import type { NodeState } from "./node-state.ts";
 
+/** Kept only in memory: browsers write even session storage to disk. */
 export interface NewKeys {
   /** Unseal keys, or recovery keys with auto-unseal. */
   readonly keys: readonly string[];
@@ -22,20 +22,6 @@ export interface NewKeys {
 }
 
 const IMPORT_COMMAND = "coffer import old.snap";
-
-const STORAGE_KEY = "coffer-new-keys";
-
-/**
- * Kept over a reload, since the keys cannot be shown again. @param keys `undefined` after the user has stored
- * them
- */
-export function keepNewKeys(keys: NewKeys | undefined): void {
-  storeInTab(STORAGE_KEY, keys);
-}
-
-export function keptNewKeys(): NewKeys | undefined {
-  return (storedInTab(STORAGE_KEY) as NewKeys | null) ?? undefined;
-}
 
 interface Input {
   readonly shares: string;
@@ -50,12 +36,7 @@ export function NewCluster({ node, onKeys }: { node: NodeState; onKeys(keys: New
   const partOf = fieldsFor(input, (part) => setInput((before) => ({ ...before, ...part })));
   const number = { type: "number", min: 1, max: 255 } as const;
   const kind = node.hasAutoUnseal ? "recovery" : "secret";
-  const submit = (): Promise<void> =>
-    run(async () => {
-      const keys = await initialize(input, node.hasAutoUnseal);
-      keepNewKeys(keys);
-      onKeys(keys);
-    });
+  const submit = (): Promise<void> => run(async () => onKeys(await initialize(input, node.hasAutoUnseal)));
   return (
     <Form onSubmit={submit}>
       <p>{node.hasAutoUnseal ? t.recoveryHint : t.sharesHint}</p>
