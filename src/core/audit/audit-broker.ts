@@ -84,9 +84,14 @@ export class AuditBroker implements AuditLog {
     });
   }
 
-  /** Whether a declared device cannot record yet, as its salt is not stored. @throws VaultError sealed */
-  get lacksSalts(): boolean {
-    return this.#set.lacksSalts;
+  /** Whether the leader has yet to store a declared device's salt or settings. @throws VaultError sealed */
+  get lacksRecords(): boolean {
+    return this.#set.lacksRecords;
+  }
+
+  /** Paths of the devices that stay in use without a block, as the last ones. @throws VaultError sealed */
+  get retained(): readonly string[] {
+    return this.#set.retained;
   }
 
   /** @throws VaultError sealed */

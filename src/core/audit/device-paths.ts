@@ -13,6 +13,7 @@ import type { Transaction } from "../state/transaction.ts";
 import type { AuditBroker } from "./audit-broker.ts";
 import { devicePath, overlaps } from "./device-path.ts";
 import {
+  DECLARED_LIST_KEY,
   DEVICE_LIST_KEY,
   type DeviceRequest,
   deviceKey,
@@ -68,7 +69,7 @@ function enabledPaths(transaction: Transaction): readonly string[] {
 /** Omits the salt, which would allow guessing the hashed values. */
 function listing(broker: AuditBroker, transaction: Transaction): JsonObject {
   const devices = new Map<string, DeviceRequest>();
-  for (const path of enabledPaths(transaction)) {
+  for (const path of [...enabledPaths(transaction), ...broker.retained]) {
     const stored = transaction.read(deviceRecord, deviceKey(path));
     if (stored) devices.set(path, stored);
   }
@@ -154,10 +155,11 @@ function disable(
   if (broker.declared.some((device) => device.path === path)) {
     throwInvalid("cannot disable configuration-managed audit device");
   }
-  const paths = enabledPaths(transaction);
+  const list = broker.retained.includes(path) ? DECLARED_LIST_KEY : DEVICE_LIST_KEY;
+  const paths = transaction.read(deviceListRecord, list)?.paths ?? [];
   if (!paths.includes(path)) return;
   transaction.delete(deviceKey(path));
-  transaction.write(deviceListRecord, DEVICE_LIST_KEY, { paths: paths.filter((other) => other !== path) });
+  transaction.write(deviceListRecord, list, { paths: paths.filter((other) => other !== path) });
 }
 
 export interface AuditPathDependencies {

@@ -36,3 +36,10 @@ export const DECLARED_LIST_KEY = clusterKey("guard", "audit-declared");
 export function deviceKey(path: string): string {
   return clusterKey("audit", path);
 }
+
+/** Whether both write the same entries to the same place. */
+export function isSameDevice(one: DeviceRequest, other: DeviceRequest): boolean {
+  const text = ({ type, options }: DeviceRequest): string =>
+    JSON.stringify([type, Object.entries(options).toSorted()]);
+  return text(one) === text(other);
+}

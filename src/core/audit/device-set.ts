@@ -1,5 +1,6 @@
 // The enabled devices, as this thread knows them: those of the configuration file and those enabled through
-// the API. Where both have the same path, the configuration's is used.
+// the API. Where both have the same path, the configuration's is used. A node with neither retains the
+// devices that a leader last declared, so that a missing block does not end auditing.
 import type { CachedRecord, StateCache } from "../state/state-cache.ts";
 import type { ActiveDevice } from "./active-device.ts";
 import {
@@ -9,6 +10,7 @@ import {
   deviceKey,
   deviceListRecord,
   deviceRecord,
+  isSameDevice,
   type StoredDevice,
 } from "./device-record.ts";
 
@@ -49,7 +51,7 @@ export class DeviceSet {
     this.#declared = options.declared;
     options.cache.onChange("audit", (key) => this.#changed(key));
     options.cache.onChange("guard", (key) => {
-      if (key === undefined || key === DEVICE_LIST_KEY) this.#changed(key);
+      if (key === undefined || key === DEVICE_LIST_KEY || key === DECLARED_LIST_KEY) this.#changed(key);
     });
   }
 
@@ -77,9 +79,17 @@ export class DeviceSet {
     }));
   }
 
-  /** Whether a declared device has no salt yet. @throws VaultError sealed, DamagedRecordError */
-  get lacksSalts(): boolean {
-    return this.#declared.some(({ path }) => this.#read(path).value === undefined);
+  /** Whether the record of a declared device is missing or outdated. @throws VaultError sealed, DamagedRecordError */
+  get lacksRecords(): boolean {
+    return this.#declared.some((device) => {
+      const stored = this.#read(device.path).value;
+      return !stored || !(this.#enabledByApi().includes(device.path) || isSameDevice(stored, device));
+    });
+  }
+
+  /** Paths of the devices that are in use although this node has no block for them. @throws VaultError sealed */
+  get retained(): readonly string[] {
+    return this.#declared.length + this.#enabledByApi().length === 0 ? this.#declaredByLeader() : [];
   }
 
   /** Paths that the leader's configuration declares and this node's does not. @throws VaultError sealed */
@@ -95,6 +105,10 @@ export class DeviceSet {
 
   #declaredByLeader(): readonly string[] {
     return this.#options.cache.read(deviceListRecord, DECLARED_LIST_KEY).value?.paths ?? [];
+  }
+
+  #enabledByApi(): readonly string[] {
+    return this.#options.cache.read(deviceListRecord, DEVICE_LIST_KEY).value?.paths ?? [];
   }
 
   /** Called after a configuration reload. */
@@ -122,7 +136,8 @@ export class DeviceSet {
   }
 
   *#desired(): Generator<StoredRequest> {
-    for (const path of this.#options.cache.read(deviceListRecord, DEVICE_LIST_KEY).value?.paths ?? []) {
+    // A restored snapshot can bring any record, so a retained device has the API's limits on its file.
+    for (const path of [...this.#enabledByApi(), ...this.retained]) {
       const record = this.#read(path);
       const isReplaced = this.#declared.some((declared) => declared.path === path);
       if (record.value && !isReplaced) yield { request: record.value, isDeclared: false, record };

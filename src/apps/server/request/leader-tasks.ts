@@ -182,7 +182,7 @@ function maintenance({ thread, parts: { policies, effectServices }, audit }: Lea
 async function storeSalts(thread: CoreResources, audit: AuditBroker): Promise<void> {
   const { transactor, logger } = thread;
   const { mismatch } = audit;
-  if (!audit.lacksSalts && !mismatch) return;
+  if (audit.retained.length > 0 || (!audit.lacksRecords && !mismatch)) return;
   if (mismatch?.missing.length)
     logger
       .named("duties")

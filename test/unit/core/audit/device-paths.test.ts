@@ -4,7 +4,13 @@ import { test } from "node:test";
 import type { AuditBroker } from "#core/audit/audit-broker.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { aSubject } from "./stage/a-subject.ts";
-import { type AuditedCoreOptions, auditedCore, brokerOf, declaredFile } from "./stage/audited-core.ts";
+import {
+  type AuditedCoreOptions,
+  auditedCore,
+  brokerOf,
+  declaredFile,
+  saltDeclared,
+} from "./stage/audited-core.ts";
 import { errno } from "./stage/file-device.ts";
 import { issueToken } from "./stage/issue-token.ts";
 import { MemorySink } from "./stage/memory-sink.ts";
@@ -237,4 +243,26 @@ test("the salt is shown nowhere", async () => {
   const shown = JSON.stringify((await core.get("sys/audit")).body);
   assert.doesNotMatch(shown, /salt/);
   assert.doesNotMatch(scratch.text("a.log"), /salt/);
+});
+
+test("the last declared device outlasts its block, with its latest settings, until it is disabled", async () => {
+  using scratch = new ScratchDirectory();
+  const { core, audit } = await auditedCore({ declared: [declaredFile("main/", scratch.file("old.log"))] });
+  await saltDeclared(core, [declaredFile("main/", scratch.file("new.log"))]);
+  audit.declare([]);
+  await saltDeclared(core, []);
+  assert.deepEqual(Object.keys((await core.get("sys/audit")).data), ["main/"]);
+  assert.equal(scratch.entries("new.log").length, 2);
+  assert.equal((await core.delete("sys/audit/main")).status, 204);
+  assert.deepEqual((await core.get("sys/audit")).data, {});
+  assert.equal(audit.isEnabled, false);
+});
+
+test("removing a block disables its device if another one remains", async () => {
+  using scratch = new ScratchDirectory();
+  const { core, audit } = await auditedCore({ declared: [declaredFile("main/", scratch.file("main.log"))] });
+  await core.post("sys/audit/api", { type: "file", options: { file_path: scratch.file("api.log") } });
+  audit.declare([]);
+  await saltDeclared(core, []);
+  assert.deepEqual(Object.keys((await core.get("sys/audit")).data), ["api/"]);
 });
