@@ -1,5 +1,6 @@
 // What the pipeline reports to the audit devices. `core/audit` implements it.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { Fields } from "#sdk/logical/fields/field.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -19,6 +20,8 @@ export interface AuditSubject {
   remainingUses: number | undefined;
   /** The request or response has unseal keys or a root token, which are never logged in plain text. */
   carriesKeys: boolean;
+  /** The parameters that the path declares; absent: no path matches. */
+  fields?: Fields | undefined;
 }
 
 export interface AuditOutcome {

@@ -53,5 +53,6 @@ function subjectOf({ request, route, principal }: RoutedRequest, operation: Oper
     grantedBy: principal?.acl.grantingPolicies?.(request.path),
     remainingUses: principal && principal.entry.usesLeft > 0 ? principal.entry.usesLeft : undefined,
     carriesKeys: route?.match?.path.carriesKeys === true,
+    fields: route?.match?.path.fields,
   };
 }

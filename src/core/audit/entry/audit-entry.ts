@@ -10,7 +10,7 @@ import type { Request } from "#sdk/logical/request.ts";
 import type { AuditOutcome, AuditSubject } from "../../model/audit-log.ts";
 import type { HeaderRules } from "../audited-headers.ts";
 import { AuthText } from "./auth-text.ts";
-import { parametersText } from "./data-text.ts";
+import { auditedParameters, parametersText } from "./data-text.ts";
 import { largeDataText } from "./large-data-text.ts";
 import type { MountTexts } from "./mount-text.ts";
 import { DATA_MARK, ResponseText } from "./response-text.ts";
@@ -63,9 +63,8 @@ export class AuditEntry {
 
   /** Hashes the data of the entry in time slices, ahead of `line`. @returns about the line's length */
   async prepare(subject: AuditSubject, { response }: AuditOutcome, pause: Pause): Promise<number> {
-    const { parameters } = subject.request;
-    if (parameters.size > 0 && !this.#requests.has(subject)) {
-      const data = await largeDataText(parameters, this.#requestRules(subject), pause);
+    if (subject.request.parameters.size > 0 && !this.#requests.has(subject)) {
+      const data = await largeDataText(auditedParameters(subject), this.#requestRules(subject), pause);
       this.#requests.set(subject, this.#describe(subject, data.text()));
     }
     const responseLength = response ? await this.#response.prepare(subject, response, pause) : 0;
@@ -108,7 +107,7 @@ export class AuditEntry {
   #request(subject: AuditSubject, operation: string): string {
     let text = this.#requests.get(subject);
     if (!text) {
-      text = this.#describe(subject, parametersText(subject.request.parameters, this.#requestRules(subject)));
+      text = this.#describe(subject, parametersText(auditedParameters(subject), this.#requestRules(subject)));
       this.#requests.set(subject, text);
     }
     if (text.tail.length > MAX_CACHED_LENGTH) this.#requests.delete(subject);

@@ -1,11 +1,34 @@
-// Request and response data as JSON for one device. Names, numbers, booleans and times are plain; other
-// values follow the device's rule. A mount's exempt keys apply at any depth: the nearest name counts.
-import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
+// Request and response data as JSON for one device. Names, booleans, times, and the numbers that an engine
+// declares or computes are plain; other values follow the device's rule. A mount's exempt keys apply at any
+// depth: the nearest name counts.
+import { type JsonObject, type JsonValue, MetadataJson, RawJson } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { declaredName, type Field } from "#sdk/logical/fields/field.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
+import type { AuditSubject } from "../../model/audit-log.ts";
 import { RawJsonText } from "./raw-json-text.ts";
 import { isTimestamp } from "./timestamp.ts";
 import type { DataRules } from "./value-text.ts";
+
+const NUMERIC_TYPES: ReadonlySet<Field<unknown>["type"]> = new Set([
+  "integer",
+  "number",
+  "duration",
+  "boolean",
+]);
+
+/** Marks the parameters that are declared as numbers. Any other number may be a secret, such as a PIN. */
+export function auditedParameters({ request, fields = {} }: AuditSubject): ReadonlyMap<string, Parameter> {
+  let marked: Map<string, Parameter> | undefined;
+  for (const [name, value] of request.parameters) {
+    const field = fields[declaredName(fields, name) ?? ""];
+    if (!field || field.sensitive || !(value instanceof RawJson)) continue;
+    if (!NUMERIC_TYPES.has(field.type) && !field.listsNumbers) continue;
+    marked ??= new Map(request.parameters);
+    marked.set(name, new MetadataJson(value.bytes));
+  }
+  return marked ?? request.parameters;
+}
 
 /** `undefined` for a request without parameters. */
 export function parametersText(

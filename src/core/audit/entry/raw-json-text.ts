@@ -1,8 +1,8 @@
-// Rewrites JSON on one line, with each string by the device's rule. It works on bytes: numbers keep their
-// digits, repeated names stay, and no secret becomes a JavaScript string.
+// Rewrites JSON on one line, with each string and number by the device's rule. It works on bytes: numbers
+// keep their digits, repeated names stay, and no secret becomes a JavaScript string.
 import { assert } from "#lib/base/assert.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
-import type { RawJson } from "#lib/base/json/raw-json.ts";
+import { MetadataJson, type RawJson } from "#lib/base/json/raw-json.ts";
 import { isTimestampBytes } from "./timestamp.ts";
 import type { DataRules } from "./value-text.ts";
 
@@ -15,6 +15,9 @@ const CLOSE_LIST = 0x5d;
 const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
 const SPACE = 0x20;
+const MINUS = 0x2d;
+const ZERO = 0x30;
+const NINE = 0x39;
 
 interface Frame {
   isObject: boolean;
@@ -25,6 +28,7 @@ interface Frame {
 export class RawJsonText {
   readonly #bytes: Uint8Array;
   readonly #rules: DataRules;
+  readonly #keepsNumbers: boolean;
   readonly #frames: Frame[] = [];
   #text = "";
   /** Start of the bytes up to `#at` that are copied unchanged. */
@@ -37,6 +41,7 @@ export class RawJsonText {
   constructor(json: RawJson, rules: DataRules, isClear: boolean) {
     this.#bytes = json.bytes;
     this.#rules = rules;
+    this.#keepsNumbers = json instanceof MetadataJson;
     this.#isClear = isClear;
   }
 
@@ -63,6 +68,7 @@ export class RawJsonText {
   #step(byte: number): void {
     if (byte === QUOTE) this.#string();
     else if (byte <= SPACE) this.#skip();
+    else if (byte === MINUS || (byte >= ZERO && byte <= NINE)) this.#number();
     else {
       this.#structure(byte);
       this.#at++;
@@ -85,6 +91,15 @@ export class RawJsonText {
   #skip(): void {
     this.#flush(this.#at);
     this.#copyFrom = ++this.#at;
+  }
+
+  #number(): void {
+    const start = this.#at;
+    while (!endsNumber(this.#bytes[this.#at] ?? SPACE)) this.#at++;
+    if (this.#isClear || this.#keepsNumbers) return;
+    this.#flush(start);
+    this.#text += this.#rules.values.ofNumber(this.#bytes.subarray(start, this.#at));
+    this.#copyFrom = this.#at;
   }
 
   #string(): void {
@@ -129,4 +144,8 @@ export class RawJsonText {
     if (end > this.#copyFrom) this.#text += utf8Text(this.#bytes.subarray(this.#copyFrom, end));
     this.#copyFrom = end;
   }
+}
+
+function endsNumber(byte: number): boolean {
+  return byte <= SPACE || byte === COMMA || byte === CLOSE_LIST || byte === CLOSE_OBJECT;
 }

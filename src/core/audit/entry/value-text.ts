@@ -6,6 +6,8 @@ export interface ValueText {
   ofText(value: string): string;
   /** @param value UTF-8 text, or any bytes at all */
   ofBytes(value: Uint8Array): string;
+  /** @param digits a JSON number as it was written */
+  ofNumber(digits: Uint8Array): string;
 }
 
 const HASH_MARK = "hmac-sha256:";
@@ -29,6 +31,10 @@ export class HashedValues implements ValueText {
     return `"${this.hash(value)}"`;
   }
 
+  ofNumber(digits: Uint8Array): string {
+    return this.ofBytes(digits);
+  }
+
   hash(value: string | Uint8Array): string {
     return value.length === 0 ? this.#empty : HASH_MARK + this.#key.hex(value);
   }
@@ -39,6 +45,7 @@ const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 export const CLEAR_VALUES: ValueText = {
   ofText: (value) => JSON.stringify(value),
   ofBytes: (value) => JSON.stringify(decoder.decode(value)),
+  ofNumber: (digits) => decoder.decode(digits),
 };
 
 /** How data is written: by the device's rule, except for keys that its mount exempts. */

@@ -7,7 +7,7 @@ import { ByteReader } from "#lib/base/byte-reader.ts";
 import type { ByteWriter } from "#lib/base/byte-writer.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
-import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { type JsonObject, MetadataJson, RawJson } from "#lib/base/json/raw-json.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";
 import { describeVersion, ID_BYTES, NOTHING, type SecretKey } from "./secret-key.ts";
 import { VersionInfos } from "./version-infos.ts";
@@ -36,7 +36,7 @@ const HAS_BEEN_FULL = 8;
 export const keyRecord = bytesCodec<StoredKey>("kv-key", 1, { encode: encodeKey, decode: decodeKey });
 
 export function withNewest(key: SecretKey, described = describeNewest(key)): StoredKey {
-  return { ...key, newest: described ? new RawJson(encodeJson(described)) : NOTHING };
+  return { ...key, newest: described ? new MetadataJson(encodeJson(described)) : NOTHING };
 }
 
 function encodeKey(out: ByteWriter, key: StoredKey): void {
@@ -83,7 +83,7 @@ function decodeKey(content: Uint8Array): StoredKey {
   const updatedMs = input.u64();
   const infos = new VersionInfos(input.u32(), input.raw(input.u32()));
   const custom = input.raw(input.u32());
-  const newest = new RawJson(input.raw(input.u32()));
+  const newest = new MetadataJson(input.raw(input.u32()));
   const inline = input.raw(input.u32());
   return {
     id,

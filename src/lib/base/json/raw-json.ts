@@ -29,6 +29,9 @@ export class RawJson {
   }
 }
 
+/** JSON whose numbers are settings, versions or counts. Audit devices hash the numbers of any other `RawJson`. */
+export class MetadataJson extends RawJson {}
+
 // JSON.rawJSON keeps a number's own digits through parse and stringify.
 const rawJson = (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON;
 

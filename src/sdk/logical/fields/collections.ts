@@ -111,7 +111,7 @@ export const wholeTexts = collection(
   }),
 );
 
-export const integerList = fieldOf<readonly number[]>("array", "a list of integers", (value) => {
+const integers = fieldOf<readonly number[]>("array", "a list of integers", (value) => {
   if (value === null) return [];
   requireFewItems(value);
   const items: JsonValue[] = typeof value === "string" ? itemsIn(value) : [value].flat();
@@ -121,6 +121,10 @@ export const integerList = fieldOf<readonly number[]>("array", "a list of intege
 
 function isBlank(value: JsonValue): boolean {
   return typeof value === "string" && value.trim() === "";
+}
+
+export function integerList(description: string): Field<readonly number[]> {
+  return { ...integers(description), listsNumbers: true };
 }
 
 function integerOf(value: JsonValue): number | undefined {

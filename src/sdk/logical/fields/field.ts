@@ -74,6 +74,8 @@ export interface Field<T> {
   holdsPem?: true;
   /** A list or map of settings, which counts toward the request's size limit for those. */
   isCollection?: true;
+  /** A list of numbers, which audit devices do not hash. */
+  listsNumbers?: true;
   /** A comma-separated string. Policies check each item. */
   hasCommas?: true;
   /** A Vault parameter that is dropped with a warning; ignoring it widens no access. */

@@ -7,6 +7,8 @@ import type { AuditSubject } from "#core/model/audit-log.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { integerList, object } from "#sdk/logical/fields/collections.ts";
+import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { aStrangersSubject, aSubject, SUBJECT_ACCESSOR, SUBJECT_TOKEN } from "../stage/a-subject.ts";
 import { anResponse, entryOf, hash, MOUNT, made, minted, TIME } from "../stage/made-entry.ts";
 
@@ -67,10 +69,30 @@ test("a response's entry repeats the request and adds the response", () => {
     ...MOUNT,
     secret: { lease_id: "secret/x/1" },
     data: {
-      data: { password: hash("p"), n: 1.5 },
+      data: { password: hash("p"), n: hash("1.50") },
       metadata: { created_time: TIME, deletion_time: hash(""), version: 1 },
     },
     warnings: [hash("w")],
+  });
+});
+
+test("a parameter's number is hashed unless the path declares it as a number", () => {
+  const given = { ttl: "60", versions: "[1,2]", password: "4711", data: '{"ttl":7}', other: "8", pin: "9" };
+  const parameters = new Map(Object.entries(given).map(([name, json]) => [name, new RawJson(utf8(json))]));
+  const fields = {
+    ttl: integer(""),
+    versions: integerList(""),
+    password: text(""),
+    data: object(""),
+    pin: { ...integer(""), sensitive: true },
+  };
+  assert.deepEqual(made("request", { ...aSubject({ parameters }), fields }).request.data, {
+    ttl: 60,
+    versions: [1, 2],
+    password: hash("4711"),
+    data: { ttl: hash("7") },
+    other: hash("8"),
+    pin: hash("9"),
   });
 });
 

@@ -4,7 +4,7 @@ import { objectText, parametersText } from "#core/audit/entry/data-text.ts";
 import { CLEAR_VALUES, HashedValues } from "#core/audit/entry/value-text.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { DEFAULT_JSON_LIMITS } from "#lib/base/json/json-limits.ts";
-import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
+import { type JsonObject, type JsonValue, MetadataJson, RawJson } from "#lib/base/json/raw-json.ts";
 import { JsonScanner } from "#lib/base/json/scan-json.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
@@ -18,7 +18,7 @@ const hashed = (object: JsonObject, ...clear: string[]) =>
   objectText(object, { values, clearKeys: new Set(clear) });
 const inClear = (object: JsonObject) => objectText(object, { values: CLEAR_VALUES, clearKeys: new Set() });
 
-test("strings are hashed at any depth; names, numbers, booleans, null and times stay", () => {
+test("strings are hashed at any depth; names, an engine's numbers, booleans, null and times stay", () => {
   const object = {
     s: "text",
     list: ["a", ["b", { deep: "c" }], 1],
@@ -43,7 +43,9 @@ test("strings are hashed at any depth; names, numbers, booleans, null and times 
     noItems: [],
   };
   assert.deepEqual(JSON.parse(hashed(object)), expected);
-  assert.deepEqual(JSON.parse(hashed({ all: raw(JSON.stringify(object)) })), { all: expected });
+  assert.deepEqual(JSON.parse(hashed({ all: new MetadataJson(utf8(JSON.stringify(object))) })), {
+    all: expected,
+  });
 });
 
 test("a code is that of the decoded text, however the JSON wrote it", () => {
@@ -54,9 +56,12 @@ test("a code is that of the decoded text, however the JSON wrote it", () => {
   assert.equal(hashed({ a: text }), `{"a":"${hashOf(text)}"}`);
 });
 
-test("numbers keep the digits they came with, hashed or not", () => {
+test("a number in free-form data is hashed, or shown, with the digits that it came with", () => {
   const json = '{"n":12345678901234567890,"f":1.50,"e":-1e400}';
-  assert.equal(hashed({ v: raw(json) }), `{"v":${json}}`);
+  const v = { n: hashOf("12345678901234567890"), f: hashOf("1.50"), e: hashOf("-1e400") };
+  assert.deepEqual(JSON.parse(hashed({ v: raw(json) })), { v });
+  assert.equal(hashed({ v: raw(json) }, "n", "f", "e"), `{"v":${json}}`);
+  assert.equal(hashed({ v: raw("[ 1 ,2\n]") }), `{"v":["${hashOf("1")}","${hashOf("2")}"]}`);
   assert.equal(inClear({ v: raw(json) }), `{"v":${json}}`);
 });
 
@@ -141,7 +146,7 @@ test("bytes and objects give the same text for random documents, and no string o
     const json = JSON.stringify(value, undefined, round % 3);
     const asBytes = raw(json);
     new JsonScanner(utf8(`{"v":${json}}`), DEFAULT_JSON_LIMITS).members();
-    const text = hashed({ v: asBytes }, "open");
+    const text = hashed({ v: new MetadataJson(asBytes.bytes) }, "open");
     assert.equal(text, hashed({ v: value }, "open"), json);
     assert.doesNotMatch(hashed({ v: asBytes }), /CANARY/);
     assert.equal(inClear({ v: asBytes }), JSON.stringify({ v: value }));
