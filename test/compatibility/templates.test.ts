@@ -49,6 +49,7 @@ async function replay(
       writeFileSync(join(folder, name), text);
     }
     const rendered = renderWithVault(template, {
+      errorOnMissingKey: false,
       ...options,
       vault,
       world: { folder, ...(env ? { env } : {}) },

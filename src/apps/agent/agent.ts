@@ -3,7 +3,7 @@
 import { isUtf8 } from "node:buffer";
 import { resolve } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
-import { CommandError, lacksField, MISSING_FIELD, TemplateFile } from "./files/template-file.ts";
+import { CommandError, TemplateFile } from "./files/template-file.ts";
 import { WriteBatches } from "./files/write-batches.ts";
 import { Listeners } from "./listener/listeners.ts";
 import { exceeds, type FallbackScope, scopeOf } from "./login/fallback-scope.ts";
@@ -346,7 +346,6 @@ export class Agent {
   #setVariable(name: string, output: Uint8Array, dependencies: ReadonlySet<string>): void {
     const value = new TextDecoder("utf-8", { ignoreBOM: true }).decode(output);
     const isNew = this.#environment.get(name)?.value !== value;
-    if (isNew && lacksField(output)) this.#logger.warn(`the variable ${name} ${MISSING_FIELD}`);
     if (isNew && !isUtf8(output))
       this.#logger.warn(`the variable ${name} is not valid UTF-8, so bytes were replaced: pass it as base64`);
     this.#environment.set(name, { value, dependencies });

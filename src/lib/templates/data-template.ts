@@ -63,7 +63,7 @@ export interface DataTemplateOptions {
   readonly name: string;
   /** Further templates that this one can include by name. */
   readonly others?: Readonly<Record<string, string>>;
-  /** A missing key is an error instead of an empty value. */
+  /** Reading a missing key is an error. Printing one always is. */
   readonly errorOnMissingKey?: boolean;
 }
 

@@ -4,6 +4,8 @@ import fs, {
   constants,
   fchmodSync,
   fchownSync,
+  fstatSync,
+  ftruncateSync,
   lstatSync,
   openSync,
   readFileSync,
@@ -55,15 +57,16 @@ export class LocalFiles implements TemplateFiles {
     if (lstatSync(folder).isSymbolicLink())
       throw pathError(path, "is in a directory that is a symbolic link");
     const { uid, gid } = ownerOf(options);
-    const end = options.appends ? constants.O_APPEND : constants.O_TRUNC;
-    const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW | end;
-    const descriptor = openSync(file, flags, options.permissions);
+    const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW | constants.O_APPEND;
+    const descriptor = openSync(file, flags, 0o600);
     try {
-      writeFileSync(descriptor, content);
+      // Before the content, so that an existing file's wider permissions never apply to it.
       if (uid !== undefined || gid !== undefined) {
         fchownSync(descriptor, uid ?? process.getuid?.() ?? 0, gid ?? process.getgid?.() ?? 0);
       }
       fchmodSync(descriptor, options.permissions);
+      if (!options.appends && fstatSync(descriptor).isFile()) ftruncateSync(descriptor);
+      writeFileSync(descriptor, content);
     } finally {
       closeSync(descriptor);
     }

@@ -35,8 +35,8 @@ export interface TemplateOptions {
   name?: string;
   leftDelimiter?: string;
   rightDelimiter?: string;
-  /** A missing key is an error instead of an empty value. */
-  errorOnMissingKey?: boolean;
+  /** True: reading a missing key is an error. False: it prints as `<no value>`. Default: printing it is an error. */
+  errorOnMissingKey?: boolean | undefined;
   /** Disabled functions; `*` matches any text. */
   deniedFunctions?: readonly string[];
   limits?: Partial<Limits>;
@@ -123,6 +123,7 @@ export class Template {
       functions,
       budget: new Budget({ ...DEFAULT_LIMITS, ...this.#options.limits }),
       failsOnMissingKey: this.#options.errorOnMissingKey ?? false,
+      printsNoValue: this.#options.errorOnMissingKey === false,
       hasReadSecret: () => hasReadSecret,
     };
     const pieces: Piece[] = [];

@@ -8,7 +8,7 @@ import { ofBuffer, toBuffer } from "#lib/templates/text/byte-text.ts";
 import { Dict, List, type Value } from "#lib/templates/values/value.ts";
 
 /** Go prints this text for a field that does not exist. */
-export const NO_VALUE = "<no value>";
+const NO_VALUE = "<no value>";
 /** Valid in both formats, inside and outside of quotes. */
 const HARMLESS = "1";
 /** Actions that may mix values with text of the template: a literal, a format string or another template. */

@@ -9,7 +9,7 @@ import { makeDirectories } from "#lib/base/make-directories.ts";
 export interface FileSettings {
   /** `undefined` keeps those of the existing file; a new one gets `newPermissions`. */
   readonly permissions: number | undefined;
-  /** Default: 0644. */
+  /** Default: 0640. */
   readonly newPermissions?: number;
   /** Names or numbers; empty to keep them. */
   readonly user: string;
@@ -23,7 +23,7 @@ export interface FileSettings {
 
 type Warn = (message: string) => void;
 
-const NEW_FILE_MODE = 0o644;
+const NEW_FILE_MODE = 0o640;
 const NEW_DIRECTORY_MODE = 0o755;
 const PERMISSION_BITS = 0o777;
 const WRITABLE_BY_OTHERS = 0o022;

@@ -3,16 +3,10 @@ import { readFile } from "node:fs/promises";
 import type { Logger } from "#lib/base/logger.ts";
 import { type CommandServer, runCommand } from "../process/run-command.ts";
 import type { TemplateSettings } from "../settings/template-blocks.ts";
-import { formatProblem, isBrokenByValues, NO_VALUE, type OutputOrigin } from "./format-check.ts";
+import { formatProblem, isBrokenByValues, type OutputOrigin } from "./format-check.ts";
 import { removeLeaseMarker, writeLeaseMarker } from "./lease-marker.ts";
 import { replaceFile } from "./replace-file.ts";
 import type { WriteBatches } from "./write-batches.ts";
-
-export const MISSING_FIELD = `contains "${NO_VALUE}": a field is missing; KV version 2 fields are in .Data.data, not in .Data`;
-
-export function lacksField(output: Uint8Array): boolean {
-  return Buffer.from(output.buffer, output.byteOffset, output.byteLength).includes(NO_VALUE);
-}
 
 export interface WriteOptions {
   readonly hasLeasedCertificate?: boolean;
@@ -73,7 +67,6 @@ export class TemplateFile {
     if (!hasChanged) return false;
     this.#logger.info("wrote", { file: destination });
     if (fault) this.#logger.warn(`${destination} ${fault}`);
-    if (lacksField(output)) this.#logger.warn(`${destination} ${MISSING_FIELD}`);
     return true;
   }
 

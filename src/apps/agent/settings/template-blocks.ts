@@ -14,7 +14,7 @@ export interface TemplateText {
   readonly contents: string | undefined;
   readonly leftDelimiter: string | undefined;
   readonly rightDelimiter: string | undefined;
-  readonly errorOnMissingKey: boolean;
+  readonly errorOnMissingKey: boolean | undefined;
   /** Disabled functions; `*` matches any text. */
   readonly deniedFunctions: readonly string[];
   /** Whether an error may stop the agent. */
@@ -25,8 +25,9 @@ export interface TemplateText {
 
 export interface TemplateSettings extends TemplateText {
   readonly destination: string;
-  /** `undefined` keeps those of the existing file; a new one gets 0644. */
+  /** `undefined` keeps those of the existing file; a new one gets `newPermissions`. */
   readonly permissions: number | undefined;
+  readonly newPermissions?: number;
   readonly user: string;
   readonly group: string;
   readonly keepsBackup: boolean;
@@ -50,9 +51,10 @@ const TEXT_KEYS = {
   contents: used("Inline template, instead of `source`."),
   left_delimiter: used("Left action delimiter.", { defaultValue: '"{{"' }),
   right_delimiter: used("Right action delimiter.", { defaultValue: '"}}"' }),
-  error_on_missing_key: used("Fail on a missing field instead of rendering `<no value>`.", {
-    defaultValue: "false",
-  }),
+  error_on_missing_key: used(
+    "If `true`, reading a missing field is an error, even in `if` or `or`. If `false`, a missing field is printed as `<no value>`.",
+    { defaultValue: "printing a missing field is an error" },
+  ),
   error_fatal: used(
     "If `false`, rendering errors in this template never stop the agent, regardless of `template_config`.",
     {
@@ -70,7 +72,9 @@ export const TEMPLATE = {
   keys: {
     ...TEXT_KEYS,
     destination: used("Path of the rendered file."),
-    perms: used("File mode, at most 0777.", { defaultValue: "the existing file's, or 0644" }),
+    perms: used("File mode, at most 0777.", {
+      defaultValue: "the existing file's, or 0640 (0644 in a Kubernetes pod)",
+    }),
     user: used("File owner, as a name or ID."),
     group: used("File group."),
     uid: used("Owner UID."),
@@ -127,6 +131,8 @@ function readTemplate(stanza: TemplateStanza): TemplateSettings | undefined {
     ...readText(stanza),
     // As in Vault Agent, 0 means the default.
     permissions: stanza.value("perms", toFileMode) || undefined,
+    // The application's container usually runs as another user, and only the pod can reach its volumes.
+    ...(isInPod(stanza.context.environment) && { newPermissions: 0o644 }),
     user: stanza.word("user") ?? String(uid ?? ""),
     group: stanza.word("group") ?? String(gid ?? ""),
     keepsBackup: stanza.flag("backup") ?? false,
@@ -136,6 +142,11 @@ function readTemplate(stanza: TemplateStanza): TemplateSettings | undefined {
   };
   if (destination === undefined && !stanza.isWrong("destination")) stanza.error("destination", "is missing");
   return destination === undefined ? undefined : { destination, ...rest };
+}
+
+/** Kubernetes sets the first variable in every container, and injectors pass the configuration in the second. */
+function isInPod(environment: TemplateStanza["context"]["environment"]): boolean {
+  return (environment.exactly("KUBERNETES_SERVICE_HOST") ?? environment.find("CONFIG")) !== undefined;
 }
 
 function readWait(template: TemplateStanza): WaitSettings | undefined {
@@ -194,7 +205,7 @@ function readText(stanza: Stanza<keyof typeof TEXT_KEYS>): TemplateText {
     contents,
     leftDelimiter: stanza.text("left_delimiter"),
     rightDelimiter: stanza.text("right_delimiter"),
-    errorOnMissingKey: stanza.flag("error_on_missing_key") ?? false,
+    errorOnMissingKey: stanza.flag("error_on_missing_key"),
     isErrorFatal: stanza.flag("error_fatal") ?? true,
     deniedFunctions: [
       ...(stanza.words("function_denylist") ?? []),

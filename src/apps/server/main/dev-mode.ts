@@ -1,5 +1,5 @@
 // `server -dev`: initializes and unseals a preconfigured cluster, and stores the root token for the CLI.
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -86,7 +86,7 @@ export class DevMode {
 /** The file that the command line's token helper reads. An existing one is replaced, as by Vault. */
 function storeToken(token: string): void {
   try {
-    writeFileSync(join(homedir(), ".vault-token"), token, { mode: 0o600 });
+    writeSecret(join(homedir(), ".vault-token"), token);
   } catch (error) {
     process.stderr.write(`could not store the root token: ${(error as Error).message}\n`);
   }
@@ -101,6 +101,12 @@ async function makeTls(wanted: NonNullable<ServerFlags["devTls"]>) {
     addresses: ["127.0.0.1", "::1"],
   });
   writeFileSync(tls.certFile, made.certificatePem, { mode: 0o644 });
-  writeFileSync(tls.keyFile, made.keyPem, { mode: 0o600 });
+  writeSecret(tls.keyFile, made.keyPem);
   return tls;
+}
+
+/** Replaces an existing file, which would keep its permissions. */
+function writeSecret(path: string, text: string): void {
+  rmSync(path, { force: true });
+  writeFileSync(path, text, { mode: 0o600, flag: "wx" });
 }

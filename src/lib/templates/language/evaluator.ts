@@ -23,11 +23,18 @@ export interface EvaluatorOptions {
   functions: Pick<ReadonlyMap<string, TemplateFunction>, "get">;
   budget: Budget;
   failsOnMissingKey: boolean;
+  /** Prints `<no value>` or `<nil>` for a missing or null value, as Go does. By default, that is an error. */
+  printsNoValue?: boolean;
   /** Once this is true, errors contain only constants and text of the template's source. */
   hasReadSecret: () => boolean;
 }
 
 export const OMITTED = "(details are omitted because they could contain a secret)";
+
+export const NO_VALUE_TO_PRINT = "no value to print: the field is missing or null";
+
+/** The functions that would turn a missing value into text such as `%!s(<nil>)`. */
+const PRINTERS = new Set("print printf println html js urlquery toString sprig_toString".split(" "));
 
 const isLiteral = ({ kind }: Operand): boolean => ["string", "boolean", "nil", "number"].includes(kind);
 
@@ -123,6 +130,13 @@ export class Evaluator {
       else this.#variables.push({ name, value });
     }
     return value;
+  }
+
+  /** Whether the pipeline is only the item of a `range`, and that item is null. */
+  isNullItem(dot: Value, { commands }: PipelineNode): boolean {
+    const only = commands.length === 1 ? commands[0]?.operands[0] : undefined;
+    if (only?.kind === "dot") return dot === null;
+    return only?.kind === "variable" && only.fields.length === 0 && this.#variable(only.name) === null;
   }
 
   #command(dot: Value, command: CommandNode, input: Pick<Call, "piped" | "isPipedLiteral">): Value {
@@ -272,6 +286,14 @@ export class Evaluator {
     if (piped !== ABSENT) {
       const type = parameters[values.length] ?? rest;
       values.push(this.#guarded(() => fit(piped, type)));
+    }
+    if (
+      PRINTERS.has(call.name) &&
+      !this.#options.printsNoValue &&
+      values.some((one) => (one ?? null) === null)
+    ) {
+      this.at(call.node);
+      this.fail(NO_VALUE_TO_PRINT);
     }
     try {
       const value = called.call(...values);

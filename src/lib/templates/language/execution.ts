@@ -6,7 +6,7 @@ import { quote } from "../text/quoted.ts";
 import { integerOf, isTrue, typeName } from "../values/kinds.ts";
 import { sortedEntries } from "../values/order.ts";
 import { ANY, Count, Dict, Integer, int64, List, Struct, type Value } from "../values/value.ts";
-import { Evaluator, type EvaluatorOptions, OMITTED } from "./evaluator.ts";
+import { Evaluator, type EvaluatorOptions, NO_VALUE_TO_PRINT, OMITTED } from "./evaluator.ts";
 import { type ActionNode, type BranchNode, describe, type Statement, type TemplateNode } from "./node.ts";
 import { TemplateError } from "./template-error.ts";
 
@@ -108,7 +108,16 @@ class Execution {
     this.#evaluator.at(node);
     if (value instanceof Count)
       this.#evaluator.fail(`can't print ${describe(node)} of type ${typeName(value)}`);
-    this.#write(value === undefined ? "<no value>" : printValue(pointedTo(value), "v", PLAIN), node);
+    this.#write(
+      value === undefined ? this.#noValue(node, dot) : printValue(pointedTo(value), "v", PLAIN),
+      node,
+    );
+  }
+
+  #noValue(node: ActionNode, dot: Value): string {
+    if (this.#options.printsNoValue) return "<no value>";
+    // A loop over all fields, like the injector's default template, names none that could be wrong.
+    return this.#evaluator.isNullItem(dot, node.pipeline) ? "" : this.#evaluator.fail(NO_VALUE_TO_PRINT);
   }
 
   #branch(node: BranchNode, dot: Value): Jump {

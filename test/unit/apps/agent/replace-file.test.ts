@@ -75,9 +75,9 @@ test("a rendered file keeps its owner if the agent may assign it, or else warns"
   await write("one");
   fs.chownSync(path, OTHER, OTHER);
   await write("two");
-  assert.deepEqual([describe(path), warnings], [`${OTHER}:${OTHER} 644 two`, []]);
+  assert.deepEqual([describe(path), warnings], [`${OTHER}:${OTHER} 640 two`, []]);
   await unprivileged(() => write("three"));
-  assert.equal(describe(path), `${AGENT}:${AGENT} 644 three`);
+  assert.equal(describe(path), `${AGENT}:${AGENT} 640 three`);
   assert.match(warnings.join(), /has a new owner or group/);
   await unprivileged(() => assert.rejects(write("four", String(OTHER)), { code: "EPERM" }));
 });

@@ -386,3 +386,16 @@ test("the cert method warns that tls_skip_verify disables its ca_cert", () => {
     /ca_cert .* has no effect: tls_skip_verify/,
   );
 });
+
+for (const [environment, mode] of [
+  [{}, undefined],
+  [{ KUBERNETES_SERVICE_HOST: "10.0.0.1" }, 0o644],
+  [{ VAULT_CONFIG: "e30=" }, 0o644],
+] as const)
+  test(`new files are ${mode ? "" : "not "}readable by all with ${JSON.stringify(environment)}`, () => {
+    const { settings } = load(`${LOGIN}\ntemplate { destination = "/a" contents = "a" }`, environment);
+    assert.deepEqual(
+      settings?.templates.map((one) => one.newPermissions),
+      [mode],
+    );
+  });

@@ -49,11 +49,11 @@ function inFolder(name: string, changes: object = {}) {
 
 const modeOf = (path: string) => statSync(path).mode & 0o777;
 
-test("a new file gets 0644 and its folder, and leaves nothing beside it", async () => {
+test("a new file gets 0640 and its folder, and leaves nothing beside it", async () => {
   using place = inFolder("deep/er/a.conf");
   await place.file.write(bytes("one"));
   assert.equal(readFileSync(place.destination, "utf8"), "one");
-  assert.equal(modeOf(place.destination), 0o644);
+  assert.equal(modeOf(place.destination), 0o640);
   assert.deepEqual(readdirSync(join(place.folder, "deep/er")), ["a.conf"]);
 });
 
@@ -63,17 +63,6 @@ test("a replaced file keeps its permissions, and the content before as .bak", as
   await place.file.write(bytes("two"));
   assert.equal(modeOf(place.destination), 0o600);
   assert.equal(readFileSync(`${place.destination}.bak`, "utf8"), "one");
-});
-
-test("a missing field is written as Go does it, and the log says once where fields are", async () => {
-  using place = inFolder("a.conf");
-  for (const text of ["url=<no value>", "url=<no value>", "url=x"]) await place.file.write(bytes(text));
-  const warnings = place.log.lines.filter(({ level }) => level === "warn");
-  assert.equal(warnings.length, 1);
-  assert.match(
-    warnings[0]?.message ?? "",
-    /a\.conf contains "<no value>": a field is missing; .* \.Data\.data/,
-  );
 });
 
 test("the command runs after a change alone", async () => {

@@ -117,3 +117,10 @@ test("functions that are left out say what does it instead", () => {
     /encryptAES is not supported: encrypt with Vault's transit/,
   );
 });
+
+test("a missing field is not written to a Secret", () => {
+  assert.throws(
+    () => renderData("{{ .Secrets.typo }}", '{"Secrets":{}}', { name: "a" }),
+    /no value to print/,
+  );
+});

@@ -231,3 +231,38 @@ test("a secret's numbers have Go's methods, and months are numbers with names", 
     /Int64: strconv.ParseInt: parsing "\[redacted\]": invalid syntax$/,
   );
 });
+
+describe("a field without a value", () => {
+  const ports = portsWith({ "vault.read(kv/db)": secretResponse('{"user":"ann","none":null}') });
+  const render = (body: string, errorOnMissingKey?: boolean): string => {
+    const template = new Template(`{{ with secret "kv/db" }}${body}{{ end }}`, { errorOnMissingKey });
+    return Buffer.from(template.render(ports).output).toString();
+  };
+
+  for (const action of [
+    ".Data.typo",
+    ".Data.none",
+    'index .Data "typo"',
+    'printf "%s" .Data.typo',
+    ".Data.typo | urlquery",
+    ".Data.typo | sprig_toString",
+  ])
+    test(`cannot be printed by ${action}`, () => {
+      assert.throws(() => render(`{{ ${action} }}`), /no value to print/);
+    });
+
+  test("can be tested and replaced", () => {
+    assert.equal(
+      render('{{ or .Data.typo "a" }}{{ if .Data.typo }}b{{ end }}{{ .Data.none | sprig_default "c" }}'),
+      "ac",
+    );
+  });
+
+  test("is empty in a loop over all fields", () => {
+    assert.equal(render("{{ range $k, $v := .Data }}{{ $k }}={{ $v }};{{ end }}"), "none=;user=ann;");
+  });
+
+  test("is printed as in Go with error_on_missing_key = false", () => {
+    assert.equal(render("{{ .Data.typo }}", false), "<no value>");
+  });
+});

@@ -69,7 +69,9 @@ function secretFile(
         source,
         perms,
       }),
-      ...(annotations.flag(`error-on-missing-key-${name}`) && { error_on_missing_key: true }),
+      ...(ofSecret("error-on-missing-key") !== "" && {
+        error_on_missing_key: annotations.flag(`error-on-missing-key-${name}`),
+      }),
     },
   };
 }

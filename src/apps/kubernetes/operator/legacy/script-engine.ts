@@ -24,10 +24,10 @@ const TIME_MS = 1000;
 const GLOBALS = `
 class Buffer {
   constructor(binary) { this.binary = binary; }
-  static from(value, encoding = "utf8") { return new Buffer(__toBinary(String(value), encoding)); }
+  static from(value, encoding = "utf8") { return new Buffer(__toBinary(value.toString(), encoding)); }
   toString(encoding = "utf8") { return __fromBinary(this.binary, encoding); }
 }
-const btoa = (text) => __fromBinary(String(text), "base64");
+const btoa = (text) => __fromBinary(text.toString(), "base64");
 const atob = (text) => __toBinary(String(text), "base64");
 const yaml = {
   dump: (value) => __toYaml(JSON.stringify(value)),
