@@ -86,7 +86,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
     "features",
     "{integration,packaging,security,docs/commands}/**/*",
     "docs/cloud-permissions",
-    "unit/integrations/clouds/access-keys/lost-keys",
+    "unit/integrations/clouds/access-keys/other-keys",
     "unit/{auth,engines}/*/*contract",
     "unit/apps/agent/{certificate,held-leases,init-container,resumption,vault-responses}",
     "unit/apps/{agent/secrets/live-template,policy-test/replay}",

@@ -99,7 +99,7 @@ export function shownCredential(entry: CredentialEntry): Credential {
     next: secret(entry.next),
     ...(phaseOf(entry) === "reapplying" && isRejected && { isReplaceable: true }),
     ...(isRejected && { isRejected }),
-    ...(phaseOf(entry) !== "idle" && attemptOf(entry) !== "first" && { wasAttempted: true }),
+
     previous: secret(entry.previous),
     ...(entry.retained && { retained: usableRetained(entry).map((one) => Secret.ofText(one)) }),
     changedAtWallMs,

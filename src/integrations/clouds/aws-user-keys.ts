@@ -1,7 +1,8 @@
 // The access keys of one IAM user, for the rotation that all clouds share.
+
+import type { ListedKey } from "./access-keys/key-listing.ts";
 import type { AccessKey } from "./access-keys/key-ring.ts";
 import type { UserKeys } from "./access-keys/key-rotation.ts";
-import type { ListedKey } from "./access-keys/lost-keys.ts";
 import { userKeysBy } from "./access-keys/user-keys.ts";
 import { type AwsQuery, listAws } from "./aws/aws-query.ts";
 import { explained } from "./rejected-call.ts";

@@ -9,9 +9,9 @@ import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type AnyPath, definePath, type WriteCall } from "#sdk/logical/path.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { dueIntent, newIntent, nextChangeMs, overlapOf, requireIdle, rotationTime } from "./key-changes.ts";
+import { surveyOf } from "./key-listing.ts";
 import { type KeySurvey, ringOf, secretOf, wishOf } from "./key-ring.ts";
 import { changeKeys, type UserKeys } from "./key-rotation.ts";
-import { surveyOf } from "./lost-keys.ts";
 import { STATIC, staticRoles } from "./static-user-record.ts";
 
 export interface KeyedMount {
@@ -54,16 +54,12 @@ async function apply(
   { credential, rotation, overlapMs, sparesOthers = false }: Change,
   externalCall: ExternalCall,
 ) {
-  const { next, current, isRejected = false, wasAttempted = false } = credential;
+  const { next, current } = credential;
   if (!next) return undefined;
   const ring = ringOf(current);
   const wish = dueIntent(wishOf(next), ring, { rotation, nowMs: context.wallMs() });
   return secretOf(
-    await changeKeys(
-      keys,
-      { ring, wish, sparesOthers, isRejected, isFirstAttempt: !wasAttempted },
-      rotationTime(context, externalCall, overlapMs),
-    ),
+    await changeKeys(keys, { ring, wish, sparesOthers }, rotationTime(context, externalCall, overlapMs)),
   );
 }
 

@@ -1,8 +1,8 @@
 // Carries out what key-ring.ts decides, with the calls of one cloud.
 import type { Pause } from "#lib/base/clock.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
+import { type Evidence, type KeyListing, type SortedKeys, sortKeys, surveyOf } from "./key-listing.ts";
 import { type AccessKey, afterStep, type KeyIntent, type KeyRing, nextStep } from "./key-ring.ts";
-import { type Evidence, isFresh, type KeyListing, type SortedKeys, sortKeys, surveyOf } from "./lost-keys.ts";
 
 /** The API calls for one user's keys. Disabling or deleting a missing key succeeds. */
 export interface UserKeys {
@@ -30,10 +30,6 @@ export interface KeyChange {
   readonly wish: KeyIntent | undefined;
   /** Keys created outside Coffer are in use, and never deleted to make room. */
   readonly sparesOthers?: boolean;
-  /** The cloud has rejected an earlier attempt. */
-  readonly isRejected?: boolean;
-  /** No earlier attempt can have created a key. */
-  readonly isFirstAttempt?: boolean;
 }
 
 /** Log time and wall-clock time differ a little. */
@@ -46,7 +42,7 @@ const SPARE_MS = 8000;
 export async function changeKeys(keys: UserKeys, change: KeyChange, time: RotationTime): Promise<KeyRing> {
   const { ring, wish } = change;
   const evidence = { survey: wish?.survey ?? ring.survey, sinceMs: wish?.sinceMs ?? time.wallMs() };
-  if (wish?.wish === "end") return await endKeys(keys, ring, evidence);
+  if (wish?.wish === "end") return await endKeys(keys, ring);
   const isLost = wish === undefined && !(ring.current && (await keys.works(ring.current)));
   const makes = (wish?.wish === "rotate" || isLost || ring.survey !== undefined) && !ring.candidate;
   const begun = makes
@@ -60,15 +56,8 @@ export async function changeKeys(keys: UserKeys, change: KeyChange, time: Rotati
   });
 }
 
-async function endKeys(keys: UserKeys, ring: KeyRing, evidence: Evidence): Promise<KeyRing> {
-  // A deleted user cannot be listed, and has no keys.
-  const listing =
-    evidence.survey &&
-    (await keys.list().catch((error: unknown) => {
-      if (!(error instanceof RejectedCallError)) throw error;
-    }));
-  const lost = listing ? sortKeys(ring, listing, evidence).lost : undefined;
-  for (const key of [lost, ring.former, ring.candidate, ring.current]) if (key) await keys.delete(key.id);
+async function endKeys(keys: UserKeys, ring: KeyRing): Promise<KeyRing> {
+  for (const key of [ring.former, ring.candidate, ring.current]) if (key) await keys.delete(key.id);
   return {};
 }
 
@@ -84,15 +73,9 @@ async function makeKey(
   const listing = await keys.list();
   let surplus: { readonly id: string } | undefined = former;
   if (listing) {
-    const sorted = sortKeys(ring, listing, { ...evidence, isFirstAttempt: change.isFirstAttempt });
+    const sorted = sortKeys(ring, listing, evidence);
     requireRoom(sorted, change);
-    if (sorted.lost) await keys.delete(sorted.lost.id);
-    const { survey } = evidence;
-    // Storing a survey counts as a success, which would reset the backoff of a rejected change.
-    if (!survey || !(isFresh(survey, listing) || change.isRejected)) {
-      const left = listing.keys.filter((key) => key !== sorted.lost);
-      return { ...ring, survey: surveyOf({ ...listing, keys: left }) };
-    }
+    if (!evidence.survey) return { ...ring, survey: surveyOf(listing) };
     surplus = sorted.surplus;
   }
   if (surplus) await keys.delete(surplus.id);
@@ -105,11 +88,20 @@ async function makeKey(
 function requireRoom({ surplus, unexplained: [unexplained] }: SortedKeys, change: KeyChange): void {
   if (!surplus || surplus.id === change.ring.former?.id) return;
   const spared = unexplained ?? (change.sparesOthers ? surplus : undefined);
-  if (!spared) return;
-  throw new RejectedCallError(
-    "refused",
-    `the user has another access key, ${spared.id}, and cannot have a third one: delete that one first`,
-  );
+  if (spared) {
+    throw new RejectedCallError(
+      "refused",
+      `the user has another access key, ${spared.id}, and cannot have a third one: delete that one first`,
+    );
+  }
+  // No application can have moved to the role's key yet.
+  const isFirstKey = change.wish?.wish === "rotate" && !change.ring.current;
+  if (isFirstKey && surplus.isActive) {
+    throw new RejectedCallError(
+      "refused",
+      "the user has two active access keys, and cannot have a third one: delete or deactivate one first",
+    );
+  }
 }
 
 async function takeSteps(keys: UserKeys, begun: KeyRing, time: RotationTime): Promise<KeyRing> {

@@ -84,7 +84,7 @@ export function staticUserPaths<M extends KeyedMount>(
 
 /** A user can have only two keys, so a rotation needs the places of the keys that the user had before. */
 function takeoverWarning(keyIds: readonly string[]): string {
-  const when = keyIds.length > 1 ? "one now, and the other" : "it";
+  const when = keyIds.length > 1 ? "the inactive one now, and the other" : "it";
   return `the role takes over the user's existing access keys (${keyIds.join(", ")}): Coffer deletes ${when} at the next rotation`;
 }
 

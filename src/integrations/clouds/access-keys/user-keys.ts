@@ -1,8 +1,8 @@
 // One user's access keys, in a cloud whose API matches AWS IAM's, such as Alibaba Cloud.
 import { explained } from "../rejected-call.ts";
 import { ServiceRejection } from "../service-call.ts";
+import { type ListedKey, wholeSecondsMs } from "./key-listing.ts";
 import type { UserKeys } from "./key-rotation.ts";
-import { type ListedKey, wholeSecondsMs } from "./lost-keys.ts";
 
 export interface KeyCalls extends Pick<UserKeys, "create" | "works"> {
   /** Repeatable. @throws ServiceRejection, EgressError */

@@ -12,8 +12,6 @@ export interface Credential extends Connection {
   readonly isReplaceable?: boolean;
   /** The external system has rejected `next`. */
   readonly isRejected?: boolean;
-  /** An earlier attempt at `next` may have had an effect. */
-  readonly wasAttempted?: boolean;
   /** The leader is sending the rejected `next` again, so it is not safe to cancel. Known to writes only. */
   readonly isRetrying?: boolean;
   /** For a server that was restored or failed over to a stale replica. */

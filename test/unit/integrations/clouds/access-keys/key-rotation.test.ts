@@ -1,9 +1,9 @@
 // Access keys are replaced without an outage: whatever calls fail, and wherever the program is lost.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { type KeyListing, surveyOf, wholeSecondsMs } from "#integrations/clouds/access-keys/key-listing.ts";
 import { type KeyIntent, type KeyRing, nextStep } from "#integrations/clouds/access-keys/key-ring.ts";
 import { changeKeys, type UserKeys } from "#integrations/clouds/access-keys/key-rotation.ts";
-import { type KeyListing, surveyOf, wholeSecondsMs } from "#integrations/clouds/access-keys/lost-keys.ts";
 import { seededRandom } from "#test/seeded-random.ts";
 
 const OVERLAP_MS = 60_000;
@@ -148,13 +148,24 @@ test("a change that 0.5.0 began deletes no key to make room for one that it may 
   assert.deepEqual([...cloud.keys.keys()], ["K1", "K2"]);
 });
 
-test("deleting a role also deletes the key that its last rotation lost", async () => {
+test("deleting a role leaves a key that appeared during its last rotation", async () => {
   const cloud = new Cloud();
   await cloud.create();
   const wish = { ...wishFor("rotate", cloud), wish: "end" } as const;
   await cloud.create();
   await changeKeys(cloud, { ring: {}, wish }, timeOf(cloud));
-  assert.deepEqual([...cloud.keys.keys()], ["K1"]);
+  assert.deepEqual([...cloud.keys.keys()], ["K1", "K2"]);
+});
+
+test("a new role deletes an inactive key to make room, but no active one", async () => {
+  const cloud = new Cloud();
+  await cloud.create();
+  await cloud.create();
+  const change = { ring: {}, wish: wishFor("rotate", cloud) };
+  await assert.rejects(changeKeys(cloud, change, timeOf(cloud)), /two active access keys/);
+  await cloud.disable("K2");
+  await changeKeys(cloud, change, timeOf(cloud));
+  assert.deepEqual([...cloud.keys.keys()], ["K1", "K3"]);
 });
 
 test("without a listing, as on Azure and Google Cloud, only keys that Coffer has stored are deleted", async () => {
@@ -167,7 +178,7 @@ test("without a listing, as on Azure and Google Cloud, only keys that Coffer has
   assert.deepEqual([...cloud.keys.keys()], ["K1"]);
 });
 
-test("no call that fails and no crash leaves a client without a key, or a key without an owner", async () => {
+test("no call that fails and no crash leaves a client without a key, or a key that no error names", async () => {
   for (let seed = 1; seed <= 100; seed++) await live(seed);
 });
 
@@ -202,7 +213,10 @@ async function live(seed: number): Promise<void> {
         cloud.nowMs = Math.max(cloud.nowMs, step?.atMs ?? 0);
         wish = wishFor("tend", cloud);
       } catch (error) {
-        if ((error as Error).message !== "cut off") throw error;
+        const { message } = error as Error;
+        const [, named] = /another access key, (\w+),/.exec(message) ?? [];
+        if (named) cloud.keys.delete(named);
+        else if (message !== "cut off") throw error;
         cloud.nowMs += 10_000;
       }
     }

@@ -1,4 +1,4 @@
-// After an interrupted CreateAccessKey call, the engines delete the key that it created, and no other.
+// The engines delete no key that appears during a rotation, even if an interrupted call may have created it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EgressError } from "#sdk/logical/egress.ts";
@@ -19,6 +19,13 @@ function loseNextChange(world: AccountsWorld): void {
   world.faults = { losesResponse: () => ++changes === 1 };
 }
 
+/** Deletes the user's only unknown key, as an operator would. */
+async function deleteLostKey(world: AccountsWorld, user: string, known: string): Promise<void> {
+  const [kept, lost, ...others] = await idsOf(world, user);
+  assert.deepEqual([kept, typeof lost, others], [known, "string", []]);
+  await inCloud(world, (things) => things.delete(`key/${lost}`));
+}
+
 for (const name of CLOUDS) {
   for (const skewMs of [0, -3 * MINUTE_MS, 3 * MINUTE_MS])
     test(`${name}: a new static role keeps the application's key, with a skew of ${skewMs} ms`, async () => {
@@ -29,10 +36,12 @@ for (const name of CLOUDS) {
       loseNextChange(world);
       assert.equal((await world.during(world.core.post("m/static-roles/robot", ROLE))).status, 409);
       await pass(5 * MINUTE_MS);
+      await deleteLostKey(world, "robot", APPLICATION_KEY);
+      await pass(15 * MINUTE_MS);
       assert.deepEqual(await idsOf(world, "robot"), [APPLICATION_KEY, await served(world)]);
     });
 
-  test(`${name}: a scheduled rotation replaces its lost key, even after an outage`, async () => {
+  test(`${name}: a scheduled rotation serves the old key until its lost one is deleted`, async () => {
     await using started = await strictWorld(name);
     const { world, pass } = started;
     await inCloud(world, (things) => things.delete(`key/${APPLICATION_KEY}`));
@@ -52,17 +61,21 @@ for (const name of CLOUDS) {
         throw new EgressError("unreachable", "the cloud cannot be reached");
     };
     await pass(290 * MINUTE_MS);
-    assert.notEqual(lostAtMs, undefined);
+    assert.equal(await served(world), first);
+    await deleteLostKey(world, "robot", first);
+    await pass(55 * MINUTE_MS);
     assert.deepEqual(await idsOf(world, "robot"), [first, await served(world)]);
   });
 
-  test(`${name}: a root rotation completes after a lost response`, async () => {
+  test(`${name}: a root rotation completes when its lost key is deleted`, async () => {
     await using started = await strictWorld(name);
     const { world, pass } = started;
     world.core.clock.advanceMs(300);
     loseNextChange(world);
     await world.during(world.core.post("m/config/rotate-root"));
-    await pass(15 * MINUTE_MS);
+    await pass(5 * MINUTE_MS);
+    await deleteLostKey(world, "coffer", ROOT_KEY);
+    await pass(20 * MINUTE_MS);
     const { data } = await world.must(world.core.get(name === "aws" ? "m/config/root" : "m/config"));
     assert.notEqual(data.access_key, ROOT_KEY);
     assert.deepEqual(await idsOf(world, "coffer"), [data.access_key]);
@@ -104,6 +117,16 @@ for (const name of CLOUDS) {
     };
     await world.must(world.core.post("m/static-roles/robot", ROLE));
     assert.deepEqual(await idsOf(world, "robot"), [APPLICATION_KEY, await served(world)]);
+  });
+
+  test(`${name}: a static role is rejected while its user has two active keys`, async () => {
+    await using world = (await strictWorld(name)).world;
+    const id = "AKIASECOND";
+    await inCloud(world, (things) => addKey(things, { user: "robot", id, nowMs: world.core.clock.wallMs() }));
+    const { errors } = await world.during(world.core.post("m/static-roles/robot", ROLE));
+    assert.match(errors.join(), /two active access keys/);
+    assert.equal((await world.core.get("m/static-roles/robot")).status, 404);
+    assert.deepEqual(await idsOf(world, "robot"), [APPLICATION_KEY, id]);
   });
 
   test(`${name}: a new static role names the existing key that a rotation will delete`, async () => {
