@@ -134,8 +134,9 @@ export class LeaseWork implements ExternalWorker {
     if (!mount || !server) throw new RejectedCallError("refused", "the mount of the lease no longer exists");
     // The call may be slow. If the creation has failed meanwhile, the lease is gone.
     const isOurs = async (): Promise<boolean> => (await this.#change(work, () => true)) ?? false;
+    const isLastAttempt = (entry.refusals ?? 0) + 1 >= MAX_REJECTIONS;
     const drop = (externalCall: ExternalCall): Promise<boolean> =>
-      dropAccount(mount, { secret, internal, mayBeAbsent, isOurs, ageMs }, externalCall);
+      dropAccount(mount, { secret, internal, mayBeAbsent, isOurs, ageMs, isLastAttempt }, externalCall);
     const isSlow = mayBeSlow(mount, secret) && !entry.isForced;
     const slow = isSlow && { timeoutMs: SLOW_REVOCATION_MS, slowGroup: groupOf(work), stopped };
     const turn = turnOf(mount, secret, internal);

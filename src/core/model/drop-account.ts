@@ -12,6 +12,8 @@ export interface DroppedAccount {
   readonly mayBeAbsent: boolean;
   /** The time since its creation, if that succeeded. A new account may not have replicated yet. */
   readonly ageMs?: number | undefined;
+  /** See `ExternalSecret.revoke`. */
+  readonly isLastAttempt?: boolean;
   /** Checked just before the drop, since Coffer may turn out not to own the account. */
   isOurs?(): Promise<boolean>;
 }
@@ -34,7 +36,8 @@ export async function dropAccount(
   if (isOurs && !(await isOurs())) return false;
   let wasThere = false;
   try {
-    wasThere = (await secret.revoke(mount.instance, internal, externalCall)) !== "absent";
+    wasThere =
+      (await secret.revoke(mount.instance, internal, externalCall, dropped.isLastAttempt)) !== "absent";
   } catch (error) {
     const mayBeGone = error instanceof RejectedCallError && error.rejection !== "not kept";
     if (!mayBeGone || secret.detectsAbsence || (await exists())) throw error;

@@ -261,7 +261,7 @@ export const CONDITIONS = {
     severity: "warn",
     meaning: "some leases could not be revoked, so their accounts may still exist",
     remedy:
-      "Fix the errors in `vault read sys/leases type=irrevocable`, then run `vault write -f sys/leases/tidy`.",
+      "Fix the errors in `vault read sys/leases type=irrevocable`, then run `vault write -f sys/leases/tidy`. If an error says that a permanent account is locked, unlock it in the database afterward.",
   },
   "on-hold": {
     severity: "warn",

@@ -35,3 +35,16 @@ export function denialOf(account: RevokedAccount): LoginDenial | undefined {
   const isKept = isGeneratedName(username) ? keepsLogin(account) : onlyChangesPrivileges(account);
   return { by: "lock", when: isKept ? "after a failure" : "first" };
 }
+
+/**
+ * In order, until one succeeds. A lock also shuts out a permanent account's owner and later leases, so it
+ * waits until the failure has proven to last.
+ */
+export function denialsAfterFailure(account: RevokedAccount, isLastAttempt: boolean): LoginDenial[] {
+  const denial = denialOf(account);
+  const locksNow = isLastAttempt && account.locking !== "never" && denial?.by !== "lock";
+  return [
+    ...(denial ? [denial] : []),
+    ...(locksNow ? [{ by: "lock", when: "after a failure" } as const] : []),
+  ];
+}

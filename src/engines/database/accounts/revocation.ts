@@ -13,7 +13,7 @@ import { type RoleRecord, storedRoles } from "../roles/role.ts";
 import { STANDARD_SQL, syntaxOf } from "../statements/sql-syntaxes.ts";
 import { statementsOf } from "../statements/statement-list.ts";
 import { isDefaultName } from "./account-name.ts";
-import { denialOf, type LoginDenial, type RevokedAccount } from "./login-denial.ts";
+import { denialOf, denialsAfterFailure, type LoginDenial, type RevokedAccount } from "./login-denial.ts";
 import { isAccount, needsNewAccount, type RoleStatements, usesPassword } from "./statement-intent.ts";
 
 /** Stored with the lease. */
@@ -80,16 +80,18 @@ export async function revokeAccount(
   mount: DatabaseMount,
   facts: AccountFacts,
   call: ExternalCall,
+  isLastAttempt = false,
 ): Promise<"absent" | undefined> {
   const { username, connection } = facts;
   const account = revokedAccount(facts, call);
   const denial = denialOf(account);
   const origin = originOf(facts, account);
-  let isDenied = false;
+  let applied: LoginDenial | undefined;
   const drop = (statements: readonly string[]) =>
     mount.withDatabase(connection, call, async (session) => {
       const isAbsent = isAccount(account) && !(await promptly(session.exists(username)));
-      if (denial?.when === "first") isDenied ||= await deny(session, username, denial, origin);
+      if (denial?.when === "first" && !applied && (await deny(session, username, denial, origin)))
+        applied = denial;
       const outcome = await session.drop(username, statements, call.remainingMs(), origin);
       return isAbsent ? "absent" : (outcome ?? undefined);
     });
@@ -100,12 +102,12 @@ export async function revokeAccount(
     // Unlike the default statements, a role's may fail because the account is already gone.
     if (account.revocation.length > 0 && !(await accountExists(mount, facts, call))) return await drop([]);
     // The account has all the privileges that the statements should have removed.
-    if (denial && !isDenied)
-      isDenied = await mount.withDatabase(connection, call, (session) =>
-        deny(session, username, denial, origin),
+    for (const next of denialsAfterFailure(account, isLastAttempt))
+      applied ??= await mount.withDatabase(connection, call, async (session) =>
+        (await deny(session, username, next, origin)) ? next : undefined,
       );
-    if (!isDenied || error.rejection === "not kept") throw error;
-    const state = denial?.by === "lock" ? "the account is locked" : "the account's password is removed";
+    if (!applied || error.rejection === "not kept") throw error;
+    const state = applied.by === "lock" ? "the account is locked" : "the account's password is removed";
     throw new RejectedCallError(error.rejection, `${error.message}; ${state}`, { cause: error });
   }
 }

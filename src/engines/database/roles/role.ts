@@ -39,7 +39,7 @@ const fields = {
     "locking",
     choice(
       LOCKINGS,
-      'Whether a revocation first locks the account: "auto", "always" or "never". The default, auto, locks accounts that have random names or are to be dropped.',
+      'Whether a revocation first locks the account: "auto", "always" or "never". The default, auto, locks accounts that have random names or are to be dropped, and others if their lease becomes irrevocable.',
     ),
     { take: lockingIn, show: unlessEmpty },
   ),

@@ -80,8 +80,16 @@ export interface ExternalSecret<E, I extends JsonObject = JsonObject, P = unknow
   exists(engine: E, internal: I, externalCall: ExternalCall): Promise<boolean | "unknown">;
   /** Absent: the server cannot list these accounts, or they cannot be told from others. */
   readonly listing?: AccountListing<E>;
-  /** @throws RejectedCallError. @returns "absent" if the server has no such account: it may appear later */
-  revoke(engine: E, internal: I, externalCall: ExternalCall): Promise<void> | Promise<"absent" | undefined>;
+  /**
+   * @param isLastAttempt a rejection makes the lease irrevocable, or it already is
+   * @throws RejectedCallError. @returns "absent" if the server has no such account: it may appear later
+   */
+  revoke(
+    engine: E,
+    internal: I,
+    externalCall: ExternalCall,
+    isLastAttempt?: boolean,
+  ): Promise<void> | Promise<"absent" | undefined>;
   /** `revoke` reports absence itself, so `exists` neither delays it nor excuses its failure. */
   readonly detectsAbsence?: true;
   /** `create` and `revoke` run an operator's statements and get more time. They detect a dead server. */

@@ -60,6 +60,24 @@ function testLocks(server: () => Server, permanent: Statements): void {
     });
   });
 
+  for (const lock_on_revocation of ["auto", "never"])
+    test(`a permanent account that keeps its privileges, with lock_on_revocation=${lock_on_revocation}`, async () => {
+      const name = `lasting_${lock_on_revocation}`;
+      const keeping = { ...permanent, revocation_statements: "SELECT '{{name}}'" };
+      await withLease(named(server(), name), { role: keeping }, async ({ core, login, revoke }) => {
+        assert.equal(await revoke(), "revoked");
+        // A lease that sets no password, so that only a lock can deny the login.
+        const role = { creation_statements: "SELECT '{{name}}'", revocation_statements: FAILING };
+        await core.post("database/roles/app", { ...role, lock_on_revocation });
+        const { lease_id } = (await core.get("database/creds/app")).body;
+        for (let attempt = 1; attempt <= 6; attempt++) {
+          assert.ok(await logsIn(server(), login), `before attempt ${attempt}`);
+          await core.post("sys/leases/revoke", { lease_id });
+        }
+        assert.equal(await logsIn(server(), login), lock_on_revocation === "never");
+      });
+    });
+
   test("a fixed name is locked if its statements fail before the drop, also after its role is deleted", async () => {
     const role = { ...permanent, revocation_statements: `${FAILING}; DROP USER "{{name}}"` };
     await withLease(named(server(), "dropped"), { role }, async ({ core, login, revoke }) => {
