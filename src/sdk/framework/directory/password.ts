@@ -1,6 +1,7 @@
 // Changes LDAP passwords according to the directory's schema.
 import { utf8 } from "#lib/base/bytes.ts";
 import type { LoginOutcome } from "#sdk/logical/effects/credential-kind.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { type Directory, type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { bindWith, findPrincipal, isRejection, principalOf, withSomeServer } from "./server.ts";
 import { DIRECTORY_DEFAULTS, type DirectorySettings } from "./settings.ts";
@@ -21,6 +22,7 @@ export interface PasswordSchema {
 /**
  * @returns the outcome of a login with the new password
  * @throws EgressError, "refused" if the directory rejected it and nothing changed
+ * @throws RejectedCallError "half done" if the old password still works
  */
 export function changeBindPassword(
   egress: Egress,
@@ -37,9 +39,19 @@ export function changeBindPassword(
       if (config.schema !== "ad" || !isRejection(error)) throw error;
       return changeOwnPassword(directory, name, { inForce, next }, error);
     });
-    return outcomeOf(bindWith(directory, config, next));
+    const bind = (password: string) => outcomeOf(bindWith(directory, config, password));
+    const outcome = await bind(next);
+    // Active Directory honors the old password for a while.
+    if (outcome !== "accepted" || config.schema === "ad") return outcome;
+    if ((await bind(inForce)) === "accepted") throw new RejectedCallError("half done", OLD_PASSWORD_WORKS);
+    // Resets the directory's count of failed logins.
+    await bind(next);
+    return outcome;
   });
 }
+
+const OLD_PASSWORD_WORKS =
+  "the directory accepted the new password, but the old one still works. If binddn is OpenLDAP's rootdn, remove its rootpw or configure an ordinary account. For Active Directory, set schema=ad. Coffer keeps both passwords and will retry";
 
 /** An ordinary Active Directory account may not reset its password, but may change it with the old one. */
 async function changeOwnPassword(

@@ -9,12 +9,13 @@ import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { LossyProxy } from "#test/databases/lossy-proxy.ts";
-import { Slapd, slapdMissing } from "#test/ldap/slapd.ts";
+import { ADMIN, Slapd, slapdMissing } from "#test/ldap/slapd.ts";
 
 const PEOPLE = "ou=people,dc=example,dc=org";
 const person = (uid: string) =>
   `dn: uid=${uid},${PEOPLE}\nobjectClass: inetOrgPerson\nuid: ${uid}\ncn: ${uid}\nsn: ${uid}\nuserPassword: ${uid}-pw\n\n`;
-const LDIF = `dn: ${PEOPLE}\nobjectClass: organizationalUnit\nou: people\n\n${person("ann")}${person("searcher")}${["guest", "binddn", "bindpass", "proxied11", "proxied52", "proxied80"].map(person).join("")}`;
+const ROOT_ENTRY = `dn: ${ADMIN.binddn}\nobjectClass: person\ncn: admin\nsn: admin\n\n`;
+const LDIF = `${ROOT_ENTRY}dn: ${PEOPLE}\nobjectClass: organizationalUnit\nou: people\n\n${person("ann")}${person("searcher")}${["guest", "binddn", "bindpass", "proxied11", "proxied52", "proxied80"].map(person).join("")}`;
 /** Accounts change their own passwords, and nobody reads any. The guest may not. */
 const ACCESS = `access to dn.exact="uid=guest,${PEOPLE}" attrs=userPassword by anonymous auth by * none
 access to attrs=userPassword by self write by anonymous auth by * none
@@ -65,6 +66,13 @@ describe("the password of binddn", { skip: slapdMissing() }, () => {
   }
   const login = async (core: TestCore) =>
     (await core.post("auth/ldap/login/ann", { password: "ann-pw" }, null)).status;
+
+  test("fails to rotate if it is the rootpw, which keeps working, and logins continue", async () => {
+    const core = await withLdap(ADMIN);
+    const { errors } = await core.post("auth/ldap/config/rotate-root", {});
+    assert.match(errors.join(), /the old one still works.*rootpw/);
+    assert.equal(await login(core), 200);
+  });
 
   test("is replaced by one that only Coffer knows, by its policy", async () => {
     const binddn = `uid=searcher,${PEOPLE}`;
