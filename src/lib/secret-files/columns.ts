@@ -29,7 +29,7 @@ export function roleOf(column: string): Role | undefined {
   return ROLES.get(normalized(column));
 }
 
-export function isNameColumn(column: string): boolean {
+function isNameColumn(column: string): boolean {
   return NAME_COLUMN.test(normalized(column));
 }
 
@@ -40,13 +40,13 @@ function isSensitiveColumn(column: string): boolean {
   return !isNameColumn(column) && SENSITIVE.test(normalized(column));
 }
 
-export function isKnownColumn(column: string): boolean {
+function isKnownColumn(column: string): boolean {
   return roleOf(column) !== undefined || isNameColumn(column) || OTHER_COLUMN.test(normalized(column));
 }
 
 /** Column names without a special meaning for the import. Common passwords such as `admin` stay out. */
 const PLAIN_COLUMNS = new Set(
-  `# 2fa access added address answer api auth card category changed client code company connection contact
+  `# 2fa access added address answer api application auth card category changed client code company connection contact
   created customer date db department details dev development domain endpoint env environment expiration
   expires expiry favorite field fields hint hostname id info instance ip issuer label license link location
   mfa modified no number otp owner passphrase phone pin platform prod production project provider purpose pw
@@ -54,8 +54,8 @@ const PLAIN_COLUMNS = new Set(
   type updated uri used vendor version webhook`.split(/\s+/),
 );
 
-/** The only cells of an undeclared header that may be displayed. Any other could be a password. */
-export function isUsualColumn(column: string): boolean {
+/** The only cells that an undeclared header may have. Any other could be a password. */
+function isUsualColumn(column: string): boolean {
   return isKnownColumn(column) || PLAIN_COLUMNS.has(normalized(column));
 }
 
@@ -113,39 +113,17 @@ export function mayBeHeader(cells: readonly string[]): boolean {
 }
 
 /** Whether two cells can only be column names, unlike `database,app` or `user,secret`. */
-export function isHeaderOfPairs(name: string, value: string): boolean {
+function isHeaderOfPairs(name: string, value: string): boolean {
   if (normalized(value) === "secret" && !isNameColumn(name) && !isTitleColumn(name)) return false;
   const isSecretName = isSensitiveColumn(name) && !/ id$/.test(normalized(name));
   return mayBeHeader([name, value]) && !isSecretName && SENSITIVE.test(normalized(value));
 }
 
-/** Words, as in `Vendor`, `Card #` or `Account 2`. */
-export const COLUMN_TITLE = /^\p{L}(?:[\p{L}\p{M} _()/.?#:'-]|(?<= )\d)*$/u;
+const SETTING_NAME = /^(?:[A-Z]{1,12}\d?(?:_[A-Z]{1,15}\d?){0,9}|[a-z]{1,15}\d?(?:[_.][a-z]{1,15}\d?){1,9})$/;
 
-/** Such as `S3_KEY` or `db_password`. */
-export function isVariableName(cell: string): boolean {
-  return /^[A-Z][A-Z\d]*_[A-Z_]+$/.test(cell) || (/^[a-z]+[_.][a-z_.]+$/i.test(cell) && isSecretLabel(cell));
-}
-
-function isSetting(name: string): boolean {
-  return /^[A-Z]+_[A-Z\d_]+$/.test(name) || isKnownColumn(name.split(/[_.-]/).at(-1) ?? "");
-}
-
-/**
- * Whether two cells can only be a name and its value, unlike `API Token,Vendor`.
- * @param below the first cells of the following rows
- */
-export function isPair(name: string, value: string, below: readonly string[]): boolean {
-  // In `user:pa,ss`, the name would contain the start of a password.
-  if (isNameColumn(name) || /[:|]/.test(name)) return false;
-  if (value.trim() === "") return !isSensitiveColumn(name);
-  if (value.length > 40) return true;
-  // `API Key,Env1` may be a header above secrets, unless other settings follow.
-  if (mayHoldSecrets(name) && below.length > 0 && !below.some(isSetting)) return false;
-  // So may `DB_HOST,DB_PASSWORD`.
-  if (isVariableName(value.trim()) && below.length > 0 && !below.some(isVariableName)) return false;
-  if (!COLUMN_TITLE.test(value.trim())) return true;
-  return isSetting(name) && !isSensitiveColumn(name) && !mayBeHeader([name, value]);
+/** Such as `PORT`, `DB_HOST` or `db.host`. */
+export function isSettingName(cell: string): boolean {
+  return SETTING_NAME.test(cell);
 }
 
 export interface Product {
@@ -193,4 +171,12 @@ const PRODUCTS: readonly Product[] = [
 export function productOf(header: readonly string[]): Product | undefined {
   const names = header.map(normalized);
   return PRODUCTS.find(({ signature }) => signature.every((column) => names.includes(column)));
+}
+
+/** Whether the row can only be column names. They become key names, which audit logs do not hash. */
+export function isCertainHeader(row: readonly string[]): boolean {
+  const cells = row.filter((cell) => cell.trim() !== "");
+  const [name = "", value = ""] = cells;
+  if (cells.length <= 2) return isHeaderOfPairs(name, value);
+  return productOf(cells) !== undefined || cells.every(isUsualColumn);
 }

@@ -44,14 +44,12 @@ const KEEPASS_REFERENCE = /\{REF:[TUPANI]@[TUPANIO]:/i;
 
 export class FoundItems {
   readonly #format: string;
-  readonly #hidesKey: Reveals;
   readonly #pending: Item[] = [];
   readonly #candidates: Candidate[] = [];
   readonly #leftOut: LeftOut[] = [];
   #nameCharacters = 0;
 
-  constructor(format: string, hidesKey: Reveals = () => false) {
-    this.#hidesKey = hidesKey;
+  constructor(format: string) {
     this.#format = format;
   }
 
@@ -77,11 +75,7 @@ export class FoundItems {
     for (const item of items) if (!item.isArchived) this.#addItem(item, inFile);
     for (const item of items) if (item.isArchived) this.#addItem(item, inFile);
     const named = withUniquePaths(this.#candidates);
-    const hiddenKeys = new Set(
-      named.flatMap(({ item, data }) => (item ? Object.keys(data).filter(this.#hidesKey) : [])),
-    );
     return {
-      ...(hiddenKeys.size > 0 && { hiddenKeys }),
       format: this.#format,
       secrets: named.map(({ path, data }) => ({ path, data })),
       leftOut: this.#leftOut,
@@ -112,10 +106,7 @@ export class FoundItems {
       ...references.map(([key]) => ({ name: key, why: "not supported" as const })),
       ...skipped,
     ])
-      this.leaveOut(
-        `${name}: ${reveals(part.name) || this.#hidesKey(part.name) ? "***" : part.name}`,
-        part.why,
-      );
+      this.leaveOut(`${name}: ${reveals(part.name) ? "***" : part.name}`, part.why);
     if (Object.keys(data).length === 0) {
       if (!skipped.some(({ why }) => why === "attachment")) this.leaveOut(name, "empty");
       return;

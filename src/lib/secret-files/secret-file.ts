@@ -5,8 +5,6 @@ export interface SecretFile {
   readonly leftOut: readonly LeftOut[];
   /** Lines that are imported, but may not mean what their author intended. */
   readonly warnings?: readonly Warning[];
-  /** Keys that must not be displayed: they come from a first row that may be data instead of a header. */
-  readonly hiddenKeys?: ReadonlySet<string>;
   /** By current path, where the two differ. */
   readonly formerPaths: ReadonlyMap<string, FormerPath>;
   /** Paths of secrets whose custom fields were split at line breaks, although they may be one value. */
@@ -19,10 +17,6 @@ export interface FoundSecret {
   /** Folders and name, with slashes between them. No two secrets of a file have the same. */
   readonly path: string;
   readonly data: Readonly<Record<string, unknown>>;
-}
-
-export function shownKeys({ hiddenKeys }: Pick<SecretFile, "hiddenKeys">, { data }: FoundSecret): string[] {
-  return Object.keys(data).map((key) => (hiddenKeys?.has(key) ? "***" : key));
 }
 
 /** The path that 0.1.0 gave a secret, where applications may still read it. */
@@ -43,9 +37,6 @@ export const WARNINGS = {
   literal: "quotes, # and trailing spaces are part of the value, as in Java",
   separator: "without = or :, the first word is the key, as in Java",
   repeated: "a key is repeated; the last value is used",
-  header: "the row is read as column names",
-  hidden: "the row is stored as key names; unusual ones are shown as *** in case they are values",
-  data: "the row is read as data, not as column names",
   padding: "spaces after delimiters are removed in all rows",
 } as const;
 

@@ -1,8 +1,7 @@
 // Determines the delimiter and the header row of a CSV file, or reports which option must decide.
 
-import { isSecretColumn, mayBeHeader } from "./columns.ts";
+import { isCertainHeader, isSecretColumn, isSettingName, mayBeHeader } from "./columns.ts";
 import { csvRows, type Dialect, type Row } from "./csv.ts";
-import { hasHeader } from "./header-row.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
 import { AmbiguousFile, type ReadOptions, UnreadableFile, type Warning } from "./secret-file.ts";
 
@@ -46,8 +45,8 @@ export function parseTable(source: string, options: ReadOptions): Table {
   // The quote may be part of a password, or start a value with other escapes, such as `"ab\"cd"`.
   const misquoted = all.slice(start).find((row) => row.isMisquoted);
   if (misquoted) throw new UnreadableFile("needs quotes", `line ${misquoted.line}`);
-  const below = all.slice(start + 1, start + SAMPLE_ROWS).map(({ cells }) => cells);
-  const header = (options.header ?? hasHeader(first.cells, below)) ? first.cells : undefined;
+  const header =
+    (options.header ?? hasHeader(all.slice(start, start + SAMPLE_ROWS))) ? first.cells : undefined;
   for (const name of header ?? []) checkLimit(name.length, LIMITS.column);
   const rows = all.slice(header ? start + 1 : start);
   const width = first.cells.length;
@@ -55,7 +54,6 @@ export function parseTable(source: string, options: ReadOptions): Table {
   // RoboForm's last column continues in further cells.
   if (!/^rf_?fields/i.test(header?.at(-1) ?? "")) rejectExtraCells(rows, width, used);
   const warnings: Warning[] = isPadded ? [{ line: first.line, about: "padding" }] : [];
-  if (options.header === undefined) warnings.push(...headerWarnings(first, header));
   const preamble = all.slice(0, start);
   return { preamble, firstLine: first.line, header: header?.slice(0, used), rows, width: used, warnings };
 }
@@ -74,10 +72,14 @@ function rejectExtraCells(rows: readonly Row[], width: number, used: number): vo
   if (tooLong) throw new UnreadableFile("needs quotes", `line ${tooLong.line}`);
 }
 
-/** The preview shows the header of a wide table, and the first pair of a narrow one, as keys. */
-function headerWarnings({ line, cells }: Row, header: Table["header"]): Warning[] {
-  if (!header) return cells.length > 2 ? [{ line, about: "data" }] : [];
-  return namedWidth(header) === 2 && !mayBeHeader(header) ? [{ line, about: "header" }] : [];
+/** CSV does not mark its header, and a wrong guess would lose a secret or make it a key name. @throws AmbiguousFile */
+function hasHeader(rows: readonly Row[]): boolean {
+  const [first = [], ...below] = rows.map(({ cells }) => cells);
+  if (isCertainHeader(first)) return true;
+  // Variables with their values, unless both cells may be column names, as in `DB_HOST,DB_PASSWORD`.
+  const isVariable = ([name = ""]: readonly string[]): boolean => isSettingName(name) && name.includes("_");
+  if (first.length === 2 && [first, ...below].every(isVariable) && !isVariable(first.slice(1))) return false;
+  throw new AmbiguousFile("header", [true, false]);
 }
 
 function hasPadding([first, ...others]: readonly Row[]): boolean {

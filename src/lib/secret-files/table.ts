@@ -3,8 +3,8 @@ import { containsText } from "#lib/base/text-search.ts";
 import {
   firstColumnOf,
   isSecretLabel,
+  isSettingName,
   isTitleColumn,
-  isUsualColumn,
   mayHoldSecrets,
   normalized,
   productOf,
@@ -13,7 +13,6 @@ import {
 } from "./columns.ts";
 import type { Row } from "./csv.ts";
 import { FoundItems, mayHoldCredential, valuesByName } from "./found-items.ts";
-import { looksLikeValue } from "./header-row.ts";
 import { LIMITS } from "./limits.ts";
 import {
   AmbiguousFile,
@@ -22,7 +21,6 @@ import {
   type ReadOptions,
   type SecretFile,
   UnreadableFile,
-  warningsAt,
 } from "./secret-file.ts";
 import { parseTable, type Table } from "./table-layout.ts";
 
@@ -32,7 +30,8 @@ type Pair = readonly [name: string, value: string];
 const RECYCLE_BIN =
   /^[^/]*\/(Recycle Bin|Papierkorb|Corbeille|Papelera(?: de reciclaje)?|Cestino|Lixeira|Reciclagem|Prullenbak|Kosz|Koš|Kôš|Papperskorg|Papirkurv|Roskakori|Lomtár|Coș de gunoi|Geri Dönüşüm Kutusu|Корзина|Смітник|Кошик|휴지통|ごみ箱|ゴミ箱|回收站|回收桶)(\/|$)/i;
 
-const SETTING_NAME = /^(?:[A-Z]{1,12}\d?(?:_[A-Z]{1,15}\d?){0,9}|[a-z]{1,15}\d?(?:[_.][a-z]{1,15}\d?){1,9})$/;
+/** Bounds the work of the patterns. */
+const MAX_JUDGED_LENGTH = 200;
 
 /** The first line of a PEM block, or a full line of wrapped base64. */
 const CONTINUED = /(?:-----BEGIN [^-]{1,40}-----|[\w+/-]{40})$/;
@@ -44,9 +43,7 @@ export function readTable(text: string, title: string, options: ReadOptions): Se
   const roles = header.map(roleOf);
   const hasLogins = roles.includes("password") && (roles.includes("title") || roles.includes("url"));
   const product = hasLogins ? productOf(header) : undefined;
-  const isHeaderAssumed = table.header !== undefined && options.header === undefined && !product;
-  const hidesKey = (key: string) => isHeaderAssumed && !isUsualColumn(key) && !/^column \d+$/.test(key);
-  const found = new FoundItems(product?.name ?? "CSV", hidesKey);
+  const found = new FoundItems(product?.name ?? "CSV");
   for (const { line } of table.preamble) found.leaveOut(`line ${line}`, "no name and value");
   const firstColumn = options.firstColumn ?? inferredFirstColumn(table);
   // The columns of a known export are not ambiguous, and only its reader skips deleted entries.
@@ -55,9 +52,7 @@ export function readTable(text: string, title: string, options: ReadOptions): Se
   else if (firstColumn === "values") addRecords(found, table, title);
   else if (width === 2) addPairs(found, table, title);
   else addNamedRows(found, table);
-  const { file } = found;
-  const hidden = warningsAt({ hidden: file.hiddenKeys ? [table.firstLine] : [] });
-  return { ...file, warnings: [...table.warnings, ...hidden] };
+  return { ...found.file, warnings: table.warnings };
 }
 
 /** Leaves out comments and single cells, which may be part of a value and so must not be displayed. */
@@ -98,8 +93,18 @@ function firstColumnByCells(
 ): FirstColumn | undefined {
   const mayBeSecret = mayHoldSecrets(heading) || /^(?:key|secret|code)$/.test(normalized(heading));
   const isName = ({ cells: [first = ""] }: Row): boolean =>
-    mayBeSecret ? SETTING_NAME.test(first) : !looksLikeValue(first.replaceAll("-", " "));
+    mayBeSecret ? isSettingName(first) : !looksLikeValue(first.replaceAll("-", " "));
   return rows.every(isName) ? "names" : undefined;
+}
+
+/** Such as a URL, an email address, `S3cr3t!`, `correct-horse-battery` or `kqPzWmxTr`. */
+function looksLikeValue(cell: string): boolean {
+  const text = cell.slice(0, MAX_JUDGED_LENGTH);
+  if (/:\/\/|\w[@!$%^=~]|^\p{Ll}+(?:-\p{Ll}+){2,}$/u.test(text)) return true;
+  // Unlike `S3Bucket` or `ApiKeyId`.
+  const isRandom = (word: string) =>
+    /\d(?!\p{Lu}\p{Ll}{3,}$)\p{L}|(?:\p{Lu}\p{Ll}{1,2}){3}/u.test(word.replace(/Key|Url|Id$/g, " "));
+  return text.split(/[\s_./()-]/).some((word) => word.length > 6 && isRandom(word));
 }
 
 /** Unlike a name such as `AWS_S3_SECRET_ACCESS_KEY`, a key has several digits in one long word. */

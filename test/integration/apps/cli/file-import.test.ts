@@ -85,12 +85,12 @@ test("an import warns if the former path exists, unless the flag rules it out", 
   assert.doesNotMatch(await output(["env"], "-replace -former-paths=false"), /Warning/);
 });
 
-test("the preview shows unusual column names only if the header is declared", async () => {
+test("unusual column names need -header-row, and are not displayed without it", async () => {
   const preview = (flags: string) =>
     runWithFile(`kv import ${flags} FILE secret/team`, "a.csv", "Server,Token,Swordfish\nwiki,bob,Made4up");
   const { stdout, stderr } = await preview("-plan");
-  assert.match(stdout, /^wiki +Token, \*{3}$/m);
-  assert.match(stderr, /line 1: .*-header-row=true shows them/);
+  assert.match(stderr, /specify -header-row=true or -header-row=false/);
+  assert.doesNotMatch(stdout + stderr, /Swordfish/);
   assert.match((await preview("-plan -header-row=true")).stdout, /^wiki +Token, Swordfish$/m);
 });
 

@@ -97,7 +97,7 @@ test("ordinary words and names do not rename secrets or keys", async () => {
     ["a", "postgres prod", "admin page", "b"],
   );
   assert.deepEqual(secrets[3]?.data, { password: "password" });
-  for (const header of ["Server,SSH key,Password", "App,Secret,Value"])
+  for (const header of ["Server,Key,Password", "App,Secret,Value"])
     assert.deepEqual(await pathsOf("a.csv", `${header}\nprod-web-01,prod-web-01,p`), ["prod-web-01"]);
 });
 

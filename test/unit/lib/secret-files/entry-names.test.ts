@@ -139,7 +139,14 @@ test("a card is not named after its number grouped with dots", async () => {
 });
 
 test("API keys in the first column of a table without a header are not taken for names", async () => {
-  await assert.rejects(read("a.csv", "key_51Made4up0Made4up0Made,2024-01-01"), { option: "firstColumn" });
+  await assert.rejects(
+    readSecretFile({
+      name: "a.csv",
+      header: false,
+      bytes: new TextEncoder().encode("key_51Made4up0Made4up0Made,2024-01-01"),
+    }),
+    { option: "firstColumn" },
+  );
 });
 
 test("a path has no escapes that the server rejects", async () => {

@@ -19,6 +19,8 @@ const keePassXml = (group: string): string =>
 const bitwarden = (item: object): string =>
   JSON.stringify({ folders: [], items: [{ name: "a", type: 1, ...item }] });
 
+const DATA = { header: false };
+
 const READ: readonly (readonly [string, string, string, object, ReadOptions?])[] = [
   [
     "a Bitwarden custom field with the name of a column",
@@ -67,16 +69,23 @@ const READ: readonly (readonly [string, string, string, object, ReadOptions?])[]
     { C: { account: "12", id: "7", password: "p" } },
   ],
   ["semicolons in a value", "a.csv", `key,value\nC,${CONN}`, { a: { C: CONN } }],
-  ["semicolons in values without a header", "a.csv", `S,${CONN}\nM,${CONN}`, { a: { S: CONN, M: CONN } }],
-  ["commas in a .tsv file", "a.tsv", "dn\tcn=a,dc=b,dc=c", { a: { dn: "cn=a,dc=b,dc=c" } }],
+  [
+    "semicolons in values without a header",
+    "a.csv",
+    `S,${CONN}\nM,${CONN}`,
+    { a: { S: CONN, M: CONN } },
+    DATA,
+  ],
+  ["commas in a .tsv file", "a.tsv", "dn\tcn=a,dc=b,dc=c", { a: { dn: "cn=a,dc=b,dc=c" } }, DATA],
   ["a delimiter after every row", "a.csv", "key,value\nA,1,\nB,2,", { a: { A: "1", B: "2" } }],
   [
     "pairs that start with a user name",
     "a.csv",
     "username,bob\npassword,p",
     { a: { username: "bob", password: "p" } },
+    DATA,
   ],
-  ["pairs that start with a variable", "a.csv", "DB_USER,app\nB,p", { a: { DB_USER: "app", B: "p" } }],
+  ["pairs that start with a variable", "a.csv", "DB_USER,app\nB,p", { a: { DB_USER: "app", B: "p" } }, DATA],
   [
     "secrets in the first column",
     "a.csv",
@@ -101,8 +110,8 @@ const READ: readonly (readonly [string, string, string, object, ReadOptions?])[]
   [
     "secrets with IDs",
     "a.csv",
-    "Secret,Name,Key ID\ns,n,1",
-    { n: { Secret: "s", Name: "n", "Key ID": "1" } },
+    "Secret,Name,ID\ns,n,1",
+    { n: { Secret: "s", Name: "n", ID: "1" } },
     { firstColumn: "values" },
   ],
   ["URLs in the first column", "a.csv", "URL,User,Notes\ns,u,n", { a: { URL: "s", User: "u", Notes: "n" } }],
@@ -145,9 +154,9 @@ const READ: readonly (readonly [string, string, string, object, ReadOptions?])[]
     { "prod/db": { p: "prod" }, "dev/db": { p: "dev" } },
   ],
   ["names in a column named secret", "a.csv", "secret,value\nA,1", { a: { A: "1" } }],
-  ["an empty value", "a.csv", "A,\nB,1", { a: { A: "", B: "1" } }],
-  ["a carriage return in a cell", "a.csv", 'A,1\nB,"x\r\ny"', { a: { A: "1", B: "x\r\ny" } }],
-  ["a carriage return in a Windows file", "a.csv", 'A,1\r\nB,"x\ry"', { a: { A: "1", B: "x\ry" } }],
+  ["an empty value", "a.csv", "A,\nB,1", { a: { A: "", B: "1" } }, DATA],
+  ["a carriage return in a cell", "a.csv", 'A,1\nB,"x\r\ny"', { a: { A: "1", B: "x\r\ny" } }, DATA],
+  ["a carriage return in a Windows file", "a.csv", 'A,1\r\nB,"x\ry"', { a: { A: "1", B: "x\ry" } }, DATA],
   ["pipes as the delimiter", "a.csv", "key|value\nA|b,c", { a: { A: "b,c" } }],
   ["a directory with a final backslash", "a.env", "A=C:\\a\\\nB=1", { a: { A: "C:\\a\\", B: "1" } }],
   [
@@ -253,7 +262,7 @@ const REJECTED: readonly (readonly [string, string, string, string])[] = [
     "Key,Secret",
     "Key,Value,Name",
     "Key,Secret,Name",
-    "Secret,Name,Key ID",
+    "Secret,Name,ID",
     "Code,Service,Notes",
     "API Key,Value,Notes",
   ].map((row) => [`the header ${row}`, "a.csv", `${row}\nMade4up,x`, "ambiguous: first column"] as const),
@@ -361,7 +370,7 @@ const LARGE: readonly (readonly [string, () => string, number])[] = [
   ["spaces.env", () => `A=x${" ".repeat(1_000_000)}y`, 1],
   ["quoted.env", () => `A="${"x".repeat(20_000_000)}"`, 1],
   ["titles.csv", () => `name,password\n${"same,p\n".repeat(50_000)}`, 50_000],
-  ["keys.csv", () => "same,p1\n".repeat(50_000), 1],
+  ["keys.csv", () => "same_key,p1\n".repeat(50_000), 1],
   ["many.yaml", () => Array.from({ length: 20_000 }, (_, at) => `s${at}:\n  p: x\n`).join(""), 20_000],
 ];
 

@@ -18,7 +18,7 @@ function readCsv(text: string, options: ReadOptions = {}): Promise<SecretFile> {
 
 test("a very long header cell is rejected with the limit", async () => {
   await assert.rejects(
-    readCsv(`name,username,password,${"a".repeat(LONG)}я\nwiki,bob,Made4up,x`),
+    readCsv(`name,username,password,${"a".repeat(LONG)}я,notesPlain\nwiki,bob,Made4up,x,y`),
     OVER_LIMIT,
   );
 });

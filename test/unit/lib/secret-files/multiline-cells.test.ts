@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type AmbiguousFile, readSecretFile } from "#lib/secret-files/read-secret-file.ts";
 
-const read = (text: string, shortRows = false) =>
-  readSecretFile({ name: "a.csv", shortRows, bytes: new TextEncoder().encode(text) });
+const read = (text: string, shortRows = false, header?: boolean) =>
+  readSecretFile({ name: "a.csv", shortRows, header, bytes: new TextEncoder().encode(text) });
 
 const PEM = "-----BEGIN KEY-----\nAAAA\nbbb=\n-----END KEY-----";
 const WRAPPED = `${"Ab3+".repeat(16)}\nbbb=`;
@@ -67,7 +67,7 @@ test("a table with pipes is not split at a comma inside a value", async () => {
 test("a table inside a quoted value does not decide the delimiter", async () => {
   for (const delimiter of ["|", ";", "\t"]) {
     const NOTES = `Logins:\nuser${delimiter}password\nroot${delimiter}Hx81kkq`;
-    const { secrets } = await read(`DB_PASS,abc123\nNOTES,"${NOTES}"\n`);
+    const { secrets } = await read(`DB_PASS,abc123\nNOTES,"${NOTES}"\n`, false, false);
     assert.deepEqual(secrets, [{ path: "a", data: { DB_PASS: "abc123", NOTES } }]);
   }
 });
@@ -99,7 +99,7 @@ test("punctuation in a name does not make the delimiter ambiguous", async () => 
     "Service;Username;Password;Notes (owner, expiry)\nJira;bob;abc123;x\n",
     "Acme, Inc. VPN;abc123\nDB_PASSWORD;tok456\n",
   ])
-    assert.match(JSON.stringify((await read(text)).secrets), /:"abc123"/);
+    assert.match(JSON.stringify((await read(text, false, text.startsWith("Service"))).secrets), /:"abc123"/);
 });
 
 test("a remark with a comma does not make the commas in passwords the delimiter", async () => {

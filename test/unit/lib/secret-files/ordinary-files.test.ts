@@ -15,7 +15,6 @@ const FILES: readonly (readonly [name: string, text: string, secrets: object, wa
   ["a.properties", "export A=1\nexport B='x'", { a: { A: "1", B: "x" } }],
   ["a.properties", "  export db.user = app", { a: { "db.user": "app" } }],
   ["a.properties", "; login\\\nu=a\\\n  ;b\n  ;;", { a: { u: "a;b" } }],
-  ["a.csv", "nom;identifiant;mdp\nmail;u;p", { mail: { identifiant: "u", mdp: "p" } }, "1 hidden"],
   ["a.json", '// a\n{"M": {"u": "//,}", /* " */},}', { M: { u: "//,}" } }],
   ["a.json", '{"a": "1",\n"\\u0061": "2"}', { a: { a: "2" } }, "2 repeated"],
   ["a.yaml", "p: #later\nu: &user app", { a: { p: "", u: "app" } }, "1 comment,2 anchor"],
@@ -31,11 +30,7 @@ const FILES: readonly (readonly [name: string, text: string, secrets: object, wa
     },
   ],
   ["a.csv", "key, value\nA, b", { a: { A: "b" } }, "1 padding"],
-  ["a.csv", "Eintrag;Wert\nA;b", { a: { A: "b" } }, "1 header"],
-  ["a.csv", "Dienst;Konto;Wert\nmail;u;p", { mail: { Konto: "u", Wert: "p" } }, "1 hidden"],
   ["a.csv", "Key,Dev,Prod\nDB_HOST,a,b", { DB_HOST: { Dev: "a", Prod: "b" } }],
-  ["a.csv", "mail,ann,Made4up", { mail: { "column 2": "ann", "column 3": "Made4up" } }, "1 data"],
-  ["a.csv", "Name,Pwd,Rf_fields\nm,p,a,b", { m: { Pwd: "p", Rf_fields: "a", "column 4": "b" } }, "1 hidden"],
   ["a.csv", '"Name","Site","Notes"\n"m","s","","a;b"', { m: { Site: "s", "column 4": "a;b" } }],
 ];
 
@@ -45,6 +40,17 @@ for (const [name, text, secrets, warnings = ""] of FILES)
     assert.deepEqual(Object.fromEntries(file.secrets.map(({ path, data }) => [path, data])), secrets);
     assert.equal(file.warnings?.map(({ line, about }) => `${line} ${about}`).join(), warnings);
     assert.deepEqual(file.leftOut, []);
+  });
+
+for (const [text, header, secrets] of [
+  ["nom;identifiant;mdp\nmail;u;p", true, { mail: { identifiant: "u", mdp: "p" } }],
+  ["Eintrag;Wert\nA;b", true, { a: { A: "b" } }],
+  ["mail,ann,Made4up", false, { mail: { "column 2": "ann", "column 3": "Made4up" } }],
+  ["Name,Pwd,Rf_fields\nm,p,a,b", true, { m: { Pwd: "p", Rf_fields: "a", "column 4": "b" } }],
+] as const)
+  test(`import reads ${JSON.stringify(text)} with header = ${header}`, async () => {
+    const file = await readSecretFile({ name: "a.csv", header, bytes: new TextEncoder().encode(text) });
+    assert.deepEqual(Object.fromEntries(file.secrets.map(({ path, data }) => [path, data])), secrets);
   });
 
 test("a property after a semicolon is left out by name, unless Java's rules are requested", async () => {

@@ -215,8 +215,8 @@ test("a title is not displayed if it contains the password or card number of a s
 
 test("a long name that many items repeat is limited", async () => {
   const long = "s".repeat(4000);
-  const rows = Array.from({ length: 20_000 }, (_, at) => `n${at},p,v\n`).join("");
-  await rejects("exceeds a limit", read("a.csv", `name,password,${long}\n${rows}`));
+  const rows = Array.from({ length: 20_000 }, (_, at) => `n${at},p,v,\n`).join("");
+  await rejects("exceeds a limit", read("a.csv", `name,password,${long},notesPlain\n${rows}`));
   const files = Array(20_000).fill({ value: { file: { fileName: "a" } } });
   await rejects("exceeds a limit", onePassword({ sections: [{ fields: files }] }, long));
   const sections = [long, "Dev"].map((title) => ({

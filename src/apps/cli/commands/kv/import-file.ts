@@ -13,7 +13,6 @@ import {
   FIRST_COLUMNS,
   type ReadOptions,
   type SecretFile,
-  shownKeys,
   TEXT_FORMATS,
   UnreadableFile,
   WARNINGS,
@@ -53,9 +52,6 @@ const FORMER_PATH_ADVICE =
 
 const OVERRIDES: Partial<Record<Warning["about"], string>> = {
   backslash: "-dotenv-escapes=true decodes them",
-  data: "-header-row=true overrides this",
-  header: "-header-row=false overrides this",
-  hidden: "-header-row=true shows them, and -header-row=false reads the row as data",
   padding: "-delimiter keeps them",
 };
 
@@ -83,7 +79,7 @@ const flags = {
     "Whether -replace updates a secret at the path that version 0.1.0 gave it, such as env for .env.production.",
   ),
   "header-row": maybeFlag(
-    "Whether the first row of a CSV file names the columns. By default it is detected.",
+    "Whether the first row of a CSV file names the columns. Required unless the names are well known.",
   ),
   plan: switchFlag("Show what would be imported, without writing anything."),
   replace: switchFlag(
@@ -122,7 +118,7 @@ export const importFile = defineCommand({
     const { secrets, leftOut, splitPaths, archivedPaths } = file;
     const target = await findSecret(call, call.argument(1), call.flags.mount);
     requireKv(target);
-    const rows = secrets.map((secret) => [secret.path, shownKeys(file, secret).map(inOneLine).join(", ")]);
+    const rows = secrets.map((secret) => [secret.path, Object.keys(secret.data).map(inOneLine).join(", ")]);
     printTable(call, [["Secret", "Keys"], ...rows]);
     for (const { name, why } of leftOut) call.warn(`Left out: ${name} (${why})`);
     if (splitPaths.length > 0) call.warn(`${SPLIT_WARNING}: ${splitPaths.join(", ")}`);

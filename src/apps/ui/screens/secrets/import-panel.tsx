@@ -1,13 +1,7 @@
 // Previews and imports a file of secrets into a folder.
 
 import { useState } from "preact/hooks";
-import {
-  type AmbiguousFile,
-  type LeftOut,
-  type ReadOptions,
-  type SecretFile,
-  shownKeys,
-} from "#lib/secret-files/secret-file.ts";
+import type { AmbiguousFile, LeftOut, ReadOptions, SecretFile } from "#lib/secret-files/secret-file.ts";
 import { Button } from "../../parts/button.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
 import { FileButton } from "../../parts/file-button.tsx";
@@ -135,7 +129,7 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
           <Found
             key={secret.path}
             path={secret.path}
-            keys={shownKeys(plan, secret)}
+            keys={Object.keys(secret.data)}
             isTaken={taken.has(secret.path)}
           />
         ))}
