@@ -1,7 +1,9 @@
 // An entity: a user or application, with the aliases by which auth methods know it.
+
 import { isDeepStrictEqual } from "node:util";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
+import type { LoginAlias } from "#sdk/logical/delegator.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { AccessGrant } from "../model/access-grant.ts";
@@ -135,4 +137,31 @@ export function newAlias(
 export function withEnabledAliases(entity: Entity, isDisabled: (mountUuid: string) => boolean): Entity {
   const aliases = entity.aliases.filter(({ mountUuid }) => !isDisabled(mountUuid));
   return aliases.length === entity.aliases.length ? entity : { ...entity, aliases };
+}
+
+/** The entity as the tokens of one login see it; the same object if its alias already has that metadata. */
+export function withLoginAlias(entity: Entity, login: LoginAlias | undefined): Entity {
+  const known = login && entity.aliases.find(({ mountAccessor }) => mountAccessor === login.mountAccessor);
+  const changed = known && withReported(known, login);
+  if (!changed || changed === known) return entity;
+  return { ...entity, aliases: entity.aliases.map((each) => (each === known ? changed : each)) };
+}
+
+/** The alias with the metadata of a login and its role; the same object if they are unchanged. */
+export function withReported(alias: Alias, reported: Omit<LoginAlias, "mountAccessor">): Alias {
+  const metadata = orNull(reported.metadata);
+  const customMetadata = orNull({ ...alias.customMetadata, ...reported.customMetadata });
+  const isKnown = isSame(alias.metadata, metadata) && isSame(alias.customMetadata, customMetadata);
+  return isKnown ? alias : { ...alias, metadata, customMetadata };
+}
+
+function orNull(metadata: Metadata): Metadata | null {
+  return Object.keys(metadata).length > 0 ? metadata : null;
+}
+
+function isSame(a: Metadata | null, b: Metadata | null): boolean {
+  const [first, second] = [Object.entries(a ?? {}), b ?? {}];
+  return (
+    first.length === Object.keys(second).length && first.every(([name, value]) => second[name] === value)
+  );
 }

@@ -1,8 +1,31 @@
 // Values of an entity, its aliases and its groups for templates in policies.
-import type { TemplateContext, TemplateExpression } from "../model/caller-identity.ts";
-import type { Entity } from "./entity.ts";
+import type { CallerIdentity, TemplateContext, TemplateExpression } from "../model/caller-identity.ts";
+import type { StateCache } from "../state/state-cache.ts";
+import { type Entity, withLoginAlias } from "./entity.ts";
 import type { Group } from "./group.ts";
 import type { Metadata } from "./metadata.ts";
+
+/** Heap size of the templates of one login, without its metadata. */
+const BYTES_PER_LOGIN = 512;
+
+/** ACLs are cached by their templates, so equal logins must get the same object. */
+export function templatesByLogin(
+  entity: Entity,
+  groups: readonly Group[],
+  cache: Pick<StateCache, "charge">,
+): CallerIdentity["templatesOf"] {
+  const ofLastLogin = new IdentityTemplates(entity, groups);
+  let others: Map<string, IdentityTemplates> | undefined;
+  return (login) => {
+    const seen = withLoginAlias(entity, login);
+    if (seen === entity) return ofLastLogin;
+    others ??= new Map();
+    return others.getOrInsertComputed(JSON.stringify(login), (key) => {
+      cache.charge(BYTES_PER_LOGIN + 2 * key.length);
+      return new IdentityTemplates(seen, groups);
+    });
+  };
+}
 
 export class IdentityTemplates implements TemplateContext {
   readonly #entity: Entity;

@@ -31,6 +31,7 @@ import {
   newEntity,
   seenAt,
   withEnabledAliases,
+  withReported,
 } from "./entity.ts";
 import {
   type Group,
@@ -42,10 +43,9 @@ import {
   unitedPolicies,
 } from "./group.ts";
 import { type GroupReader, IdentityRecords } from "./identity-records.ts";
-import { IdentityTemplates } from "./identity-templates.ts";
+import { IdentityTemplates, templatesByLogin } from "./identity-templates.ts";
 import { idRecord } from "./indexed-records.ts";
 import { KnownGroups } from "./known-groups.ts";
-import type { Metadata } from "./metadata.ts";
 import { missingMfa } from "./mfa/missing-factor.ts";
 import { MfaServices } from "./mfa/services/factor-services.ts";
 
@@ -101,7 +101,7 @@ class KnownIdentities {
       entityId,
       isDisabled: entity.isDisabled,
       policies: unitedPolicies(entity.policies, groups),
-      templates: new IdentityTemplates(entity, [...groups.direct, ...groups.inherited]),
+      templatesOf: templatesByLogin(entity, [...groups.direct, ...groups.inherited], this.#cache),
       aliases: entity.aliases,
       seenAtMs: entity.seenAtMs,
       ...(entity.grants?.length && { grants: entity.grants }),
@@ -276,24 +276,20 @@ function reportedGroup(reader: GroupReader, mountUuid: string, name: string): Gr
 }
 
 function entityOfLogin({ alias, mount, customMetadata = {} }: LoginIdentity, nowMs: number): Entity {
-  const { name } = alias;
-  const metadata = orNull(alias.metadata);
-  const known = newAlias(mount, nowMs, { name, metadata, customMetadata: orNull(customMetadata) });
+  const known = withReported(newAlias(mount, nowMs, { name: alias.name }), { ...alias, customMetadata });
   return newEntity(nowMs, { aliases: [known] });
 }
 
 /** The alias with this login's metadata and role; the same object if they are unchanged. */
 function withLogin(
   entity: Entity,
-  { alias, mount, customMetadata: own }: LoginIdentity,
+  { alias, mount, customMetadata = {} }: LoginIdentity,
   nowMs: number,
 ): Entity {
-  const metadata = orNull(alias.metadata);
   const known = entity.aliases.find(({ mountUuid }) => mountUuid === mount.uuid);
-  const customMetadata = orNull({ ...known?.customMetadata, ...own });
-  const isKnown = known && isSame(known.metadata, metadata) && isSame(known.customMetadata, customMetadata);
-  if (!known || isKnown) return entity;
-  const changed = { ...known, metadata, customMetadata, updatedAtMs: nowMs };
+  const reported = known && withReported(known, { ...alias, customMetadata });
+  if (!reported || reported === known) return entity;
+  const changed = { ...reported, updatedAtMs: nowMs };
   return { ...entity, aliases: entity.aliases.map((each) => (each === known ? changed : each)) };
 }
 
@@ -351,15 +347,4 @@ function inReportedGroups(
 function hasSame(ids: readonly string[], before: readonly string[] | undefined): boolean {
   const known = new Set(before);
   return ids.length === before?.length && ids.every((id) => known.has(id));
-}
-
-function orNull(metadata: Metadata): Metadata | null {
-  return Object.keys(metadata).length > 0 ? metadata : null;
-}
-
-function isSame(a: Metadata | null, b: Metadata | null): boolean {
-  const [first, second] = [Object.entries(a ?? {}), b ?? {}];
-  return (
-    first.length === Object.keys(second).length && first.every(([name, value]) => second[name] === value)
-  );
 }

@@ -1,7 +1,9 @@
 // The entity behind a token, as the token and policy modules see it. `core/identity` implements it.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { VaultError } from "#lib/base/vault-error.ts";
+import type { LoginAlias } from "#sdk/logical/delegator.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -58,7 +60,8 @@ export interface CallerIdentity {
   readonly isDisabled: boolean;
   /** The policies of the entity and its groups, sorted. */
   readonly policies: readonly string[];
-  readonly templates: TemplateContext;
+  /** Equal logins get the same object. @param login `undefined`: aliases have their last login's metadata */
+  templatesOf(login: LoginAlias | undefined): TemplateContext;
   readonly aliases: readonly CallerAlias[];
   /** When it last logged in or renewed a token, to the day. */
   readonly seenAtMs?: number | undefined;

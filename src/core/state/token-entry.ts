@@ -2,6 +2,7 @@
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { truncated } from "#lib/base/truncated.ts";
+import type { LoginAlias } from "#sdk/logical/delegator.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { TokenCreator } from "#sdk/logical/token-origin.ts";
 import { clusterKey } from "#storage/key-areas.ts";
@@ -43,6 +44,8 @@ export interface TokenEntry {
   role?: string;
   boundCidrs: readonly string[];
   entityId: string;
+  /** Of its login, or of the ancestor whose entity it inherits. Read it with `loginAliasOf`. */
+  loginAlias?: LoginAlias;
   /** The only policies that it inherits from its entity and groups; it gets no grants. Absent: all. */
   identityLimit?: readonly string[];
   /** Its creator's policies with a control group that it omits. They restrict it, and grant nothing. */

@@ -72,6 +72,7 @@ function entryBytes(entry: TokenEntry, rewoundMs: number): Uint8Array {
   writeTexts(out, entry.origin?.flatMap(({ accessor, entityId }) => [accessor, entityId]) ?? []);
   // Versions before 0.6 ignore this, and have padding here, or nothing.
   writeNumber(out, Math.ceil(rewoundMs / 1000) + 1);
+  writeLoginAlias(out, entry);
   if (out.length < LEAST_BYTES) out.raw(new Uint8Array(LEAST_BYTES - out.length));
   return out.finish();
 }
@@ -116,6 +117,33 @@ function entryOf(bytes: Uint8Array, rewoundMs: number): TokenEntry {
     type: "batch",
     ...(parent.length > 0 && { parent: encodeBase64Url(parent), parentAccessor }),
     ...lineage,
+    ...loginAliasIn(content, metadata),
+  };
+}
+
+/** Earlier releases ignore this. A value that the token's own metadata has is not repeated. */
+function writeLoginAlias(out: ByteWriter, { loginAlias, metadata }: TokenEntry): void {
+  writeText(out, loginAlias?.mountAccessor ?? "");
+  if (!loginAlias) return;
+  const { shared = [], own = [] } = Object.groupBy(Object.entries(loginAlias.metadata), ([name, value]) =>
+    metadata?.[name] === value ? "shared" : "own",
+  );
+  writeTexts(
+    out,
+    shared.map(([name]) => name),
+  );
+  writeTexts(out, own.flat());
+  writeTexts(out, Object.entries(loginAlias.customMetadata ?? {}).flat());
+}
+
+function loginAliasIn(content: ByteReader, ofToken: Record<string, string>): Pick<TokenEntry, "loginAlias"> {
+  const mountAccessor = content.remaining > 0 ? readText(content) : "";
+  if (mountAccessor === "") return {};
+  const shared = readTexts(content).flatMap((name) => [name, ofToken[name] ?? ""]);
+  const metadata = pairsOf([...shared, ...readTexts(content)]);
+  const custom = readTexts(content);
+  return {
+    loginAlias: { mountAccessor, metadata, ...(custom.length > 0 && { customMetadata: pairsOf(custom) }) },
   };
 }
 

@@ -1,4 +1,5 @@
 // auth/token/create, create-orphan and create/<role>: decides policies and TTL of the new token.
+
 import { formatDurationShort } from "#lib/base/duration.ts";
 import { MatchBudget } from "#lib/base/match-budget.ts";
 import { invalidToken, permissionDenied } from "#lib/base/permission-denied.ts";
@@ -7,6 +8,7 @@ import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import { DEFAULT_POLICY, normalizePolicyNames, ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { IdentityService } from "../model/caller-identity.ts";
 import { hasSudo } from "../model/given-policies.ts";
+import { loginAliasOf } from "../model/login-alias.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
 import { decideTtl } from "../model/ttl.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -96,7 +98,9 @@ export class TokenCreation {
     };
     const outdated = limit.identityLimit || limit.restrictedBy ? this.#options.outdatedMembers() : [];
     if (outdated.length > 0) throwInvalid(`limit_identity_policies: upgrade ${outdated.join(", ")} first`);
-    this.#mint(call, { ...spec, entityId, ...limit });
+    // Also with `entity_alias`, which can name the parent's entity.
+    const loginAlias = entityId === "" ? undefined : loginAliasOf(parent);
+    this.#mint(call, { ...spec, entityId, loginAlias, ...limit });
     return undefined;
   }
 

@@ -2,6 +2,7 @@
 // (login-records.ts). The delegator then has the current policies of their entity, groups and user or role.
 // Policies that only their token has count while it is valid. Every policy that they have or had can restrict
 // the result.
+
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Delegator, DelegatorToken } from "#sdk/logical/delegator.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
@@ -19,6 +20,7 @@ import {
   type Reach,
 } from "../model/delegation.ts";
 import { LimitedAcl } from "../model/limited-acl.ts";
+import { loginAliasOf } from "../model/login-alias.ts";
 import {
   type CurrentLogin,
   isUserLogin,
@@ -105,6 +107,7 @@ export class Delegations {
   describe(token: TokenEntry): Delegator {
     const { displayName: name, policies, entityId, namespace, namespacePath = "", identityLimit } = token;
     const { createdAtMs, restrictedBy } = token;
+    const loginAlias = loginAliasOf(token);
     const transaction = this.#options.read();
     let origin = token;
     let tokenRole = roleOf(token);
@@ -127,6 +130,7 @@ export class Delegations {
       ...(restrictedBy && { restrictedBy }),
       ...((identityLimit || restrictedBy) && { entityId: NO_SUCH_ENTITY, limitedEntityId: entityId }),
       ...(login && { login }),
+      ...(loginAlias && { loginAlias }),
       ...(tokenRole && { tokenRole }),
     };
   }
@@ -164,7 +168,7 @@ export class Delegations {
   /** Below a wildcard it compares only prefixes, so it may report more than requests are allowed. */
   reachOf(delegation: Delegation, holder: Delegate): Reach {
     const { policies, identities } = this.#options;
-    const templates = identities.find(holder.namespace, holder.entityId)?.templates;
+    const templates = identities.find(holder.namespace, holder.entityId)?.templatesOf(undefined);
     const recipient = { ...holder, templates, acl: policies.aclFor(holder.namespace, []) };
     const acl = this.effectiveAcl(delegation, recipient)?.acl;
     if (!acl) return "none";
@@ -217,7 +221,8 @@ export class Delegations {
     const ofRecord = lastingPolicies(delegator, current);
     const ofIdentity = identity?.policies ?? [];
     const names = withIdentityPolicies(ofToken, [...ofRecord, ...inheritedPolicies(delegator, ofIdentity)]);
-    const acl = policies.aclFor(namespace, names, identity?.templates);
+    const templates = identity?.templatesOf(delegator.loginAlias);
+    const acl = policies.aclFor(namespace, names, templates);
     const authPreconditions = [...policies.authPreconditions(), ...(identity?.authPreconditions ?? [])];
     if (delegator.policies.includes(ROOT_POLICY)) return { acl, names, authPreconditions };
     // A policy that no longer counts may have had a deny rule, and losing it must not widen the delegation.
@@ -228,7 +233,7 @@ export class Delegations {
       ...ofIdentity,
       ...restrictedBy,
     ]);
-    const bound = policies.aclFor(namespace, all, identity?.templates);
+    const bound = policies.aclFor(namespace, all, identity?.templatesOf(confirmedAlias(delegator, isValid)));
     const limited = bound === acl ? acl : new LimitedAcl(acl, bound);
     return {
       acl: limited,
@@ -307,4 +312,9 @@ function isOpen(transaction: Transaction, id: string, path: string): boolean {
   if (path === "") return true;
   const namespace = transaction.read(namespaceRecord, namespaceKey(path));
   return namespace?.id === id && !namespace.isClosing;
+}
+
+/** Without its token, a login's alias metadata counts only as far as the alias's last login confirms it. */
+function confirmedAlias({ loginAlias }: Delegator, hasToken: boolean): Delegator["loginAlias"] {
+  return hasToken ? loginAlias : undefined;
 }

@@ -1,5 +1,6 @@
 // Identifies the token of every request. What is derived from a cached entry stays with it, so that a known
 // token costs one digest and a few lookups, and allocates nothing while its policies are unchanged.
+
 import { utf8 } from "#lib/base/bytes.ts";
 import type { Connection } from "#lib/base/connection.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
@@ -8,8 +9,14 @@ import { type Addresses, addressesIn, holdsAddress } from "#sdk/framework/bound-
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { Caller } from "#sdk/logical/request.ts";
 import type { ClientCredential } from "#sdk/logical/sub-requests.ts";
-import { type CallerIdentity, type IdentityService, withIdentityPolicies } from "../model/caller-identity.ts";
+import {
+  type CallerIdentity,
+  type IdentityService,
+  type TemplateContext,
+  withIdentityPolicies,
+} from "../model/caller-identity.ts";
 import { LimitedAcl } from "../model/limited-acl.ts";
+import { loginAliasOf } from "../model/login-alias.ts";
 import { Principal, type PrincipalKind } from "../model/principal.ts";
 import type { NamespaceRef, Presented } from "../model/services.ts";
 import { parseTemplateExpression } from "../model/template-expression.ts";
@@ -42,6 +49,7 @@ interface Known {
   caller: Caller;
   /** Undefined for a token without an entity. */
   identity: CallerIdentity | undefined;
+  templates: TemplateContext | undefined;
   stored: Principal["stored"];
   /** Undefined: usable from any address. */
   bounds: Addresses | undefined;
@@ -201,6 +209,7 @@ export class TokenIdentifier {
     const identity = this.#identityOf(known.entry);
     if (identity !== known.identity) {
       known.identity = identity;
+      known.templates = identity?.templatesOf(loginAliasOf(known.entry));
       known.caller = callerOf(known.entry, identity);
       known.identified = undefined;
       if (identity && known.stored) this.#options.cache.charge(bytesPerToken(identity));
@@ -208,7 +217,7 @@ export class TokenIdentifier {
     const isLimited = known.entry.restrictedBy || (identity && known.entry.identityLimit);
     if (isLimited) return this.#withLimit(known, identity);
     if (identity?.grants) return this.#withGrants(known, identity);
-    const acl = policies.aclFor(known.entry.namespace, known.caller.policies, identity?.templates);
+    const acl = policies.aclFor(known.entry.namespace, known.caller.policies, known.templates);
     const before = known.identified;
     if (before?.acl === acl) return before;
     const { kind, entry, stored, caller } = known;
@@ -218,12 +227,15 @@ export class TokenIdentifier {
     return identified;
   }
 
-  #withLimit({ kind, entry, caller, stored }: Known, identity: CallerIdentity | undefined): Principal {
+  #withLimit(
+    { kind, entry, caller, stored, templates }: Known,
+    identity: CallerIdentity | undefined,
+  ): Principal {
     const { policies } = this.#options;
-    const limited = policies.aclFor(entry.namespace, caller.policies, identity?.templates);
+    const limited = policies.aclFor(entry.namespace, caller.policies, templates);
     const restricting = new Set([...(identity?.policies ?? []), ...(entry.restrictedBy ?? [])]);
     const all = withIdentityPolicies(entry.policies, [...restricting]);
-    const acl = new LimitedAcl(limited, policies.aclFor(entry.namespace, all, identity?.templates));
+    const acl = new LimitedAcl(limited, policies.aclFor(entry.namespace, all, templates));
     return new Principal({
       kind,
       entry,
@@ -235,10 +247,10 @@ export class TokenIdentifier {
   }
 
   /** Not cached: what a grant allows changes with time, and with its delegator. */
-  #withGrants({ kind, entry, caller, stored }: Known, identity: CallerIdentity): Principal {
+  #withGrants({ kind, entry, caller, stored, templates }: Known, identity: CallerIdentity): Principal {
     const { policies, delegations } = this.#options;
     const { namespace, namespacePath } = entry;
-    const holder = { namespace, namespacePath, policies: caller.policies, templates: identity.templates };
+    const holder = { namespace, namespacePath, policies: caller.policies, templates };
     const ownAcl = policies.aclOf(holder);
     const own = [...policies.authPreconditions(), ...identity.authPreconditions];
     const grants = delegations.grantsOf(identity, { ...holder, acl: ownAcl });
@@ -332,6 +344,7 @@ function knownOf(entry: TokenEntry, stored: Principal["stored"], kind: Principal
     entry,
     caller,
     identity: undefined,
+    templates: undefined,
     stored,
     bounds,
     namespace,
@@ -363,7 +376,7 @@ export function callerOf(entry: TokenEntry, identity: CallerIdentity | undefined
     cubbyholeId: entry.type === "service" ? entry.cubbyholeId : undefined,
     identityValue(text) {
       const expression = identity && parseTemplateExpression(text);
-      return expression && identity.templates.valueOf(expression);
+      return expression && identity.templatesOf(loginAliasOf(entry)).valueOf(expression);
     },
   };
 }

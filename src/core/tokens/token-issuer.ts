@@ -52,6 +52,7 @@ export interface TokenSpec {
   numUses: number;
   boundCidrs: readonly string[];
   entityId: string;
+  loginAlias?: TokenEntry["loginAlias"];
   identityLimit?: readonly string[];
   restrictedBy?: readonly string[];
   /** The token role that creates it. */
@@ -83,6 +84,7 @@ function entryOf(spec: TokenSpec, nowMs: number, revocationStamp: number | undef
     ...(spec.role !== undefined && { role: spec.role }),
     boundCidrs: spec.boundCidrs,
     entityId: spec.entityId,
+    ...(spec.loginAlias && { loginAlias: spec.loginAlias }),
     ...(spec.identityLimit && { identityLimit: spec.identityLimit }),
     ...(spec.restrictedBy && { restrictedBy: spec.restrictedBy }),
     cubbyholeId: "",

@@ -4,6 +4,7 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
+import type { LoginAlias } from "#sdk/logical/delegator.ts";
 import type { Engine } from "#sdk/logical/engine.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -11,6 +12,7 @@ import type { ClientCredential } from "#sdk/logical/sub-requests.ts";
 import { type IdentityService, withIdentityPolicies } from "../model/caller-identity.ts";
 import type { MintedToken } from "../model/core-response.ts";
 import type { LeaseSource, MountDependents, TokenLeaseRevoker } from "../model/lease.ts";
+import { loginAliasOf, reportedAlias } from "../model/login-alias.ts";
 import { LoginRecords } from "../model/login-records.ts";
 import type { EntitySubject, PolicySubject } from "../model/policy-subject.ts";
 import type { Principal } from "../model/principal.ts";
@@ -215,7 +217,9 @@ export class Tokens implements TokenService {
       if (lacking && "rejection" in lacking) return lacking;
       if (lacking)
         return { minted: noTokenYet(entityId, lacking.requirement, [...spec.policies, ...policies]) };
-      return { minted: withIdentity(this.#issuer.issue(transaction, { ...spec, entityId }), policies) };
+      const loginAlias = identity && reportedAlias(origin.mount.accessor, grant);
+      const token = this.#issuer.issue(transaction, { ...spec, entityId, loginAlias });
+      return { minted: withIdentity(token, policies) };
     });
   }
 
@@ -237,11 +241,12 @@ export class Tokens implements TokenService {
     { namespace, namespacePath }: Pick<PolicySubject, "namespace" | "namespacePath">,
     entityId: string,
     own: readonly string[],
+    loginAlias?: LoginAlias,
   ): EntitySubject | undefined {
     const identity = this.#options.identities.find(namespace, entityId);
     if (!identity || identity.isDisabled) return undefined;
     const policies = withIdentityPolicies(own, identity.policies);
-    const { templates } = identity;
+    const templates = identity.templatesOf(loginAlias);
     const holder = { namespace, namespacePath, policies, templates, entityId: identity.entityId };
     if (!identity.grants) return holder;
     const acl = this.#options.policies.aclOf(holder);
@@ -254,7 +259,7 @@ export class Tokens implements TokenService {
     const holder =
       entityId === ""
         ? { namespace, namespacePath, policies }
-        : this.rightsOfEntity(entry, entityId, policies);
+        : this.rightsOfEntity(entry, entityId, policies, loginAliasOf(entry));
     if (!holder || !(entry.identityLimit || entry.restrictedBy)) return holder;
     const limited = withIdentityPolicies(policies, inheritedPolicies(entry, holder.policies));
     const restrictingPolicies = withIdentityPolicies(holder.policies, entry.restrictedBy ?? []);

@@ -15,6 +15,14 @@ interface GivenPolicies {
   readonly policies: readonly string[];
 }
 
+/** What one login reported for its entity alias. */
+export interface LoginAlias {
+  readonly mountAccessor: string;
+  readonly metadata: Readonly<Record<string, string>>;
+  /** The role's `alias_metadata`. Absent: it has none. */
+  readonly customMetadata?: Readonly<Record<string, string>>;
+}
+
 export interface Delegator {
   /** The display name of the token. */
   readonly name: string;
@@ -30,6 +38,8 @@ export interface Delegator {
   readonly identityLimit?: readonly string[];
   /** As in the token. */
   readonly restrictedBy?: readonly string[];
+  /** As in the token. */
+  readonly loginAlias?: LoginAlias;
   /** Absent in records of version 0.1.0. */
   readonly token?: DelegatorToken;
   /** When that token was created. Absent in records of version 0.1.0. */

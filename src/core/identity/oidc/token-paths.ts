@@ -1,4 +1,5 @@
 // identity/oidc/token: signed tokens that prove the caller's identity elsewhere, and the keys for them.
+
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
@@ -8,7 +9,9 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import { loginAliasOf } from "../../model/login-alias.ts";
 import { type SystemReadCall, systemPath, systemReads, systemWrites } from "../../model/system-path.ts";
+import { withLoginAlias } from "../entity.ts";
 import type { Identity } from "../identity.ts";
 import { renderClaims } from "./claims-template.ts";
 import { isIssuer, mayKeep } from "./issuer.ts";
@@ -150,7 +153,9 @@ async function issue(options: OidcOptions, call: SystemReadCall<typeof TOKEN_FIE
   const records = options.identity.records(transaction, request.namespace);
   const stored = caller?.entityId ? records.entities.byId(caller.entityId) : undefined;
   if (!stored) throwInvalid("no entity associated with the request's token");
-  const { entity, groups } = records.subjectOf(stored);
+  const { entity, groups } = records.subjectOf(
+    withLoginAlias(stored, call.token && loginAliasOf(call.token)),
+  );
   const issuedAt = Math.floor(nowMs / 1000);
   const ttl = Math.min(role.ttlSeconds, key.verificationSeconds);
   const claims = {

@@ -20,18 +20,20 @@ const barrier = {
   },
 };
 
+const ACCOUNT = {
+  service_account_name: "web",
+  service_account_namespace: "shop",
+  service_account_secret_name: "",
+  service_account_uid: "3f0d7a33-5c1e-4e0c-8f3a-0123456789ab",
+};
+const mountAccessor = "auth_kubernetes_0123abcd";
+
 const ENTRY: TokenEntry = {
   name: "",
   accessor: "",
   policies: ["default", "shop"],
   path: "auth/kubernetes/login",
-  metadata: {
-    service_account_name: "web",
-    service_account_namespace: "shop",
-    service_account_secret_name: "",
-    service_account_uid: "3f0d7a33-5c1e-4e0c-8f3a-0123456789ab",
-    role: "shop",
-  },
+  metadata: { ...ACCOUNT, role: "shop" },
   displayName: "kubernetes-shop-web",
   usesLeft: 0,
   createdAtMs: 1_767_323_045_000,
@@ -51,6 +53,11 @@ const ENTRY: TokenEntry = {
 test("an entry comes out of its id as it went in", () => {
   const entries: TokenEntry[] = [
     ENTRY,
+    { ...ENTRY, loginAlias: { mountAccessor, metadata: {} } },
+    {
+      ...ENTRY,
+      loginAlias: { mountAccessor, metadata: { ...ACCOUNT, role: "other" }, customMetadata: { a: "b" } },
+    },
     { ...ENTRY, metadata: null, role: "ci", entityId: "", boundCidrs: [] },
     ...[0, 1, 127, 2 ** 42].map((revocationStamp) => ({ ...ENTRY, revocationStamp })),
     {
@@ -74,7 +81,7 @@ test("an entry comes out of its id as it went in", () => {
 test("the token of a pod's login fits the rules of secret scanners", () => {
   const id = encodeBatchToken(
     { encrypt: (_, content) => concatBytes(new Uint8Array(OVERHEAD_BYTES), content) },
-    ENTRY,
+    { ...ENTRY, loginAlias: { mountAccessor, metadata: ACCOUNT } },
   );
   assert.match(id, BATCH_RULE);
 });

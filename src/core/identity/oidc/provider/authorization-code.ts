@@ -1,8 +1,10 @@
 // An authorization code (RFC 6749 §4.1.2), which an application exchanges for tokens. Stored as a digest.
+
 import { utf8 } from "#lib/base/bytes.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { removeExpired } from "#sdk/framework/remove-over.ts";
+import type { LoginAlias } from "#sdk/logical/delegator.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { Challenge } from "./code-challenge.ts";
@@ -12,6 +14,8 @@ export interface Authorization {
   readonly clientId: string;
   readonly redirectUri: string;
   readonly entityId: string;
+  /** Of the token that authorized it. */
+  readonly loginAlias?: LoginAlias;
   /** Without openid. */
   readonly scopes: readonly string[];
   /** "": none was sent. */

@@ -1,10 +1,12 @@
 // identity/oidc/provider/<name>/authorize: a user logs in to an application. The web UI calls it, and passes
 // the code on to the application (OpenID Connect Core 1.0 §3.1.2).
+
 import { isAllowedRedirect } from "#sdk/framework/redirect-uris.ts";
 import { apiOnly, choice } from "#sdk/logical/fields/form.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import { loginAliasOf } from "../../../model/login-alias.ts";
 import { type SystemWriteCall, systemPath, systemWrites } from "../../../model/system-path.ts";
 import type { Identity } from "../../identity.ts";
 import { issueCode } from "./authorization-code.ts";
@@ -57,7 +59,7 @@ function authorize(identity: Identity, call: AuthorizeCall): string | Rejection 
   if (client instanceof Rejection) return client;
   const wrong = faultOf(fields, provider, client);
   if (wrong) return wrong;
-  const user = userOf(identity, call, call.caller?.entityId ?? "");
+  const user = userOf(identity, call, { entityId: call.caller?.entityId ?? "" });
   if (!user) return new Rejection("access_denied", "identity entity must be associated with the request");
   if (!isAssigned(storage, client, user)) {
     return new Rejection("access_denied", "identity entity not authorized by client assignment");
@@ -67,11 +69,13 @@ function authorize(identity: Identity, call: AuthorizeCall): string | Rejection 
   const authTimeSeconds = authTimeOf(call, identity.wallMs());
   if (authTimeSeconds instanceof Rejection) return authTimeSeconds;
   const supported = new Set(provider.scopes);
+  const loginAlias = call.token && loginAliasOf(call.token);
   return issueCode(storage, {
     provider: name,
     clientId: client.clientId,
     redirectUri,
     entityId: user.entity.id,
+    ...(loginAlias && { loginAlias }),
     scopes: requestedScopes(fields).filter((scope) => supported.has(scope)),
     nonce,
     ...(authTimeSeconds !== undefined && { authTimeSeconds }),

@@ -1,6 +1,9 @@
 // The claims about a user that an application may read, and whether the user may log in to it.
+
+import type { LoginAlias } from "#sdk/logical/delegator.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { SystemReadCall } from "../../../model/system-path.ts";
+import { withLoginAlias } from "../../entity.ts";
 import type { Identity } from "../../identity.ts";
 import { type Claims, type ClaimsSubject, claimsBudget, nobody, renderClaims } from "../claims-template.ts";
 import { ALLOW_ALL, assignments, type Client, scopes } from "./provider-records.ts";
@@ -9,11 +12,18 @@ import { ALLOW_ALL, assignments, type Client, scopes } from "./provider-records.
 export function userOf(
   identity: Identity,
   { transaction, request }: Pick<SystemReadCall, "transaction" | "request">,
-  entityId: string,
+  { entityId, loginAlias }: { readonly entityId: string; readonly loginAlias?: LoginAlias | undefined },
 ): ClaimsSubject | undefined {
   const entity = identity.currentEntity(transaction, request.namespace, entityId);
   if (!entity || entity.isDisabled) return undefined;
-  return { ...identity.records(transaction, request.namespace).subjectOf(entity), nowMs: identity.wallMs() };
+  const subject = identity
+    .records(transaction, request.namespace)
+    .subjectOf(withLoginAlias(entity, loginAlias));
+  return { ...subject, nowMs: identity.wallMs() };
+}
+
+export function readsAliases(storage: ReadStorageView, names: readonly string[]): boolean {
+  return names.some((name) => scopes.read(storage, name)?.template.includes("identity.entity.aliases."));
 }
 
 /** Whether one of the client's assignments names the user or one of their groups. */

@@ -12,7 +12,7 @@ import { readKey, type SigningKey, signerOf } from "../signing-key.ts";
 import type { OidcOptions } from "../token-paths.ts";
 import { encodeAccessToken } from "./access-token.ts";
 import { type Authorization, redeemCode } from "./authorization-code.ts";
-import { claimsOf, isAssigned, userOf } from "./claims.ts";
+import { claimsOf, isAssigned, readsAliases, userOf } from "./claims.ts";
 import { isVerified } from "./code-challenge.ts";
 import { NOT_KEPT, Rejection, rejectedToken } from "./protocol-error.ts";
 import { issuerOf } from "./provider-paths.ts";
@@ -135,7 +135,7 @@ async function issue(
   const { storage, nowMs, fields } = call;
   const { client, authorization } = redeemed;
   const { entityId, scopes } = authorization;
-  const user = userOf(options.identity, call, entityId);
+  const user = userOf(options.identity, call, authorization);
   if (!user) return new Rejection("invalid_request", "identity entity not found, or disabled");
   if (!isAssigned(storage, client, user)) {
     return new Rejection("invalid_request", "identity entity not authorized by client assignment");
@@ -146,6 +146,8 @@ async function issue(
     provider: authorization.provider,
     clientId: client.clientId,
     entityId,
+    // Secret scanners recognize only short tokens.
+    loginAlias: readsAliases(storage, scopes) ? authorization.loginAlias : undefined,
     endsAtMs: nowMs + client.accessTokenSeconds * 1000,
     scopes,
   });

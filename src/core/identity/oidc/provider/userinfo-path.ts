@@ -25,7 +25,7 @@ function read({ barrier, identity }: OidcOptions, call: SystemReadCall<typeof FI
   const { storage, request, nowMs, fields } = call;
   const token = decodeAccessToken(barrier, request.token);
   const isValid = token && token.endsAtMs > nowMs && token.provider === fields.name;
-  const user = isValid ? userOf(identity, call, token.entityId) : undefined;
+  const user = isValid ? userOf(identity, call, token) : undefined;
   if (!token || !user) return unauthorized("access token is malformed, invalid or expired");
   const provider = providers.read(storage, token.provider);
   const client = clientById(storage, token.clientId);
