@@ -156,13 +156,19 @@ function keyIdFor(role: CaRole, { fields, caller }: Call, key: SshPublicKey): st
   return format.replace(/\{\{(\w+)\}\}/g, (template, name) => values[name] ?? template);
 }
 
-/** @throws VaultError invalid_request, naming the role's rule */
+/**
+ * Critical options restrict, so a request replaces only the defaults that the role names for it.
+ * @throws VaultError invalid_request, naming the role's rule
+ */
 function criticalOptionsFor(role: CaRole, requested: Options = {}): Options {
-  if (Object.keys(requested).length === 0)
-    return withinOptionLimit("default_critical_options", role.default_critical_options);
+  const defaults = withinOptionLimit("default_critical_options", role.default_critical_options);
+  if (Object.keys(requested).length === 0) return defaults;
+  const fixed = unlisted(defaults, role.allowed_critical_options);
+  for (const [name, value] of fixed) requireUnchanged(requested, name, value, "critical_options");
+  const added = Object.keys(requested).filter((name) => !Object.hasOwn(defaults, name));
   if (role.allowed_critical_options !== "")
-    requireAllowed(requested, "critical_options", "allowed_critical_options", role);
-  return namedOnly("critical_options", requested);
+    requireAllowed(added, "critical_options", "allowed_critical_options", role);
+  return { ...namedOnly("critical_options", requested), ...Object.fromEntries(fixed) };
 }
 
 type Asked = Pick<ReadCall, "caller" | "warn">;
@@ -171,8 +177,25 @@ type Asked = Pick<ReadCall, "caller" | "warn">;
 function extensionsFor(role: CaRole, requested: Options, call: Asked): Options {
   if (Object.keys(requested).length === 0) return defaultExtensions(role, call);
   if (role.allowed_extensions.trim() !== "*")
-    requireAllowed(requested, "extensions", "allowed_extensions", role);
+    requireAllowed(Object.keys(requested), "extensions", "allowed_extensions", role);
+  // A value can name the user, as in login@github.com, so "*" does not let a request change it.
+  for (const [name, text] of unlisted(role.default_extensions, role.allowed_extensions)) {
+    if (text === "" || !Object.hasOwn(requested, name)) continue;
+    const isTemplate = role.default_extensions_template;
+    const value = isTemplate ? filledSetting(role, "default_extensions", text, call.caller) : text;
+    requireUnchanged(requested, name, value, "extensions");
+  }
   return namedOnly("extensions", requested);
+}
+
+function unlisted(defaults: Options, allowed: string): [name: string, value: string][] {
+  const names = new Set(itemsIn(allowed));
+  return Object.entries(defaults).filter(([name]) => !names.has(name));
+}
+
+function requireUnchanged(requested: Options, name: string, value: string | undefined, field: string): void {
+  if (Object.hasOwn(requested, name) && requested[name] !== value)
+    throwInvalid(`${field}: the role sets ${name}, and allowed_${field} does not name it`);
 }
 
 function defaultExtensions(role: CaRole, { caller, warn }: Asked): Options {
@@ -190,9 +213,9 @@ function defaultExtensions(role: CaRole, { caller, warn }: Asked): Options {
 
 type Rule = "allowed_critical_options" | "allowed_extensions";
 
-function requireAllowed(requested: Options, field: string, rule: Rule, role: CaRole): void {
+function requireAllowed(names: readonly string[], field: string, rule: Rule, role: CaRole): void {
   const allowed = itemsIn(role[rule]);
-  if (new Set(Object.keys(requested)).isSubsetOf(new Set(allowed))) return;
+  if (new Set(names).isSubsetOf(new Set(allowed))) return;
   throwInvalid(`${field} contains an entry that the role does not allow: ${rule} = [${allowed.join(", ")}]`);
 }
 

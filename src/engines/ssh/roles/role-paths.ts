@@ -66,12 +66,14 @@ const roleFields = {
     "Key ID template, with {{token_display_name}}, {{role_name}} and {{public_key_hash}}.",
   ),
   allowed_critical_options: narrowing(
-    commaText("Critical options that requests may set, separated by commas; empty: all."),
+    commaText("Critical options that requests may set, separated by commas; empty: all but the defaults."),
   ),
   allowed_extensions: narrowing(
     commaText('Extensions that requests may set, separated by commas; "*": all.'),
   ),
-  default_critical_options: optionMap("Critical options to use if the request has none."),
+  default_critical_options: optionMap(
+    "Critical options of certificates. A request can replace only those in allowed_critical_options.",
+  ),
   default_extensions: optionMap("Extensions to use if the request has none."),
   default_extensions_template: boolean("default_extensions contains identity templates."),
   allowed_user_key_lengths: narrowing(object("Allowed sizes by key type; empty: all keys.")),

@@ -216,3 +216,42 @@ test("too many extensions and too long unknown names are rejected with the limit
   assert.match((await core.post("ssh/roles/many", role)).errors.join(), /limit of 1000 entries/);
   assert.match(await sign(named("e".repeat(1100))), /limit of 1048576 characters/);
 });
+
+const FORCED = { "force-command": "backup", "source-address": "10.0.0.0/8" };
+
+for (const [allowed, requested, expected] of [
+  ["", { "verify-required": "" }, "force-command backup source-address 10.0.0.0/8 verify-required"],
+  ["none", { "force-command": "backup" }, "force-command backup source-address 10.0.0.0/8"],
+  ["source-address", { "source-address": "10.1.0.0/16" }, "force-command backup source-address 10.1.0.0/16"],
+] as const)
+  test(`a request for ${Object.keys(requested)} keeps the role's other critical options`, {
+    skip,
+  }, async () => {
+    const core = await withRole({ default_critical_options: FORCED, allowed_critical_options: allowed });
+    const { data } = await core.post("ssh/sign/web", { public_key: USER_KEY, critical_options: requested });
+    const shown = (await describeCertificate(data.signed_key)).replace(/\s+/g, " ");
+    assert.equal(/Critical Options: (.*) Extensions/.exec(shown)?.[1], expected);
+  });
+
+test("a request cannot change a critical option that the role does not name for it", async () => {
+  const core = await withRole({ default_critical_options: FORCED });
+  const critical_options = { "source-address": "0.0.0.0/0" };
+  const { errors } = await core.post("ssh/sign/web", { public_key: USER_KEY, critical_options });
+  assert.match(errors.join(), /the role sets source-address, and allowed_critical_options does not name it/);
+});
+
+for (const [allowed, text, value, status] of [
+  ["*", "ann", "ann", 200],
+  ["*", "ann", "bob", 400],
+  ["*", "{{identity.entity.name}}", "bob", 400],
+  ["login@example.com", "ann", "bob", 200],
+] as const)
+  test(`with allowed_extensions=${allowed}, ${value} in place of the default ${text} gives ${status}`, async () => {
+    const core = await withRole({
+      allowed_extensions: allowed,
+      default_extensions: { "login@example.com": text },
+      default_extensions_template: true,
+    });
+    const extensions = { "login@example.com": value };
+    assert.equal((await core.post("ssh/sign/web", { public_key: USER_KEY, extensions })).status, status);
+  });
