@@ -29,7 +29,7 @@ const fields = {
   kubernetes_namespace: text("Namespace of the account. Default: the only one that the role allows."),
   cluster_role_binding: boolean("Bind the ClusterRole for the whole cluster instead of the namespace."),
   ttl: seconds("TTL of the token. Kubernetes requires at least ten minutes."),
-  audiences: textList("Audiences of the token."),
+  audiences: textList("Audiences of the token, from the role's token_default_audiences if it has any."),
 };
 type CredsFields = typeof fields;
 
@@ -188,8 +188,15 @@ function specOf(
     namespace: namespaceFor(role, sent.kubernetes_namespace ?? ""),
     account,
     seconds: Math.min(wanted, most, maxTtlSeconds),
-    audiences: sent.audiences?.length ? sent.audiences : role.audiences,
+    audiences: audiencesFor(role, sent.audiences ?? []),
   };
+}
+
+/** A token for another audience would open services that the role does not give. */
+function audiencesFor({ audiences }: RoleRecord, requested: readonly string[]): readonly string[] {
+  if (audiences.length > 0 && !requested.every((one) => audiences.includes(one)))
+    throwInvalid(`audiences must be among the role's token_default_audiences: ${audiences.join(", ")}`);
+  return requested.length > 0 ? requested : audiences;
 }
 
 async function nameOf(

@@ -42,7 +42,9 @@ export const roleFields = {
   token_max_ttl: setting("maxTtlSeconds", narrowing(seconds("Maximum TTL of tokens."))),
   token_default_audiences: setting(
     "audiences",
-    textList("Default audiences of tokens. Default: the cluster's API."),
+    textList(
+      "Audiences of tokens, from which a request can select. If empty: the cluster's API, or any that a request names.",
+    ),
     { show: orNull },
   ),
   name_template: setting("nameTemplate", longText("Go template for the names of created objects.")),

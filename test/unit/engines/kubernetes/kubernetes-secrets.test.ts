@@ -157,3 +157,12 @@ test("only a mount of the root namespace uses the token of the server's pod", as
   assert.equal((await core.get("kubernetes/check")).status, 204);
   assert.match((await core.get("team/kubernetes/check")).errors.join(), /no service_account_jwt/);
 });
+
+test("a request can select among its role's audiences, and add none", async () => {
+  const core = await configured();
+  const role = { allowed_kubernetes_namespaces: "apps", service_account_name: "deployer" };
+  await core.post("kubernetes/roles/web", { ...role, token_default_audiences: "web,shop" });
+  assert.equal((await core.post("kubernetes/creds/web", { audiences: "shop" })).status, 200);
+  const { errors } = await core.post("kubernetes/creds/web", { audiences: "shop,other" });
+  assert.match(errors.join(), /among the role's token_default_audiences/);
+});
