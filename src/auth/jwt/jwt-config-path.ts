@@ -121,8 +121,6 @@ async function saveConfig(
     stateKey: before?.stateKey || newStateKey(),
   };
   rejectWhatIsMissing(fields);
-  if (fields.provider_config?.fetch_groups)
-    warn("provider_config: fetch_groups is ignored: add the groups claim to the provider's tokens");
   requireOneSource(config);
   requireAuthorities("jwks_ca_pem", config.jwksCaPem);
   requireAuthorities("oidc_discovery_ca_pem", config.discoveryCaPem);
@@ -150,6 +148,10 @@ function rejectWhatIsMissing({
 }: Given): void {
   if (Object.keys(additions).length > 0 && additions.provider !== "azure")
     throwInvalid("provider_config: only provider=azure is implemented; others are not supported by Coffer");
+  if (additions.fetch_groups && additions.fetch_groups !== "false")
+    throwInvalid(
+      "provider_config: fetch_groups is not supported: add the groups claim to the provider's tokens",
+    );
   if (names.length > 0) {
     throwInvalid(
       "override_allowed_server_names is not supported by Coffer: certificates must match the URL's host name",

@@ -359,11 +359,11 @@ test("a renewal applies the groups of the last login, also to a group that is ne
   assert.deepEqual(auth.identity_policies, ["interns"]);
 });
 
-test("a configuration with fetch_groups gets a warning", async () => {
+test("a configuration with fetch_groups is rejected", async () => {
   const core = await withRole();
   const provider_config = { provider: "azure", fetch_groups: true };
   const { body } = await core.post(`${MOUNT}/config`, { jwt_validation_pubkeys: publicPem, provider_config });
-  assert.match(String(body.warnings), /fetch_groups is ignored/);
+  assert.match(String(body.errors), /fetch_groups is not supported/);
 });
 
 test("a renewal that may be current, as a plugin's, keeps only groups of the last login", async () => {
