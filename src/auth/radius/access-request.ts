@@ -24,6 +24,8 @@ interface Client {
 
 export class AccessRequest {
   readonly bytes: Uint8Array;
+  /** A response was ignored only because it had no Message-Authenticator. */
+  hasUnprovenResponse = false;
   readonly #secret: Uint8Array;
   readonly #needsProof: boolean;
 
@@ -63,7 +65,10 @@ export class AccessRequest {
     const expected = md5Of(concatBytes(signed, this.#secret));
     if (!equalSecrets(expected, response.subarray(4, HEADER_BYTES))) return false;
     const proofAt = placeOf(response, ATTRIBUTES.messageAuthenticator);
-    if (proofAt === undefined) return !this.#needsProof;
+    if (proofAt === undefined) {
+      this.hasUnprovenResponse = this.#needsProof;
+      return !this.#needsProof;
+    }
     const proof = response.slice(proofAt, proofAt + BLOCK_BYTES);
     signed.fill(0, proofAt, proofAt + BLOCK_BYTES);
     return equalSecrets(hmacMd5Of(this.#secret, signed), proof);

@@ -15,7 +15,7 @@ import type { Egress } from "#sdk/logical/egress.ts";
 import { anyPolicies } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { apiOnly, withDefault } from "#sdk/logical/fields/form.ts";
-import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { defaultTrue, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { grantablePolicies } from "#sdk/logical/policy-names.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -53,10 +53,11 @@ const fields = {
   require_message_authenticator: setting(
     "needsMessageAuthenticator",
     narrowing(
-      boolean(
-        "Only accept responses with a Message-Authenticator, which protects against forged responses (CVE-2024-3596).",
+      defaultTrue(
+        "Only accept responses with a Message-Authenticator, which protects against forged responses (CVE-2024-3596). Default: true.",
       ),
     ),
+    { first: true },
   ),
   ...TOKEN_FIELDS,
 };

@@ -193,15 +193,21 @@ async function grantFor(radius: Radius, call: ReadCall, credentials: Credentials
 async function isAccepted({ egress }: Radius, config: Config, credentials: Credentials): Promise<boolean> {
   const { host, port, readTimeoutSeconds } = config;
   const accessRequest = new AccessRequest(config, credentials);
-  const result = await egress.exchangeDatagrams({
+  const exchange = egress.exchangeDatagrams({
     host,
     port,
     message: accessRequest.bytes,
     isResponse: (bytes) => accessRequest.isResponse(bytes),
     timeoutMs: readTimeoutSeconds * 1000,
   });
+  const result = await exchange.catch((error: unknown) => {
+    throw accessRequest.hasUnprovenResponse ? new EgressError("unusable answer", UNPROVEN) : error;
+  });
   return accessRequest.isAccepted(result);
 }
+
+const UNPROVEN =
+  "the RADIUS server's response has no Message-Authenticator: update the server, or set require_message_authenticator=false";
 
 function rejectLogin(error: unknown): never {
   if (error instanceof EgressError) throw new VaultError("upstream_failed", error.message, { cause: error });

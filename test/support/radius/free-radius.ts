@@ -100,6 +100,17 @@ server default {
       pap
     }
   }
+  # Versions before 3.2.5 sign a response only on request.
+  post-auth {
+    update reply {
+      Message-Authenticator := 0x00
+    }
+    Post-Auth-Type REJECT {
+      update reply {
+        Message-Authenticator := 0x00
+      }
+    }
+  }
 }
 `;
 }

@@ -2,10 +2,12 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { radiusEngine } from "#auth/radius/radius-engine.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { connectOnlyTo } from "#test/core-harness/connect-only-to.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { FreeRadius, freeRadiusMissing, RADIUS_SECRET } from "#test/radius/free-radius.ts";
+import { radiusResponse } from "#test/radius/radius-response.ts";
 
 const skip = freeRadiusMissing();
 const LONG = "a password of more than one block, with ümlauts";
@@ -116,4 +118,23 @@ test("the secret is given anew with another server, and never shown", { skip }, 
   const moved = await core.post("auth/radius/config", { host: "elsewhere" });
   assert.deepEqual(moved.errors, ["config parameter `secret` cannot be empty"]);
   assert.equal("secret" in (await core.get("auth/radius/config")).data, false);
+});
+
+test("a response without a Message-Authenticator logs in only if the mount allows it", async () => {
+  const core = await aCore({
+    engines: [radiusEngine],
+    mounts: [{ path: "auth/radius/", type: "radius" }],
+    egress: () => ({
+      ...connectOnlyTo([]),
+      async exchangeDatagrams({ message, isResponse }) {
+        const response = Uint8Array.from(radiusResponse(message, { secret: "shared", isProven: false }));
+        if (isResponse(response)) return response;
+        throw new EgressError("timed out", "no response");
+      },
+    }),
+  });
+  await core.post("auth/radius/config", { host: "127.0.0.1", secret: "shared" });
+  assert.match((await login(core, "ann", "a")).errors.join(), /has no Message-Authenticator/);
+  await core.post("auth/radius/config", { require_message_authenticator: false });
+  assert.equal((await login(core, "ann", "a")).status, 200);
 });
