@@ -170,7 +170,7 @@ const CASES: Readonly<Record<string, Case>> = {
       { not_before_bound: "forbid", not_after_bound: "forbid" },
       { not_before_bound: "", not_after_bound: "" },
     ],
-    read: { not_before_bound: "permit", not_after_bound: "permit" },
+    read: { not_before_bound: "duration", not_after_bound: "permit" },
   },
   "a certificate's name is that of the role again": {
     path: "auth/cert/certs/c",

@@ -64,7 +64,7 @@ export const EXAMPLES: Readonly<Record<string, readonly unknown[]>> = {
   not_after: ["2099-12-31T23:59:59Z"],
   not_after_bound: ["ttl-limited"],
   not_before: ["2020-01-01T00:00:00Z"],
-  not_before_bound: ["duration"],
+  not_before_bound: ["forbid"],
   oidc_response_mode: ["form_post"],
   oidc_response_types: [["code"]],
   permissions_boundary_arn: ["arn:aws:iam::123456789012:policy/boundary"],

@@ -195,7 +195,9 @@ async function signOrder(call: AcmeCall, order: Order, csrText: string): Promise
   if (key && thumbprintOf(key) === thumbprintOf(account.jwk))
     throw new AcmeProblem("badCSR", "the certificate's key must differ from the account key");
   const { roleName, issuer } = directory;
-  const role = { ...directory.role, max_ttl: longestOrder(mount, directory) };
+  // The order's notBefore was checked when it was placed, and has aged since.
+  const not_before_bound = directory.role.not_before_bound === "forbid" ? "forbid" : "permit";
+  const role = { ...directory.role, max_ttl: longestOrder(mount, directory), not_before_bound };
   const shortest = order.identifiers.find(
     ({ type, value }) => type === "dns" && value.length <= MAX_COMMON_NAME,
   );

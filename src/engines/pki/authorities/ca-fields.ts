@@ -83,6 +83,8 @@ export function caRole(fields: FieldValues<typeof caFields>): Role {
     province: fields.province ?? [],
     street_address: fields.street_address ?? [],
     postal_code: fields.postal_code ?? [],
+    // The caller sets the duration too.
+    not_before_bound: "permit",
     not_before_duration: fields.not_before_duration ?? FREE_ROLE.not_before_duration,
     signature_bits: fields.signature_bits ?? 0,
     use_pss: fields.use_pss ?? false,

@@ -74,7 +74,15 @@ async function generateRoot(mount: PkiMount, call: RootCall, issuerName: string)
   const format = formatOf(fields);
   const role = caRole(fields);
   const requested = requestedNames({ role, roleName: "", caller, fields });
-  const validity = validityFor({ fields, role, limits: mount.limits, nowMs: mount.wallMs(), warn });
+  // Its caller could as well import a root with any lifetime.
+  const validity = validityFor({
+    fields,
+    role,
+    limits: mount.limits,
+    isUncapped: true,
+    nowMs: mount.wallMs(),
+    warn,
+  });
   const urls = rootUrls(cachedStorage, warn);
   const ca = constraintsOf(fields);
   const usages = caUsages(fields, warn);

@@ -21,7 +21,7 @@ import {
   storeCertificate,
 } from "../certificates/stored-certificates.ts";
 import { subjectOf } from "../certificates/subject.ts";
-import { validityFor } from "../certificates/validity.ts";
+import { hasNoOwnLimit, validityFor } from "../certificates/validity.ts";
 import { hasUrls, NO_URLS_WARNING, urlsFor } from "../issuers/authority-urls.ts";
 import { isSelfIssued } from "../issuers/chains.ts";
 import { authorityOf } from "../issuers/issuer-signer.ts";
@@ -101,6 +101,7 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Respon
     role,
     limits: mount.limits,
     issuer: { notAfterMs: signing.notAfterMs, behavior },
+    isUncapped: hasNoOwnLimit(mount.limits),
     nowMs: mount.wallMs(),
     warn,
   });

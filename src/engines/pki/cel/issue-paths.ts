@@ -15,7 +15,7 @@ import { requireSigningRequest } from "../certificates/csr.ts";
 import { leafResponse } from "../certificates/issue-paths.ts";
 import { requireNamesOfIssuer } from "../certificates/issuer-limits.ts";
 import { requesterFor, storeCertificate } from "../certificates/stored-certificates.ts";
-import { type Validity, validityFor } from "../certificates/validity.ts";
+import { hasNoOwnLimit, type Validity, validityFor } from "../certificates/validity.ts";
 import { urlsFor } from "../issuers/authority-urls.ts";
 import { authorityOf } from "../issuers/issuer-signer.ts";
 import { certificateOf, type Issuer, requireIssuer } from "../issuers/stored-issuers.ts";
@@ -145,8 +145,9 @@ function validityOf(
       ...(NotBefore && { not_before: NotBefore.toISOString() }),
       ...(NotAfter && { not_after: NotAfter.toISOString() }),
     },
-    role: FREE_ROLE,
+    role: { ...FREE_ROLE, not_before_bound: "permit" },
     limits: mount.limits,
+    isUncapped: hasNoOwnLimit(mount.limits),
     issuer: { notAfterMs: certificateOf(issuer).notAfterMs, behavior: issuer.leafNotAfterBehavior },
     nowMs: mount.wallMs(),
     warn,

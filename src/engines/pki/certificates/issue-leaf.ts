@@ -20,7 +20,7 @@ import { verbatimExtensions } from "./csr.ts";
 import { requireNamesOfIssuer } from "./issuer-limits.ts";
 import { storeCertificate } from "./stored-certificates.ts";
 import { subjectOf } from "./subject.ts";
-import { type Validity, type validityFields, validityFor } from "./validity.ts";
+import { hasLatestEnd, type Validity, type validityFields, validityFor } from "./validity.ts";
 
 /** The parts of a request that issuing needs. Requests of the API and of ACME both have them. */
 export interface IssueCall {
@@ -73,6 +73,7 @@ export async function issueLeaf(mount: PkiMount, call: IssueCall, request: LeafR
     role,
     limits: mount.limits,
     issuer: { notAfterMs: certificateOf(issuer).notAfterMs, behavior: behaviorFor(request) },
+    isUncapped: !isVerbatim && hasLatestEnd(role),
     nowMs: mount.wallMs(),
     warn: call.warn,
   });

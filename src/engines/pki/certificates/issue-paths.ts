@@ -158,6 +158,7 @@ function verbatimRole(role: Role | undefined, fields: WriteCall<typeof verbatimF
       max_ttl: role.max_ttl,
       not_before_duration: role.not_before_duration,
       not_before_bound: role.not_before_bound,
+      not_after_bound: role.not_after_bound,
       generate_lease: role.generate_lease,
       no_store: role.no_store,
       issuer_ref: role.issuer_ref,

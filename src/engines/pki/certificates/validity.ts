@@ -24,6 +24,8 @@ export interface ValidityRequest {
   readonly limits: MountLimits;
   /** Absent: the certificate signs itself. */
   readonly issuer?: { readonly notAfterMs: number; readonly behavior: LeafNotAfterBehavior } | undefined;
+  /** An administrator has allowed `not_after` to exceed the maximum TTL. */
+  readonly isUncapped: boolean;
   readonly nowMs: number;
   warn(warning: string): void;
 }
@@ -31,6 +33,7 @@ export interface ValidityRequest {
 /** @throws VaultError invalid_request, naming the rule */
 export function validityFor(request: ValidityRequest): Validity {
   const notAfterMs = withinIssuer(request, endFor(request));
+  requireWithinMount(request, notAfterMs);
   const notBeforeMs = beginFor(request);
   if (notAfterMs <= notBeforeMs) throwInvalid("not_after must be later than not_before");
   return { notBeforeMs, notAfterMs };
@@ -72,17 +75,25 @@ function endFor(request: ValidityRequest): number {
   return withinBound(role, withinLife(request, timeOf("not_after", requested)));
 }
 
-/** max_ttl applies however the request sets the expiration, unless the role sets a latest one. */
+/** The role's max_ttl applies however the request sets the expiration. */
 function withinLife(request: ValidityRequest, requestedMs: number): number {
-  const { role, nowMs, warn } = request;
+  const { role, isUncapped, nowMs, warn } = request;
   const { wanted, most } = ttlFor(request);
   if (role.not_after_bound === "ttl-limited" && requestedMs > nowMs + Math.min(wanted, most) * 1000)
     throwInvalid("not_after is later than the role allows: not_after_bound = ttl-limited");
   const latestMs = nowMs + most * 1000;
-  const isBound = role.max_ttl > 0 && parseRfc3339(role.not_after_bound) === undefined;
-  if (!isBound || requestedMs <= latestMs) return requestedMs;
+  if (isUncapped || role.max_ttl === 0 || requestedMs <= latestMs) return requestedMs;
   warn(`not_after exceeds the maximum TTL of ${inHours(most)}, which is used instead`);
   return latestMs;
+}
+
+/** Rejects instead of capping, or a device certificate for decades would get the server's 32 days. */
+function requireWithinMount({ role, limits, isUncapped, nowMs }: ValidityRequest, notAfterMs: number): void {
+  if (isUncapped || role.max_ttl > 0 || role.not_after !== "") return;
+  if (notAfterMs > nowMs + limits.maxTtlSeconds * 1000)
+    throwInvalid(
+      `not_after exceeds the mount's maximum TTL of ${inHours(limits.maxTtlSeconds)}: request an earlier time, or raise max_lease_ttl or the role's max_ttl`,
+    );
 }
 
 const inHours = (seconds: number) => formatDurationShort(seconds * 1000);
@@ -98,6 +109,16 @@ function ttlFor({ fields, role, limits }: ValidityRequest): { wanted: number; mo
 /** In seconds. A role may exceed the server's default, but not its mount's limit. */
 export function longestLife({ max_ttl: ofRole }: Pick<Role, "max_ttl">, limits: MountLimits): number {
   return ofRole > 0 ? Math.min(ofRole, limits.ownMaxTtlSeconds ?? ofRole) : limits.maxTtlSeconds;
+}
+
+/** Such a role lets a request choose any expiration up to that time. */
+export function hasLatestEnd({ not_after_bound: bound }: Role): boolean {
+  return parseRfc3339(bound) !== undefined;
+}
+
+/** Without a role, only a limit that was set on the mount applies: the server's is for tokens and leases. */
+export function hasNoOwnLimit({ ownMaxTtlSeconds }: MountLimits): boolean {
+  return ownMaxTtlSeconds === undefined;
 }
 
 /** The bound may be a timestamp, which caps the expiration. */

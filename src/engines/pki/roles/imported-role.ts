@@ -46,8 +46,8 @@ export function importedRole(mount: ImportedMount<RoleRules>, name: string, reco
     mount.skipped(`${field}=${dropped.join()} of the role ${name}`, "the old server may ignore it");
     parameters[field] = kept;
   }
-  // A server without this field does not let requests backdate certificates.
-  if (record.not_before === undefined) parameters.not_before_bound ??= "duration";
+  // OpenBao stores "permit" by default, so it does not show that anyone chose backdating.
+  if (parameters.not_before_bound === "permit") parameters.not_before_bound = "duration";
   if (record.key_type === "any" && anyKeyNeedsCsr) parameters.require_csr = true;
   return parameters;
 }

@@ -66,20 +66,14 @@ function showRole(_mount: PkiMount, { cachedStorage, fields }: RoleCall): Respon
   return role && { data: shown(role) };
 }
 
-/** An import sets these to match Vault, whose clients cannot send them when they replace the role. */
+/** An import sets `require_csr` to match Vault, whose clients cannot send it when they replace the role. */
 function keptRestrictions({ cachedStorage, fields, request, warn }: RoleWrite): Partial<Role> {
-  if (request.recovery || !importedRoles.has(cachedStorage, fields.name ?? "")) return {};
-  const before = storedRoles.find(cachedStorage, fields.name ?? "");
-  const kept = {
-    ...(before?.not_before_bound === "duration" &&
-      fields.not_before_bound === undefined && { not_before_bound: "duration" }),
-    ...(before?.require_csr &&
-      fields.key_type === "any" &&
-      fields.require_csr === undefined && { require_csr: true }),
-  };
-  for (const [name, value] of Object.entries(kept))
-    warn(`The role keeps ${name}=${value}: send ${name} to change it`);
-  return kept;
+  const { name = "", key_type: keyType, require_csr: given } = fields;
+  if (request.recovery || keyType !== "any" || given !== undefined) return {};
+  if (!importedRoles.has(cachedStorage, name) || !storedRoles.find(cachedStorage, name)?.require_csr)
+    return {};
+  warn("The role keeps require_csr=true: send require_csr to change it");
+  return { require_csr: true };
 }
 
 function deleteRole(_mount: PkiMount, { cachedStorage, fields: { name = "" } }: RoleWrite): undefined {
@@ -99,7 +93,7 @@ function storeRole(mount: PkiMount, { cachedStorage, fields, warn }: RoleWrite, 
   if (role.require_csr) mount.requireUpgraded?.();
   warnOfUnknownUsages(role, warn);
   if (fields.no_store && fields.generate_lease)
-    warn("no_store and generate_lease are mutually exclusive: no_store takes precedence");
+    throwInvalid("no_store and generate_lease are mutually exclusive: set only one of them");
   if (!findIssuer(cachedStorage, role.issuer_ref)) {
     warn(
       role.issuer_ref === "default"
@@ -122,7 +116,7 @@ function checkedRole(before: Role, fields: FieldValues<typeof roleFields>): Role
     key_bits: hasNewKeyType ? 0 : changed.key_bits,
     issuer_ref: changed.issuer_ref || "default",
     serial_number_source: changed.serial_number_source || "json-csr",
-    not_before_bound: changed.not_before_bound || "permit",
+    not_before_bound: changed.not_before_bound || "duration",
     not_after_bound: changed.not_after_bound || "permit",
     generate_lease: changed.generate_lease && !changed.no_store,
     cn_validations: validationsOf(changed.cn_validations),

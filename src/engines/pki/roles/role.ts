@@ -9,7 +9,7 @@ import { nameList, textList } from "#sdk/logical/fields/collections.ts";
 import { allowing, type Field, type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { choice, withDefault } from "#sdk/logical/fields/form.ts";
 import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/scalars.ts";
-import { jsonRecord } from "#sdk/logical/record.ts";
+import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { KEY_BITS_HELP } from "../keys/key-shape.ts";
 
@@ -27,13 +27,13 @@ export const roleSettings = {
   not_before_bound: narrowing(
     choice(
       ["permit", "duration", "forbid"],
-      "Start times that requests may set: permit (default), duration or forbid.",
+      "Start times that requests may set: duration (default; within not_before_duration), permit or forbid.",
     ),
   ),
   not_after: text("Fixed expiration time of all certificates, like 2030-12-31T23:59:59Z."),
   not_after_bound: narrowing(
     text(
-      "Expiration times that requests may set: permit (default; within max_ttl, if there is one), " +
+      "Expiration times that requests may set: permit (default; within max_ttl, or else the mount's maximum), " +
         "ttl-limited, forbid, or a latest time.",
     ),
   ),
@@ -100,7 +100,7 @@ export type Role = Required<FieldValues<typeof roleSettings>>;
 
 export const DEFAULT_ROLE: Role = firstValues(roleSettings, {
   not_before_duration: 30,
-  not_before_bound: "permit",
+  not_before_bound: "duration",
   not_after_bound: "permit",
   allow_localhost: true,
   allow_wildcard_certificates: true,
@@ -118,14 +118,25 @@ export const DEFAULT_ROLE: Role = firstValues(roleSettings, {
   issuer_ref: "default",
 });
 
-export const storedRoles = new StoredFolder(
-  "role/",
-  jsonRecord<Role>("pki-role", 2, {
-    defaults: DEFAULT_ROLE,
-    oldest: 1,
-    versionOf: (role) => (role.require_csr ? 2 : 1),
-  }),
-);
+const storedRole = jsonRecord<Role & { choseBackdating?: true }>("pki-role", 2, {
+  defaults: DEFAULT_ROLE,
+  oldest: 1,
+  versionOf: (role) => (role.require_csr ? 2 : 1),
+});
+
+/** Earlier releases stored `not_before_bound=permit` by default, so it counts only with a mark. */
+export const roleRecord: RecordKind<Role> = {
+  ...storedRole,
+  encode: (role) =>
+    storedRole.encode(role.not_before_bound === "permit" ? { ...role, choseBackdating: true } : role),
+  decode(bytes) {
+    const { choseBackdating, ...role } = storedRole.decode(bytes);
+    const isFormerDefault = role.not_before_bound === "permit" && !choseBackdating;
+    return isFormerDefault ? { ...role, not_before_bound: "duration" } : role;
+  },
+};
+
+export const storedRoles = new StoredFolder("role/", roleRecord);
 
 /** Marks the roles that an import created. A mark inside a role would prevent its exact recovery. */
 export const importedRoles = new StoredFolder(

@@ -275,6 +275,18 @@ test("clients get no longer certificates than the directory gives, and none that
   assert.equal(await lifeOf(), 5);
 });
 
+test("an order's notBefore stays valid until the order is finalized", async () => {
+  const core = await withAcme(hosts);
+  const client = await registered(core);
+  const identifiers = [{ type: "dns", value: "www.example.org" }];
+  const notBefore = new Date(core.clock.wallMs()).toISOString();
+  const { body: order } = await client.send("new-order", { identifiers, notBefore });
+  await prove(hosts, client, order.authorizations[0], "http-01");
+  core.clock.advanceSeconds(60);
+  const { csr } = await client.csr(["www.example.org"]);
+  assert.equal((await client.send(order.finalize, { csr })).body.status, "valid");
+});
+
 test("who has proven all names of a certificate may revoke it", async () => {
   const core = await withAcme(hosts);
   const [client, other] = [await registered(core), await registered(core)];

@@ -38,3 +38,45 @@ test("a role's larger max_ttl does not pass what its mount was given", async () 
 test("the server's standard is no bound for roles: it is for tokens and leases", async () => {
   assert.equal(await hoursFor({ max_ttl: "2000h" }, { ttl: "2000h" }, 0), 2000);
 });
+
+/** A mount that allows 24 hours. @returns the errors of a request with a time so many hours from now */
+async function limitedMount(role: object = {}) {
+  const core = await withRole(role, {
+    mounts: [{ path: "pki/", type: "pki", config: { maxTtlSeconds: 86_400 } }],
+  });
+  await done(core.post("pki/issuer/default", { leaf_not_after_behavior: "permit" }));
+  const common_name = "a.example.org";
+  const { csr } = await done(
+    core.post("pki/intermediate/generate/internal", { common_name, key_type: "ec" }),
+  );
+  const expression = `ValidationOutput{key_type: 'ec', template: CertTemplate{DNSNames: ['a'], NotAfter: timestamp(request.not_after)}}`;
+  await done(core.post("pki/cel/roles/web", { cel_program: { expression } }));
+  return async (path: string, field: string, hours: number) => {
+    const time = new Date(core.clock.wallMs() + hours * HOUR_MS).toISOString();
+    const body = { common_name, ...(!path.includes("issue") && { csr }), [field]: time };
+    return (await core.post(`pki/${path}`, body)).errors.join();
+  };
+}
+
+const LEAF_PATHS = ["issue/web", "sign/web", "sign-verbatim", "sign-verbatim/web"];
+
+for (const path of [...LEAF_PATHS, "root/sign-intermediate", "cel/issue/web"])
+  test(`${path} rejects a not_after beyond the mount's limit`, async () => {
+    const errorsOf = await limitedMount();
+    assert.equal(await errorsOf(path, "not_after", 23), "");
+    assert.match(await errorsOf(path, "not_after", 25), /exceeds the mount's maximum TTL of 24h/);
+  });
+
+for (const path of LEAF_PATHS)
+  test(`${path} does not backdate by default`, async () => {
+    assert.match(await (await limitedMount())(path, "not_before", -1), /earlier than the role allows/);
+  });
+
+test("a role can permit backdating", async () => {
+  assert.equal(await (await limitedMount({ not_before_bound: "permit" }))("issue/web", "not_before", -1), "");
+});
+
+test("sign-verbatim obeys its role's not_after_bound", async () => {
+  const errorsOf = await limitedMount({ not_after_bound: "forbid" });
+  assert.match(await errorsOf("sign-verbatim/web", "not_after", 1), /not_after_bound = forbid/);
+});

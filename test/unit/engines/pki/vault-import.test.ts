@@ -180,20 +180,20 @@ test("usages and domains that have no effect in Vault are dropped", async () => 
   );
 });
 
-test("requests can backdate certificates only if the old server allows it", async () => {
+test("requests cannot backdate the certificates of an imported role", async () => {
   const root = await done((await withPki()).post("pki/root/generate/exported", ROOT));
   const role = { allow_any_name: true, key_type: "ec" };
   const { core } = await imported(pkiEngine, {
     "config/ca_bundle": { private_key: root.private_key, certificate: root.certificate },
     "role/vault": role,
-    "role/openbao": { ...role, not_before: "" },
+    "role/openbao": { ...role, not_before: "", not_before_bound: "permit" },
   });
   const request = { common_name: "a", key_type: "ec" };
   const { csr } = await done(core.post("old/intermediate/generate/internal", request));
   const statuses = [];
   for (const path of ["sign/vault", "sign-verbatim/vault", "sign/openbao"])
     statuses.push((await core.post(`old/${path}`, { csr, not_before: "2001-01-01T00:00:00Z" })).status);
-  assert.deepEqual(statuses, [400, 400, 200]);
+  assert.deepEqual(statuses, [400, 400, 400]);
 });
 
 test("ACME cannot use an imported role with no_store", async () => {
