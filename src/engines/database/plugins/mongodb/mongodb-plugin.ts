@@ -34,6 +34,7 @@ interface MongodbSettings extends MongodbAddress {
 
 /** AuthenticationFailed, and the code that hosted servers return instead. */
 const LOGIN_CODES = [18, 8000];
+const DNS_QUERIES = ["querySrv", "queryTxt"];
 const ESCAPED = /%[0-9a-f]{2}/i;
 
 export const mongodbPlugin: DatabasePlugin<MongodbSettings> = {
@@ -90,7 +91,13 @@ async function driverSettingsOf(settings: MongodbSettings, password: string): Pr
   try {
     return await readDriverSettings({ url, options });
   } catch (error) {
-    throw new RejectedCallError("refused", `connection_url: ${(error as Error).message}`, { cause: error });
+    const { message, syscall, code } = error as Error & { syscall?: string; code?: string };
+    // Even a missing SRV record is an outage, as a missing address is for any other host.
+    if (syscall !== undefined && DNS_QUERIES.includes(syscall)) {
+      const reason = `connection_url: cannot resolve the name of ${settings.hosts} (${syscall} ${code})`;
+      throw new EgressError("unreachable", reason, { cause: error });
+    }
+    throw new RejectedCallError("refused", `connection_url: ${message}`, { cause: error });
   }
 }
 
