@@ -24,7 +24,7 @@ export function decideMigration(sources: readonly ConfigSource[], environment: E
   // After a syntax error, every key would be reported as missing.
   const unparsed = problems.of("error");
   if (unparsed.length > 0) return { storages: undefined, errors: unparsed };
-  const context = foreignContext(problems, environment, () => "unknown key here");
+  const context = foreignContext(problems, environment, () => ({ advice: "unknown key here" }));
   const root = new Stanza(MIGRATION, { object, path: "", field: "" }, context);
   root.word("cluster_addr");
   const source = readOne(root, "storage_source");

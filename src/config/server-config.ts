@@ -31,6 +31,16 @@ import { readTelemetry } from "./telemetry.ts";
 import { TOP_LEVEL, type TopLevelKey } from "./top-level.ts";
 import { readUserLockouts } from "./user-lockout.ts";
 
+/** Without one of these keys, a node would accept, reveal or leave unrecorded more than with it. */
+const RESTRICTING_KEYS = new RegExp(
+  `^(?:${[
+    "audit|chroot_namespace|kmip_namespace_ports|metrics_only|socket_(?:mode|user|group)",
+    "(?:max|default)_lease_ttl|max_(?:request|json)_\\w+|user_lockout|lockout_\\w+|plugin_(?:user|file_\\w+)",
+    "tls_(?:require_and_verify_client_cert|client_ca_file|min_version|cipher_suites)",
+    "redact_\\w+|disallow_metrics|disable_unauthed_\\w+|proxy_protocol_\\w+|x_forwarded_for_reject_\\w+",
+  ].join("|")})$`,
+);
+
 export type ServerConfig = SettingsOf<typeof readServer> & {
   /** Directories passed to -config: every *.hcl and *.json in them is read. */
   readonly folders?: readonly string[];
@@ -74,7 +84,7 @@ export function decideConfig(inputs: ConfigInputs): ConfigDecision {
     flags: flagValues(inputs.flags ?? {}),
     reloading: inputs.reloading ?? false,
     networkAddresses: inputs.networkAddresses,
-    adviseOnUnknown: unknownKeyAdvisor(ALL_STANZAS),
+    adviseOnUnknown: unknownKeyAdvisor(ALL_STANZAS, RESTRICTING_KEYS),
   };
   // After a syntax error, many keys would be reported as missing.
   const isReadable = problems.of("error").length === 0;

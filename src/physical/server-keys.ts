@@ -31,7 +31,7 @@ export function readTlsFiles(stanza: Stanza<keyof typeof TLS_KEYS>): Omit<TlsFil
 }
 
 /** TLS settings do not enable TLS; only the address does. @param more the backend's own TLS keys */
-export function warnOfUnusedTls<Key extends string = never>(
+export function rejectUnusedTls<Key extends string = never>(
   stanza: Stanza<keyof typeof TLS_KEYS | NoInfer<Key>>,
   addresses: readonly string[],
   more: readonly Key[] = [],
@@ -39,6 +39,5 @@ export function warnOfUnusedTls<Key extends string = never>(
   if (!addresses.some((address) => address.startsWith("http://"))) return;
   const keys = ["tls_ca_file", "tls_cert_file", ...more] as const;
   const key = keys.find((one) => stanza.word(one) !== undefined);
-  if (key !== undefined)
-    stanza.warn(key, "has no effect on http:// addresses: credentials are sent without TLS");
+  if (key !== undefined) stanza.error(key, "has no effect on http:// addresses: use https://, or remove it");
 }

@@ -186,8 +186,8 @@ export class TokenCreation {
     const terms = { explicitMaxTtlSeconds, periodSeconds };
     const ttlSeconds = isRoot ? this.#rootTtl(creation, terms) : this.#ttl(creation, terms);
     if (!isOrphan) warnings.push(...parentExpiryWarning(parent, ttlSeconds, call.nowMs));
-    if (ttlSeconds === 0 && boundCidrs(creation).length > 0)
-      warnings.push("token_bound_cidrs does not restrict a root token that never expires; set a ttl");
+    if (ttlSeconds === 0 && role?.boundCidrs.length)
+      throwInvalid("the role's token_bound_cidrs cannot restrict a root token that never expires: set a ttl");
     this.#warnOfMissing(call.request.namespace, policies, warnings);
     return {
       namespace: call.request.namespace,

@@ -14,7 +14,7 @@ import { maintenancePaths, rootCredential } from "./config/maintenance-paths.ts"
 import { DatabaseMount } from "./database-mount.ts";
 import { PLUGIN_NAMES } from "./plugins/all.ts";
 import { optionName, shownOption, unknownOptions } from "./plugins/mongodb/url-options.ts";
-import { withVerification } from "./plugins/mssql/server-address.ts";
+import { ignoredRestriction } from "./plugins/mssql/server-address.ts";
 import { withRequiredTls } from "./plugins/postgresql/server-address.ts";
 import { type StatementRules, statementFault, withCommentsSplit } from "./roles/imported-statements.ts";
 import { rolePaths } from "./roles/role.ts";
@@ -59,14 +59,13 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
   const details = Object.entries(record.connection_details ?? {}).filter(([, value]) => value !== null);
   const url =
     plugin === "mssql-database-plugin" ? String(record.connection_details?.connection_url ?? "") : "";
-  if (/[?&;]\s*servercertificate\s*=/i.test(url))
+  if (ignoredRestriction(url))
     return mount.skipped(
       `the connection ${name}`,
       "Coffer would ignore serverCertificate in connection_url: write the connection again with tls_ca and encrypt=true",
     );
   await mount.write(`config/${name}`, {
     ...Object.fromEntries(details),
-    ...(url !== "" && { connection_url: withVerification(url) }),
     ...(plugin === "postgresql-database-plugin" && postgresqlUrl(record.connection_details ?? {})),
     ...(plugin === "mongodb-database-plugin" &&
       (await mongodbUrl(mount, name, record.connection_details ?? {}))),

@@ -4,6 +4,7 @@ import type { HclPosition, HclString } from "#lib/base/hcl/ast.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { ProblemList } from "./config-problem.ts";
 import type { EnvironmentRule, KeyRule, StanzaShape } from "./key-table.ts";
+import type { UnknownKey } from "./unknown-key.ts";
 
 /** Shared by all stanzas of one reading. */
 export interface ReadContext {
@@ -18,14 +19,14 @@ export interface ReadContext {
   readonly prefersFile?: boolean;
   readonly networkAddresses: readonly NetworkAddress[];
   /** The message for a key that a stanza does not know. */
-  readonly adviseOnUnknown: (key: string, shape: StanzaShape) => string;
+  readonly adviseOnUnknown: (key: string, shape: StanzaShape) => UnknownKey;
 }
 
 /** A context for settings other than this server's own: no flags and no reload. */
 export function foreignContext(
   problems: ProblemList,
   variables: EnvironmentVariables,
-  adviseOnUnknown: ReadContext["adviseOnUnknown"] = () => "is unknown",
+  adviseOnUnknown: ReadContext["adviseOnUnknown"] = () => ({ advice: "is unknown" }),
 ): ReadContext {
   return {
     problems,

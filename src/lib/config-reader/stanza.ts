@@ -193,7 +193,8 @@ export class Stanza<in Key extends string> {
     for (const item of this.#reader.unread()) {
       const [{ name, position }] = item.keys;
       if (Object.hasOwn(this.shape.keys, name)) continue;
-      this.context.problems.warn(position, this.#field(name), this.context.adviseOnUnknown(name, this.shape));
+      const { advice, isError } = this.context.adviseOnUnknown(name, this.shape);
+      this.context.problems[isError ? "error" : "warn"](position, this.#field(name), advice);
     }
   }
 

@@ -5,18 +5,29 @@ export const MAX_TYPOS = 2;
 /** Limits the time for a file that is not a configuration of this program. */
 const MAX_SEARCHES = 100;
 
-/** Returns a function that explains an unknown key: misspelled, or valid in another of `stanzas`. */
+export interface UnknownKey {
+  readonly advice: string;
+  /** It stands for a key that restricts, so to ignore it would allow more than the file says. */
+  readonly isError?: boolean;
+}
+
+/**
+ * Returns a function that explains an unknown key: misspelled, or valid in another of `stanzas`.
+ * @param restricting matches the keys that restrict
+ */
 export function unknownKeyAdvisor(
   stanzas: readonly StanzaShape[],
-): (key: string, shape: StanzaShape) => string {
+  restricting?: RegExp,
+): (key: string, shape: StanzaShape) => UnknownKey {
   let searches = 0;
   return (key, shape) => {
     const home = stanzas.find((other) => other !== shape && Object.hasOwn(other.keys, key));
-    if (home !== undefined) {
-      return `unknown key here; move it ${home.title === "" ? "to the top level" : `to ${home.title}`}`;
-    }
-    const near = searches++ < MAX_SEARCHES ? nearest(key, shape) : undefined;
-    return near === undefined ? "unknown key; it has no effect" : `unknown key; did you mean ${near}?`;
+    const meant = home ? key : searches++ < MAX_SEARCHES ? nearest(key, shape) : undefined;
+    if (meant === undefined) return { advice: "unknown key; it has no effect" };
+    const advice = home
+      ? `unknown key here; move it ${home.title === "" ? "to the top level" : `to ${home.title}`}`
+      : `unknown key; did you mean ${meant}?`;
+    return { advice, isError: restricting?.test(meant) === true };
   };
 }
 

@@ -1,7 +1,7 @@
 // storage "consul": the log is in Consul's key-value store. Same keys as in Vault.
 import { filledByForeign, ignored, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
-import { isUrl, readTlsFiles, TIMES, TLS_KEYS, warnOfUnusedTls } from "../server-keys.ts";
+import { isUrl, readTlsFiles, rejectUnusedTls, TIMES, TLS_KEYS } from "../server-keys.ts";
 import { COMMON_KEYS, readMaxConnections } from "../store-keys.ts";
 
 export type ConsulStoreOptions = SettingsOf<typeof readConsul>;
@@ -56,7 +56,7 @@ export const CONSUL_STORAGE = {
 export function readConsul(stanza: ConsulStanza) {
   const url = readUrl(stanza);
   if (!isUrl(url)) stanza.error("address", "must be host:port, or a socket such as unix:///run/consul.sock");
-  warnOfUnusedTls(stanza, [url], ["tls_min_version"]);
+  rejectUnusedTls(stanza, [url], ["tls_min_version"]);
   return {
     addresses: [url],
     path: stanza.word("path") ?? "vault/",
@@ -88,11 +88,12 @@ function readScheme(stanza: ConsulStanza): "http" | "https" {
   return stanza.flag("scheme") ? "https" : "http";
 }
 
-/** Other values only cause a warning, so that existing configurations still start. */
 function requiresTls13(stanza: ConsulStanza): boolean {
   const version = stanza.word("tls_min_version")?.toLowerCase() ?? "tls12";
-  if (version !== "tls12" && version !== "tls13")
-    stanza.warn("tls_min_version", 'is not "tls12" or "tls13", so the minimum is TLS 1.2');
+  if (version === "tls10" || version === "tls11")
+    stanza.warn("tls_min_version", "is raised: the minimum is TLS 1.2");
+  else if (version !== "tls12" && version !== "tls13")
+    stanza.error("tls_min_version", 'must be "tls12" or "tls13"');
   return version === "tls13";
 }
 

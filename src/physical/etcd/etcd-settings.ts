@@ -1,7 +1,7 @@
 // storage "etcd": the log is in etcd. Same keys as in Vault.
 import { ignored, overriddenByForeign, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
-import { isUrl, readTlsFiles, TIMES, TLS_KEYS, warnOfUnusedTls } from "../server-keys.ts";
+import { isUrl, readTlsFiles, rejectUnusedTls, TIMES, TLS_KEYS } from "../server-keys.ts";
 import { COMMON_KEYS, readMaxConnections } from "../store-keys.ts";
 
 export const ETCD_STORAGE = {
@@ -42,7 +42,7 @@ export function readEtcd(stanza: Stanza<keyof (typeof ETCD_STORAGE)["keys"]>) {
     stanza.error("address", "must be comma-separated URLs such as http://localhost:2379");
   const domain = stanza.word("discovery_srv");
   const name = stanza.word("discovery_srv_name");
-  if (domain === undefined) warnOfUnusedTls(stanza, addresses);
+  if (domain === undefined) rejectUnusedTls(stanza, addresses);
   return {
     /** The servers come from SRV records instead of `addresses`. */
     discovery: domain === undefined ? undefined : { domain, name },

@@ -26,14 +26,16 @@ const SESSION_CHECKS = new Map([
   ["primary", "NOT pg_is_in_recovery()"],
 ]);
 
+export class UnenforcedRestriction extends Error {}
+
 export type Restrictions = ReturnType<typeof restrictionsOf>;
 
+/** @throws UnenforcedRestriction */
 export function restrictionsOf(
   words: ReadonlyMap<string, string>,
   environment: (variable: string) => string | undefined,
 ) {
   const enforced = new Map<string, string>();
-  /** Parameter names. They are not rejected, because version 0.1.0 starts with them. */
   const unenforced: string[] = [];
   for (const [name, variable] of Object.entries(VARIABLES)) {
     const value = words.get(name) || environment(variable);
@@ -44,6 +46,10 @@ export function restrictionsOf(
   const mode = words.get("sslmode") || environment("PGSSLMODE");
   const trustsSystem = (words.get("sslrootcert") || environment("PGSSLROOTCERT")) === "system";
   if (trustsSystem && mode && !mode.startsWith("verify")) unenforced.push("sslrootcert");
+  if (unenforced.length > 0)
+    throw new UnenforcedRestriction(
+      `cannot enforce ${unenforced.join(", ")} as configured: correct or remove it`,
+    );
   const modeWithoutCa = enforced.get("requiressl") === "1" ? "require" : "prefer";
   return {
     ...loginRequirements(enforced),
@@ -51,7 +57,6 @@ export function restrictionsOf(
     defaultMode: trustsSystem ? "verify-full" : modeWithoutCa,
     sendsCertificate: enforced.get("sslcertmode") !== "disable",
     sessionCheck: SESSION_CHECKS.get(enforced.get("target_session_attrs") ?? ""),
-    unenforced,
   };
 }
 

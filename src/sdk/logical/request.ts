@@ -103,6 +103,11 @@ export function hasQueryBesideBody(request: Request): request is Request & { tar
   return (operation === "update" || operation === "patch") && target?.includes("?") === true;
 }
 
+/** An import or a recovery. The object has been in use, so a restriction that cannot work must not lose it. */
+export function isRestoring({ isImport, recovery }: Pick<Request, "isImport" | "recovery">): boolean {
+  return isImport === true || recovery !== undefined;
+}
+
 /** What an engine's `recover` handler restores. */
 interface RecoverySource {
   /** The captured `path` of the source. */

@@ -74,18 +74,12 @@ storage "s3" {
   ]);
 });
 
-test("PostgreSQL restrictions that cannot be enforced cause a warning", () => {
-  const { errors, warnings } = decide(`
+test("PostgreSQL restrictions that cannot be enforced are an error", () => {
+  const { errors } = decide(`
 listener "tcp" { tls_disable = true }
 storage "postgresql" { connection_url = "host=db gssencmode=require sslcrldir=/d channel_binding=require" }
 `);
-  assert.deepEqual(lines(errors), []);
-  assert.deepEqual(
-    lines(warnings)
-      .join()
-      .match(/\w+(?= is ignored)/g),
-    ["gssencmode", "sslcrldir"],
-  );
+  assert.match(lines(errors).join(), /connection_url: cannot enforce gssencmode, sslcrldir as configured/);
 });
 
 test("Vault's other values of etcd_api and plaintext_connection_allowed are accepted", () => {

@@ -17,7 +17,6 @@ const cases: readonly (readonly [text: string, line: string])[] = [
     "a.hcl:4: listener.tcp.api_addr: unknown key here; move it to the top level",
   ],
   [`${MINIMAL}loglevel = "debug"`, "a.hcl:3: loglevel: unknown key; did you mean log_level?"],
-  [`${MINIMAL}max_lese_ttl = "1h"`, "a.hcl:3: max_lese_ttl: unknown key; did you mean max_lease_ttl?"],
   [`${MINIMAL}xyz = 1`, "a.hcl:3: xyz: unknown key; it has no effect"],
   [`${MINIMAL}telemetry { bad_value = "x" }`, "a.hcl:3: telemetry.bad_value: unknown key; it has no effect"],
   [`${MINIMAL}"odd key" = 1`, 'a.hcl:3: "odd key": unknown key; it has no effect'],
@@ -33,6 +32,18 @@ for (const [text, line] of cases) {
     assert.deepEqual(lines(warnings), [line]);
   });
 }
+
+for (const [text, advice] of [
+  [`${MINIMAL}max_lese_ttl = "1h"`, /did you mean max_lease_ttl/],
+  [`${MINIMAL}tls_require_and_verify_client_cert = true`, /move it to listener/],
+  [
+    'storage "inmem" {}\nlistener "tcp" {\n tls_disable = true\n redact_adresses = true }',
+    /redact_addresses/,
+  ],
+] as const)
+  test(`a misspelled or misplaced restriction is an error: ${advice.source}`, () => {
+    assert.match(lines(decide(text).errors).join(), advice);
+  });
 
 test("every unknown key is told, in order", () => {
   const { warnings } = decide(`zz = 1\n${MINIMAL}aa = 1\n`);

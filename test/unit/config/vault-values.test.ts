@@ -80,17 +80,22 @@ test("an unsupported tls_min_version for Consul selects TLS 1.2 with a warning",
   assert.match(lines(warnings).join(), /tls_min_version: .* the minimum is TLS 1\.2/);
 });
 
+test("a misspelled tls_min_version for Consul is an error", () => {
+  const { errors } = decide(`storage "consul" { scheme = "https" tls_min_version = "1.3" }\n${LISTENER}`);
+  assert.match(lines(errors).join(), /tls_min_version: must be/);
+});
+
 for (const [type, keys, secure] of [
   ["consul", 'tls_ca_file = "/ca"', 'scheme = "https"'],
   ["consul", 'tls_min_version = "tls13"', 'address = "https://consul:8501"'],
   ["etcd", 'tls_ca_file = "/ca"', 'address = "https://etcd:2379"'],
   ["etcd", 'tls_cert_file = "/c" tls_key_file = "/k"', 'discovery_srv = "example.com"'],
 ]) {
-  test(`${keys} for ${type} causes a warning if the address uses HTTP`, () => {
-    const warns = (more = ""): boolean =>
+  test(`${keys} for ${type} is an error if the address uses HTTP`, () => {
+    const fails = (more = ""): boolean =>
       /has no effect on http:/.test(
-        lines(decide(`storage "${type}" { ${keys} ${more} }\n${LISTENER}`).warnings).join(),
+        lines(decide(`storage "${type}" { ${keys} ${more} }\n${LISTENER}`).errors).join(),
       );
-    assert.deepEqual([warns(), warns(secure)], [true, false]);
+    assert.deepEqual([fails(), fails(secure)], [true, false]);
   });
 }

@@ -170,7 +170,10 @@ runStoreContract({
         (await storeIn(server(), urlOf(server(), login, query), "restricted")).close();
       await open("channel_binding=require&require_auth=scram-sha-256&target_session_attrs=read-write");
       await open("sslmode=require&ssl_min_protocol_version=TLSv1.3&target_session_attrs=primary");
-      await open("gssencmode=require&require_auth=gss&sslcrl=/missing&target_session_attrs=standby");
+      await assert.rejects(
+        open("gssencmode=require&require_auth=gss&sslcrl=/missing&target_session_attrs=standby"),
+        /cannot enforce gssencmode, require_auth, sslcrl, target_session_attrs/,
+      );
       await assert.rejects(open("sslrootcert=system"), /certificate/);
       await assert.rejects(open("require_auth=md5"), /require_auth does not allow/);
       await assert.rejects(open("sslmode=disable&channel_binding=require"), /channel_binding=require/);
@@ -180,14 +183,10 @@ runStoreContract({
       await assert.rejects(open("target_session_attrs=read-write", "ro:pw"), /target_session_attrs/);
     });
 
-    test("as in libpq, a socket needs no TLS, and an unreadable sslcrl is ignored", async () => {
+    test("as in libpq, a socket needs no TLS", async () => {
       const [row] = await server().query("SHOW unix_socket_directories");
       const socket = `host=${row?.unix_socket_directories} port=${server().port} user=postgres password=root-pw`;
-      for (const url of [
-        `${socket} sslmode=verify-full`,
-        `${socket} requiressl=1`,
-        urlOf(server(), undefined, "sslmode=require&sslcrl=/dev/null"),
-      ])
+      for (const url of [`${socket} sslmode=verify-full`, `${socket} requiressl=1`])
         await (await storeIn(server(), url, "lenient")).close();
     });
 

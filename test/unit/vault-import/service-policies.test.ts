@@ -31,6 +31,13 @@ describe("policies that would grant more", () => {
     ]);
   });
 
+  test("a restriction that a write would reject does not cost the import its policy", async () => {
+    const vault = await OldVault.open();
+    vault.put("sys/policy/a,b", { Raw: 'path "secret/*/prod" { capabilities = ["deny"] }' });
+    const plan = await planEntries(server, vault.entries, {});
+    assert.deepEqual([plan.obstacles, (plan.imported as Record<string, number>).policies], [[], 1]);
+  });
+
   test("-only stops if imported logins would get this cluster's own mount", async () => {
     const policy = 'path "hr/*" { capabilities = ["read"] }';
     (await server.root.put("/v1/sys/policies/acl/staff", { policy })).expect(204);

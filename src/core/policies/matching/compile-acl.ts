@@ -48,7 +48,7 @@ export function mergeRules(
   const { exact, wildcards } = split(prefixes, others, policies);
   const denies = [...exact.values(), ...wildcards]
     .filter(({ grant }) => grant.capabilities === DENY)
-    .map((rule) => foldedDeny(rule.text, "isPrefix" in rule && rule.isPrefix, rule.grant));
+    .map((rule) => foldedDeny(rule.text, "isPrefix" in rule && rule.isPrefix === true, rule.grant));
   return { exact, wildcards, denies, unresolvedDenies, unresolvedControls };
 }
 

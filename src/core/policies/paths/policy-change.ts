@@ -69,7 +69,7 @@ export interface ChangeInput {
   stored: PolicyRecord | undefined;
   sent: SentPolicy;
   nowMs: number;
-  /** An import or a recovery: the policy has been in force, so its ineffective rules are no reason to lose it. */
+  /** By an import or a recovery, which keeps ineffective rules. */
   isRestored?: boolean;
 }
 

@@ -17,6 +17,7 @@ import {
   normalizePolicyName,
   ROOT_POLICY,
 } from "#sdk/logical/policy-names.ts";
+import { isRestoring } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { compareKeys } from "#storage/kv-store.ts";
 import { requireStoredPath } from "../../model/acl.ts";
@@ -224,7 +225,7 @@ class PolicyHandlers {
       stored,
       sent: inLogTime(sent, call.transaction),
       nowMs: call.nowMs,
-      isRestored: Boolean(call.request.recovery ?? call.request.isImport),
+      isRestored: isRestoring(call.request),
     });
     const outdated = newFeature ? this.#outdatedMembers() : [];
     if (outdated.length > 0) throwInvalid(`${newFeature}: upgrade ${outdated.join(", ")} first`);

@@ -1,4 +1,5 @@
 // broker/services/:name and the service templates.
+
 import { isHeaderValue } from "#lib/base/header-value.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { variableProblem } from "#lib/broker/placeholder-variable.ts";
@@ -6,9 +7,11 @@ import { basicPairOf } from "#lib/broker/stored-credential.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { isRestoring } from "#sdk/logical/request.ts";
 import { deleteApprovalsOf } from "../approvals/approval.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { storedCredential } from "../use/credential.ts";
+import { requireEffectiveRules } from "./ineffective-rules.ts";
 import { MAX_NAME_LENGTH, type Settings, serviceFields, serviceSettings, services } from "./service.ts";
 import { TEMPLATES } from "./templates.ts";
 
@@ -63,13 +66,9 @@ export const servicePaths = [
 ];
 
 const HEADER_NAMES = /^[\w!#$%&'*+.^`|~-]+(?: *, *[\w!#$%&'*+.^`|~-]+)*$/;
-const COMMON_METHOD = /^(?:[/*]|(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) )/i;
 const NO_SOURCES: readonly string[] = ["cubbyhole", "identity", "system", "token"];
 const TOKEN_BOUND =
   "The service stops working when your token expires or is revoked. To avoid this, write it with the token of a login, such as AppRole or userpass";
-
-const ANYWHERE_IN_PATH =
-  "Applications can put the credential anywhere in a path, where the API might store it. To prevent this, set place_format to a path prefix such as /hooks/{credential}/";
 
 async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFields>): Promise<undefined> {
   const { cachedStorage, fields: sent } = call;
@@ -81,6 +80,7 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   const before: Settings = stored ?? serviceSettings.first;
   const service = serviceSettings.after(withTemplate(before, sent.template), sent);
   requireWhole(service);
+  if (!isRestoring(call.request)) requireEffectiveRules(service, before);
   sent.hosts?.forEach(requireValidPort);
   if (service.place === "header" && sent.place_name && !HEADER_NAMES.test(sent.place_name))
     throwInvalid("place_name: expected a header name, such as X-Api-Key");
@@ -95,10 +95,6 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   if (credential === "nothing") call.warn("The source does not exist yet");
   if (typeof credential === "object")
     for (const text of warningsOf(credential.text, service)) call.warn(text);
-  if (service.place === "path" && !service.placeFormat.startsWith("/")) call.warn(ANYWHERE_IN_PATH);
-  if (sent.place_format && service.place !== "header" && service.place !== "path")
-    call.warn(`place_format has no effect with place=${service.place}`);
-  for (const text of ruleWarnings(sent.approve)) call.warn(text);
   const start = TEMPLATES[service.template]?.form;
   const length = typeof credential === "object" ? credential.text.length : start?.length;
   const placeholder = service.placeholder || placeholderOf(start?.start, length);
@@ -120,14 +116,6 @@ function* warningsOf(credential: string, service: Settings): Generator<string> {
   // Not an error: the source can change, and a Basic header encodes any character.
   if (place === "header" && !isHeaderValue(credential))
     yield "The credential has a line break or another character that a header cannot carry: the proxy rejects requests that need it there";
-}
-
-function* ruleWarnings(approve: readonly string[] = []): Generator<string> {
-  const unusual = approve.find((rule) => !COMMON_METHOD.test(rule));
-  if (unusual !== undefined)
-    yield `approve: ${unusual.split(" ", 1)[0]} is not a common HTTP method, so the rule may never match`;
-  if (approve.some((rule) => /[^\p{L}\p{M}\d _.~/*%:@-]/u.test(rule.replace(/\?[\w.-]+=[\w.%&=-]*$/, ""))))
-    yield "approve: only * is a wildcard. Characters such as | , ; ( ) + ? $ do not form lists or patterns, so write one rule for each path";
 }
 
 function requireValidPort(host: string): void {

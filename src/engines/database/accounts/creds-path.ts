@@ -1,4 +1,5 @@
 // database/creds/:name
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { delegates } from "#sdk/logical/effects/delegated.ts";
@@ -18,6 +19,7 @@ import {
 import type { DatabaseMount } from "../database-mount.ts";
 import { pluginOf } from "../plugins/all.ts";
 import { storedRoles } from "../roles/role.ts";
+import { requireFilledPlaceholders } from "../statements/literal-placeholders.ts";
 import { syntaxOf } from "../statements/sql-syntaxes.ts";
 import { statementsOf } from "../statements/statement-list.ts";
 import { type AccountPlan, account, createUnnamed } from "./account.ts";
@@ -100,6 +102,10 @@ async function prepare(
   if (isSelfManaged(connection)) throwInvalid("a self_managed connection only supports static roles");
   if (pluginOf(connection.plugin).needsStatements && statementsOf(role.creation).length === 0)
     throwInvalid("empty creation statements");
+  requireFilledPlaceholders(
+    { creation_statements: role.creation },
+    { plugin: connection.plugin, credentialType: role.credential.type },
+  );
   const { makePassword, wallMs } = mount.context;
   const displayName = caller?.displayName ?? "";
   const { username, isRandom } = await accountName(connection, { displayName, role: name }, wallMs());

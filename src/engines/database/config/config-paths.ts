@@ -16,6 +16,7 @@ import { EgressError } from "#sdk/logical/egress.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { jsonOf } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { isRestoring } from "#sdk/logical/request.ts";
 import { namesSet, type Response } from "#sdk/logical/response.ts";
 import { accountName } from "../accounts/account-name.ts";
 import { type DatabaseMount, passwordsOf } from "../database-mount.ts";
@@ -24,7 +25,7 @@ import { pemOfJson } from "../plugins/pem-bundle.ts";
 import { type ConnectionDetails, textIn } from "../plugins/plugin.ts";
 import { isSecretDetail, programDetails } from "../plugins/program/program-details.ts";
 import type { ExternalCallTime } from "../plugins/session-pool.ts";
-import { literalPlaceholders, NAMES } from "../statements/literal-placeholders.ts";
+import { requireFilledPlaceholders } from "../statements/literal-placeholders.ts";
 import { CONFIG_FIELDS, DETAIL_FIELDS } from "./config-fields.ts";
 import {
   CONNECTIONS,
@@ -194,7 +195,6 @@ function saveConfig(
   const warnings = [
     ...(hasPassword(String(record.details.connection_url ?? "")) ? [PASSWORD_IN_URL] : []),
     ...ofSession,
-    ...literalPlaceholders("root_rotation_statements", record.rootRotationStatements, [...NAMES, "password"]),
   ];
   for (const warning of warnings) call.warn(warning);
   return warnings.length > 0 ? {} : undefined;
@@ -240,6 +240,7 @@ function changed({ context }: DatabaseMount, call: ReadCall<ConfigFields>): Conn
   if (typeof lifetime !== "number")
     throwInvalid(`max_connection_lifetime ${describeDurationFault(lifetime)}`);
   requireRotatable(plugin, sent);
+  if (!isRestoring(request)) requireEffective(plugin, sent);
   requirePem(details, sent, pluginOf(plugin).hasOwnKey);
   requireOwnServers(call, { plugin, details }, before);
   if (details.self_managed && plugin !== "postgresql-database-plugin")
@@ -256,6 +257,14 @@ function changed({ context }: DatabaseMount, call: ReadCall<ConfigFields>): Conn
     verifiesConnection: sent.verify_connection ?? true,
     generation: randomUuid(),
   };
+}
+
+/** Only what the request sends, so that a stored mistake does not block a new password. */
+function requireEffective(plugin: string, sent: ReadCall<ConfigFields>["fields"]): void {
+  const { root_rotation_statements, connection_url: url = "" } = sent;
+  requireFilledPlaceholders({ root_rotation_statements }, { plugin, credentialType: "password" });
+  const ignored = pluginOf(plugin).ignoredRestriction?.(url);
+  if (ignored !== undefined) throwInvalid(`connection_url: ${ignored}`);
 }
 
 /** Stored passwords, of the connection or its static roles, are never sent to a new server. */

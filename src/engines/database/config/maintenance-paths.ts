@@ -14,6 +14,7 @@ import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { DatabaseMount } from "../database-mount.ts";
 import { pluginOf, requirePlugin } from "../plugins/all.ts";
+import { requireFilledPlaceholders } from "../statements/literal-placeholders.ts";
 import { statementsOf } from "../statements/statement-list.ts";
 import {
   CONNECTIONS,
@@ -43,11 +44,16 @@ export const rootCredential = defineCredential<DatabaseMount>({
     await mount.withDatabase(
       name,
       externalCall,
-      async (session, { details, rootRotationStatements: statements }) =>
-        session.setCredential(
+      async (session, { details, plugin, rootRotationStatements: statements }) => {
+        requireFilledPlaceholders(
+          { root_rotation_statements: statements },
+          { plugin, credentialType: "password" },
+        );
+        return await session.setCredential(
           { username: String(details.username), credential, statements: statementsOf(statements) },
           externalCall.remainingMs(),
-        ),
+        );
+      },
     );
     // The account may be limited to one connection, which the confirming login needs.
     mount.forget(name);

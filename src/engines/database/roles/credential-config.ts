@@ -31,16 +31,20 @@ const BITS: Readonly<Record<string, readonly string[]>> = {
   ed25519: [],
 };
 
-/** Settings that a type does not support are omitted, with a warning. */
+/**
+ * Omits the settings that the type does not support.
+ * @param required those that the caller sent, which must all be supported
+ */
 export function credentialSettings(
   type: string,
   sent: Readonly<Record<string, string>>,
-  warn: (warning: string) => void,
+  required: Readonly<Record<string, string>> = {},
 ): CredentialSettings {
   if (!isType(type)) throwInvalid(`invalid credential_type: expected one of ${TYPES.join(", ")}`);
   const known = Object.entries(sent).filter(([name]) => KNOWN[type].includes(name));
-  if (known.length < Object.keys(sent).length)
-    warn(`credential_config: a ${type} only supports ${KNOWN[type].join(", ")}`);
+  const unknown = Object.keys(required).find((name) => !KNOWN[type].includes(name));
+  if (unknown !== undefined)
+    throwInvalid(`credential_config: a ${type} supports ${KNOWN[type].join(", ")}, but not ${unknown}`);
   const config = Object.fromEntries(known);
   if (type === "rsa_private_key") return { type, config: rsaConfig(config) };
   if (type === "client_certificate") return { type, config: certificateConfig(config) };

@@ -1,4 +1,5 @@
 // database/roles/:name: what accounts may do, as statements.
+
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
@@ -7,10 +8,10 @@ import { holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
 import { choice, multiline } from "#sdk/logical/fields/form.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
+import { isRestoring } from "#sdk/logical/request.ts";
 import { readConnection } from "../config/connection-record.ts";
 import type { DatabaseMount } from "../database-mount.ts";
-import { pluginOf } from "../plugins/all.ts";
-import { literalPlaceholders, NAMES, OF_CREDENTIAL } from "../statements/literal-placeholders.ts";
+import { requireFilledPlaceholders } from "../statements/literal-placeholders.ts";
 import { staticRoles } from "../static/static-credential.ts";
 import {
   type CredentialSettings,
@@ -88,22 +89,6 @@ function lockingIn(given: string): string {
   return throwInvalid('lock_on_revocation: expected "auto", "always" or "never"');
 }
 
-/** @param plugin absent: the connection does not exist yet */
-function warningsOf(role: RoleRecord, plugin: string | undefined): string[] {
-  const all = [...NAMES, "expiration", OF_CREDENTIAL[role.credential.type]];
-  const isLiteral = plugin !== undefined && pluginOf(plugin).hasLiteralStatements;
-  const isPostgresql = plugin === undefined || plugin === "postgresql-database-plugin";
-  return [
-    ...literalPlaceholders("creation_statements", role.creation, isLiteral ? [] : all),
-    ...literalPlaceholders("revocation_statements", role.revocation, NAMES),
-    ...literalPlaceholders("rollback_statements", role.rollback, isPostgresql ? all : NAMES),
-    ...literalPlaceholders("renew_statements", role.renewal, [...NAMES, "expiration"]),
-    ...(role.maxTtlSeconds > 0 && role.defaultTtlSeconds > role.maxTtlSeconds
-      ? ["default_ttl is longer than max_ttl: accounts are valid for max_ttl"]
-      : []),
-  ];
-}
-
 function saveRole(_mount: DatabaseMount, call: WriteCall<RoleFields>): undefined {
   const { cachedStorage, fields } = call;
   const { name = "" } = fields;
@@ -115,12 +100,25 @@ function saveRole(_mount: DatabaseMount, call: WriteCall<RoleFields>): undefined
     credential: credentialSettings(
       fields.credential_type ?? before.credential.type,
       fields.credential_config ?? before.credential.config,
-      call.warn,
+      isRestoring(call.request) ? undefined : fields.credential_config,
     ),
   };
   if (role.connection === "") throwInvalid("database name is required");
+  if (!isRestoring(call.request))
+    requireFilledPlaceholders(
+      {
+        creation_statements: role.creation,
+        revocation_statements: role.revocation,
+        rollback_statements: role.rollback,
+        renew_statements: role.renewal,
+      },
+      {
+        plugin: readConnection(cachedStorage, role.connection)?.plugin,
+        credentialType: role.credential.type,
+      },
+    );
   storedRoles.write(cachedStorage, name, role);
   call.emitEvent(`database/role-${known ? "update" : "create"}`, { metadata: { name } });
-  for (const warning of warningsOf(role, readConnection(cachedStorage, role.connection)?.plugin))
-    call.warn(warning);
+  if (role.maxTtlSeconds > 0 && role.defaultTtlSeconds > role.maxTtlSeconds)
+    call.warn("default_ttl is longer than max_ttl: accounts are valid for max_ttl");
 }

@@ -1,29 +1,71 @@
 // Finds placeholders that would reach the database as they are written. `'{{ password }}'` would give every
 // account that text as its password.
+import { throwInvalid } from "#lib/base/vault-error.ts";
+import { PLUGIN_NAMES, pluginOf } from "../plugins/all.ts";
 import type { CredentialType } from "../plugins/plugin.ts";
 import { statementsOf } from "./statement-list.ts";
 
-export const NAMES: readonly string[] = ["name", "username"];
-export const OF_CREDENTIAL: Readonly<Record<CredentialType, string>> = {
+const NAMES = ["name", "username"];
+const OF_CREDENTIAL: Readonly<Record<CredentialType, string>> = {
   password: "password",
   rsa_private_key: "public_key",
   client_certificate: "subject",
 };
+const EVERY_PLACEHOLDER = [...NAMES, "expiration", ...Object.values(OF_CREDENTIAL)].map(braced);
 /** Also the spellings of other template languages, but no array literal such as `{{1,2}}`. */
 const LOOKALIKE = /\{\{[\s.$-]*[A-Za-z_][\w\s.|-]*\}\}/g;
 
-/** @param known the placeholders that are filled in. @returns a warning, if there are others */
-export function literalPlaceholders(
-  field: string,
-  sent: readonly string[],
-  known: readonly string[],
-): string[] {
-  const filled = known.map((name) => `{{${name}}}`);
-  const found = new Set(statementsOf(sent).flatMap((statement) => statement.match(LOOKALIKE) ?? []));
-  const literal = [...found].filter((one) => !filled.includes(one));
-  if (literal.length === 0) return [];
-  const meant = new Set(literal.map((one) => one.toLowerCase().replace(/[\s.$-]/g, "")));
-  const spellings = filled.filter((one) => meant.has(one));
-  const hint = spellings.length > 0 ? `; write exactly ${spellings.join(", ")}` : "";
-  return [`${field}: there is no value for ${literal.join(", ")}${hint}`];
+type Field = `${"creation" | "revocation" | "rollback" | "renew" | "rotation" | "root_rotation"}_statements`;
+
+interface Target {
+  /** Absent: the connection does not exist yet. */
+  readonly plugin: string | undefined;
+  readonly credentialType: CredentialType;
+}
+
+/** @throws VaultError invalid_request that names the field and its placeholders without a value */
+export function requireFilledPlaceholders(
+  statements: { readonly [F in Field]?: readonly string[] | undefined },
+  target: Target,
+): void {
+  for (const [field, sent = []] of Object.entries(statements)) {
+    const filled = filledIn(field as Field, target).map(braced);
+    const found = new Set(statementsOf(sent).flatMap((statement) => statement.match(LOOKALIKE) ?? []));
+    const literal = [...found].filter((one) => !filled.includes(one) && isPlaceholder(one, target.plugin));
+    if (literal.length === 0) continue;
+    const advice =
+      filled.length > 0 ? `write exactly ${filled.join(", ")}` : "JSON statements have no placeholders";
+    throwInvalid(`${field}: there is no value for ${literal.join(", ")}: ${advice}`);
+  }
+}
+
+function filledIn(field: Field, { plugin, credentialType }: Target): string[] {
+  const credential = OF_CREDENTIAL[credentialType];
+  const all = [...NAMES, "expiration", credential];
+  switch (field) {
+    case "creation_statements":
+      return isBuiltIn(plugin) && pluginOf(plugin).hasLiteralStatements ? [] : all;
+    case "rollback_statements":
+      return isBuiltIn(plugin) && plugin !== "postgresql-database-plugin" ? NAMES : all;
+    case "revocation_statements":
+      return NAMES;
+    case "renew_statements":
+      return [...NAMES, "expiration"];
+    default:
+      return [...NAMES, credential];
+  }
+}
+
+/** External plugins may have their own placeholders, and JSON may hold templates for the database itself. */
+function isPlaceholder(lookalike: string, plugin: string | undefined): boolean {
+  if (isBuiltIn(plugin) && !pluginOf(plugin).hasLiteralStatements) return true;
+  return EVERY_PLACEHOLDER.includes(lookalike.toLowerCase().replace(/\s/g, ""));
+}
+
+function isBuiltIn(plugin: string | undefined): plugin is string {
+  return plugin !== undefined && PLUGIN_NAMES.includes(plugin);
+}
+
+function braced(name: string): string {
+  return `{{${name}}}`;
 }

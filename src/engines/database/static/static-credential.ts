@@ -1,4 +1,5 @@
 // Stored static roles and their rotated passwords.
+
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -27,6 +28,7 @@ import { type DatabaseMount, passwordsOf } from "../database-mount.ts";
 import { pluginOf } from "../plugins/all.ts";
 import type { CredentialValues, Session } from "../plugins/plugin.ts";
 import type { CredentialSettings } from "../roles/credential-config.ts";
+import { requireFilledPlaceholders } from "../statements/literal-placeholders.ts";
 import { statementsOf } from "../statements/statement-list.ts";
 
 /** Credentials of this kind belong to static roles, by the role's name. */
@@ -50,6 +52,10 @@ export const staticCredential = defineCredential<DatabaseMount>({
     const record = requireConnection(externalCall.cachedStorage, connection);
     // What the connection allows may have changed since the role was saved.
     requireAllowed(record, name);
+    requireFilledPlaceholders(
+      { rotation_statements: statements },
+      { plugin: record.plugin, credentialType: role.credential.type },
+    );
     const change = {
       username,
       statements: statementsOf(statements),

@@ -1,4 +1,5 @@
 // database/static-roles/:name and rotate-role/:name
+
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
@@ -14,6 +15,7 @@ import { textMap, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { choice, multiline } from "#sdk/logical/fields/form.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { isRestoring } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import {
@@ -29,7 +31,7 @@ import {
 import type { DatabaseMount } from "../database-mount.ts";
 import { credentialSettings, describeCredentialConfig } from "../roles/credential-config.ts";
 import { storedRoles } from "../roles/role.ts";
-import { literalPlaceholders, NAMES, OF_CREDENTIAL } from "../statements/literal-placeholders.ts";
+import { requireFilledPlaceholders } from "../statements/literal-placeholders.ts";
 import {
   nextCredential,
   STATIC,
@@ -127,6 +129,11 @@ async function saveRole(
   const before = staticRoles.find(cachedStorage, name);
   const changed = changedRole(before, call);
   const connection = readConnection(cachedStorage, changed.connection);
+  if (!isRestoring(call.request))
+    requireFilledPlaceholders(
+      { rotation_statements: changed.statements },
+      { plugin: connection?.plugin, credentialType: changed.credential.type },
+    );
   if (before && before.connection !== changed.connection) {
     if (!connection) throwInvalid("db_name: there is no such connection");
     connectionFor(name, changed, cachedStorage);
@@ -137,7 +144,6 @@ async function saveRole(
   const { isOwnLogin, ...servers } = loginOf(call, { before, connection, db: changed.connection });
   const role = { ...changed, skipsImportRotation: skips ?? false, ...servers };
   staticRoles.write(cachedStorage, name, role);
-  warnOfPlaceholders(call, role);
   const isKept = !before && role.skipsImportRotation;
   if (isKept || isOwnLogin) takePassword(call, role, before);
   if (!before && !isKept) return changeOf(mount, { name, role, cachedStorage });
@@ -193,21 +199,13 @@ function takePassword(
   });
 }
 
-function warnOfPlaceholders(
-  { warn }: WriteCall<RoleFields>,
-  { statements, credential }: StaticRoleRecord,
-): void {
-  const known = [...NAMES, OF_CREDENTIAL[credential.type]];
-  for (const warning of literalPlaceholders("rotation_statements", statements, known)) warn(warning);
-}
-
 function emitCreated({ fields: { name = "" }, emitEvent }: WriteCall<RoleFields>): undefined {
   emitEvent("database/static-role-create", { metadata: { name } });
 }
 
 function changedRole(
   before: StaticRoleRecord | undefined,
-  { fields: sent, warn }: WriteCall<RoleFields>,
+  { fields: sent, request }: WriteCall<RoleFields>,
 ): StaticRoleRecord {
   const connection = sent.db_name ?? before?.connection ?? "";
   const username = sent.username ?? before?.username ?? "";
@@ -220,7 +218,7 @@ function changedRole(
   const credential = credentialSettings(
     sent.credential_type ?? before?.credential.type ?? "password",
     sent.credential_config ?? before?.credential.config ?? {},
-    warn,
+    isRestoring(request) ? undefined : sent.credential_config,
   );
   if (credential.type === "client_certificate")
     throwInvalid("static roles support passwords and RSA keys, but no certificates");

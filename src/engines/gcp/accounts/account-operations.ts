@@ -60,12 +60,12 @@ export function savesAccount<W extends SentAccount>(
   return {
     prepare(
       _mount: GcpMount,
-      { cachedStorage, credentials, fields: sent, warn }: Call<W>,
+      { cachedStorage, credentials, fields: sent }: Call<W>,
     ): CredentialChange | undefined {
       const name = folder + (sent.name ?? "");
       const before = readAccount(cachedStorage, name);
       const account = findAccount(credentials, name);
-      const record = changedRecord(before, sent, warn);
+      const record = changedRecord(before, sent);
       const kept = sent.bindings === undefined ? account?.bindings : undefined;
       const bindings = sent.bindings ? parseBindings(sent.bindings) : (kept ?? {});
       const wanted = wantedOf(sent, bindings, account);
@@ -84,11 +84,7 @@ export function savesAccount<W extends SentAccount>(
     },
     commitOutcome(_mount: GcpMount, { cachedStorage, fields: sent }: Call<W>): undefined {
       const name = folder + (sent.name ?? "");
-      cachedStorage.write(
-        accountRecord,
-        name,
-        changedRecord(readAccount(cachedStorage, name), sent, () => {}),
-      );
+      cachedStorage.write(accountRecord, name, changedRecord(readAccount(cachedStorage, name), sent));
     },
     undo(_mount: GcpMount, { cachedStorage, credentials, fields: sent }: Call<W>): void {
       const name = folder + (sent.name ?? "");

@@ -194,7 +194,6 @@ interface Sent {
 export function changedRecord(
   before: AccountRecord | undefined,
   { secret_type: type, token_scopes: sentScopes }: Sent,
-  warn: (text: string) => void,
 ): AccountRecord {
   if (before && type !== undefined && type !== before.secretType)
     throwInvalid("cannot change secret_type after creation");
@@ -203,7 +202,7 @@ export function changedRecord(
   const scopes = sentScopes ?? before?.scopes ?? [];
   if (secretType === TOKEN && scopes.length === 0)
     throwInvalid("token_scopes must be provided for access tokens");
-  if (secretType !== TOKEN && sentScopes)
-    warn(`ignoring token_scopes, only valid for '${TOKEN}' secret type`);
+  if (secretType !== TOKEN && sentScopes?.length)
+    throwInvalid(`token_scopes cannot restrict a key: remove it, or use secret_type=${TOKEN}`);
   return { secretType, scopes: secretType === TOKEN ? scopes : [] };
 }

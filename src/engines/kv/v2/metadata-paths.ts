@@ -7,6 +7,7 @@ import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
 import { checkHugeNames } from "#sdk/logical/long-names.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { isRestoring } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { requireMetadataCas } from "./check-and-set.ts";
 import { customOf, describeKey } from "./describe-key.ts";
@@ -100,13 +101,25 @@ function patchMetadata(path: string, call: Call): Response | undefined {
   return warningsOf(call);
 }
 
-function replaceKey({ storage, fields, warn }: Call, path: string, before: SecretKey, key: SecretKey): void {
+function replaceKey(call: Call, path: string, before: SecretKey, key: SecretKey): void {
+  const { storage, fields, warn } = call;
+  if (!isRestoring(call.request)) requireEffectiveLimit(call, before);
   const seconds = expirySeconds(key);
   if (seconds !== expirySeconds(before)) unindexExpiry(storage, path, before);
   writeKey(storage, path, key);
   if (fields.custom_metadata && seconds === undefined && expiryText(key) !== undefined)
     warn(
       "expires_at is not a time like 2027-03-01T00:00:00Z or a date, so this secret gets no expiry notices",
+    );
+}
+
+/** The larger limit applies. The stored value passes, since clients write back what they have read. */
+function requireEffectiveLimit({ fields, cachedStorage }: Call, before: SecretKey): void {
+  const { max_versions: most = 0 } = fields;
+  const { maxVersions } = readSettings(cachedStorage);
+  if (most > 0 && most < maxVersions && most !== before.settings.maxVersions)
+    throwInvalid(
+      `max_versions: the mount keeps ${maxVersions} versions of every secret: lower its limit first`,
     );
 }
 
@@ -125,9 +138,6 @@ function warningsOf({ fields, cachedStorage }: Call): Response | undefined {
   const warnings = ignored.map(
     (name) => `"${name}" set to false, but is mandated by backend config. This value will be ignored.`,
   );
-  const { max_versions: most = 0 } = fields;
-  if (most > 0 && most < mount.maxVersions)
-    warnings.push(`${mount.maxVersions} versions are kept: the larger of this max_versions and the mount's`);
   return warnings.length > 0 ? { warnings } : undefined;
 }
 

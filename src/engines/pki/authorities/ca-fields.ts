@@ -16,7 +16,7 @@ import { subjectFields } from "../certificates/subject.ts";
 import { validityFields } from "../certificates/validity.ts";
 import { keyShapeFields } from "../keys/key-shape.ts";
 import { nameFields } from "../names/requested-names.ts";
-import { extendedUsagesOf, keyUsagesOf, warnOfUnknownUsages } from "../roles/key-usages.ts";
+import { extendedUsagesOf, keyUsagesOf, requireKnownUsages } from "../roles/key-usages.ts";
 import { FREE_ROLE, type Role } from "../roles/role.ts";
 
 export const caFields = {
@@ -114,14 +114,11 @@ export function constraintsOf(fields: FieldValues<typeof constraintFields>): CaC
   };
 }
 
-export function caUsages(
-  fields: FieldValues<typeof constraintFields>,
-  warn: (warning: string) => void,
-): {
+export function caUsages(fields: FieldValues<typeof constraintFields>): {
   keyUsages: readonly KeyUsage[];
   extendedUsages: readonly string[];
 } {
-  warnOfUnknownUsages(fields, warn);
+  requireKnownUsages(fields);
   const named = keyUsagesOf(fields.key_usage ?? []);
   return {
     keyUsages: [...new Set([...CA_USAGES, ...named])],

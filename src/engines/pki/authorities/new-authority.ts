@@ -30,7 +30,7 @@ import { newKeyShape, requireShape, signatureChoice } from "../keys/key-shape.ts
 import { addKey, loadKeys, openKey, requireKey } from "../keys/stored-keys.ts";
 import { requestedNames } from "../names/requested-names.ts";
 import type { PkiMount } from "../pki-mount.ts";
-import { keyUsagesOf, warnOfUnknownUsages } from "../roles/key-usages.ts";
+import { keyUsagesOf, requireKnownUsages } from "../roles/key-usages.ts";
 import {
   caFields,
   caRole,
@@ -85,7 +85,7 @@ async function generateRoot(mount: PkiMount, call: RootCall, issuerName: string)
   });
   const urls = rootUrls(cachedStorage, warn);
   const ca = constraintsOf(fields);
-  const usages = caUsages(fields, warn);
+  const usages = caUsages(fields);
   const subject = subjectOf(role, requested);
   requireSubject(subject);
   const caKey = await caKeyFor(mount, cachedStorage, fields);
@@ -177,7 +177,7 @@ async function generateCsr(mount: PkiMount, call: IntermediateCall): Promise<Res
   const requested = requestedNames({ role, roleName: "", caller, fields });
   const caKey = await caKeyFor(mount, cachedStorage, fields);
   const names = subjectNamesExtension(requested.names, false);
-  warnOfUnknownUsages(fields, call.warn);
+  requireKnownUsages(fields);
   const usages = keyUsagesOf(fields.key_usage ?? []);
   const extensions = [
     ...(names ? [names] : []),

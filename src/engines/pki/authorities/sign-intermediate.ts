@@ -114,7 +114,7 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Respon
   if (ca.maxPathLength === 0) warn(NO_PATH_WARNING);
   const plan = {
     ...validity,
-    ...caUsages(fields, warn),
+    ...caUsages(fields),
     subject,
     names: requested.names,
     publicKey: csr.publicKey,

@@ -13,7 +13,7 @@ import { keyForRole, requireAllowedKey } from "../keys/key-shape.ts";
 import { nameFields, userIdField } from "../names/requested-names.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { certificateSecret } from "../revocation/revoke-paths.ts";
-import { warnOfUnknownUsages } from "../roles/key-usages.ts";
+import { requireKnownUsages } from "../roles/key-usages.ts";
 import { FREE_ROLE, type Role, requireRole } from "../roles/role.ts";
 import { requestsCa, requireSigningRequest } from "./csr.ts";
 import { issueLeaf, type Leaf, type LeafRequest } from "./issue-leaf.ts";
@@ -128,10 +128,10 @@ function signVerbatim(
   call: WriteCall<typeof verbatimFields>,
   issuerRef?: string,
 ): Promise<Response> {
-  const { cachedStorage, fields, warn } = call;
+  const { cachedStorage, fields } = call;
   const csr = requireSigningRequest(fields.csr ?? "");
   if (requestsCa(csr)) throwInvalid("csr asks for a CA: use sign-intermediate");
-  warnOfUnknownUsages(fields, warn);
+  requireKnownUsages(fields);
   const role = verbatimRole(fields.role ? requireRole(cachedStorage, fields.role) : undefined, fields);
   requireAllowedKey(role, csr.key);
   const issuer = issuerFor(call, role, issuerRef);

@@ -47,7 +47,7 @@ function plainName(name: string, beginning: string): string {
   return plain.startsWith(beginning) ? plain.slice(beginning.length) : plain;
 }
 
-/** Unknown names are left out: see `warnOfUnknownUsages`. */
+/** Omits unknown names, which a stored role may have. */
 export function keyUsagesOf(names: readonly string[]): KeyUsage[] {
   return names.flatMap((name) => keyUsageNamed(name) ?? []);
 }
@@ -64,18 +64,26 @@ interface UsageNames {
   readonly ext_key_usage?: readonly string[] | undefined;
 }
 
-/** Vault ignores them silently, so many working roles have "ServerAuth" in key_usage. */
-export function warnOfUnknownUsages(
-  { key_usage: usages = [], ext_key_usage: purposes = [] }: UsageNames,
-  warn: (warning: string) => void,
+/**
+ * Without an unknown name, a certificate could be valid for every usage.
+ * @param purposes those of the certificate. Many guides repeat them in key_usage, which is harmless
+ * @throws VaultError invalid_request
+ */
+export function requireKnownUsages(
+  { key_usage: usages = [], ext_key_usage: extended = [] }: UsageNames,
+  purposes: readonly string[] = [],
 ): void {
-  if (!usages.every(keyUsageNamed)) {
-    warn(
-      "key_usage: unknown names are ignored. Names are like DigitalSignature or KeyEncipherment; ServerAuth belongs to ext_key_usage",
+  const repeats = (name: string) => usages.some(keyUsageNamed) && purposes.includes(purposeNamed(name) ?? "");
+  const usage = usages.find((name) => name.trim() !== "" && !keyUsageNamed(name) && !repeats(name));
+  if (usage !== undefined)
+    throwInvalid(
+      `key_usage: ${JSON.stringify(usage)} is unknown. Names are like DigitalSignature or KeyEncipherment; ServerAuth belongs to ext_key_usage`,
     );
-  }
-  if (!purposes.every(purposeNamed))
-    warn("ext_key_usage: unknown names are ignored. Names are like ServerAuth, ClientAuth or TimeStamping");
+  const purpose = extended.find((name) => name.trim() !== "" && !purposeNamed(name));
+  if (purpose !== undefined)
+    throwInvalid(
+      `ext_key_usage: ${JSON.stringify(purpose)} is unknown. Names are like ServerAuth, ClientAuth or TimeStamping`,
+    );
 }
 
 interface Usages {

@@ -1,4 +1,5 @@
 // <mount>/roles and <mount>/roles/:name.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -8,12 +9,13 @@ import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { apiOnly } from "#sdk/logical/fields/form.ts";
 import { ignored, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { isRestoring } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { findIssuer } from "../issuers/stored-issuers.ts";
 import { newKeyShape, signatureBits } from "../keys/key-shape.ts";
 import { parseOtherNames } from "../names/special-names.ts";
 import type { PkiMount } from "../pki-mount.ts";
-import { usagesOfRole, warnOfUnknownUsages } from "./key-usages.ts";
+import { requireKnownUsages, usagesOfRole } from "./key-usages.ts";
 import { DEFAULT_ROLE, importedRoles, policiesOf, type Role, roleSettings, storedRoles } from "./role.ts";
 
 const rolesPath = namesPath<PkiMount>({
@@ -87,11 +89,15 @@ function changeRole(mount: PkiMount, call: RoleWrite): Response {
   return storeRole(mount, call, before);
 }
 
-function storeRole(mount: PkiMount, { cachedStorage, fields, warn }: RoleWrite, before: Role): Response {
+function storeRole(
+  mount: PkiMount,
+  { cachedStorage, fields, request, warn }: RoleWrite,
+  before: Role,
+): Response {
   const role = checkedRole(before, fields);
   mount.requireSupported(role.key_type);
   if (role.require_csr) mount.requireUpgraded?.();
-  warnOfUnknownUsages(role, warn);
+  if (!isRestoring(request)) requireKnownUsages(role, usagesOfRole(role).extendedUsages);
   if (fields.no_store && fields.generate_lease)
     throwInvalid("no_store and generate_lease are mutually exclusive: set only one of them");
   if (!findIssuer(cachedStorage, role.issuer_ref)) {

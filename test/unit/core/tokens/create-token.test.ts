@@ -79,10 +79,9 @@ test("a token in a child namespace does not inherit its parent's policies", asyn
   }
 });
 
-test("creating a root token warns if the role's CIDRs will not restrict it", async () => {
+test("a root token is rejected if the role's CIDRs would not restrict it", async () => {
   const core = await aCore();
   await done(core.post("auth/token/roles/bound", { token_bound_cidrs: "10.0.0.0/8" }));
-  const warns = async (body: Record<string, string>) =>
-    /token_bound_cidrs/.test(`${(await done(core.post("auth/token/create/bound", body))).warnings}`);
-  assert.deepEqual([await warns({}), await warns({ ttl: "1h" })], [true, false]);
+  assert.match((await core.post("auth/token/create/bound", {})).errors.join(), /token_bound_cidrs/);
+  await done(core.post("auth/token/create/bound", { ttl: "1h" }));
 });

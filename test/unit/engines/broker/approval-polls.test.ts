@@ -35,9 +35,9 @@ test("another application's token does not see the approval", async () => {
   assert.equal(await isPending({ token: await token("program") }), false);
 });
 
-for (const approve of ["POST /refund|cancel", "/refunds?", "/orders/$ID/refund"])
-  test(`the approve rule ${approve} gets a warning`, async () => {
+for (const approve of ["POST /refund|cancel", "/refunds?", "/orders/+/refund", "/orders/$ID/refund"])
+  test(`the approve rule ${approve} is rejected`, async () => {
     const { core } = await aBroker();
-    const { warnings } = await core.post("broker/services/github", { approve });
-    assert.match(warnings.join(), /one rule for each path/);
+    const { errors } = await core.post("broker/services/github", { approve });
+    assert.match(errors.join(), /one rule for each path/);
   });

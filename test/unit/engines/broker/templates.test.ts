@@ -36,12 +36,18 @@ test("the line break that ends a file is not part of a credential", () => {
     assert.deepEqual(credentialIn({ key }, service), { credential: "abc" });
 });
 
-test("a service with place=path gets a warning unless it names path prefixes", async () => {
+test("place_format is required to name path prefixes, and rejected where it has no effect", async () => {
   const { core } = await aBroker();
-  const warningsOf = async (fields: object) =>
-    (await done(core.post("broker/services/a", { source: "secret/data/github", ...fields }))).warnings.join();
-  assert.match(await warningsOf({ hosts: "example.com", place: "path" }), /anywhere in a path/);
-  assert.doesNotMatch(await warningsOf({ template: "telegram" }), /anywhere in a path/);
+  const errorsOf = async (fields: object) =>
+    (await core.post("broker/services/a", { source: "secret/data/github", ...fields })).errors.join();
+  const inPath = { hosts: "example.com", place: "path" };
+  assert.match(await errorsOf(inPath), /requires path prefixes/);
+  assert.match(await errorsOf({ ...inPath, place_format: "/a/{credential}/,{credential}" }), /^place_format/);
+  assert.match(
+    await errorsOf({ ...inPath, place: "query", place_name: "k", place_format: "/a/{credential}/" }),
+    /no effect/,
+  );
+  assert.equal(await errorsOf({ template: "telegram" }), "");
 });
 
 test("a new template replaces the hosts of a service and keeps its restrictions", async () => {

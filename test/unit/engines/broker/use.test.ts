@@ -203,12 +203,13 @@ test("a credential that a header cannot carry gets a warning", async () => {
   assert.match(String(body?.warnings), /line break or another character that a header cannot carry/);
 });
 
-test("an approval rule with a misspelled method gets a warning", async () => {
+test("an approval rule that would not hold its requests is rejected", async () => {
   const { core } = await aBroker();
-  const warnings = async (approve: string) =>
-    String((await core.post("broker/services/github", { approve })).body?.warnings);
-  assert.match(await warnings("POST /a,PSOT /b"), /PSOT is not a common HTTP method/);
-  assert.doesNotMatch(await warnings("post /a,* /b,/c"), /HTTP method/);
+  const errorsOf = async (approve: string) =>
+    (await core.post("broker/services/github", { approve })).errors.join();
+  assert.match(await errorsOf("POST /a,PSOT /b"), /PSOT is not an HTTP method/);
+  assert.match(await errorsOf("POST /refund|void"), /only \* is a wildcard/);
+  assert.equal(await errorsOf("post /a,* /b,/c,PROPFIND /d,POST /$batch"), "");
 });
 
 test("an approval rule in another router's syntax is rejected", async () => {
@@ -226,7 +227,13 @@ test("an approval rule in another router's syntax is rejected", async () => {
     const { errors } = await core.post("broker/services/github", { approve: [rule, "DELETE /*"] });
     assert.match(String(errors), /each rule as its own entry/, rule);
   }
-  for (const rule of ["POST /jobs/nightly:run", "/export.*", "/Orders(1)/$ref", "/users/idp|7", "/a%5B0%5D"])
+  for (const rule of [
+    "POST /jobs/nightly:run",
+    "/export.*",
+    "/Orders(1)/$ref",
+    "/users/idp%7C7",
+    "/a%5B0%5D",
+  ])
     await done(write(rule));
 });
 

@@ -211,12 +211,8 @@ describe("accounts of PostgreSQL", { skip: postgresqlMissing() }, () => {
       format: "pkcs8",
       key_bits: 2048,
     });
-    const { body } = await core.post("database/roles/reader", { ...byKey, creation_statements: READER });
-    assert.deepEqual(body.warnings, ["creation_statements: there is no value for {{password}}"]);
-    assert.match(
-      (await core.get("database/creds/reader")).errors.join(),
-      /\{\{password\}\} has no value here/,
-    );
+    const { errors } = await core.post("database/roles/reader", { ...byKey, creation_statements: READER });
+    assert.match(errors.join(), /^creation_statements: there is no value for \{\{password\}\}/);
 
     const ca = await makeSelfSignedCertificate({ names: ["ca"], addresses: [] });
     const config = {
@@ -370,14 +366,10 @@ describe("accounts of PostgreSQL", { skip: postgresqlMissing() }, () => {
       await rejection({ max_connection_lifetime: "soon" }),
       /^max_connection_lifetime must be a duration/,
     );
-    const { body } = await core.post("database/roles/reader", {
-      creation_statements: "A {{nmae}} {{name}}",
-      credential_config: { length: 20 },
-    });
-    assert.deepEqual(body.warnings, [
-      "credential_config: a password only supports password_policy",
-      "creation_statements: there is no value for {{nmae}}",
-    ]);
+    assert.deepEqual(
+      (await core.post("database/roles/reader", { credential_config: { length: 20 } })).errors,
+      ["credential_config: a password supports password_policy, but not length"],
+    );
     assert.deepEqual((await core.get("database/creds/none")).errors, ["unknown role: none"]);
     await core.post("database/config/pg", { allowed_roles: "writer,app-*" });
     assert.deepEqual((await core.get("database/creds/reader")).errors, ['"reader" is not an allowed role']);

@@ -38,10 +38,10 @@ describe("sessions in MariaDB", { skip: mariadbMissing() }, () => {
 
   test("a parameter that means nothing to the server gets a warning without its value", async () => {
     const core = await databaseCore(server.origin);
-    const { status, warnings } = await core.post("database/config/db", withQuery("useSSL=CANARY"));
+    const { status, warnings } = await core.post("database/config/db", withQuery("useUnicode=CANARY"));
     assert.equal(status, 200);
     assert.deepEqual(warnings, [
-      "connection_url: useSSL is ignored: the server has no such session variable or value (1193)",
+      "connection_url: useUnicode is ignored: the server has no such session variable or value (1193)",
     ]);
   });
 

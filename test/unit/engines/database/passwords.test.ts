@@ -174,11 +174,8 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
       db_name: "pg",
       username: "robot",
       rotation_period: "1h",
-      credential_config: { length: 9 },
     };
-    assert.deepEqual((await core.post("database/static-roles/robot", role)).body.warnings, [
-      "credential_config: a password only supports password_policy",
-    ]);
+    assert.deepEqual((await core.post("database/static-roles/robot", role)).errors, []);
     const read = async () => {
       const { data } = await core.get("database/static-creds/robot");
       await server.query("SELECT 1", data);

@@ -13,7 +13,9 @@ const PEM = "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n";
 function staticRole(credentialType: number, account: object): object {
   return {
     db_name: "shop",
-    statements: { rotation: ["ALTER USER {{name}} IDENTIFIED BY '{{public_key}}'"] },
+    statements: {
+      rotation: [`ALTER USER {{name}} IDENTIFIED BY '{{${credentialType ? "public_key" : "password"}}}'`],
+    },
     credential_type: credentialType,
     credential_config: {},
     static_account: {

@@ -24,9 +24,10 @@ runEngineContract({
   engine: gcpEngine,
   mount: { path: "gcp/", type: "gcp" },
   egress: () => standIn(ORIGINS, iam.address),
-  samples: { ...config, ...account, name: "main", secret_type: "service_account_key" },
+  samples: { ...config, service_account_email: ROBOT, name: "main", secret_type: "service_account_key" },
   forms: {
     config: { body: config },
+    "impersonated-account/:name": { body: account },
     "roleset/:name": {
       body: { project: "shop", secret_type: "service_account_key", bindings: BINDINGS },
     },

@@ -244,6 +244,11 @@ test("invalid input is rejected with the reason", async () => {
   const rejections: [path: string, sent: Record<string, unknown>, reason: RegExp][] = [
     ["roleset/a", { project: "web", token_scopes: SCOPE }, /bindings are required/],
     ["roleset/a", { project: "web", bindings: PUBLISHER }, /token_scopes must be provided/],
+    [
+      "roleset/a",
+      { project: "web", bindings: PUBLISHER, secret_type: "service_account_key", token_scopes: SCOPE },
+      /token_scopes cannot restrict a key/,
+    ],
     ["roleset/a", { bindings: PUBLISHER, token_scopes: SCOPE }, /project argument is required/],
     [
       "roleset/a",

@@ -68,7 +68,7 @@ test("of the key's limit and the mount's the larger one holds", async () => {
   await core.post("secret/metadata/a", { max_versions: 3 });
   await writeTimes(core, 2);
   assert.deepEqual(await keptVersions(core), [3, 4, 5]);
-  await core.post("secret/metadata/a", { max_versions: 1 });
+  await core.post("secret/metadata/a", { max_versions: 2 });
   assert.deepEqual(await keptVersions(core), [3, 4, 5]);
   await writeTimes(core, 1);
   assert.deepEqual(await keptVersions(core), [5, 6]);
@@ -80,11 +80,20 @@ test("of the key's limit and the mount's the larger one holds", async () => {
 
 test("a key's small limit destroys nothing that its mount keeps", async () => {
   const core = await withKv();
+  await core.post("secret/metadata/a", { max_versions: 1 });
   await core.post("secret/config", { max_versions: 5 });
-  const { warnings } = await core.post("secret/metadata/a", { max_versions: 1 });
-  assert.match(warnings.join(), /^5 versions are kept/);
   await writeTimes(core, 6);
   assert.deepEqual(await keptVersions(core), [2, 3, 4, 5, 6]);
+});
+
+test("a new limit below the mount's is rejected, but the stored one can be written back", async () => {
+  const core = await withKv();
+  await core.post("secret/metadata/a", { max_versions: 1 });
+  await core.post("secret/config", { max_versions: 5 });
+  const errorsOf = async (most: number) =>
+    (await core.post("secret/metadata/a", { max_versions: most })).errors.join();
+  assert.match(await errorsOf(2), /^max_versions: the mount keeps 5 versions/);
+  assert.equal(await errorsOf(1), "");
 });
 
 test("the oldest version is called 0 until there are as many as are kept", async () => {

@@ -133,23 +133,18 @@ test("where a role asks for no names of hosts, certificates may be for people", 
   assert.match((await issue("Ann Example")).errors[0] ?? "", /cn_validations = \[email\]/);
 });
 
-test("usages that Vault passes over are left out with a warning", async () => {
+test("an unknown usage is rejected, unless key_usage only repeats a purpose of the role", async () => {
   const core = await withRole();
-  const written = await core.post("pki/roles/web", {
-    key_type: "ec",
-    allow_any_name: true,
-    server_flag: false,
-    client_flag: false,
-    key_usage: ["DigitalSignature", "ServerAuth"],
-    ext_key_usage: ["ExtKeyUsageClientAuth", "constructor"],
-  });
-  assert.deepEqual(
-    written.warnings.map((warning) => warning.split(":")[0]),
-    ["key_usage", "ext_key_usage"],
+  const errorsOf = async (usages: Record<string, unknown>) =>
+    (await core.post("pki/roles/web", usages)).errors.join();
+  const repeating = { key_usage: ["DigitalSignature", "ServerAuth"] };
+  assert.match(
+    await errorsOf({ ext_key_usage: ["ExtKeyUsageClientAuth", "constructor"] }),
+    /^ext_key_usage: "constructor"/,
   );
-  assert.deepEqual(written.data.key_usage, ["DigitalSignature", "ServerAuth"], "Terraform compares it");
-  const leaf = await done(core.post("pki/issue/web", { common_name: "a.example.org" }));
-  assert.deepEqual(new X509Certificate(leaf.certificate).keyUsage, ["1.3.6.1.5.5.7.3.2"]);
+  assert.match(await errorsOf({ key_usage: ["ServerAuth"] }), /^key_usage: "ServerAuth"/);
+  assert.match(await errorsOf({ ...repeating, server_flag: false }), /^key_usage: "ServerAuth"/);
+  assert.equal(await errorsOf({ ...repeating, ext_key_usage: [""] }), "");
 });
 
 test("sign-verbatim adds no names to those of the request", { skip }, async () => {

@@ -14,7 +14,7 @@ import {
 } from "../plugin.ts";
 import { StatementSession } from "../statement-session.ts";
 import { DriverConnection } from "./driver-connection.ts";
-import { readAddress, type ServerAddress } from "./server-address.ts";
+import { ignoredRestriction, readAddress, type ServerAddress } from "./server-address.ts";
 
 interface MssqlSettings {
   readonly address: ServerAddress;
@@ -29,6 +29,7 @@ export const mssqlPlugin: DatabasePlugin<MssqlSettings> = {
   supportsExpiration: false,
   defaultName:
     '{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 20) (.RoleName | truncate 20) (random 20) (unix_time) | truncate 128 }}',
+  ignoredRestriction,
   settingsOf: (details) => ({
     address: readAddress(details),
     caPem: textIn(details, "tls_ca"),

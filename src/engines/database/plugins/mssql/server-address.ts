@@ -33,7 +33,6 @@ const ENCRYPTION: Readonly<Record<string, ServerAddress["encryption"] | undefine
   strict: "strict",
 };
 const TRUE = ["true", "yes", "1", "t", "mandatory"];
-const FALSE = ["false", "no", "0", "f", "optional"];
 
 export function readAddress(details: ConnectionDetails): ServerAddress {
   const written = textIn(details, "connection_url");
@@ -55,28 +54,16 @@ export function readAddress(details: ConnectionDetails): ServerAddress {
     port: Number(port),
     database: words.get("database") ?? "",
     encryption: ENCRYPTION[encrypt] ?? "on",
-    // Like Vault's driver, skips certificate verification if encryption is unspecified.
-    isUnverified:
-      trust === undefined ? !TRUE.includes(encrypt) && encrypt !== "strict" : TRUE.includes(trust),
+    // As with Vault's driver, an address without either option skips verification, and `strict` never does.
+    isUnverified: encrypt !== "strict" && (trust === undefined ? encrypt === "" : TRUE.includes(trust)),
     certifiedName: words.get("hostnameincertificate") ?? "",
   };
 }
 
-/** For imports: Vault also verifies the certificate with `encrypt=false`, and always with `strict`. */
-export function withVerification(written: string): string {
-  const isUrl = written.includes("://");
-  let words: Words;
-  try {
-    words = isUrl ? wordsOfUrl(written) : wordsOfList(written);
-  } catch {
-    // Coffer cannot connect to this address.
-    return written;
-  }
-  const encrypt = words.get("encrypt")?.toLowerCase() ?? "";
-  const trust = words.get("trustservercertificate")?.toLowerCase();
-  const isWeaker =
-    trust === undefined ? FALSE.includes(encrypt) : encrypt === "strict" && TRUE.includes(trust);
-  return isWeaker ? `${written}${isUrl ? "&" : ";"}TrustServerCertificate=false` : written;
+export function ignoredRestriction(url: string): string | undefined {
+  return /[?&;]\s*servercertificate\s*=/i.test(url)
+    ? "serverCertificate is not supported: use tls_ca and encrypt=true"
+    : undefined;
 }
 
 type Words = ReadonlyMap<string, string>;

@@ -17,7 +17,7 @@ import {
 } from "../plugin.ts";
 import { createdHosts } from "./account-hosts.ts";
 import { MysqlSession } from "./mysql-session.ts";
-import { readAddress, type ServerAddress } from "./server-address.ts";
+import { ignoredRestriction, readAddress, type ServerAddress } from "./server-address.ts";
 import { prepareSession } from "./session-variables.ts";
 
 interface MysqlSettings extends ServerAddress {
@@ -45,6 +45,7 @@ function mysql(names: readonly string[], defaultName: string): DatabasePlugin<My
     supportsExpiration: false,
     defaultName,
     settingsOf,
+    ignoredRestriction,
     scopesOf: createdHosts,
     serversOf: ({ place }) => [serverAt(place)],
     async connect(settings, password, line) {

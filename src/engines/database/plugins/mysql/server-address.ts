@@ -64,6 +64,13 @@ export function readAddress(details: ConnectionDetails): ServerAddress {
   };
 }
 
+/** The TLS options of other drivers would count as system variables, and leave the connection unencrypted. */
+export function ignoredRestriction(url: string): string | undefined {
+  const variables = variablesIn(new URLSearchParams(FORM.exec(url.trim())?.groups?.query ?? ""));
+  const [name] = variables.find(([one]) => /^(?=[\w-]+$).*(?:ssl|tls|certificate)/i.test(one)) ?? [];
+  return name && `${name} has no effect: use tls=true, and pass certificates as tls_ca`;
+}
+
 /** As Go's driver reads it. */
 function isTrue(text: string | null): boolean {
   return ["1", "true", "TRUE", "True"].includes(text ?? "");

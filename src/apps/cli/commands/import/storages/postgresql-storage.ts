@@ -53,8 +53,6 @@ export async function* postgresqlEntries({
   );
   const words = new Map([...defaults.filter(([name, value]) => value && !written.has(name)), ...written]);
   const restrictions = restrictionsOf(words, (variable) => environment[variable]);
-  if (restrictions.unenforced.length > 0)
-    throw new Error(`connection_url: cannot enforce ${restrictions.unenforced.join(", ")} as configured`);
   if (words.get("service") && !(written.get("host") && databaseIn(written)))
     throw new Error("connection_url: service files are not read, so also set host, port and dbname");
   const client = await open(words, restrictions);
