@@ -191,10 +191,7 @@ export const UNFILLED: Readonly<Record<string, readonly string[]>> = {
   "needs a second namespace, and is a plain name": [
     "secret config namespaces/:application/:namespace inherits",
   ],
-  "applies only to access tokens, and the sample issues keys": [
-    "secret gcp roleset/:name token_scopes",
-    "secret gcp static-account/:name token_scopes",
-  ],
+  "applies only to access tokens, and the sample issues keys": ["secret gcp roleset/:name token_scopes"],
   "needs an external plugin": ["plugin_version"],
   "applies only to auth methods, and the sample is a secrets engine": [
     "secret sys mounts/:path*/tune token_type",

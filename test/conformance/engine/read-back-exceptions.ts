@@ -18,7 +18,6 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "has no effect without another setting": [
     "identity_token_ttl",
     "secret aws config/root role_arn",
-    "secret gcp static-account/:name token_scopes",
     "secret ssh roles/:role allow_user_certificates",
   ],
   "is for roles of another key_type, or of old versions of Vault": [

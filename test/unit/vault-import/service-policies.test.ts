@@ -33,9 +33,13 @@ describe("policies that would grant more", () => {
 
   test("a restriction that a write would reject does not cost the import its policy", async () => {
     const vault = await OldVault.open();
+    const count = async () => {
+      const { imported } = await planEntries(server, vault.entries, {});
+      return (imported as { policies: number }).policies;
+    };
+    const others = await count();
     vault.put("sys/policy/a,b", { Raw: 'path "secret/*/prod" { capabilities = ["deny"] }' });
-    const plan = await planEntries(server, vault.entries, {});
-    assert.deepEqual([plan.obstacles, (plan.imported as Record<string, number>).policies], [[], 1]);
+    assert.deepEqual([await obstaclesOf(vault), await count()], [[], others + 1]);
   });
 
   test("-only stops if imported logins would get this cluster's own mount", async () => {

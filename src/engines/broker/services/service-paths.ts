@@ -94,7 +94,7 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   const credential = await storedCredential(others, service);
   if (credential === "nothing") call.warn("The source does not exist yet");
   if (typeof credential === "object")
-    for (const text of warningsOf(credential.text, service)) call.warn(text);
+    for (const warning of warningsOf(credential.text, service)) call.warn(warning);
   const start = TEMPLATES[service.template]?.form;
   const length = typeof credential === "object" ? credential.text.length : start?.length;
   const placeholder = service.placeholder || placeholderOf(start?.start, length);

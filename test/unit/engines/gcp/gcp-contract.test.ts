@@ -24,10 +24,9 @@ runEngineContract({
   engine: gcpEngine,
   mount: { path: "gcp/", type: "gcp" },
   egress: () => standIn(ORIGINS, iam.address),
-  samples: { ...config, service_account_email: ROBOT, name: "main", secret_type: "service_account_key" },
+  samples: { ...config, ...account, name: "main", secret_type: "access_token" },
   forms: {
     config: { body: config },
-    "impersonated-account/:name": { body: account },
     "roleset/:name": {
       body: { project: "shop", secret_type: "service_account_key", bindings: BINDINGS },
     },
