@@ -112,7 +112,8 @@ function processOf(thread: Thread, { args }: Start) {
   const output = { write: (text: string) => thread.process.onOutput(text), on: () => {} };
   const cpuUsage = () => ({ user: 0, system: 0 });
   return {
-    ...{ platform: "linux", arch: "x64", version: process.version, pid: 100, ppid: 1, env: {} },
+    ...{ platform: "linux", arch: "x64", pid: 100, ppid: 1, env: {} },
+    ...{ version: process.version, versions: process.versions },
     ...{ argv: ["node", "coffer", ...args], stdout: output, stderr: output, nextTick: process.nextTick },
     ...{ cpuUsage, threadCpuUsage: cpuUsage, cwd: () => "/", umask: () => 0o077, geteuid: () => USER_ID },
     constrainedMemory: () => MEMORY_BYTES,
