@@ -14,6 +14,7 @@ export interface AuthInfo {
   readonly leaseDurationSeconds: number;
   readonly renewable: boolean;
   readonly mfaRequirement: JsonObject | undefined;
+  readonly hasUseLimit?: true;
 }
 
 export interface WrapInfo {
@@ -35,6 +36,8 @@ export interface Envelope {
   readonly auth: AuthInfo | undefined;
   readonly wrapInfo: WrapInfo | undefined;
   readonly mountType: string | undefined;
+  /** As in `ApiResponse`. */
+  readonly ageMs?: number;
 }
 
 export function readEnvelope(body: JsonObject): Envelope {
@@ -93,6 +96,7 @@ function readAuth(auth: JsonObject): AuthInfo {
     leaseDurationSeconds: numberOf(auth.lease_duration) ?? 0,
     renewable: auth.renewable === true,
     mfaRequirement: isJsonObject(auth.mfa_requirement) ? auth.mfa_requirement : undefined,
+    ...((numberOf(auth.num_uses) ?? 0) > 0 && { hasUseLimit: true }),
   };
 }
 

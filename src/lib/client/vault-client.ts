@@ -3,8 +3,9 @@
 import type { Readable } from "node:stream";
 import { allPages } from "#lib/base/list-pages.ts";
 import { kindOf404 } from "#lib/base/not-found.ts";
-import type { Secret } from "#lib/base/secret.ts";
+import { Secret } from "#lib/base/secret.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
+import { ageOfCached, cacheBypassHeader, type Lookup } from "./cached-grant.ts";
 import { type Envelope, joinedPages, readEnvelope } from "./envelope.ts";
 import { Exchange, type OutgoingRequest, type RateLimit } from "./exchange.ts";
 import { type HeldRequestError, heldRequestIn } from "./held-request.ts";
@@ -41,6 +42,8 @@ export interface ClientOptions {
   /** Default: 128 MiB. Streams have no limit. */
   readonly maxResponseBytes?: number | undefined;
   readonly transport?: Transport | undefined;
+  /** Accepts a lease or token from a proxy's cache only after a lookup (cached-grant.ts). Default: false. */
+  readonly checksCachedGrants?: boolean | undefined;
   /** Gets each error for a request that a control group holds, even if the caller catches it. */
   readonly onHeld?: ((held: HeldRequestError) => void) | undefined;
 }
@@ -74,6 +77,10 @@ export interface ApiResponse {
   readonly bytes: Uint8Array;
   /** A node without a leader has responded from old data. */
   readonly isStale?: true;
+  /** A proxy has responded from its cache. */
+  readonly isCached?: true;
+  /** With `checksCachedGrants`: how much of the duration of a cached lease or token has passed. */
+  readonly ageMs?: number;
 }
 
 const DEFAULT_TIMEOUT_MS = 60_000;
@@ -153,8 +160,9 @@ export class VaultClient implements Disposable {
 
   /** @returns `undefined` when the response has no body */
   async envelope(request: ApiRequest): Promise<Envelope | undefined> {
-    const body = await this.json(request);
-    return isJsonObject(body) ? readEnvelope(body) : undefined;
+    const { bytes, ageMs } = await this.call(request);
+    const envelope = bytes.length === 0 ? undefined : this.#toEnvelope(bytes, request);
+    return envelope && ageMs ? { ...envelope, ageMs } : envelope;
   }
 
   /** For `sys/` paths that respond without an envelope. @returns `undefined` for an empty body */
@@ -165,10 +173,26 @@ export class VaultClient implements Disposable {
 
   /** @throws ApiError, TransportError */
   async call(request: ApiRequest): Promise<ApiResponse> {
+    const response = await this.#send(request);
+    const isChecked = response.isCached && this.#options.checksCachedGrants && response.status === 200;
+    const cached = isChecked && this.#toEnvelope(response.bytes, request);
+    if (!cached) return response;
+    const ageMs = await ageOfCached(cached, request.path, (lookup) => this.#lookUp(lookup));
+    if (ageMs !== undefined) return { ...response, ageMs };
+    return await this.#send({ ...request, headers: [...(request.headers ?? []), cacheBypassHeader()] });
+  }
+
+  #lookUp({ path, json, token }: Lookup): Promise<Envelope | undefined> {
+    const client = this.with({ checksCachedGrants: false, ...(token && { token: Secret.ofText(token) }) });
+    return client.envelope({ method: json ? "PUT" : "GET", path, json, repeatable: true });
+  }
+
+  async #send(request: ApiRequest): Promise<ApiResponse> {
     const received = await this.#exchange.run(this.#outgoing(request), async (response) => ({
       status: response.status,
       bytes: await readBody(response, this.#maxResponseBytes, this.#askedFor(request)),
       ...(Number(response.headers.age) > 0 && { isStale: true as const }),
+      ...(response.headers["x-cache"] === "HIT" && { isCached: true as const }),
     }));
     const held = heldRequestIn(received.bytes, this.#askedFor(request));
     if (!held) return received;

@@ -5,6 +5,7 @@ import { Secret } from "#lib/base/secret.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { isTemporary } from "#lib/base/temporary-status.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
 import { afterFailedRenewal, isCapped, namespaceInPath, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
@@ -159,7 +160,7 @@ export class ResponseCache implements Disposable {
     const whole =
       isShort && body instanceof ReadableStream ? await wholeOrStream(body, MAX_RESPONSE_BYTES) : body;
     const read = { ...response, body: whole };
-    const grant = grantOf(read);
+    const grant = isFromOtherCache(read) ? undefined : grantOf(read);
     if (grant !== undefined && whole instanceof Uint8Array)
       this.#keep(request, { ...read, body: whole }, grant);
     return await this.#revoking(request, relayed, read);
@@ -174,7 +175,7 @@ export class ResponseCache implements Disposable {
     const revocation = isDone ? revocationOf({ ...request, body: relayed.body }) : undefined;
     if (revocation !== undefined) this.#cached.revoke(revocation);
     if (revocation !== undefined && mayRevokeAnyToken(revocation)) await this.#checkOwnTokens();
-    return withHeaders(response, { "x-cache": "MISS" });
+    return isFromOtherCache(response) ? response : withHeaders(response, { "x-cache": "MISS" });
   }
 
   /** The cache knows neither the accessors nor the login paths of the agent's own tokens. */
@@ -233,9 +234,9 @@ export class ResponseCache implements Disposable {
     this.#schedule.wakeFor(cached);
   }
 
-  #plan(cached: CachedResponse, lifeMs: number): void {
+  #plan(cached: CachedResponse, lifeMs: number, ageMs = 0): void {
     cached.lifeMs = lifeMs;
-    cached.freshAtMs = performance.now();
+    cached.freshAtMs = performance.now() - ageMs;
     cached.dueAtMs = dueTimeOf(cached);
     this.#options.onCached?.();
   }
@@ -256,9 +257,11 @@ export class ResponseCache implements Disposable {
   async #renew(cached: CachedResponse): Promise<void> {
     if (!this.#cached.has(cached)) return;
     try {
-      const lifeMs = await this.#renewedLifeMs(cached);
+      const renewed = await this.#requestRenewal(cached);
+      const terms = cached.grant.kind === "token" ? renewed?.auth : renewed;
+      const lifeMs = (terms?.leaseDurationSeconds ?? 0) * 1000;
       cached.isRenewable = !isCapped(lifeMs, cached.lifeMs);
-      this.#plan(cached, lifeMs);
+      this.#plan(cached, lifeMs, renewed?.ageMs);
     } catch (error) {
       const action = afterFailedRenewal(error, (performance.now() - cached.freshAtMs) / cached.lifeMs);
       const isRejected = action === "discard";
@@ -276,19 +279,14 @@ export class ResponseCache implements Disposable {
     if (this.#cached.has(cached)) this.#schedule.wakeFor(cached);
   }
 
-  /** @returns 0 if the response contains no duration */
-  async #renewedLifeMs({ grant, request, lifeMs }: CachedResponse): Promise<number> {
+  #requestRenewal({ grant, request, lifeMs }: CachedResponse): Promise<Envelope | undefined> {
     const isToken = grant.kind === "token";
     const token = Secret.ofText(isToken ? grant.id : request.token);
     const client = this.#options.client().with({ token, namespace: request.namespace, retries: 0 });
     const increment = Math.round(lifeMs / 1000);
-    if (isToken) {
-      const renewed = await client.write("auth/token/renew-self", { increment });
-      return (renewed?.auth?.leaseDurationSeconds ?? 0) * 1000;
-    }
+    if (isToken) return client.write("auth/token/renew-self", { increment });
     const path = `${namespaceInPath(request.path, grant.id)}sys/leases/renew`;
-    const renewed = await client.write(path, { lease_id: grant.id, increment });
-    return (renewed?.leaseDurationSeconds ?? 0) * 1000;
+    return client.write(path, { lease_id: grant.id, increment });
   }
 }
 
@@ -301,6 +299,11 @@ function failsTemporarily(response: Promise<HttpResponse>): Promise<boolean> {
     ({ status }) => isTemporary(status),
     () => true,
   );
+}
+
+/** Its duration is outdated, which clients must learn. That cache also renews it. */
+function isFromOtherCache({ headers }: HttpResponse): boolean {
+  return headers?.["x-cache"] === "HIT";
 }
 
 function withHeaders(response: HttpResponse, headers: Readonly<Record<string, string>>): HttpResponse {

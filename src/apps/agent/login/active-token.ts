@@ -13,6 +13,8 @@ export interface ActiveToken {
   readonly token: string;
   /** 0 for a token that does not expire. */
   readonly ttlMs: number;
+  /** The part of `ttlMs` that had passed when a proxy returned the token from its cache. */
+  readonly ageMs?: number | undefined;
   readonly isRenewable: boolean;
   /** Set for the token from before a restart or reload: the error of the login that it stands in for. */
   readonly loginFailure?: Error;
@@ -21,7 +23,8 @@ export interface ActiveToken {
 export function activeToken(response: Envelope | undefined, failure: string): ActiveToken {
   const auth = response?.auth;
   if (auth === undefined || auth.clientToken === "") throw new Error(failure);
-  return { token: auth.clientToken, ttlMs: auth.leaseDurationSeconds * 1000, isRenewable: auth.renewable };
+  const ttlMs = auth.leaseDurationSeconds * 1000;
+  return { token: auth.clientToken, ttlMs, ageMs: response?.ageMs, isRenewable: auth.renewable };
 }
 
 /** @param response of `auth/token/lookup-self` */
@@ -62,8 +65,13 @@ export const isInvalidToken = (error: unknown): boolean =>
 export const isRejection = (error: unknown): boolean =>
   error instanceof ApiError && (error.status === 403 || error.status === 400);
 
-/** By the clock of this process. @param ttlMs 0 for a token that does not expire */
-export function renewalTime(ttlMs: number): number {
+type Lifetime = Pick<ActiveToken, "ttlMs" | "ageMs">;
+
+/** By the clock of this process, for a token that has just arrived. */
+export const expiryTime = ({ ttlMs, ageMs = 0 }: Lifetime): number => performance.now() + ttlMs - ageMs;
+
+/** By the clock of this process, for a token that has just arrived. */
+export function renewalTime({ ttlMs, ageMs = 0 }: Lifetime): number {
   if (ttlMs === 0) return Number.POSITIVE_INFINITY;
-  return performance.now() + Math.max(ttlMs * RENEWAL_FRACTION, LEAST_WAIT_MS);
+  return performance.now() + Math.max(ttlMs * RENEWAL_FRACTION - ageMs, LEAST_WAIT_MS);
 }

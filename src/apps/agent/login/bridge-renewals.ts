@@ -4,7 +4,14 @@ import type { Logger } from "#lib/base/logger.ts";
 import { RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { Backoff, pause } from "../process/backoff.ts";
-import { activeToken, isInvalidToken, LEAST_WAIT_MS, NO_RENEWED_TOKEN, ttlText } from "./active-token.ts";
+import {
+  activeToken,
+  expiryTime,
+  isInvalidToken,
+  LEAST_WAIT_MS,
+  NO_RENEWED_TOKEN,
+  ttlText,
+} from "./active-token.ts";
 
 interface Bridge {
   /** A client with the token. Each certificate login replaces the connection. */
@@ -29,8 +36,8 @@ export async function bridgeRenewals(bridge: Bridge, signal: AbortSignal): Promi
       const renewed = activeToken(await bridge.client().write("auth/token/renew-self", {}), NO_RENEWED_TOKEN);
       if (renewed.ttlMs === 0) return;
       bridge.logger.info("renewed the token", { token_ttl: ttlText(renewed) });
-      expiresAtMs = performance.now() + renewed.ttlMs;
-      waitMs = renewed.ttlMs * RENEWAL_FRACTION;
+      expiresAtMs = expiryTime(renewed);
+      waitMs = renewed.ttlMs * RENEWAL_FRACTION - (renewed.ageMs ?? 0);
       backoff.reset();
     } catch (error) {
       if (isInvalidToken(error)) return;

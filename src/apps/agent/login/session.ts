@@ -89,7 +89,7 @@ export class Session implements Disposable {
       timeoutMs: vault.timeoutMs,
       headers: vault.headers,
     };
-    this.#client = new VaultClient(connection);
+    this.#client = new VaultClient({ ...connection, checksCachedGrants: true });
     // The `default` policy allows wrapping only in the token's own namespace.
     const wrappingClient = this.#client.with({ namespace: tokenNamespace(settings) });
     this.#sinks = new TokenSinks(wrappingClient, logger, before === undefined ? undefined : before.#sinks);
@@ -313,6 +313,7 @@ async function clientWithCertificate(
   // The token can be renewed only with the certificate that it was issued for.
   return new VaultClient({
     ...connection,
+    checksCachedGrants: true,
     tls: await withPresentIdentity({ ...connection.tls, ...given }),
   });
 }

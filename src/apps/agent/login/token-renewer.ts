@@ -13,6 +13,7 @@ import type { LoginSettings } from "../settings/auto-auth.ts";
 import {
   type ActiveToken,
   activeToken,
+  expiryTime,
   isInvalidToken,
   isRejection,
   isToken,
@@ -347,8 +348,8 @@ export class TokenRenewer {
   /** Returns when a new login is due. */
   async #keep(first: ActiveToken, signal: AbortSignal): Promise<void> {
     let active = first;
-    let renewalMs = renewalTime(first.ttlMs);
-    this.#renewableUntilMs = first.isRenewable ? performance.now() + first.ttlMs : 0;
+    let renewalMs = renewalTime(first);
+    this.#renewableUntilMs = first.isRenewable ? expiryTime(first) : 0;
     this.#recheckTrigger = new AbortController();
     while (!signal.aborted) {
       const waitMs = Math.max(renewalMs - performance.now(), 0);
@@ -360,14 +361,14 @@ export class TokenRenewer {
         const leftMs = await this.#confirm(active);
         if (leftMs === undefined) return;
         // Never later than planned: denials may recur constantly.
-        renewalMs = Math.min(renewalMs, renewalTime(leftMs));
+        renewalMs = Math.min(renewalMs, renewalTime({ ttlMs: leftMs }));
       } else if (active.ttlMs > 0) {
         // A token without a TTL is skipped: it reaches this point only because timers have a maximum.
         const renewed = await this.#renew(active, signal);
         if (renewed === undefined) return;
         active = renewed;
-        this.#renewableUntilMs = performance.now() + active.ttlMs;
-        renewalMs = renewalTime(active.ttlMs);
+        this.#renewableUntilMs = expiryTime(active);
+        renewalMs = renewalTime(active);
       }
     }
   }

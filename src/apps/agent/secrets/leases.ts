@@ -1,6 +1,7 @@
 // Leases and tokens in responses: which secrets depend on them, their lifetime, and their renewal.
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
 import { afterFailedRenewal, isCapped, namespaceInPath } from "#lib/client/renewal.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
@@ -47,7 +48,8 @@ export async function renewedLease(
   const { secret } = response;
   const askedSeconds = leaseLifeMs(secret) / 1000;
   try {
-    const renewed = await requestRenewal(client, path, secret);
+    const renewal = await requestRenewal(client, path, secret);
+    const renewed = secret.auth ? renewal?.auth : renewal;
     if (renewed === undefined || renewed.leaseDurationSeconds === 0) {
       onRejected?.();
       return undefined;
@@ -56,7 +58,7 @@ export async function renewedLease(
     const isRenewable = renewable && !isCapped(leaseDurationSeconds, askedSeconds);
     const terms = { leaseDurationSeconds, isRenewable };
     const changes = secret.auth ? { auth: { ...secret.auth, ...terms } } : terms;
-    return { ...response, secret: { ...secret, ...changes } };
+    return { ...response, secret: { ...secret, ...changes, ageMs: renewal?.ageMs } };
   } catch (error) {
     const action = afterFailedRenewal(error, ageMs / (askedSeconds * 1000));
     if (action === "retry") throw error;
@@ -70,7 +72,7 @@ async function requestRenewal(
   client: VaultClient,
   path: string,
   { auth, leaseId, leaseDurationSeconds: increment }: VaultSecret,
-): Promise<{ readonly leaseDurationSeconds: number; readonly renewable: boolean } | undefined> {
+): Promise<Envelope | undefined> {
   if (auth === undefined)
     return client.write(`${namespaceInPath(path, leaseId)}sys/leases/renew`, {
       lease_id: leaseId,
@@ -80,5 +82,5 @@ async function requestRenewal(
   const [, namespace = ""] = /^(?!auth\/)(.+?\/)auth\//.exec(path) ?? [];
   const asToken = client.with({ token: Secret.ofText(auth.clientToken) });
   const body = { increment: auth.leaseDurationSeconds };
-  return (await asToken.write(`${namespace}auth/token/renew-self`, body))?.auth;
+  return asToken.write(`${namespace}auth/token/renew-self`, body);
 }

@@ -8,14 +8,14 @@ import type { Entry } from "./secret-entry.ts";
 export function sendWith(client: VaultClient): SendToVault {
   return async ({ method, path, body }) => {
     const [escaped = "", query = ""] = path.split("?");
-    const { status, bytes } = await client.call({
+    const { status, bytes, ageMs } = await client.call({
       method,
       path: decodeURIComponent(escaped),
       query: [...new URLSearchParams(query)],
       body,
       expected: () => true,
     });
-    return { status, body: bytes };
+    return { status, body: bytes, ageMs };
   };
 }
 

@@ -304,7 +304,7 @@ export class VaultResponses implements Disposable {
       const isNew = before === undefined || (isRead && content.response !== before);
       entry.value = nextValue(entry.value, { kind: "received", content });
       endFailure(entry, this.#options.logger);
-      this.#plan(entry, performance.now(), !isRead);
+      this.#plan(entry, performance.now() - (ownLease(entry.value)?.ageMs ?? 0), !isRead);
       if (ownLease(entry.value) !== undefined) this.#options.onLeased();
       if (isNew) this.onResponse(entry.name);
     } catch (error) {

@@ -25,6 +25,8 @@ export interface VaultSecret {
   requestId: string;
   leaseId: string;
   leaseDurationSeconds: number;
+  /** The part of the duration that had passed when a proxy returned the lease or token from its cache. */
+  ageMs?: number | undefined;
   isRenewable: boolean;
   data: Dict | undefined;
   warnings: readonly string[];

@@ -26,6 +26,8 @@ export interface VaultRequest {
 interface Received {
   status: number;
   body: Uint8Array;
+  /** As in `VaultSecret`. */
+  ageMs?: number | undefined;
 }
 /** Sends a request with the agent's token and namespace. */
 export type SendToVault = (request: VaultRequest) => Promise<Received>;
@@ -162,13 +164,13 @@ export class VaultFetcher {
     dependency: VaultDependency,
     request: VaultRequest,
   ): Promise<(VaultSecret & { isDeleted?: true }) | undefined> {
-    const { status, body } = await this.#send(request);
+    const { status, body, ageMs } = await this.#send(request);
     const parsed = body.length === 0 ? undefined : parseBody(body);
     if (status >= 200 && status < 300) {
       const reason = this.#gatewayReason(dependency, { status, body }, parsed);
       if (reason)
         throw new VaultFetchError(`${nameOfDependency(dependency)}: ${reason} (status ${status})`, status);
-      return parsed && secretOfBody(parsed);
+      return parsed && { ...secretOfBody(parsed), ...(ageMs && { ageMs }) };
     }
     const data = parsed && dictAt(parsed, "data");
     // After an upgrade to version 2, a policy may allow only the new paths.

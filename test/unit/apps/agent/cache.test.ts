@@ -334,3 +334,14 @@ test("a lease whose renewal fails with 500 late in its TTL is replaced", async (
   await until("the eviction", () => programs.cache.responses().length === 0 || undefined);
   assert.equal((await programs.ask("db/creds/x")).body.lease_id, "db/creds/x/2");
 });
+
+test("a hit of another proxy's cache stays a hit with its age, and is not cached again", async () => {
+  await using programs = await Programs.open();
+  const request = { method: "GET", target: "/v1/db/creds/x", body: undefined };
+  const body = utf8(JSON.stringify({ lease_id: "db/creds/x/1", lease_duration: 3600, renewable: true }));
+  const headers = { "x-cache": "HIT", age: "3000" };
+  const response = await programs.cache.respond({ ...request, headers: [["x-vault-token", "own"]] }, () =>
+    Promise.resolve({ status: 200, contentType: "application/json", headers, body }),
+  );
+  assert.deepEqual([response.headers, programs.cache.responses()], [headers, []]);
+});
