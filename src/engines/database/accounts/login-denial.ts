@@ -1,6 +1,5 @@
 // Decides how a revocation denies logins if its statements fail or wait.
-import { isGeneratedName } from "#sdk/framework/generated-name.ts";
-import { endsLogin, keepsLogin, onlyChangesPrivileges, type RoleStatements } from "./statement-intent.ts";
+import { endsLogin, keepsLogin, type RoleStatements } from "./statement-intent.ts";
 
 export interface LoginDenial {
   /** A lock outlasts the lease, whereas a removed password is set again by the account's next lease. */
@@ -9,7 +8,6 @@ export interface LoginDenial {
 }
 
 export interface RevokedAccount extends RoleStatements {
-  readonly username: string;
   /** See `AccountName.isRandom`. */
   readonly isRandom: boolean;
   /** False: the password belongs to the account's owner. */
@@ -26,14 +24,12 @@ export interface RevokedAccount extends RoleStatements {
  * @returns undefined if only the statements may change the account
  */
 export function denialOf(account: RevokedAccount): LoginDenial | undefined {
-  const { username, isRandom, setsPassword, isNew, locking } = account;
+  const { isRandom, setsPassword, isNew, locking } = account;
   if (locking === "never") return undefined;
   if (locking === "always" || endsLogin(account)) return { by: "lock", when: "first" };
   if (!isRandom && isNew) return { by: "lock", when: "after a failure" };
   if (!isRandom) return setsPassword ? { by: "password removal", when: "after a failure" } : undefined;
-  // For compatibility, REVOKE ALL ends the login only of a name in the default format.
-  const isKept = isGeneratedName(username) ? keepsLogin(account) : onlyChangesPrivileges(account);
-  return { by: "lock", when: isKept ? "after a failure" : "first" };
+  return { by: "lock", when: keepsLogin(account) ? "after a failure" : "first" };
 }
 
 /**

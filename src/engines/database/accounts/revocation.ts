@@ -123,7 +123,6 @@ function revokedAccount(facts: AccountFacts, call: ExternalCall): RevokedAccount
   const statements = statementsFor(facts, call);
   return {
     ...statements,
-    username,
     isRandom: facts.isRandom ?? isDefaultName(username, facts.role),
     setsPassword: facts.setsPassword ?? (!role || usesPassword(statements.creation)),
     isNew: facts.isNew ?? needsNewAccount(statements.creation, statements.syntax),

@@ -27,14 +27,13 @@ export function isAccount({ creation, revocation, syntax }: RoleStatements): boo
   return [...creation, ...revocation].some((statement) => ACCOUNT_STATEMENT.test(bare(statement, syntax)));
 }
 
-/** Any other use of the account's name may drop it, as in a call. */
-export function onlyChangesPrivileges(role: RoleStatements): boolean {
-  return role.revocation.length > 0 && namingAccount(role).every((one) => CHANGES_PRIVILEGES.test(one));
-}
-
-/** Whether the statements leave the account some of its access. */
+/**
+ * Whether the statements leave the account some of its access. Any other use of the account's name may drop
+ * it, as in a call.
+ */
 export function keepsLogin(role: RoleStatements): boolean {
-  return onlyChangesPrivileges(role) && !namingAccount(role).some((one) => REVOKES_ALL.test(one));
+  const keeps = (statement: string) => CHANGES_PRIVILEGES.test(statement) && !REVOKES_ALL.test(statement);
+  return role.revocation.length > 0 && namingAccount(role).every(keeps);
 }
 
 function namingAccount({ revocation, syntax }: RoleStatements): string[] {

@@ -4,6 +4,7 @@ import { after, before, describe, test } from "node:test";
 import { withLease } from "#test/databases/database-lease.ts";
 import { Mariadb, mariadbMissing } from "#test/databases/mariadb.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
+import { until } from "#test/until.ts";
 
 type Server = Mariadb | Postgresql;
 type Login = { username: string; password: string };
@@ -162,10 +163,22 @@ describe("locks in PostgreSQL", { skip: postgresqlMissing() }, () => {
     });
   });
 
-  test("a custom random name stays usable after REVOKE ALL", async () => {
-    const role = { ...permanent, revocation_statements: 'REVOKE ALL ON SCHEMA shop FROM "{{name}}"' };
+  test("a custom random name is locked while its REVOKE ALL waits", async () => {
+    // Another session's advisory lock stands in for a migration.
+    const revocation_statements =
+      'SELECT pg_advisory_xact_lock(7); REVOKE ALL ON SCHEMA shop FROM "{{name}}"';
+    const role = { ...permanent, revocation_statements };
     await withLease(named(server, "c{{random 12}}"), { role }, async ({ login, revoke }) => {
-      assert.deepEqual([await revoke(), await logsIn(server, login)], ["revoked", true]);
+      const locks = "FROM pg_locks WHERE locktype = 'advisory' AND granted";
+      const migration = server.query("SELECT pg_advisory_lock(7), pg_sleep(60)").catch(() => undefined);
+      await until("the migration's lock", async () => (await server.query(`SELECT 1 ${locks}`))[0]);
+      const revoked = revoke();
+      try {
+        await until("the account's lock", async () => !(await logsIn(server, login)), 10_000);
+      } finally {
+        await server.query(`SELECT pg_terminate_backend(pid) ${locks}`);
+        await Promise.all([migration, revoked]);
+      }
     });
   });
 
