@@ -19,7 +19,7 @@ const FIELDS = [
 type Field = (typeof FIELDS)[number];
 
 const ZONE = /^(?:CRON_)?TZ=(\S*)\s/;
-/** A wildcard, value or range, and an optional step. Vault ignores the end of a range that a wildcard starts. */
+/** A wildcard, value or range, and an optional step. Vault ignores a range's end after a wildcard. */
 const ITEM = /^(?:[*?](?:-[^/]*)?|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/;
 
 /** @throws VaultError invalid_request */
