@@ -24,6 +24,9 @@ import { writeSampleData } from "../../../scripts/release/recording/sample-data.
 /** How long after its recording a node starts. */
 const OUTAGE_MS = 3_600_000;
 
+/** Stored defaults that were unsafe. Each has an upgrade step. */
+const INTENDED = new Set(['GET pki/roles/web.answer.data.not_before_bound: was "permit", is "duration"']);
+
 const skip = missingClocks();
 const releases = globSync("*/answers.json", { cwd: RECORDINGS }).map(dirname);
 assert.ok(releases.length > 0, `${RECORDINGS} has no recordings`);
@@ -110,5 +113,5 @@ async function replay(
     const now = await responseTo(client, request);
     found.push(...differences({ status, answer }, now, `${request.method} ${request.path}`));
   }
-  return found;
+  return found.filter((difference) => !INTENDED.has(difference));
 }
