@@ -2,6 +2,7 @@
 // the wrong file.
 import { MAX_TYPOS, typosBetween } from "#lib/config-reader/unknown-key.ts";
 import { type Annotations, PREFIX } from "./annotations.ts";
+import { Rejection } from "./rejection.ts";
 
 const EXACT =
   `agent-auto-auth-exit-on-err agent-cache-enable agent-cache-exit-on-err agent-cache-listener-port
@@ -22,15 +23,19 @@ const BEGINNINGS =
   `agent-inject-command- agent-inject-file- agent-inject-perms- agent-inject-secret- agent-inject-template-file-
   agent-inject-template- agent-telemetry- agent-template-left-delim- agent-template-right-delim- auth-config- error-on-missing-key-
   preserve-secret-case- secret-volume-path-`.split(/\s+/);
+/** Ignoring one of these would let more containers or users read the secrets. */
+const RESTRICTS = /^agent-inject-(?:containers$|perms-)/;
 const MAX_WARNINGS = 10;
 
-/** One warning for each annotation that has no effect. */
+/** One warning for each annotation that has no effect. @throws Rejection for a misspelled restriction */
 export function unknownAnnotations(annotations: Annotations): string[] {
   const unknown = annotations.below("").flatMap(([name]) => {
     if (EXACT.includes(name) || BEGINNINGS.some((beginning) => name.startsWith(beginning))) return [];
     const near = nearest(name);
     const advice = near === undefined ? "it has no effect" : `did you mean ${near}?`;
-    return [`unknown annotation ${PREFIX}${name}: ${advice}`];
+    const message = `unknown annotation ${PREFIX}${name}: ${advice}`;
+    if (near !== undefined && RESTRICTS.test(near)) throw new Rejection("agent", message);
+    return [message];
   });
   return unknown.slice(0, MAX_WARNINGS);
 }

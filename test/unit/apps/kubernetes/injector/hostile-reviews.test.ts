@@ -41,6 +41,8 @@ async function messageFor(annotations: Readonly<Record<string, unknown>>, spec?:
 test("the message names the annotation and what to write there", async () => {
   const role = { role: "web" };
   const expected: [Readonly<Record<string, unknown>>, RegExp][] = [
+    [{ ...role, "agent-inject-container": "web" }, /did you mean agent-inject-containers\?$/],
+    [{ ...role, "agent-inject-perm-db": "0400" }, /did you mean agent-inject-perms-db\?$/],
     [{ "agent-inject": "ja" }, /agent-inject is "ja": write "true" or "false"$/],
     [{ ...role, "agent-cache-enable": "on" }, /agent-cache-enable is "on": write "true" or "false"$/],
     [{ ...role, "agent-limits-mem": "128MB" }, /agent-limits-mem is "128MB": write a quantity/],
