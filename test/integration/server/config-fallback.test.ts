@@ -91,6 +91,13 @@ audit "socket" "a" {\noptions {\nsocket_type = "unix"\naddress = "${address}"\n}
   t.after(() => collector.close());
   await once(collector, "listening");
   await untilReadiness(200);
+  // The last device outlasts its block, and the later tests have no collector.
+  node.configure(SEAL);
+  node.signal("SIGHUP");
+  await until(
+    "the device to be disabled",
+    async () => (await cluster.root(node).delete("/v1/sys/audit/a")).status === 204,
+  );
 });
 
 test("stays sealed with a wrong seal, and restarts when its files are corrected", async () => {

@@ -110,6 +110,10 @@ export const OF_MEMBERS: Trials<HealthyWorld> = {
   },
   async "no-audit"(world) {
     configureAll(world, () => "");
+    await until(
+      "the last device is disabled",
+      async () => (await world.root.delete("/v1/sys/audit/main")).status === 204,
+    );
     return { remedy: () => configureAll(world, (name) => world.audit(name)) };
   },
   async "state-repaired"(world) {

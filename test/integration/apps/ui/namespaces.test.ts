@@ -208,6 +208,7 @@ test("an administrator makes a namespace, goes to others by the header, and dele
   await choose("team-a");
   await page().waitForURL(/\/ui\/policies\/\?namespace=team-a$/);
   await choose("root");
+  await page().waitForURL(/\/ui\/policies\/$/);
   await open("access/namespaces/");
   await page().getByRole("button", { name: "Delete: team-b/" }).waitFor();
   assert.deepEqual(await axeFindings(page()), []);

@@ -35,6 +35,7 @@ type Stated =
 /** By file, in the order of the source. */
 const WRITES: Readonly<Record<string, readonly (keyof typeof CHECKS | Stated)[]>> = {
   "api/client.ts": ["caller", "adds"],
+  "api/reload-ticket.ts": ["own", "own"],
   "api/session.ts": ["own", "own", "own"],
   "api/transfer-file.ts": ["caller", "caller"],
   "parts/new-mount.tsx": ["rejected"],
