@@ -31,7 +31,7 @@ export function ownCloudIdentity(
   };
 }
 
-/** The identity can include the seal's KMS key, so the mounts of other namespaces get only its network settings. */
+/** The identity can reach the seal's KMS key, so other namespaces get only its network settings. */
 export function cloudIdentityIn(namespace: string, own: OwnCloudIdentity): OwnCloudIdentity {
   const { awsEnvironment } = own;
   return namespace === ROOT_NAMESPACE ? own : { ...(awsEnvironment && { awsEnvironment }) };
