@@ -101,7 +101,7 @@ describe("bad policies", () => {
     const policy = 'path "a/*/b" { capabilities = ["read"] }';
     const { json } = (await server.root.put("/v1/sys/policies/acl/star", { policy })).expect(200);
     assert.deepEqual(json.warnings, [
-      `path "a/*/b": '*' is a wildcard only as the last character of a path; it is taken literally here`,
+      `line 1: path "a/*/b": '*' is a wildcard only as the last character of a path: use '+' for one whole segment`,
     ]);
     assert.deepEqual(await mayRead(policy, "a/*/b"), ["read"]);
     assert.deepEqual(await mayRead(policy, "a/x/b"), ["deny"]);

@@ -13,7 +13,6 @@ const KNOWN: readonly Known[] = [
     line: /policies\[\d\] = /,
     why: "a role that leaves out default has its way, with lists of policies or without",
   },
-  { step: /^POST few\/metadata\/a \{"max_versions":1\}/, why: "a number that does not narrow is warned of" },
   {
     step: /GET auth\/token\/lookup-self $/,
     line: /errors\[0\] = .*permission denied/,

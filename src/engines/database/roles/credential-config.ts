@@ -42,9 +42,8 @@ export function credentialSettings(
 ): CredentialSettings {
   if (!isType(type)) throwInvalid(`invalid credential_type: expected one of ${TYPES.join(", ")}`);
   const known = Object.entries(sent).filter(([name]) => KNOWN[type].includes(name));
-  const unknown = Object.keys(required).find((name) => !KNOWN[type].includes(name));
-  if (unknown !== undefined)
-    throwInvalid(`credential_config: a ${type} supports ${KNOWN[type].join(", ")}, but not ${unknown}`);
+  if (!Object.keys(required).every((name) => KNOWN[type].includes(name)))
+    throwInvalid(`credential_config: a ${type} only supports ${KNOWN[type].join(", ")}`);
   const config = Object.fromEntries(known);
   if (type === "rsa_private_key") return { type, config: rsaConfig(config) };
   if (type === "client_certificate") return { type, config: certificateConfig(config) };

@@ -74,15 +74,15 @@ export function requireKnownUsages(
   purposes: readonly string[] = [],
 ): void {
   const repeats = (name: string) => usages.some(keyUsageNamed) && purposes.includes(purposeNamed(name) ?? "");
-  const usage = usages.find((name) => name.trim() !== "" && !keyUsageNamed(name) && !repeats(name));
-  if (usage !== undefined)
+  const usage = usages.findIndex((name) => name.trim() !== "" && !keyUsageNamed(name) && !repeats(name));
+  if (usage >= 0)
     throwInvalid(
-      `key_usage: ${JSON.stringify(usage)} is unknown. Names are like DigitalSignature or KeyEncipherment; ServerAuth belongs to ext_key_usage`,
+      `key_usage: entry ${usage + 1} is unknown. Names are like DigitalSignature or KeyEncipherment; ServerAuth belongs to ext_key_usage`,
     );
-  const purpose = extended.find((name) => name.trim() !== "" && !purposeNamed(name));
-  if (purpose !== undefined)
+  const purpose = extended.findIndex((name) => name.trim() !== "" && !purposeNamed(name));
+  if (purpose >= 0)
     throwInvalid(
-      `ext_key_usage: ${JSON.stringify(purpose)} is unknown. Names are like ServerAuth, ClientAuth or TimeStamping`,
+      `ext_key_usage: entry ${purpose + 1} is unknown. Names are like ServerAuth, ClientAuth or TimeStamping`,
     );
 }
 

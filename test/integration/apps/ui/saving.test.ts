@@ -96,8 +96,8 @@ const EDIT_FORMS: readonly EditForm[] = [
     ...mount,
     screen: "secrets/secret/",
     record: "secret/config",
-    typed: { max_versions: "20" },
-    changed: { max_versions: 20 },
+    typed: { max_versions: "6" },
+    changed: { max_versions: 6 },
     concurrent: { cas_required: true },
   },
   {

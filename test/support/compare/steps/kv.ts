@@ -201,8 +201,8 @@ const V2: Step[] = [
 const LIMITS: Step[] = [
   post("sys/mounts/few", { type: "kv", options: { version: "2" } }),
   get("few/config", { until: 200 }),
-  post("few/config", { max_versions: 3 }),
   post("few/metadata/a", { max_versions: 1 }),
+  post("few/config", { max_versions: 3 }),
   ...[1, 2].map((n) => post("few/data/a", { data: { n } })),
   get("few/metadata/a"),
   ...[3, 4].map((n) => post("few/data/a", { data: { n } })),
@@ -224,7 +224,7 @@ const LIMITS: Step[] = [
   post("few/metadata/a", { cas_required: false, metadata_cas_required: false, metadata_cas: 3 }),
   patch("few/metadata/a", { cas_required: false, metadata_cas: 4 }),
   patch("few/metadata/a", { cas_required: true, metadata_cas: 5 }),
-  post("few/metadata/new", { max_versions: 1, metadata_cas: 1 }),
+  post("few/metadata/new", { max_versions: 3, metadata_cas: 1 }),
   post("few/config", { max_version: 2 }),
   post("few/metadata/a", { max_version: 2 }),
   post("few/data/b.", { data: { n: 1 }, options: { cas: 0 } }),

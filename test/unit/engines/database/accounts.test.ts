@@ -368,7 +368,7 @@ describe("accounts of PostgreSQL", { skip: postgresqlMissing() }, () => {
     );
     assert.deepEqual(
       (await core.post("database/roles/reader", { credential_config: { length: 20 } })).errors,
-      ["credential_config: a password supports password_policy, but not length"],
+      ["credential_config: a password only supports password_policy"],
     );
     assert.deepEqual((await core.get("database/creds/none")).errors, ["unknown role: none"]);
     await core.post("database/config/pg", { allowed_roles: "writer,app-*" });

@@ -140,10 +140,10 @@ test("an unknown usage is rejected, unless key_usage only repeats a purpose of t
   const repeating = { key_usage: ["DigitalSignature", "ServerAuth"] };
   assert.match(
     await errorsOf({ ext_key_usage: ["ExtKeyUsageClientAuth", "constructor"] }),
-    /^ext_key_usage: "constructor"/,
+    /^ext_key_usage: entry 2/,
   );
-  assert.match(await errorsOf({ key_usage: ["ServerAuth"] }), /^key_usage: "ServerAuth"/);
-  assert.match(await errorsOf({ ...repeating, server_flag: false }), /^key_usage: "ServerAuth"/);
+  assert.match(await errorsOf({ key_usage: ["ServerAuth"] }), /^key_usage: entry 1/);
+  assert.match(await errorsOf({ ...repeating, server_flag: false }), /^key_usage: entry 2/);
   assert.equal(await errorsOf({ ...repeating, ext_key_usage: [""] }), "");
 });
 

@@ -37,15 +37,20 @@ export async function* versionedSecrets(route: ExportRoute): AsyncGenerator<Expo
   // Set before the secrets, or versions get lost. Settings that block or delete writes come last.
   if (config.max_versions)
     yield { ...settings, writes: [put(`${path}config`, { max_versions: config.max_versions })] };
-  const mountLimit = isNew ? 0 : yield* settingsOfExistingMount(route, settings);
+  const mountLimit = isNew
+    ? Number(config.max_versions ?? 0)
+    : yield* settingsOfExistingMount(route, settings);
   for await (const name of pathsBelow(source, `${path}metadata/`)) {
     const metadata = dataOf(await source.read(`${path}metadata/${name}`));
     yield* omittedSettings(`the secret ${path}${name}`, metadata, FIELDS);
     const there = await readTarget(route, `${path}metadata/${name}`);
+    // A limit below the mount's has no effect, and Coffer would reject it.
+    const effective =
+      Number(metadata.max_versions) < mountLimit ? { ...metadata, max_versions: 0 } : metadata;
     const item: ExportItem | undefined =
       typeof there === "string"
         ? { kind: "secrets", what: `the secret ${path}${name}`, reason: there }
-        : await secretAt(route, { name, metadata, there }, mountLimit);
+        : await secretAt(route, { name, metadata: effective, there }, mountLimit);
     if (item?.earlierVersions !== undefined && hasScheduledDeletion(metadata))
       yield {
         kind: "settings",

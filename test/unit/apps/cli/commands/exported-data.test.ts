@@ -172,6 +172,12 @@ for (const [limit, source, target, needed] of [
     assert.deepEqual(writes[0], { method: "PUT", path: "kv/metadata/db", json: { max_versions: needed } });
   });
 
+test("export omits a secret's max_versions below that of the target mount", async () => {
+  const config = { "kv/config": { max_versions: 5 } };
+  const source = { ...secretWith(1, "same", { max_versions: 2 }), ...config };
+  assert.deepEqual(await exportOfExistingMount(source, { ...secretWith(1, "same"), ...config }), []);
+});
+
 test("export never lowers max_versions of an existing secret", async () => {
   const source = secretWith(1, "same", { max_versions: 1 });
   assert.deepEqual(await exportOfExistingMount(source, secretWith(3, "same")), []);
