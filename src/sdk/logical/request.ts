@@ -103,7 +103,7 @@ export function hasQueryBesideBody(request: Request): request is Request & { tar
   return (operation === "update" || operation === "patch") && target?.includes("?") === true;
 }
 
-/** An import or a recovery. The object has been in use, so a restriction that cannot work must not lose it. */
+/** An import or a recovery. Its object has been in use, and is kept even with an ineffective restriction. */
 export function isRestoring({ isImport, recovery }: Pick<Request, "isImport" | "recovery">): boolean {
   return isImport === true || recovery !== undefined;
 }

@@ -2,7 +2,6 @@
 // leaves some of its paths alone. By priority alone, `a/*` would hide `a/+/prod/*` from every request.
 import { grantsSomething } from "../capability-set.ts";
 import type { Grant } from "./grant.ts";
-import type { RulePath } from "./rule-table.ts";
 import { WildcardIndex } from "./wildcard-index.ts";
 import { byPriority, byStem, covers, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
@@ -19,7 +18,11 @@ export function foldCase(text: string): string {
   return text.toLowerCase().replaceAll("ς", "σ");
 }
 
-export function foldedRule({ text, isPrefix, grant }: RulePath & { readonly grant: Grant }): WildcardRule {
+export function foldedRule({
+  text,
+  isPrefix,
+  grant,
+}: Pick<WildcardRule, "text" | "isPrefix" | "grant">): WildcardRule {
   return wildcardRule(foldCase(text), isPrefix, grant);
 }
 

@@ -27,7 +27,7 @@ export interface DatabasePlugin<S = unknown> {
   readonly defaultName: string;
   /** Reads and checks the details. @throws VaultError invalid_request that names the field */
   settingsOf(details: ConnectionDetails): S;
-  /** Describes a restriction in `connection_url` that has no effect. A stored connection still works with it. */
+  /** Describes a restriction in `connection_url` that has no effect. Stored connections keep it. */
   ignoredRestriction?(url: string): string | undefined;
   /**
    * Where a name alone does not identify an account: the client hosts (MySQL) or databases (MongoDB) for
