@@ -100,11 +100,10 @@ export class ArchiveStaging {
   ): Promise<void> {
     await this.flush();
     // The switch drops these marks with the staged pieces, which would release a migration's hold or a pause.
-    const kept = [MIGRATED_KEY, PAUSED_KEY].flatMap((key) => {
-      const stored = this.#needs.store.get(key);
-      return stored ? [{ key, value: stored.value }] : [];
-    });
-    await this.#propose([switchWrite(this.#claim, others), ...kept, ...writes], checks);
+    const marks = [MIGRATED_KEY, PAUSED_KEY].map((key) => ({ key, stored: this.#needs.store.get(key) }));
+    const kept = marks.flatMap(({ key, stored }) => (stored ? [{ key, value: stored.value }] : []));
+    const unchanged = marks.map(({ key, stored }) => ({ key, version: stored?.version ?? 0 }));
+    await this.#propose([switchWrite(this.#claim, others), ...kept, ...writes], [...checks, ...unchanged]);
     this.#lock?.[Symbol.dispose]();
   }
 

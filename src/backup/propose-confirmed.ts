@@ -12,7 +12,10 @@ export class CheckFailedError extends VaultError {
   readonly key: string;
 
   constructor(key: string) {
-    super("not_executed", "not executed: another restore was started, or the leader has changed");
+    super(
+      "not_executed",
+      "not executed: another restore was started, or the leader or the pause has changed",
+    );
     this.key = key;
   }
 }

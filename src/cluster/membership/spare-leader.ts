@@ -1,4 +1,4 @@
-// Whether the leader may risk its own node, for work that may have stopped an earlier leader. Pure.
+// Whether the leader may risk its own node, for work that has crashed an earlier leader. Pure.
 import { observedMembers } from "./autopilot/autopilot-plan.ts";
 import type { ClusterStatus, MemberView } from "./cluster-view.ts";
 

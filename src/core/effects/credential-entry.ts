@@ -81,7 +81,7 @@ export function writeCredential(
   else transaction.delete(key);
 }
 
-function workOf(place: CredentialPlace, entry: CredentialEntry | undefined): string | undefined {
+export function workOf(place: CredentialPlace, entry: CredentialEntry | undefined): string | undefined {
   if (entry?.dueAtMs === undefined) return undefined;
   const { namespace, accessor, kind, name } = place;
   const { connection, dueAtMs: atMs } = entry;

@@ -1,5 +1,6 @@
 // Rotates passwords that are due, and completes changes that a request or a former leader left unfinished. An
 // unfinished change keeps its new value, since that may already be active, unless the value is stuck.
+import { backoffMs } from "#lib/base/backoff.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
@@ -108,9 +109,6 @@ export class CredentialWork implements ExternalWorker {
     await this.#with(work, (credentials) => credentials.hurry(kind, name));
   }
 
-  /** Credentials stay in the queue, since they are still needed. */
-  async abandon(): Promise<void> {}
-
   async #begin(work: ExternalWork): Promise<Change | undefined> {
     const [kind, name] = placeOf(work);
     return this.#with(work, async (credentials, { mount, transaction }) => {
@@ -215,11 +213,11 @@ export class CredentialWork implements ExternalWorker {
   ): void {
     const [kind, name] = placeOf(work);
     const rejections = (entry.refusals ?? 0) + 1;
-    const backoffMs = Math.min(FIRST_RETRY_MS * 2 ** (rejections - 1), MAX_RETRY_MS);
+    const delayMs = backoffMs(rejections, { firstMs: FIRST_RETRY_MS, maxMs: MAX_RETRY_MS });
     const { nextChangeWallMs = Number.POSITIVE_INFINITY } = entry;
     // The next rotation replaces a rejected repetition, and must not wait for its backoff.
     const rotationMs = Math.max(nextChangeWallMs - this.#options.wallMs(), FIRST_RETRY_MS);
-    const retryMs = phaseOf(entry) === "reapplying" ? Math.min(backoffMs, rotationMs) : backoffMs;
+    const retryMs = phaseOf(entry) === "reapplying" ? Math.min(delayMs, rotationMs) : delayMs;
     const fields = { kind, name, refusals: rejections, reason };
     const message = isLeft
       ? "a mount still logs in with a previous password"

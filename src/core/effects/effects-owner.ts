@@ -104,6 +104,8 @@ export class EffectsOwner {
     if (isSameData && !isReleasedElsewhere) this.#noteOwnSnapshot(transaction);
     else if (!isOwner || transaction.has(COPY_KEY))
       transaction.write(copyRecord, COPY_KEY, { isReleased: isOwner });
+    // Fixes the time from which restored tokens and leases count. A copy's is that of its release.
+    if (isOwner) this.claim(transaction, true);
   }
 
   #noteOwnSnapshot(transaction: Transaction): void {

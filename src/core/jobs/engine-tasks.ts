@@ -1,5 +1,5 @@
-// Runs the periodic tasks of engines, such as key rotations, on one thread of the leader. Writes commit only
-// while the mount is unchanged and this node leads, so a task need not stop immediately.
+// The source of the engines' periodic tasks, such as key rotations. Writes commit only while the mount is
+// unchanged and this node leads, so a task need not stop immediately.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { AnyEngine, TaskViews } from "#sdk/logical/engine.ts";
@@ -7,16 +7,12 @@ import { type KeyArea, storageKey } from "#storage/key-areas.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { eventOfRequest } from "../state/event-record.ts";
-import { PeriodicLeaderTask } from "../state/leader-task.ts";
 import { type MountEntry, mountKey, storedAt } from "../state/mount-entry.ts";
 import { beginMountJob } from "../state/mount-job.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { SET_ASIDE, type Work, type WorkGuard } from "../state/work-guard.ts";
+import type { DueWork, WorkQueue, WorkRound, WorkSource } from "../state/work-source.ts";
 
-const EVERY_MS = 60_000;
-/** Tasks run concurrently, since some wait for external systems. */
-const AT_ONCE = 8;
 /** Deferrable tasks and empty mounts per round, so that an idle node's cost does not grow with its mounts. */
 const SHARE = 50;
 /** The share grows if needed, so that each task runs at least once in this many rounds. */
@@ -28,7 +24,7 @@ interface MountsWithTasks {
   find(namespace: string, path: string): OpenMount | undefined;
 }
 
-export interface EngineTasksOptions extends Pick<CoreThread, "transactor" | "cache" | "logger" | "pause"> {
+export interface EngineTasksOptions extends Pick<CoreThread, "transactor" | "cache"> {
   mounts: MountsWithTasks;
 }
 
@@ -45,10 +41,18 @@ interface Step {
   memory: TaskViews["memory"];
 }
 
-export class EngineTasks extends PeriodicLeaderTask {
+interface MountTask extends DueWork {
+  readonly entry: MountEntry;
+}
+
+export class EngineTasks implements WorkSource<MountTask> {
+  readonly name = "a mount's periodic task";
+  readonly everyMs = 60_000;
+  /** Tasks run concurrently, since some wait for external systems. */
+  readonly limits = { perQueue: 8 };
+  /** Each round retries. */
+  readonly retry = { firstMs: 0, maxMs: 0 };
   readonly #options: EngineTasksOptions;
-  /** By the mount's UUID. */
-  readonly #running = new Map<string, Promise<void>>();
   /** By the storage key of the mount. */
   readonly #memories = new Map<string, TaskViews["memory"]>();
   /** Kept until a mount changes. */
@@ -63,15 +67,6 @@ export class EngineTasks extends PeriodicLeaderTask {
   #lastUuid: string = randomUuid();
 
   constructor(options: EngineTasksOptions) {
-    const { logger, pause } = options;
-    super({
-      name: "listing the mounts with periodic tasks",
-      everyMs: EVERY_MS,
-      work: (isFirst, signal, guard) => this.#runAll(isFirst, signal, guard),
-      hasItems: true,
-      logger,
-      pause,
-    });
     this.#options = options;
     options.cache.onChange("mount", (key) => {
       if (key === undefined) this.#memories.clear();
@@ -86,31 +81,19 @@ export class EngineTasks extends PeriodicLeaderTask {
     });
   }
 
-  override async stop(): Promise<void> {
-    await super.stop();
-    await Promise.all(this.#running.values());
-  }
-
-  /** Starts the tasks that are due in this round, unless their last run has not finished. */
-  async #runAll(isFirst: boolean, signal: AbortSignal, guard: WorkGuard): Promise<void> {
+  async queues({ isFirst, isSuspect }: WorkRound): Promise<WorkQueue<MountTask>[]> {
     // A task that ran under another leader must not wait for its turn here.
     if (isFirst) {
       this.#empty.clear();
       this.#memories.clear();
     }
-    const listed = await guard.search(() => this.#mountsWithTasks(), signal);
-    if (listed === SET_ASIDE) return;
-    const { due = [], others = [] } = Object.groupBy(listed.all, (entry) => {
-      const isPunctual = listed.punctual.has(entry.uuid) && !this.#empty.has(entry.uuid);
-      return guard.standingOf(workOf(entry)) !== "ordinary" || isPunctual ? "due" : "others";
-    });
-    for (const entry of [...due, ...this.#nextShare(others)]) {
-      if (this.#running.has(entry.uuid)) continue;
-      if (this.#running.size >= AT_ONCE) await Promise.race(this.#running.values());
-      if (signal.aborted) return;
-      const run = this.#runFor(entry, signal, guard).finally(() => this.#running.delete(entry.uuid));
-      this.#running.set(entry.uuid, run);
-    }
+    const { all, punctual } = await this.#mountsWithTasks();
+    const { due = [], others = [] } = Object.groupBy(all, (entry) =>
+      (punctual.has(entry.uuid) && !this.#empty.has(entry.uuid)) || isSuspect(taskOf(entry))
+        ? "due"
+        : "others",
+    );
+    return [{ id: "mounts", pages: () => [[...due, ...this.#nextShare(others)].map(taskOf)] }];
   }
 
   async #mountsWithTasks(): Promise<TaskMounts> {
@@ -119,12 +102,12 @@ export class EngineTasks extends PeriodicLeaderTask {
     if (this.#listed) return this.#listed;
     const changes = this.#mountChanges;
     const { result } = await transactor.run(async (transaction): Promise<TaskMounts> => {
-      const taskOf = (entry: MountEntry) => {
+      const periodicOf = (entry: MountEntry) => {
         const engine = mounts.engineOf(entry);
         return (engine?.forOptions?.(entry.options ?? {}) ?? engine)?.periodicTask;
       };
-      const all = (await mounts.list(transaction, () => true)).filter(taskOf);
-      const punctual = all.filter((entry) => !taskOf(entry)?.isDeferrable);
+      const all = (await mounts.list(transaction, () => true)).filter(periodicOf);
+      const punctual = all.filter((entry) => !periodicOf(entry)?.isDeferrable);
       return {
         all: all.toSorted((a, b) => (a.uuid < b.uuid ? -1 : 1)),
         punctual: new Set(punctual.map(({ uuid }) => uuid)),
@@ -143,17 +126,7 @@ export class EngineTasks extends PeriodicLeaderTask {
     return share;
   }
 
-  async #runFor(entry: MountEntry, signal: AbortSignal, guard: WorkGuard): Promise<void> {
-    try {
-      await guard.run([workOf(entry)], () => this.#runSteps(entry, signal));
-    } catch (error) {
-      if (signal.aborted) return;
-      const fields = { mount: entry.path, error: String(error) };
-      this.#options.logger.warn("a mount's periodic task failed; will retry", fields);
-    }
-  }
-
-  async #runSteps(entry: MountEntry, signal: AbortSignal): Promise<void> {
+  async perform([{ entry }]: readonly [MountTask, ...MountTask[]], signal: AbortSignal): Promise<void> {
     const key = mountKey(storedAt(entry).namespace, entry.path);
     const memory = this.#memories.get(key) ?? new Map();
     this.#memories.set(key, memory);
@@ -200,11 +173,11 @@ export class EngineTasks extends PeriodicLeaderTask {
   }
 }
 
-function workOf(entry: MountEntry): Work {
-  const { uuid, type, accessor } = entry;
+function taskOf(entry: MountEntry): MountTask {
+  const { uuid, accessor } = entry;
   const name = () => ({
-    subject: "the periodic task",
+    subject: `the periodic task of ${entry.path}`,
     place: { namespace: storedAt(entry).namespace, accessor },
   });
-  return { id: uuid, family: type, name };
+  return { id: uuid, name, entry };
 }

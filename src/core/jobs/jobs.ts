@@ -1,5 +1,5 @@
 // Durable jobs: work that needs more than one log entry. Any thread can record a job and wait for it
-// (`Jobs`); one thread of the leader runs them (`JobRunner`).
+// (`Jobs`); one thread of the leader runs them (`JobWork`).
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { JobService, NewJob } from "../model/services.ts";
 import type { CoreThread } from "../state/core-thread.ts";

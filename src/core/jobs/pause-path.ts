@@ -7,19 +7,11 @@ import { bumpWorkGeneration } from "../model/external-work.ts";
 import { systemPath, systemReads, systemWrites } from "../model/system-path.ts";
 import { writePause } from "../state/pause-record.ts";
 
-const DELAYS =
-  "Expired and revoked credentials in external systems keep working until you delete sys/leases/pause.";
 const STILL_PAUSED =
   "Background work stays paused, because the leader was started with pause_background_work. Remove that setting, and restart the nodes one at a time.";
 
-export function pausePath(status: NodeStatus, otherVersions: () => readonly string[]): AnyPath<unknown> {
+export function pausePath(status: NodeStatus): AnyPath<unknown> {
   const isPausedAtStart = (): boolean => status.get("pausedAtStart") === 1;
-  const ofVersions = (): string[] => {
-    const names = otherVersions().join(", ");
-    return names
-      ? [`These members run another version, and one before 0.7 ignores the pause if it leads: ${names}.`]
-      : [];
-  };
   return systemPath({
     pattern: "leases/pause",
     access: "sudo",
@@ -34,7 +26,7 @@ export function pausePath(status: NodeStatus, otherVersions: () => readonly stri
           writePause(transaction);
           // Wakes the leader, which is not told of changes to the record itself.
           bumpWorkGeneration(transaction);
-          return { warnings: [DELAYS, ...ofVersions()] };
+          return undefined;
         },
         { freesSpace: true },
       ),

@@ -2,8 +2,8 @@
 // main thread reads it for the other members.
 import { AsyncLocalStorage } from "node:async_hooks";
 
-/** Hashes of an item and of its family, never 0. A collision only delays an innocent item. */
-export type WorkMark = readonly [id: number, family: number];
+/** Hashes of an item and of its task, never 0. A collision only delays an innocent item. */
+export type WorkMark = readonly [id: number, task: number];
 
 /** More than all tasks run at once, unless over 15 external systems are slow. The rest is not listed. */
 export const MAX_MARKS = 1024;
@@ -11,10 +11,7 @@ export const MAX_MARKS = 1024;
 /** The slots of the work that the running code belongs to. They are emptied when that work returns. */
 const current = new AsyncLocalStorage<readonly number[]>();
 
-/**
- * For an uncaught error. Only the work in which it arose stays listed. If a request may have caused it, the
- * next leader treats all work as it does after a lost machine.
- */
+/** For an uncaught error. Only the work in which it arose stays listed. */
 export function blameCurrentWork(memory: SharedArrayBuffer): void {
   const cells = new Uint32Array(memory);
   const slots = current.getStore() ?? [];

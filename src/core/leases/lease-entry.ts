@@ -52,6 +52,8 @@ export interface LeaseEntry extends LeaseOwner {
   /** How often the external system has rejected the revocation. `reason` is its last error. */
   refusals?: number;
   reason?: string;
+  /** The only rejections so far said that the new account is absent, as it is after an interrupted revocation. */
+  isUnreplicated?: boolean;
   /** The server dropped the account, but could not persist that. */
   wasDropped?: boolean;
   /** The creation may still reach the external system, even after a first revocation. */
@@ -117,7 +119,7 @@ export function indexKeys(namespace: string, id: string, entry: LeaseEntry): str
   const keys: string[] = [];
   const expiresAtMs = expiryOf(entry);
   if (expiresAtMs !== undefined) keys.push(expiryKey(expiresAtMs, "lease", namespace, id));
-  if (state === "irrevocable" || (state === "ending" && rejections > 0))
+  if (state === "irrevocable" || (state === "ending" && rejections > 0 && !entry.isUnreplicated))
     keys.push(irrevocableKey(namespace, id));
   if (token !== undefined && (state === "live" || state === "making")) {
     keys.push(tokenLeaseKey(namespace, token, id));

@@ -108,8 +108,11 @@ type Located = Pick<SystemReadCall, "transaction" | "request">;
 /** For a revocation in the background, Vault sends no body. */
 const ACCEPTED: Response = { status: 202, raw: { contentType: "application/json", body: EMPTY_BYTES } };
 
-export function leasePaths(sources: readonly LeaseSource[]): AnyPath<unknown>[] {
-  const handlers = new LeaseHandlers(sources);
+export function leasePaths(
+  sources: readonly LeaseSource[],
+  isPaused = (): boolean => false,
+): AnyPath<unknown>[] {
+  const handlers = new LeaseHandlers(sources, isPaused);
   const bases = ["leases/", ""];
   return [
     ...handlers.lookupPaths(),
@@ -125,8 +128,10 @@ interface Found {
 
 class LeaseHandlers {
   readonly #sources: readonly LeaseSource[];
+  readonly #isPaused: () => boolean;
 
-  constructor(sources: readonly LeaseSource[]) {
+  constructor(sources: readonly LeaseSource[], isPaused: () => boolean) {
+    this.#isPaused = isPaused;
     this.#sources = sources;
   }
 
@@ -232,7 +237,7 @@ class LeaseHandlers {
     if (!found) await this.#requireNoSuchLease(call, id);
     const wait = await found?.source.revoke(transaction, request.namespace, found.lease.id);
     if (found) call.emitEvent("lease/revoke", { metadata: { lease_id: found.lease.id } });
-    if (fields.sync === false) return ACCEPTED;
+    if (this.#isQueued(fields)) return ACCEPTED;
     if (wait !== undefined) call.afterCommit(() => waitForAll([wait]));
     return undefined;
   }
@@ -257,9 +262,14 @@ class LeaseHandlers {
           ),
         );
     call.emitEvent("lease/revoke-prefix", { metadata: { prefix } });
-    if (!isForced && fields.sync === false) return ACCEPTED;
+    if (!isForced && this.#isQueued(fields)) return ACCEPTED;
     call.afterCommit(() => waitForAll(waits.filter((wait) => wait !== undefined)));
     return undefined;
+  }
+
+  /** During a pause nothing serves the queue, and the wait says so immediately. */
+  #isQueued({ sync }: { readonly sync?: boolean | undefined }): boolean {
+    return sync === false && !this.#isPaused();
   }
 
   #requireNoSuchLease(call: IdCall | PrefixCall, id: string): Promise<void> {

@@ -17,8 +17,9 @@ import {
 } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
-import { decideTtl, extraTtlStartMs } from "../model/ttl.ts";
+import { decideTtl } from "../model/ttl.ts";
 import type { CoreThread } from "../state/core-thread.ts";
+import { expiryKey } from "../state/expiry.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -158,28 +159,27 @@ export class LeaseRenewal {
   }
 
   /**
-   * Renews an expired lease that its client may have renewed between a snapshot and its restore, so that no
-   * account in use is dropped. The renewal counts from the restore, since the client can renew from then on.
-   * @returns whether the lease was renewed
+   * The stored entry, unless it has expired and a restore extends it. A snapshot lacks later renewals, so its
+   * leases count as renewed once, at the restore. The account has the expiry that its client knows.
    */
-  renewRestored(transaction: Transaction, lease: StoredLease): boolean {
-    const { entry } = lease;
-    const { nowMs } = transaction;
+  current(transaction: Transaction, lease: StoredLease): LeaseEntry {
+    const { entry, namespace, id } = lease;
+    if (entry.state !== "live" || !entry.renewable || entry.expiresAtMs > transaction.nowMs) return entry;
     const sinceMs = entry.lastRenewalAtMs || entry.issuedAtMs;
-    const restoredMs = this.#options.restoredAtMs(nowMs);
-    if (!entry.renewable || sinceMs >= restoredMs) return false;
-    const mount = this.#options.findMount(transaction, lease.namespace, entry.mountAccessor);
-    if (!mount) return false;
+    const restoredMs = this.#options.restoredAtMs(transaction.nowMs);
+    if (sinceMs >= restoredMs) return entry;
+    // An imported lease that had already expired is only kept for the next import, under a later key.
+    if (
+      entry.isImported &&
+      transaction.peekVersion(expiryKey(entry.expiresAtMs, "lease", namespace, id)) === 0
+    )
+      return entry;
+    const mount = this.#options.findMount(transaction, namespace, entry.mountAccessor);
     const incrementSeconds = Math.ceil((entry.expiresAtMs - sinceMs) / 1000);
-    const renewed = unlessRejected(() => this.#granted(transaction, { lease, mount, incrementSeconds }));
-    if (!renewed) return false;
-    const startMs = extraTtlStartMs(entry.expiresAtMs, restoredMs, nowMs);
-    const expiresAtMs = Math.min(renewed.after.expiresAtMs, startMs + incrementSeconds * 1000);
-    if (expiresAtMs <= nowMs) return false;
-    const after = { ...renewed.after, expiresAtMs, lastRenewalAtMs: startMs };
-    // Queues the new expiry for the external system too.
-    changeLease(transaction, lease, { ...after, ...(entry.server && { dueAtMs: nowMs }) });
-    return true;
+    const renewed =
+      mount &&
+      unlessRejected(() => this.#granted(transaction, { lease, mount, incrementSeconds }, restoredMs));
+    return renewed && renewed.after.expiresAtMs > transaction.nowMs ? renewed.after : entry;
   }
 
   /** Resends a live lease's expiry to the external system. @throws EgressError if it does not respond */
@@ -198,8 +198,13 @@ export class LeaseRenewal {
     transaction: Transaction,
     { namespace, id, incrementSeconds }: { namespace: string; id: string; incrementSeconds: number },
   ): Renewal {
-    const entry = findLease(transaction, namespace, id);
-    if (!entry) throwInvalid("lease not found");
+    const stored = {
+      namespace,
+      id,
+      entry: findLease(transaction, namespace, id) ?? throwInvalid("lease not found"),
+    };
+    const entry = this.current(transaction, stored);
+    if (entry !== stored.entry) changeLease(transaction, stored, entry);
     const mount = this.#options.findMount(transaction, namespace, entry.mountAccessor);
     if (entry.state !== "live" || !entry.renewable || !mount) throwInvalid("lease is not renewable");
     if (entry.expiresAtMs <= transaction.nowMs) throwInvalid("lease expired");
@@ -213,8 +218,11 @@ export class LeaseRenewal {
   }
 
   /** `undefined`: past the maximum. */
-  #granted(transaction: Transaction, { lease, mount, incrementSeconds }: Renewal): Renewed | undefined {
-    const { nowMs } = transaction;
+  #granted(
+    transaction: Transaction,
+    { lease, mount, incrementSeconds }: Renewal,
+    nowMs = transaction.nowMs,
+  ): Renewed | undefined {
     const entry = { ...lease.entry, ...this.#termsNow(transaction, lease, mount) };
     const ttl = decideTtl({
       nowMs,

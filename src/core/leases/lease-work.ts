@@ -1,4 +1,6 @@
+import { type Backoff, backoffMs } from "#lib/base/backoff.ts";
 import { type ExternalCall, RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { dropAccount, externalSecretOf, knownAfterMs, mayBeSlow, turnOf } from "../model/drop-account.ts";
 import {
   bumpWorkGeneration,
@@ -22,9 +24,8 @@ import type { LeaseEntry } from "./lease-entry.ts";
 import { changeLease, findLease, removeLease, type StoredLease } from "./lease-records.ts";
 
 const MAX_REJECTIONS = 6;
-const FIRST_RETRY_MS = 10_000;
-/** Caps the backoff until the lease is irrevocable. */
-const MAX_RETRY_MS = 600_000;
+/** Until the lease is irrevocable. */
+const RETRY: Backoff = { firstMs: 10_000, maxMs: 600_000 };
 const RARELY_MS = 24 * 3_600_000;
 
 export interface LeaseWorkOptions extends Pick<CoreThread, "transactor" | "logger"> {
@@ -56,7 +57,9 @@ export class LeaseWork implements ExternalWorker {
       lateMs = await this.#drop(work, task, stopped);
     } catch (error) {
       const rejection = error instanceof RejectedCallError ? error.rejection : "refused";
-      await this.#rejected(work, rejectionIn(error), rejection);
+      // An engine may report an outage of one of its services as a rejection, so that its queue continues.
+      const isOutage = error instanceof RejectedCallError && error.cause instanceof EgressError;
+      await this.#rejected(work, rejectionIn(error), isOutage ? "outage" : rejection);
       return;
     }
     await this.#dropped(work, lateMs);
@@ -154,14 +157,14 @@ export class LeaseWork implements ExternalWorker {
     });
   }
 
-  async #rejected(work: ExternalWork, reason: string, rejection: Rejection): Promise<void> {
+  async #rejected(work: ExternalWork, reason: string, rejection: Rejection | "outage"): Promise<void> {
     await this.#change(work, (lease, transaction) => {
       const { entry, id } = lease;
       if (entry.isForced) return this.#forget(transaction, lease, reason);
       const rejections = (entry.refusals ?? 0) + 1;
-      const isIrrevocable = rejection !== "not yet known" && rejections >= MAX_REJECTIONS;
-      const retryMs = Math.min(FIRST_RETRY_MS * 2 ** (rejections - 1), MAX_RETRY_MS);
-      const pauseMs = isIrrevocable ? RARELY_MS : retryMs;
+      const isIrrevocable =
+        rejection !== "not yet known" && rejection !== "outage" && rejections >= MAX_REJECTIONS;
+      const pauseMs = isIrrevocable ? RARELY_MS : backoffMs(rejections, RETRY);
       this.#options.logger.warn("could not revoke a lease", {
         lease: id,
         refusals: rejections,
@@ -171,6 +174,7 @@ export class LeaseWork implements ExternalWorker {
       changeLease(transaction, lease, {
         ...entry,
         ...(rejection === "not kept" && { wasDropped: true }),
+        isUnreplicated: rejection === "not yet known" && (rejections === 1 || entry.isUnreplicated === true),
         state: isIrrevocable ? "irrevocable" : "ending",
         refusals: rejections,
         reason,
@@ -250,8 +254,6 @@ export class RejectedWork implements ExternalWorker {
       logger.info("retrying tasks that an external system rejected", { connection, tasks: moved });
     }
   }
-
-  async abandon(): Promise<void> {}
 }
 
 interface Moved {

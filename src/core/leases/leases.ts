@@ -27,7 +27,7 @@ import type {
 } from "../model/lease.ts";
 import type { AccountLeases, JobService, LeaseOrigin, TokenService } from "../model/services.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
-import { isPostponed, postponedRevocationMs } from "../state/effects-owner-record.ts";
+import { postponedRevocationMs } from "../state/effects-owner-record.ts";
 import { type Expiring, type ExpiryHandler, expiryKey } from "../state/expiry.ts";
 import { type JobKind, JobPostponed } from "../state/job-record.ts";
 import { TransactionView } from "../state/mount-view.ts";
@@ -134,8 +134,9 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
   }
 
   find(transaction: Transaction, namespace: string, id: string): Lease | undefined {
-    const entry = findLease(transaction, namespace, id);
-    if (!entry) return undefined;
+    const stored = findLease(transaction, namespace, id);
+    if (!stored) return undefined;
+    const entry = this.#renewal.current(transaction, { namespace, id, entry: stored });
     const { issuedAtMs, expiresAtMs, lastRenewalAtMs, state, reason, token } = entry;
     const renewable = entry.renewable && state === "live";
     const times = { issuedAtMs, expiresAtMs, lastRenewalAtMs };
@@ -240,21 +241,24 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
 
   /** Revokes expired leases. A renewed lease has a later key in the index. */
   async expire(transaction: Transaction, due: readonly Expiring[]): Promise<number> {
-    for (const [count, { key, namespace, id, atMs: keyAtMs }] of due.entries()) {
+    for (const [count, one] of due.entries()) {
       if (transaction.isStepFull) return count;
-      const entry = findLease(transaction, namespace, id);
-      const lease = entry && { namespace, id, entry };
-      if (!lease || (expiryOf(entry) ?? Number.POSITIVE_INFINITY) > transaction.nowMs)
-        transaction.delete(key);
-      else if (isPostponed(entry, keyAtMs) || !this.#renewal.renewRestored(transaction, lease)) {
-        const atMs = entry.state === "live" ? postponedRevocationMs(transaction, entry) : undefined;
-        // The key of a postponed revocation is not among the indexes of the lease.
-        transaction.delete(key);
-        if (atMs === undefined) await this.#revoker.revoke(transaction, lease);
-        else transaction.write(markRecord, expiryKey(atMs, "lease", namespace, id), {});
-      }
+      await this.#expireOne(transaction, one);
     }
     return due.length;
+  }
+
+  async #expireOne(transaction: Transaction, { key, namespace, id }: Expiring): Promise<void> {
+    const entry = findLease(transaction, namespace, id);
+    const lease = entry && { namespace, id, entry };
+    const current = lease && this.#renewal.current(transaction, lease);
+    // The key of a postponed revocation is not among the indexes of the lease.
+    transaction.delete(key);
+    if (!lease || !current || (expiryOf(entry) ?? Number.POSITIVE_INFINITY) > transaction.nowMs) return;
+    if (current !== entry) return changeLease(transaction, lease, current);
+    const atMs = entry.state === "live" ? postponedRevocationMs(transaction, entry) : undefined;
+    if (atMs === undefined) await this.#revoker.revoke(transaction, lease);
+    else transaction.write(markRecord, expiryKey(atMs, "lease", namespace, id), {});
   }
 
   /** Retries all revocations that external systems rejected, and some that failed in the local store. */

@@ -72,6 +72,10 @@ export function groupOf({ kind, id }: ExternalWork): string {
 /** Written with work that is due immediately, so that the leader starts it without delay. */
 export const WORK_GENERATION_KEY = clusterKey("guard", "outside-work");
 
+/** For each request that queues such work during a pause. */
+export const PAUSED_WARNING =
+  "Background work is paused, so expired and revoked credentials in external systems keep working, and no password rotates.";
+
 export function bumpWorkGeneration(transaction: Transaction): void {
   transaction.write(markRecord, WORK_GENERATION_KEY, {});
 }
@@ -172,7 +176,7 @@ export interface ExternalWorker {
   /** Called on a new leader for work that is due soon, which its predecessor may have begun. */
   takeOver?(work: ExternalWork): Promise<void>;
   /** Called when the system does not respond. Drops the work if an operator forced it. */
-  abandon(work: ExternalWork, reason: string): Promise<void>;
+  abandon?(work: ExternalWork, reason: string): Promise<void>;
 }
 
 /** Finds a mount by its accessor, also one that is being disabled or moved. */

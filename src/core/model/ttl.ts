@@ -62,11 +62,3 @@ function secondsLeft(input: TtlInput, maxSeconds: number): number {
 function quoted(seconds: number): string {
   return `"${formatDurationShort(seconds * 1000)}"`;
 }
-
-/**
- * When the extra TTL after a restore starts. An expired lease or token is unusable until the expiry sweep
- * reaches it, which can take longer than a TTL, so that wait does not count.
- */
-export function extraTtlStartMs(expiresAtMs: number, restoredMs: number, nowMs: number): number {
-  return restoredMs + Math.max(0, nowMs - Math.max(expiresAtMs, restoredMs));
-}

@@ -28,6 +28,7 @@ import {
   type StartedEffect,
 } from "../model/core-response.ts";
 import type { Dispatcher, Requester, RequestRestrictions } from "../model/dispatcher.ts";
+import { PAUSED_WARNING, WORK_GENERATION_KEY } from "../model/external-work.ts";
 import { MustWait } from "../model/must-wait.ts";
 import { withPoliciesLoaded } from "../model/policies-loading.ts";
 import type { Principal } from "../model/principal.ts";
@@ -57,6 +58,8 @@ interface PipelineDependencies extends AttemptDependencies, PlacingDependencies,
   proposer: Proposer;
   /** Checked before each write of a client. Absent: disk space is not checked. */
   spaceForWrites?: () => SpaceForWrites;
+  /** Whether an operator has paused background work. */
+  isPaused?: () => boolean;
   rateLimits?: Pick<RateLimits, "admit" | "limitOf">;
   meter?: RequestMeter;
   snapshots?: LoadedSnapshots | undefined;
@@ -384,6 +387,8 @@ export class Pipeline {
     } finally {
       this.handover.leave(attempt);
     }
+    if (attempt.transaction.hasWritten(WORK_GENERATION_KEY) && this.#dependencies.isPaused?.())
+      result = { ...result, warnings: [...result.warnings, PAUSED_WARNING] };
     if (!result.afterCommit) return result;
     const response = await result.afterCommit();
     const warnings = [...result.warnings, ...(response?.warnings ?? [])];

@@ -39,14 +39,3 @@ export function postponedRevocationMs(
   if (importedAtMs === undefined || nowMs >= importedAtMs + MIGRATION_MS) return undefined;
   return nowMs + Math.min(Math.max(nowMs - expiresAtMs, MIN_POSTPONEMENT_MS), MAX_POSTPONEMENT_MS);
 }
-
-/**
- * Whether an expiry key is that of a postponed revocation. The token or lease had then expired before the
- * key was written, so a restore has not lost a renewal.
- */
-export function isPostponed(
-  { isImported, expiresAtMs }: { readonly isImported?: true; readonly expiresAtMs: number },
-  keyAtMs: number,
-): boolean {
-  return isImported === true && keyAtMs > expiresAtMs;
-}

@@ -36,9 +36,7 @@ export interface PeriodicLeaderTaskOptions extends Pick<CoreThread, "logger" | "
   name: string;
   everyMs: number;
   /** @param isFirst the first run since this node became the leader */
-  work(isFirst: boolean, signal: AbortSignal, guard: WorkGuard): Promise<void>;
-  /** The work uses the guard for each of its items. Otherwise, each run is guarded as a whole. */
-  hasItems?: true;
+  work(isFirst: boolean, signal: AbortSignal): Promise<void>;
 }
 
 /** Repeats work while this node leads, starting immediately. Failures are logged and retried. */
@@ -53,11 +51,10 @@ async function repeat(
   signal: AbortSignal,
   guard: WorkGuard,
 ): Promise<void> {
-  const { name, pause, everyMs, logger, hasItems } = options;
+  const { name, pause, everyMs, logger } = options;
   for (let isFirst = true; !signal.aborted; isFirst = false) {
     try {
-      const work = (): Promise<void> => options.work(isFirst, signal, guard);
-      await (hasItems ? work() : guard.round(work, signal));
+      await guard.round(() => options.work(isFirst, signal), signal);
     } catch (error) {
       if (isFailure(error, signal)) logger.warn(`${name} failed; will retry`, { error: String(error) });
     }
@@ -66,6 +63,6 @@ async function repeat(
 }
 
 /** False if the node was sealed or stopped leading: another node then runs the task. */
-function isFailure(error: unknown, signal: AbortSignal): boolean {
+export function isFailure(error: unknown, signal: AbortSignal): boolean {
   return !signal.aborted && !(error instanceof VaultError && error.code === "sealed");
 }

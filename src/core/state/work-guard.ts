@@ -1,4 +1,4 @@
-// How leader tasks announce what they run, so that work which stops its node can be set aside
+// How leader tasks announce what they run, so that work which crashes its node can be set aside
 // (docs/decisions/automatic-actions.md).
 
 /** Names work for an operator. The place and the named object decide who may see the name. */
@@ -17,17 +17,8 @@ export interface WorkName {
 export interface Work {
   /** Unique within its task, and the same for each attempt. */
   readonly id: string;
-  /** Shared by items that the same bug would affect, such as the leases of a role. */
-  readonly family: string;
-  /** Log time. An earlier leader may have run work that was due before this one began. Absent: periodic. */
-  readonly dueAtMs?: number;
-  /** For work that postpones itself when it starts: by how much. */
-  readonly postponesMs?: number;
   name(): WorkName;
 }
-
-/** A `suspect` may run now, but only alone. */
-export type WorkStanding = "ordinary" | "suspect" | "set aside";
 
 export const SET_ASIDE = Symbol("set aside");
 
@@ -37,13 +28,10 @@ export interface WorkGuard {
    * @returns `SET_ASIDE` if the signal aborted that wait
    */
   round<T>(body: () => Promise<T>, signal: AbortSignal): Promise<T | typeof SET_ASIDE>;
-  /** The same for a task that looks for its items. They run outside it, or the whole task would be blamed. */
-  search<T>(body: () => Promise<T>, signal: AbortSignal): Promise<T | typeof SET_ASIDE>;
-  standingOf(work: Work): WorkStanding;
-  /** @param batch one item, or several that are `ordinary` */
-  run<T>(batch: readonly Work[], body: () => Promise<T>): Promise<T | typeof SET_ASIDE>;
-  /** Whether more than one lost leader speaks against the work. */
-  hasCrashed(work: Work): boolean;
+  /** @param batch one item, or several that are no suspects */
+  run<T>(batch: readonly Work[], body: () => Promise<T>, signal: AbortSignal): Promise<T | typeof SET_ASIDE>;
+  /** Whether a leader has crashed while running the work. */
+  isSuspect(work: Work): boolean;
   /** The work no longer exists. */
   forget(work: Work): void;
 }
@@ -51,9 +39,7 @@ export interface WorkGuard {
 /** For work that no other node would resume. */
 export const UNGUARDED: WorkGuard = {
   round: (body) => body(),
-  search: (body) => body(),
-  standingOf: () => "ordinary",
   run: (_batch, body) => body(),
-  hasCrashed: () => false,
+  isSuspect: () => false,
   forget: () => {},
 };

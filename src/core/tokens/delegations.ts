@@ -35,7 +35,7 @@ import { isBeforeCutoff } from "./batch-cutoff.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import type { PolicyService } from "./services.ts";
 import type { TokenLineage } from "./token-lineage.ts";
-import { isExpired, tokenProblem } from "./token-records.ts";
+import { type CurrentEntry, isExpired, tokenProblem } from "./token-records.ts";
 import { tokenRoleKey } from "./token-roles.ts";
 
 type Descendant = Pick<TokenEntry, "namespace" | "parent">;
@@ -63,6 +63,7 @@ export interface DelegationsOptions {
   readonly identities: Pick<IdentityService, "find">;
   readonly logins: LoginRecords;
   readonly lineage: TokenLineage;
+  readonly current: CurrentEntry;
   /** A transaction on the current state, which is never committed. */
   read(): Transaction;
 }
@@ -258,7 +259,10 @@ export class Delegations {
     const isStored = (name: string, accessor: string | undefined): boolean => {
       const entry = transaction.read(tokenRecord, tokenKey(name));
       if (!entry || entry.accessor !== (accessor ?? entry.accessor)) return false;
-      return tokenProblem(entry, nowMs) === undefined && nowMs < lineage.validUntilMs(entry);
+      return (
+        tokenProblem(this.#options.current(entry, nowMs), nowMs) === undefined &&
+        nowMs < lineage.validUntilMs(entry)
+      );
     };
     if ("name" in token) return isStored(token.name, token.accessor);
     // An imported server's tokens predate the cutoff, but stay valid. They have no stamp.

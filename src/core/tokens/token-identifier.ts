@@ -32,11 +32,12 @@ import { isParentOfBatch } from "./token-finder.ts";
 import type { TokenIdHasher } from "./token-id-hasher.ts";
 import { MAX_TOKEN_BYTES } from "./token-ids.ts";
 import type { AncestorEntity, TokenLineage } from "./token-lineage.ts";
-import { tokenProblem, usedUpKey, usedUpRecord } from "./token-records.ts";
+import { type CurrentEntry, tokenProblem, usedUpKey, usedUpRecord } from "./token-records.ts";
 
 export interface TokenIdentifierOptions extends Pick<CoreThread, "cache" | "barrier" | "status"> {
   idHasher: TokenIdHasher;
   lineage: TokenLineage;
+  current: CurrentEntry;
   delegations: Delegations;
   policies: PolicyService;
   identities: Pick<IdentityService, "find">;
@@ -79,7 +80,7 @@ export class TokenIdentifier {
   identify({ token, connection, namespacePath = "" }: Presented, nowMs: number): Principal {
     const id = idOf(token);
     if (isBatch(id)) return this.#batch(this.#knownBatch(id, nowMs), connection, nowMs).in(namespacePath);
-    const known = this.#service(id);
+    const known = this.#service(id, nowMs);
     this.#requireUsable(known, connection, nowMs);
     return this.#withRules(known).in(namespacePath);
   }
@@ -93,7 +94,7 @@ export class TokenIdentifier {
     if (token.type === "batch")
       return this.#batch(knownOf(token, undefined), connection, nowMs).in(namespacePath);
     const key = tokenKey(token.name);
-    const known = this.#knownAt(key, this.#options.cache.read(tokenRecord, key));
+    const known = this.#knownAt(key, this.#options.cache.read(tokenRecord, key), nowMs);
     // A later token may have the same custom ID.
     if (known?.entry.accessor !== token.accessor) throw invalidToken("it was revoked");
     this.#requireUsable(known, connection, nowMs);
@@ -102,7 +103,7 @@ export class TokenIdentifier {
 
   entityOf({ token, connection }: Presented, nowMs: number): string {
     const id = idOf(token);
-    const known = isBatch(id) ? this.#knownBatch(id, nowMs) : this.#service(id);
+    const known = isBatch(id) ? this.#knownBatch(id, nowMs) : this.#service(id, nowMs);
     this.#requireUsable(known, connection, nowMs);
     return this.#identityOf(known.entry)?.entityId ?? "";
   }
@@ -141,7 +142,7 @@ export class TokenIdentifier {
   ): Principal {
     const { cache } = this.#options;
     const key = tokenKey(entry.name);
-    const found = this.#knownAt(key, cache.read(tokenRecord, key));
+    const found = this.#knownAt(key, cache.read(tokenRecord, key), nowMs);
     // A later token may have the same custom ID.
     const current = found?.entry.accessor === entry.accessor ? found : undefined;
     const isGone = !current || current.entry.revoking !== undefined;
@@ -165,15 +166,17 @@ export class TokenIdentifier {
     return { key, record: this.#options.cache.read(tokenRecord, key) };
   }
 
-  #service(id: Uint8Array): Known {
+  #service(id: Uint8Array, nowMs: number): Known {
     const { key, record } = this.#stored(id);
-    const known = this.#knownAt(key, record);
+    const known = this.#knownAt(key, record, nowMs);
     if (!known) throw invalidToken("unknown token");
     return known;
   }
 
-  #knownAt(key: string, record: CachedRecord<TokenEntry>): Known | undefined {
+  #knownAt(key: string, record: CachedRecord<TokenEntry>, nowMs: number): Known | undefined {
     if (!record.value) return undefined;
+    const current = this.#options.current(record.value, nowMs);
+    if (current !== record.value) return knownOf(current, { key, version: record.version });
     const known = this.#known.get(record);
     if (known) return known;
     const made = knownOf(record.value, { key, version: record.version });
@@ -289,7 +292,7 @@ export class TokenIdentifier {
     if (!entry.parent) return identified;
     const key = tokenKey(entry.parent);
     const parent = this.#options.cache.read(tokenRecord, key);
-    if (!parent.value || !isParentOfBatch(parent.value, entry, nowMs))
+    if (!parent.value || !isParentOfBatch(this.#options.current(parent.value, nowMs), entry, nowMs))
       throw invalidToken("its parent token is no longer valid");
     return identified.requiring([{ key, version: parent.version }]);
   }

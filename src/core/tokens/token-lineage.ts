@@ -1,5 +1,6 @@
 // Decides whether a token is revoked through its path or an ancestor, before a job has reached the token
 // itself. Results stay valid until `epoch` changes, so a known token costs one comparison.
+import { OWNER_KEY } from "../state/effects-owner-record.ts";
 import {
   isRevokedByPath,
   isRevokedPathKey,
@@ -42,8 +43,15 @@ export class TokenLineage {
   readonly #reader: RecordReader;
   /** By the key of an ancestor. */
   readonly #ancestors = new Map<string, Inheritance>();
+  readonly #expiryOf: (entry: TokenEntry) => number;
 
-  constructor(cache: StateCache) {
+  /** @param expiryOf including the time that a restore adds */
+  constructor(cache: StateCache, expiryOf: (entry: TokenEntry) => number) {
+    this.#expiryOf = expiryOf;
+    // It records the time of a restore.
+    cache.onChange("core", (key) => {
+      if (key === OWNER_KEY) this.#reset();
+    });
     this.#reader = { read: (kind, key) => cache.read(kind, key).value };
     cache.onChange("guard", (key) => {
       if (key === undefined || isRevokedPathKey(key)) this.#reset();
@@ -116,7 +124,7 @@ export class TokenLineage {
   }
 
   #asAncestor(entry: TokenEntry): Ancestor {
-    const untilMs = entry.revoking || this.#isRevoked(entry) ? REVOKED : entry.expiresAtMs || NEVER;
+    const untilMs = entry.revoking || this.#isRevoked(entry) ? REVOKED : this.#expiryOf(entry) || NEVER;
     return { namespace: entry.namespace, entityId: entry.entityId, untilMs };
   }
 

@@ -30,10 +30,15 @@ const markRecord = jsonRecord<Record<string, never>>("token-index", 1);
  */
 const MAX_ANCESTORS = 32;
 
+/** A stored entry as it applies at a time, which differs only after a restore. */
+export type CurrentEntry = (entry: TokenEntry, nowMs: number) => TokenEntry;
+
 export class TokenRecords {
   readonly #idHasher: Pick<TokenIdHasher, "nameOf">;
+  readonly #current: CurrentEntry;
 
-  constructor(idHasher: Pick<TokenIdHasher, "nameOf">) {
+  constructor(idHasher: Pick<TokenIdHasher, "nameOf">, current: CurrentEntry = (entry) => entry) {
+    this.#current = current;
     this.#idHasher = idHasher;
   }
 
@@ -62,6 +67,12 @@ export class TokenRecords {
     if (before.parent && !after.parent) {
       transaction.delete(childKey(before.parent, before.name));
     }
+  }
+
+  /** Stores an entry whose expiry has no key in the index. */
+  reindex(transaction: Transaction, entry: TokenEntry): void {
+    transaction.write(tokenRecord, tokenKey(entry.name), entry);
+    this.#expire(transaction, entry);
   }
 
   /** Makes the expiry sweeper check a token at `atMs`, such as a used-up one that was left behind. */
@@ -98,7 +109,8 @@ export class TokenRecords {
 
   /** The entry of a token by its stored name. The transaction then depends on it. */
   byName(transaction: Transaction, name: string): TokenEntry | undefined {
-    return transaction.read(tokenRecord, tokenKey(name));
+    const entry = transaction.read(tokenRecord, tokenKey(name));
+    return entry && this.#current(entry, transaction.nowMs);
   }
 
   /** A restore gives all records one version, and a token's accessor record is never rewritten. */

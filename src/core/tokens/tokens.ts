@@ -34,6 +34,7 @@ import { Delegations } from "./delegations.ts";
 import { ExpiredTokens } from "./expired-tokens.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import { loginToken, noTokenYet } from "./login-token.ts";
+import { RestoredTokens } from "./restored-tokens.ts";
 import type { CubbyholePrefix, LoginRenewal, MountService, PolicyService } from "./services.ts";
 import { TokenDelegation } from "./token-delegation.ts";
 import { TokenFinder } from "./token-finder.ts";
@@ -45,7 +46,7 @@ import { TokenLeases, TokenRevocationBelow } from "./token-leases.ts";
 import { TokenLineage } from "./token-lineage.ts";
 import { TokenOrphaning } from "./token-orphaning.ts";
 import { tokenMount, tokenPaths } from "./token-paths.ts";
-import { TokenRecords } from "./token-records.ts";
+import { type CurrentEntry, TokenRecords } from "./token-records.ts";
 import { TokenRemoval } from "./token-removal.ts";
 import { mountLogins, revokeTokensOf, TokenRevocation } from "./token-revocation.ts";
 import { TokenTidy } from "./token-tidy.ts";
@@ -91,18 +92,26 @@ export class Tokens implements TokenService {
   constructor(options: TokensOptions) {
     const { barrier, idHasher, jobs, transactor, logger } = options;
     this.#options = options;
-    const records = new TokenRecords(idHasher);
-    this.#records = records;
-    const lineage = new TokenLineage(options.cache);
     const read = () => new Transaction({ store: options.store, barrier, nowMs: options.logTimeMs() });
+    const restored = new RestoredTokens({
+      ...options,
+      read,
+      isFromSnapshot: (...of) => records.isFromSnapshot(...of),
+      limitsOf: (namespace) => options.mounts.limitsOf(tokenMount(options.mounts, namespace)),
+    });
+    const current: CurrentEntry = (entry, nowMs) => restored.current(entry, nowMs);
+    const records: TokenRecords = new TokenRecords(idHasher, current);
+    this.#records = records;
+    const lineage = new TokenLineage(options.cache, (entry) => restored.extended(entry).expiresAtMs);
     const delegations = new Delegations({
       ...options,
       logins: new LoginRecords(options.mounts, options.identities),
       lineage,
+      current,
       read,
     });
     this.#delegations = delegations;
-    this.#identifier = new TokenIdentifier({ ...options, lineage, delegations });
+    this.#identifier = new TokenIdentifier({ ...options, lineage, current, delegations });
     this.#finder = new TokenFinder(options, idHasher, records, lineage);
     this.#issuer = new TokenIssuer(options, idHasher, lineage);
     this.#uses = new TokenUses(records, transactor);
@@ -113,12 +122,7 @@ export class Tokens implements TokenService {
     const tidy = new TokenTidy({ records, revocation: this.#revocation, logger });
     const revocationBelow = new TokenRevocationBelow({ records, revocation: this.#revocation, jobs });
     this.jobKinds = [this.#revocation, tidy, revocationBelow] as JobKind[];
-    this.expiry = new ExpiredTokens({
-      records,
-      revocation: this.#revocation,
-      limitsOf: (namespace) => options.mounts.limitsOf(tokenMount(options.mounts, namespace)),
-      restoredAtMs: (nowMs) => options.restoredAtMs(nowMs),
-    });
+    this.expiry = new ExpiredTokens({ records, revocation: this.#revocation });
     const [finder, issuer, revocation] = [this.#finder, this.#issuer, this.#revocation];
     this.delegations = new TokenDelegation({ delegations, policies: options.policies, finder, read });
     this.mountLogins = mountLogins({ records, revocation });

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { LEADER_TASKS, type LeaderTaskName } from "#apps/server/request/leader-tasks.ts";
-import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { declaredRequest, SELF_INIT_ENV, selfInitConfig } from "#test/cluster/self-init.ts";
 import { startCluster, startNodes, type TestCluster } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
@@ -31,6 +30,10 @@ const ROWS: Record<LeaderTaskName, Row> = {
     cause: revokeLease,
     subject: /^the revocation of the lease books\/creds\/reader\//,
   },
+  "uncertain passwords": {
+    after: "async queues({ isFirst }) {",
+    when: 'this.name.startsWith("an unfinished")',
+  },
   expiry: {
     after: "async expire(transaction, due) {",
     cause: (root) => root.put("/v1/auth/token/create", { ttl: "1s", policies: ["default"] }),
@@ -42,9 +45,9 @@ const ROWS: Record<LeaderTaskName, Row> = {
     subject: /^the job .*tidy/,
   },
   "engine tasks": {
-    after: "async #runSteps(entry, signal) {",
+    after: "async perform([{ entry }], signal) {",
     when: 'entry.type === "transit"',
-    subject: /^the periodic task$/,
+    subject: /^the periodic task of transit/,
   },
   "plugin starts": { after: "async #tryOpen(mount) {", subject: /^the start of the plugin$/ },
   "plugin tasks": { after: "async #runPeriodicWork(opened) {", subject: /^the periodic work of the plugin$/ },
@@ -103,7 +106,7 @@ async function restart(): Promise<void> {
 async function repair(): Promise<void> {
   await restart();
   // An engine's task is retried in its next round, which can be a minute away.
-  const isRetried = async () => (await setAside(cluster)).every((one) => one === "the periodic task");
+  const isRetried = async () => (await setAside(cluster)).every((one) => one.startsWith("the periodic task"));
   await until("the work was retried", isRetried, 60_000);
   await until("the leases are revoked", () => plugins.accounts.length === 0, 60_000);
 }
@@ -168,18 +171,4 @@ test("other revocations continue, and force removes the lease that is set aside"
     (await setAside(cluster)).filter((one) => one.includes("lease")),
     [],
   );
-});
-
-test("a revocation that hangs its thread leaves a node that serves", async () => {
-  await restart();
-  const row = ROWS["external work"];
-  const root = cluster.root(await cluster.leader());
-  crashes.arm(row, "hang");
-  await revokeLease(root);
-  const isNamed = (node: ClusterNode) =>
-    /set aside.*the revocation of the lease/.test(node.output.slice(seen.get(node)));
-  const seen = new Map(cluster.nodes.map((node) => [node, node.output.length]));
-  const last = await until("the work is named", () => cluster.nodes.find(isNamed), 90_000);
-  await writeUntilTaken(cluster.root(last), "/v1/cubbyhole/healthy", { a: "1" });
-  assert.equal(new Set(crashes.crashed).size, 2);
 });

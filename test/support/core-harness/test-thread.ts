@@ -12,10 +12,11 @@ import { Identity } from "#core/identity/identity.ts";
 import { type IdentityEngineOptions, identityEngine } from "#core/identity/identity-engine.ts";
 import { expiredWaitingLogins } from "#core/identity/mfa/waiting-login.ts";
 import { EngineTasks } from "#core/jobs/engine-tasks.ts";
-import { ExpirySweeper } from "#core/jobs/expiry-sweeper.ts";
-import { JobRunner } from "#core/jobs/job-runner.ts";
+import { ExpiryWork } from "#core/jobs/expiry-work.ts";
+import { JobWork } from "#core/jobs/job-work.ts";
 import { Jobs } from "#core/jobs/jobs.ts";
 import { MountJobs } from "#core/jobs/mount-jobs.ts";
+import { WorkRunner } from "#core/jobs/work-runner.ts";
 import { Lockout } from "#core/lockout/lockout.ts";
 import { DEFAULT_LOCKOUT } from "#core/lockout/lockout-rule.ts";
 import { expiredLocks, StoredLocks } from "#core/lockout/stored-locks.ts";
@@ -40,9 +41,10 @@ import type { NodeRoutes } from "#core/router/node-routes.ts";
 import { Router } from "#core/router/router.ts";
 import { applyProgressOf } from "#core/state/consistent-reads.ts";
 import type { JobKind } from "#core/state/job-record.ts";
-import { LeaderTask } from "#core/state/leader-task.ts";
+import type { LeaderTask } from "#core/state/leader-task.ts";
 import { type MountEntry, storedAt } from "#core/state/mount-entry.ts";
 import { partWriter } from "#core/state/part-writer.ts";
+import { isPaused } from "#core/state/pause-record.ts";
 import { Proposer } from "#core/state/proposer.ts";
 import { StateCache } from "#core/state/state-cache.ts";
 import type { TokenEntry } from "#core/state/token-entry.ts";
@@ -54,15 +56,13 @@ import { WrappingJwt } from "#core/wrapping/wrapping-jwt.ts";
 import { writeResponse } from "#http-api/write-response.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
-import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { KeyWork, MountContext } from "#sdk/logical/mount-context.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { ChangeRingReader } from "#storage/shared/change-ring.ts";
+import { keyWorkOf } from "./key-work.ts";
 import { plainPasswords } from "./plain-passwords.ts";
-import { inRealTime } from "./real-time.ts";
-import { rsaKeysFor } from "./rsa-keys.ts";
 import type { SimplePolicies } from "./simple-policies.ts";
 import type { TestNode } from "./test-node.ts";
 
@@ -105,9 +105,9 @@ export class TestThread {
   readonly namespaceRemoval: NamespaceRemoval;
   readonly pipeline: Pipeline;
   /** Tasks of a leader, which tests start where they need them. */
-  readonly runner: JobRunner;
-  readonly sweeper: ExpirySweeper;
-  readonly engineTasks: EngineTasks;
+  readonly runner: LeaderTask;
+  readonly sweeper: LeaderTask;
+  readonly engineTasks: LeaderTask;
   /** Work on other servers. */
   readonly egressTask: LeaderTask;
   /** Tests add the names of members that run an earlier version. */
@@ -153,7 +153,12 @@ export class TestThread {
     });
     this.#passwordPolicies = new PasswordPolicies({ cache, random: secureRandom });
     this.router = new Router({ cache, catalog, contextOf: (entry) => this.#contextOf(entry) });
-    this.jobs = new Jobs({ store, monotonicMs, pause: clock.pause });
+    this.jobs = new Jobs({
+      store,
+      monotonicMs,
+      pause: clock.pause,
+      isPaused: () => isPaused({ status, store }),
+    });
     this.identity = new Identity({
       cache,
       hashText: (text) => this.idHasher.nameOf(text),
@@ -165,7 +170,6 @@ export class TestThread {
       maxWriteBytes: 4 * 1024 * 1024,
     });
     this.effectServices = this.#makeEgress();
-    this.egressTask = new LeaderTask((signal) => this.effectServices.queues.run(signal));
     this.tokens = this.#makeTokens();
     const builtIn = [tokenEngine(this.tokens), identityEngine(this.#identityOptions())];
     catalog.add([...builtIn, ...options.engines]);
@@ -192,34 +196,44 @@ export class TestThread {
       revokeTokens: (...of) => tokens.revokeSomeOf(...of),
     });
     const common = { store, cache, status, transactor, logger, monotonicMs, logTimeMs, pause: clock.pause };
-    this.runner = new JobRunner({
-      ...common,
-      kinds: [
-        ...tokens.jobKinds,
-        ...leases.jobKinds,
-        this.removal as JobKind,
-        this.move as JobKind,
-        this.namespaceRemoval as JobKind,
-        new LeavingMembers(this.identity) as JobKind,
-        new MountJobs({
-          cache,
-          byAccessor: (...of) => mounts.byAccessor(...of),
-          findMount: (...at) => this.router.findMount(...at),
-        }) as JobKind,
-      ],
-    });
-    this.sweeper = new ExpirySweeper({
-      ...common,
-      handlers: [tokens.expiry, leases, expiredWaitingLogins, expiredLocks],
-    });
-    this.engineTasks = new EngineTasks({
-      ...common,
-      mounts: {
-        list: (...of) => this.mounts.whoseEngine(...of),
-        engineOf: (entry) => this.mounts.engineOfMount(entry),
-        find: (...at) => this.router.findMount(...at),
-      },
-    });
+    this.egressTask = new WorkRunner(common, effectServices.queues);
+    this.runner = new WorkRunner(
+      common,
+      new JobWork({
+        ...common,
+        kinds: [
+          ...tokens.jobKinds,
+          ...leases.jobKinds,
+          this.removal as JobKind,
+          this.move as JobKind,
+          this.namespaceRemoval as JobKind,
+          new LeavingMembers(this.identity) as JobKind,
+          new MountJobs({
+            cache,
+            byAccessor: (...of) => mounts.byAccessor(...of),
+            findMount: (...at) => this.router.findMount(...at),
+          }) as JobKind,
+        ],
+      }),
+    );
+    this.sweeper = new WorkRunner(
+      common,
+      new ExpiryWork({
+        ...common,
+        handlers: [tokens.expiry, leases, expiredWaitingLogins, expiredLocks],
+      }),
+    );
+    this.engineTasks = new WorkRunner(
+      common,
+      new EngineTasks({
+        ...common,
+        mounts: {
+          list: (...of) => this.mounts.whoseEngine(...of),
+          engineOf: (entry) => this.mounts.engineOfMount(entry),
+          find: (...at) => this.router.findMount(...at),
+        },
+      }),
+    );
     this.wrapping = new ResponseWrapping({
       tokens: tokens.forWrapping,
       jwt: this.wrappingJwt,
@@ -339,6 +353,7 @@ export class TestThread {
       proposer: this.#proposer,
       findNodeRoute: (path) => this.nodeRoutes?.find(path),
       spaceForWrites: () => this.space,
+      isPaused: () => isPaused({ status, store: disk.store }),
       isSealed: () => this.barrier.isSealed,
       ...applyProgressOf(status),
       hasDrSecondary: () => false,
@@ -381,13 +396,4 @@ export class TestThread {
       ),
     };
   }
-}
-
-/** A new key takes as long as an answer of a real server. */
-function keyWorkOf({ disk }: TestNode): KeyWork {
-  const generateRsa = rsaKeysFor(disk);
-  return {
-    use: (work) => ownKeyWork.use(work),
-    make: (work, request) => inRealTime(() => ownKeyWork.make(() => work(generateRsa), request)),
-  };
 }

@@ -9,7 +9,6 @@ import { assemble } from "#apps/server/request/assemble.ts";
 import type { AssembleOptions, ServerServices } from "#apps/server/request/server-services.ts";
 import { systemClock } from "#apps/server/system-clock.ts";
 import { createSharedMemory } from "#apps/server/threads/shared-memory.ts";
-import { JobRunner } from "#core/jobs/job-runner.ts";
 import { DEFAULT_LOCKOUT } from "#core/lockout/lockout-rule.ts";
 import type { AuditLog } from "#core/model/audit-log.ts";
 import { writeFirstMounts } from "#core/mounts/namespaces/first-mounts.ts";
@@ -21,6 +20,7 @@ import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
 import { setLogTime } from "#storage/shared/log-time.ts";
+import { jobRunner } from "#test/core-harness/job-runner.ts";
 import { plainPasswords } from "#test/core-harness/plain-passwords.ts";
 import { TestNode } from "#test/core-harness/test-node.ts";
 import { asRequest, type TestRequest } from "#test/core-harness/test-request.ts";
@@ -35,7 +35,7 @@ const MAX_TTL_SECONDS = 768 * 3600;
 
 export class InProcessServer implements AsyncDisposable {
   readonly root: HttpClient;
-  readonly #jobs: JobRunner;
+  readonly #jobs: ReturnType<typeof jobRunner>;
   readonly #directory = mkdtempDisposableSync(join(tmpdir(), "coffer-import-"));
 
   private constructor(node: TestNode, thread: CoreResources, audit?: AuditLog) {
@@ -45,7 +45,7 @@ export class InProcessServer implements AsyncDisposable {
       ...parts.effectServices.leases.jobKinds,
       parts.removal as JobKind,
     ];
-    this.#jobs = new JobRunner({ ...thread, kinds });
+    this.#jobs = jobRunner({ ...thread, kinds });
     this.#jobs.start();
     this.root = new PipelineClient(parts, ROOT_TOKEN);
   }

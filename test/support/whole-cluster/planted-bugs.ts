@@ -217,7 +217,7 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
   bug(
     "crashing work resumed",
     "each new leader resumes the work that ended the last one",
-    patch("core/jobs/suspects", "if (marks.length === 0) return;", "return;"),
+    patch("core/jobs/crash-guard", "if (report) this.#count(report);", ""),
   ),
   bug(
     "health ignores links",

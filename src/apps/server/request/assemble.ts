@@ -362,6 +362,7 @@ function createPipeline(
     }),
     audit: isAudited ? audit : NO_AUDIT,
     spaceForWrites: () => spaceForWrites(thread.status, data),
+    isPaused: () => isPaused(thread),
     isSealed: () => thread.barrier.isSealed,
     locate: (request) => inItsNamespace(thread.cache, request),
     requireUnlocked: (namespacePath) => requireUnlocked(thread.cache, namespacePath),

@@ -1,6 +1,6 @@
 // Connects the crash guard to the node's shared memory and to the other members.
 import { canSpareLeader, hasPeers, presentVoters } from "#cluster/membership/spare-leader.ts";
-import { CrashGuard, type Survey } from "#core/jobs/crash-guard.ts";
+import { CrashGuard } from "#core/jobs/crash-guard.ts";
 import { WorkReports } from "#core/jobs/work-report.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
@@ -9,7 +9,7 @@ import type { ClusterConditions } from "./conditions/cluster-conditions.ts";
 
 interface CrashGuardParts {
   readonly thread: CoreResources;
-  readonly data: Pick<RequestThreadData, "origin" | "memory" | "sharesStore" | "record">;
+  readonly data: Pick<RequestThreadData, "memory" | "sharesStore" | "record">;
   readonly peers: Pick<ClusterEndpoint, "consensus" | "members">;
   readonly conditions: Pick<ClusterConditions, "responds">;
 }
@@ -23,10 +23,9 @@ export function createCrashGuard(parts: CrashGuardParts): {
   const workReports = new WorkReports(data.memory.workReport);
   const crashGuard = new CrashGuard({
     ...thread,
-    self: { member: data.record.incarnation, origin: data.origin },
     memory: data.memory.runningWork,
     logger: thread.logger.named("duties"),
-    survey: () => {
+    canSpareLeader: () => {
       if (shared) shared.hadPeers ||= hasPeers(peers.members.members, data.record.incarnation);
       return survey(parts, shared);
     },
@@ -37,18 +36,11 @@ export function createCrashGuard(parts: CrashGuardParts): {
 
 /** Asks each member, because one whose request thread hangs still votes. */
 async function survey(
-  { thread, peers, conditions }: CrashGuardParts,
+  { peers, conditions }: CrashGuardParts,
   shared: { readonly hadPeers: boolean } | undefined,
-): Promise<Survey> {
-  const askedAtMs = thread.logTimeMs();
+): Promise<boolean> {
   const status = await peers.consensus.call("clusterStatus");
   const present = presentVoters(status, peers.members.members, shared !== undefined);
   const responses = await Promise.all(present.map((member) => conditions.responds(member)));
-  const serving = new Set(present.filter((_, at) => responses[at]).map(({ incarnation }) => incarnation));
-  const progress = status.progress.filter(({ incarnation }) => serving.has(incarnation));
-  return {
-    canSpareLeader: canSpareLeader(status, serving.size, shared),
-    leadsSinceMs: askedAtMs - status.leadingMs,
-    servingForMs: new Map(progress.map(({ incarnation, connectedMs }) => [incarnation, connectedMs])),
-  };
+  return canSpareLeader(status, responses.filter(Boolean).length, shared);
 }

@@ -9,6 +9,7 @@ import { ExternalCalls } from "#core/effects/external-calls.ts";
 import { ExternalWorkQueues } from "#core/effects/external-work-queues.ts";
 import { PasswordFallbacks } from "#core/effects/password-fallbacks.ts";
 import { applyRestoredPasswords } from "#core/effects/restored-passwords.ts";
+import { uncertainPasswords } from "#core/effects/uncertain-passwords.ts";
 import { releaseUnneededHold } from "#core/effects/unneeded-hold.ts";
 import { AccountComparison } from "#core/leases/account-comparison.ts";
 import { Leases } from "#core/leases/leases.ts";
@@ -56,7 +57,7 @@ export function createEffectServices(
     measuring = (externalCalls) => externalCalls,
   }: EffectCollaborators,
 ) {
-  const { logger, cache } = dependencies;
+  const { logger } = dependencies;
   const effectsOwner = createOwner(dependencies, clusterId, lastFailover);
   const holdReason = (): string | undefined => effectsOwner.holdReason();
   const findMount: FindMountOf = (transaction, within, accessor) => {
@@ -92,21 +93,22 @@ export function createEffectServices(
   });
   const fallbacks = new PasswordFallbacks({ ...shared, mountsWhere: (...of) => mounts.whoseEngine(...of) });
   const effects: Effects = new Effects({ ...shared, effectsOwner, leases, fallbacks });
+  const worker = new CredentialWork(shared);
   /** For the leader. */
   const queues = new ExternalWorkQueues({
     ...shared,
-    cache,
     holdReason,
-    workers: [...leases.work, new CredentialWork(shared)],
+    workers: [...leases.work, worker],
     reviewHold: () => releaseUnneededHold({ ...shared, effectsOwner, mounts }),
     prepare: () => applyRestoredPasswords({ ...shared, effectsOwner }),
   });
+  const inPause = uncertainPasswords({ ...shared, effectsOwner, worker });
   const comparison = new AccountComparison({
     ...shared,
     mountsWithAccounts: (transaction) =>
       mounts.whoseEngine(transaction, ({ secrets = [] }) => secrets.some(({ isExternal }) => isExternal)),
   });
-  return { leases, effects, effectsOwner, queues, comparison, fallbacks };
+  return { leases, effects, effectsOwner, queues, inPause, comparison, fallbacks };
 }
 
 /** An upgrade must not reapply passwords for a failover that an earlier release ran long ago. */

@@ -22,7 +22,7 @@ export interface DeclaredTask {
 export interface LeaderTaskRunnerOptions {
   readonly thread: Pick<CoreResources, "status" | "barrier" | "cache" | "pause" | "logger">;
   readonly tasks: readonly DeclaredTask[];
-  readonly crashGuard: Pick<CrashGuard, "begin" | "guardOf" | "setLeaving">;
+  readonly crashGuard: Pick<CrashGuard, "guardOf">;
   /** Why this cluster is on hold as a restored copy; `undefined`: it is not. */
   copyReason(): string | undefined;
   isPaused(): boolean;
@@ -82,9 +82,7 @@ export class LeaderTaskRunner {
   constructor(options: LeaderTaskRunnerOptions) {
     this.#options = options;
     const { tasks, crashGuard, thread } = options;
-    this.#switches = tasks.map(
-      (one) => new TaskSwitch(one, crashGuard.guardOf(one.name, !one.stoppedBy.includes("pause"))),
-    );
+    this.#switches = tasks.map((one) => new TaskSwitch(one, crashGuard.guardOf(one.name)));
     // A restore clears the cache. Stopping right then keeps a running task from acting on the restored data.
     thread.cache.onChange("core", (key) => {
       if (key !== undefined || this.#checks === 0 || this.#holdReason() === undefined) return;
@@ -98,21 +96,16 @@ export class LeaderTaskRunner {
     this.#closing.abort();
     this.#resting.abort();
     await this.#watching;
-    await this.#options.crashGuard.setLeaving(true);
     await Promise.all(this.#switches.map((one) => one.set(false)));
   }
 
   /** Checks after changes of role, seal or state, and several times after this node has begun to lead. */
   async #watch(signal: AbortSignal): Promise<void> {
-    const { thread, crashGuard } = this.#options;
-    const { status, cache, pause } = thread;
+    const { status, cache, pause } = this.#options.thread;
     while (!signal.aborted) {
       const seen = status.announcements;
       this.#check();
-      await Promise.all([
-        pause(PAUSE_MS, signal),
-        this.#checks === CHECKS_BEFORE_START && crashGuard.begin(),
-      ]);
+      await pause(PAUSE_MS, signal);
       // While on hold it polls, so that a release during the last wait is not missed.
       const isStarting = this.#checks > 0 && this.#checks <= CHECKS_BEFORE_START;
       if (isStarting || this.#checksOnHold > 0 || signal.aborted) continue;

@@ -6,9 +6,10 @@ import type { AuditBroker } from "#core/audit/audit-broker.ts";
 import { storeDeclaredSalts } from "#core/audit/declared-salts.ts";
 import { expiredWaitingLogins } from "#core/identity/mfa/waiting-login.ts";
 import { EngineTasks } from "#core/jobs/engine-tasks.ts";
-import { ExpirySweeper } from "#core/jobs/expiry-sweeper.ts";
-import { JobRunner } from "#core/jobs/job-runner.ts";
+import { ExpiryWork } from "#core/jobs/expiry-work.ts";
+import { JobWork } from "#core/jobs/job-work.ts";
 import { MountJobs } from "#core/jobs/mount-jobs.ts";
+import { WorkRunner } from "#core/jobs/work-runner.ts";
 import { expiredLocks } from "#core/lockout/stored-locks.ts";
 import { addIdentityMount } from "#core/mounts/identity-mount.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -16,7 +17,8 @@ import { PolicySweeper } from "#core/policies/policy-sweeper.ts";
 import { EncryptionCounter } from "#core/sealing/encryption-counter.ts";
 import { CHECK_INTERVAL_MS, KeyRotation } from "#core/sealing/key-rotation.ts";
 import { type KeyHolders, UpgradeSweeper } from "#core/sealing/upgrade-sweeper.ts";
-import { LeaderTask, PeriodicLeaderTask, type PeriodicLeaderTaskOptions } from "#core/state/leader-task.ts";
+import { PeriodicLeaderTask, type PeriodicLeaderTaskOptions } from "#core/state/leader-task.ts";
+import type { DueWork, WorkSource } from "#core/state/work-source.ts";
 import { compareAccounts, verifyDaily } from "#core/verification/verification-paths.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { RequestTelemetry } from "../observability/threads/request-telemetry.ts";
@@ -45,6 +47,7 @@ export const LEADER_TASKS = {
   "daily integrity check": ["pause"],
   "usage count": ["pause"],
   // Requests, joining nodes or alerts depend on the rest.
+  "uncertain passwords": ["hold"],
   "plugin starts": ["hold"],
   "self-initialization": ["hold"],
   "restore completion": [],
@@ -100,7 +103,8 @@ function queuedWork({ thread, parts, telemetry }: LeaderTasksOptions) {
   const { tokens, removal, move, upgrade, namespaceRemoval, leavingMembers, mounts, router, effectServices } =
     parts;
   const logger = thread.logger.named("duties");
-  const { leases, queues } = effectServices;
+  const { leases, queues, inPause } = effectServices;
+  const run = <T extends DueWork>(source: WorkSource<T>) => new WorkRunner({ ...thread, logger }, source);
   const own = [removal, move, upgrade, namespaceRemoval, leavingMembers] as typeof tokens.jobKinds;
   const ofMounts = new MountJobs({
     cache: thread.cache,
@@ -111,18 +115,20 @@ function queuedWork({ thread, parts, telemetry }: LeaderTasksOptions) {
   const { onEnded } = telemetry.instruments;
   const handlers = [tokens.expiry, leases, expiredWaitingLogins, expiredLocks];
   return {
-    "external work": new LeaderTask((signal, guard) => queues.run(signal, guard)),
-    "engine tasks": new EngineTasks({
-      ...thread,
-      logger,
-      mounts: {
-        list: (...of) => mounts.whoseEngine(...of),
-        engineOf: (entry) => mounts.engineOfMount(entry),
-        find: (...at) => router.findMount(...at),
-      },
-    }),
-    jobs: new JobRunner({ ...thread, logger, kinds }),
-    expiry: new ExpirySweeper({ ...thread, logger, handlers, onEnded }),
+    "external work": run(queues),
+    "uncertain passwords": run(inPause),
+    "engine tasks": run(
+      new EngineTasks({
+        ...thread,
+        mounts: {
+          list: (...of) => mounts.whoseEngine(...of),
+          engineOf: (entry) => mounts.engineOfMount(entry),
+          find: (...at) => router.findMount(...at),
+        },
+      }),
+    ),
+    jobs: run(new JobWork({ ...thread, logger, kinds })),
+    expiry: run(new ExpiryWork({ ...thread, handlers, onEnded })),
   };
 }
 

@@ -56,6 +56,7 @@ import { rotationPaths } from "#core/sealing/rotation-paths.ts";
 import { sealPaths } from "#core/sealing/seal-paths.ts";
 import { siteRootKeyPath } from "#core/sealing/site-root-key.ts";
 import { namespacesDownTo } from "#core/state/namespace-record.ts";
+import { isPaused } from "#core/state/pause-record.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { lastUsesPath } from "#core/tokens/last-uses.ts";
 import type { Tokens } from "#core/tokens/tokens.ts";
@@ -107,7 +108,7 @@ function clusterWidePaths(options: AssembleOptions, parts: SystemPathServices): 
       writesTestEntry: options.isAudited,
     }),
     releasePath(parts.effectServices.effectsOwner),
-    pausePath(thread.status, () => options.membership.ofOtherVersions()),
+    pausePath(thread.status),
     ...verificationPaths(
       (transaction) => allClusterFacts({ ...options, effectServices: parts.effectServices }, transaction),
       () => thread.clock.wallMs(),
@@ -184,7 +185,7 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
     ...policyPaths(policies, { tokens: rightsOf(tokens), outdatedMembers, routeOf: routeOf(options, parts) }),
     ...passwordPolicyPaths(),
     ...managedKeyPaths(parts.managedKeys, mounts),
-    ...leasePaths([parts.effectServices.leases, tokens.leases]),
+    ...leasePaths([parts.effectServices.leases, tokens.leases], () => isPaused(thread)),
     ...irrevocablePaths(parts.effectServices.leases),
     ...credentialPaths({
       mountOf: (...accessor) => mounts.byAccessor(...accessor),

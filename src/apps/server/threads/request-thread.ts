@@ -94,13 +94,8 @@ const methods: RequestMethods = {
   },
   describeInFlight: () => core.telemetry.describeInFlight(),
   takeProfile,
-  closeHandoverGate: async () => {
-    await Promise.all([core.parts.pipeline.handover.close(), core.crashGuard.setLeaving(true)]);
-  },
-  openHandoverGate: () => {
-    core.parts.pipeline.handover.open();
-    void core.crashGuard.setLeaving(false);
-  },
+  closeHandoverGate: () => core.parts.pipeline.handover.close(),
+  openHandoverGate: () => core.parts.pipeline.handover.open(),
   drain: async ({ deadlineMs }) => {
     server.endStreams();
     await Promise.all([listeners.close(deadlineMs), server.closeKmip(), server.ofMembers.leave(deadlineMs)]);

@@ -270,7 +270,7 @@ export const CONDITIONS = {
   },
   "work-set-aside": {
     severity: "warn",
-    meaning: "background work waits for a retry, because a leader stopped while running it",
+    meaning: "background work waits for a retry, because a leader crashed while running it",
     remedy:
       "Start and unseal every node, and report the error in the stopped node's log. If nodes keep stopping, run `vault write -f sys/leases/pause`.",
   },

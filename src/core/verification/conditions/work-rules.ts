@@ -6,15 +6,11 @@ export interface WaitingWork {
   readonly subject: string;
   readonly mount: string | undefined;
   readonly object: NamedObject;
-  /** It waits only because of similar work. */
-  readonly isRelative: boolean;
   readonly retryInMs: number;
 }
 
-export function ofSetAside({ subject, mount, object, isRelative, retryInMs }: WaitingWork): Finding {
-  const what = isRelative
-    ? `${subject} and similar work are set aside, because leaders stopped during several such items`
-    : `${subject} is set aside, because a leader stopped while running it`;
+export function ofSetAside({ subject, mount, object, retryInMs }: WaitingWork): Finding {
+  const what = `${subject} is set aside, because a leader crashed while running it`;
   const when =
     retryInMs > 0
       ? `the next try is in ${formatDurationShort(1000 * Math.ceil(retryInMs / 1000))}`

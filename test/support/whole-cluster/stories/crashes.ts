@@ -26,7 +26,6 @@ interface Damage {
   readonly mostDown: number;
   /** Whether the nodes could tell each other of their crashes. */
   readonly wasReported: boolean;
-  readonly wasAlone: boolean;
 }
 
 /** As a service manager would, and for a node that hangs, a liveness probe. */
@@ -61,7 +60,7 @@ async function suffer(actor: Actor, { site, subject, cause }: Bug, armedMs: numb
   const wasAlone = isAlone();
   await Promise.all(restarts);
   const wasReported = wasAlone && (kind === "throw" || kind === "out-of-memory");
-  return { crashes: restarts.length, mostDown, wasReported, wasAlone };
+  return { crashes: restarts.length, mostDown, wasReported };
 }
 
 function requestBug(actor: Actor): Bug {
@@ -99,8 +98,8 @@ export const CRASHES: Readonly<Record<string, Story>> = {
     }),
   "crashing-work": (actor) =>
     actor.alone("bug", async () => {
-      const { crashes, mostDown, wasReported, wasAlone } = await suffer(actor, workBug(actor), ARMED_MS.work);
-      if (wasReported ? crashes > 2 || mostDown > 1 : wasAlone && crashes > 3)
+      const { crashes, mostDown, wasReported } = await suffer(actor, workBug(actor), ARMED_MS.work);
+      if (wasReported && (crashes > 2 || mostDown > 1))
         throw new Violation(
           "a crash in background work does not spread",
           `${actor.name} ended ${crashes} nodes, ${mostDown} at a time`,

@@ -178,7 +178,7 @@ test("a record that cannot be read does not keep others alive", async () => {
   core.startLeaderTasks();
   await core.until(() => tokens(core) === before - others.length, "the others are gone");
   assert.ok(
-    core.logger.messages("error").some((message) => message.startsWith("cannot remove an expired entry")),
+    core.logger.messages("warn").includes("the removal of an expired token or lease failed; will retry"),
   );
   await core.stopLeaderTasks();
 });

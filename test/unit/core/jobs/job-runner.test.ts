@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { JobRunner } from "#core/jobs/job-runner.ts";
 import { Jobs } from "#core/jobs/jobs.ts";
 import { type JobKind, JobPostponed, jobKey, jobRecord } from "#core/state/job-record.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
+import { jobRunner } from "#test/core-harness/job-runner.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 
 type Count = { left: number };
@@ -21,9 +21,9 @@ function countdown(name: string, onStep: (left: number) => void = () => {}): Job
   };
 }
 
-function runnerOf(core: TestCore, kinds: readonly JobKind[]): JobRunner {
+function runnerOf(core: TestCore, kinds: readonly JobKind[]) {
   const { clock, node, thread } = core;
-  return new JobRunner({
+  return jobRunner({
     store: core.store,
     cache: thread.cache,
     transactor: thread.transactor,
@@ -55,8 +55,8 @@ test("a job runs to completion, and notifies its waiters", async () => {
   assert.equal(await begin(core, "one", "count", 20), false, "the same id is the same job");
   assert.equal(await core.node.turns.during(jobsOf(core).finished("one", 10_000)), true);
   assert.equal(steps(core, "count"), 20);
-  assert.ok(core.logger.messages("info").includes("job done"));
   await runner.stop();
+  assert.ok(core.logger.messages("info").includes("job done"));
 });
 
 test("waiting has an end", async () => {

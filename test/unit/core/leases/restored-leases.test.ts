@@ -6,6 +6,7 @@ import type { TestCore } from "#test/core-harness/test-core.ts";
 import { accountsCore } from "#test/effects/accounts-core.ts";
 
 const HOUR = 3600;
+const restarts = new WeakMap<TestCore, (core: TestCore) => Promise<TestCore>>();
 
 /** An application has an account for ten minutes, and a token for twenty. Both are renewed after a snapshot, which is restored. */
 async function restoredAfter(seconds: number, clusterId?: string, terms = () => undefined) {
@@ -18,9 +19,20 @@ async function restoredAfter(seconds: number, clusterId?: string, terms = () => 
   core.node.disk.store = store;
   if (clusterId) core.node.disk.clusterId = clusterId;
   const restored = await restart(core);
+  restarts.set(restored, restart);
   restored.startLeaderTasks();
   await passes(restored, 0);
   return { core: restored, server, token, lease_id };
+}
+
+/** Restores the present data after a time, and completes the restore, as its request does. */
+async function restoredWithoutTasks(core: TestCore, seconds: number): Promise<TestCore> {
+  core.node.disk.store = core.store.restored();
+  core.clock.advanceSeconds(seconds);
+  const restored = await (restarts.get(core) ?? assert.fail())(core);
+  const { transactor, effectServices } = restored.thread;
+  await restored.node.turns.during(transactor.run((now) => effectServices.effectsOwner.noteRestore(now)));
+  return restored;
 }
 
 async function passes(core: TestCore, seconds: number): Promise<void> {
@@ -121,13 +133,43 @@ test("on hold, a token that was created after the restore expires", async () => 
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
-test("a late expiry sweep does not use up the extra TTL", async () => {
-  const { core, server, token } = await restoredAfter(300);
-  await passes(core, 1500);
-  assert.equal(server.accounts.size, 1);
-  assert.equal((await core.post("auth/token/lookup", { token })).status, 200);
-  await passes(core, 330);
-  assert.equal(server.accounts.size, 0);
-  assert.equal((await core.post("auth/token/lookup", { token })).status, 403);
+test("a lease and a token get their extra TTL without a sweep", async () => {
+  const { core, token, lease_id } = await restoredAfter(2000);
   await core.node.turns.during(core.stopLeaderTasks());
+  const again = await restoredWithoutTasks(core, 1300);
+  assert.equal((await again.post("auth/token/renew-self", {}, token)).status, 200);
+  assert.equal((await again.post("sys/leases/renew", { lease_id, increment: 600 })).status, 200);
+});
+
+test("a late sweep does not revive what has expired after the restore", async () => {
+  const { core, server, token } = await restoredAfter(300);
+  await core.node.turns.during(core.stopLeaderTasks());
+  await passes(core, 1500);
+  assert.equal((await core.post("auth/token/lookup", { token })).status, 403);
+  core.startLeaderTasks();
+  await passes(core, 0);
+  assert.equal((await core.post("auth/token/lookup", { token })).status, 403);
+  assert.equal(server.accounts.size, 0);
+  await core.node.turns.during(core.stopLeaderTasks());
+});
+
+test("a token that spends a use in its extra TTL is still removed when that ends", async () => {
+  const { core } = await restoredAfter(0);
+  await core.node.turns.during(core.stopLeaderTasks());
+  const { auth } = await core.post("auth/token/create", { policies: ["default"], ttl: "20m", num_uses: 5 });
+  const again = await restoredWithoutTasks(core, 1300);
+  assert.equal((await again.post("auth/token/lookup-self", {}, auth.client_token)).status, 200);
+  again.startLeaderTasks();
+  await passes(again, 0);
+  await passes(again, 1300);
+  assert.deepEqual(again.store.allKeys("token/").length, 1, "only the root token is left");
+  await again.node.turns.during(again.stopLeaderTasks());
+});
+
+test("a child token works in the extra TTL of its parent, without a sweep", async () => {
+  const { core, token } = await restoredAfter(0);
+  await core.node.turns.during(core.stopLeaderTasks());
+  const { auth } = await core.post("auth/token/create", { ttl: "1h" }, token);
+  const again = await restoredWithoutTasks(core, 1300);
+  assert.equal((await again.post("auth/token/lookup-self", {}, auth.client_token)).status, 200);
 });

@@ -1,11 +1,11 @@
 // The upgrade from version 1 to version 2 is a durable job that loses nothing when the node crashes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { JobRunner } from "#core/jobs/job-runner.ts";
 import { Jobs } from "#core/jobs/jobs.ts";
 import { MountUpgrade } from "#core/mounts/mount-upgrade.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
+import { jobRunner } from "#test/core-harness/job-runner.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { version } from "./kv-stage.ts";
 
@@ -43,9 +43,9 @@ function upgradeOf({ mounts }: TestCore["thread"], { disk, clock }: TestCore["no
   return new MountUpgrade(mounts, new Jobs({ store: disk.store, monotonicMs, pause: clock.pause }));
 }
 
-function runnerOf({ thread, node }: TestCore): JobRunner {
+function runnerOf({ thread, node }: TestCore) {
   const { clock, logger } = node;
-  return new JobRunner({
+  return jobRunner({
     store: node.disk.store,
     cache: thread.cache,
     transactor: thread.transactor,

@@ -1,5 +1,5 @@
 // Metrics of tokens and leases: lookup time, and how many are issued and expire.
-import type { ExpirySweeperOptions } from "#core/jobs/expiry-sweeper.ts";
+import type { ExpiryWorkOptions } from "#core/jobs/expiry-work.ts";
 import type { CoreResponse } from "#core/model/core-response.ts";
 import type { Principal } from "#core/model/principal.ts";
 import type { Route } from "#core/model/route.ts";
@@ -144,7 +144,7 @@ export class LeaseMeters {
 }
 
 /** @returns the callback for tokens and leases that the expiry sweeper has removed */
-export function meterEnded(meter: Meter): NonNullable<ExpirySweeperOptions["onEnded"]> {
+export function meterEnded(meter: Meter): NonNullable<ExpiryWorkOptions["onEnded"]> {
   const revoke = meter.timer("expire.revoke");
   meter.counter("coffer.expired", { kind: "token" });
   return (kind, count, tookMs) => {

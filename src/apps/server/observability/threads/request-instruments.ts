@@ -1,6 +1,6 @@
 // The instruments of a request thread, created first, so that what they measure can be built with them.
 
-import type { ExpirySweeperOptions } from "#core/jobs/expiry-sweeper.ts";
+import type { ExpiryWorkOptions } from "#core/jobs/expiry-work.ts";
 import type { ExternalCallRunner } from "#core/model/external-work.ts";
 import type { TokenService } from "#core/model/services.ts";
 import type { ThreadDependencies } from "#core/pipeline/core-resources.ts";
@@ -39,7 +39,7 @@ export class RequestInstruments {
   readonly requests: RequestMeters;
   readonly forwards: ForwardMeter;
   /** The expiry sweeper has removed tokens or leases. */
-  readonly onEnded: NonNullable<ExpirySweeperOptions["onEnded"]>;
+  readonly onEnded: NonNullable<ExpiryWorkOptions["onEnded"]>;
 
   constructor(options: RequestInstrumentsOptions) {
     const { data, clock, logger } = options;

@@ -19,7 +19,7 @@ async function leaderWith(hold: { reason: string | undefined; isPaused?: boolean
   const runner = new LeaderTaskRunner({
     thread: { status: core.node.status, barrier, cache, pause, logger: core.logger },
     tasks: [task("external", ["hold", "pause"]), task("internal", [])],
-    crashGuard: { begin: async () => {}, setLeaving: async () => {}, guardOf: () => UNGUARDED },
+    crashGuard: { guardOf: () => UNGUARDED },
     isPaused: () => hold.isPaused === true,
     copyReason: () => hold.reason,
   });

@@ -1,6 +1,5 @@
 // A core whose mounts can be changed over the API, and whose jobs run when a test asks for it.
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
-import { JobRunner } from "#core/jobs/job-runner.ts";
 import { Jobs } from "#core/jobs/jobs.ts";
 import { MountMove } from "#core/mounts/mount-move.ts";
 import { mountPaths } from "#core/mounts/mount-paths.ts";
@@ -12,6 +11,7 @@ import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { transitEngine } from "#engines/transit/transit-engine.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
+import { jobRunner } from "#test/core-harness/job-runner.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 
 export interface MountsCore {
@@ -66,7 +66,7 @@ export async function mountsCore(): Promise<MountsCore> {
   );
   const kinds = [...tokens.jobKinds, removal, move, upgrade] as JobKind[];
   const { cache, transactor } = thread;
-  const runner = new JobRunner({
+  const runner = jobRunner({
     store,
     cache,
     transactor,
