@@ -116,7 +116,14 @@ describe("aws", { skip: motoMissing() }, async () => {
         assert.ok(await moto.callerOf({ id, secret }), `key number ${seen.size} works`);
       }
     })();
-    for (const cut of ROTATION) await Promise.race([killLeaderAt(cut), reading]);
+    for (const cut of ROTATION) {
+      await Promise.race([killLeaderAt(cut), reading]);
+      if (cut.action !== "CreateAccessKey" || !cut.isHeard) continue;
+      // Coffer cannot tell that the key is its own, so the rotation waits for an operator.
+      const lost = Object.keys(await moto.keysOf("robot")).filter((id) => !seen.has(id));
+      assert.equal(lost.length, 1);
+      await moto.iam("DeleteAccessKey", { UserName: "robot", AccessKeyId: lost.join() });
+    }
     const known = seen.size;
     await Promise.race([
       until("one more key", () => seen.size > known || undefined, ABANDONED_AFTER_MS),
