@@ -79,7 +79,10 @@ export class DeviceSet {
     }));
   }
 
-  /** Whether the record of a declared device is missing or outdated. @throws VaultError sealed, DamagedRecordError */
+  /**
+   * Whether the record of a declared device is missing or outdated. @throws VaultError sealed,
+   * DamagedRecordError
+   */
   get lacksRecords(): boolean {
     return this.#declared.some((device) => {
       const stored = this.#read(device.path).value;
@@ -87,7 +90,9 @@ export class DeviceSet {
     });
   }
 
-  /** Paths of the devices that are in use although this node has no block for them. @throws VaultError sealed */
+  /**
+   * Paths of the devices that are in use although this node has no block for them. @throws VaultError sealed
+   */
   get retained(): readonly string[] {
     return this.#declared.length + this.#enabledByApi().length === 0 ? this.#declaredByLeader() : [];
   }

@@ -72,7 +72,10 @@ function rejectExtraCells(rows: readonly Row[], width: number, used: number): vo
   if (tooLong) throw new UnreadableFile("needs quotes", `line ${tooLong.line}`);
 }
 
-/** CSV does not mark its header, and a wrong guess would lose a secret or make it a key name. @throws AmbiguousFile */
+/**
+ * CSV does not mark its header, and a wrong guess would lose a secret or make it a key name. @throws
+ * AmbiguousFile
+ */
 function hasHeader(rows: readonly Row[]): boolean {
   const [first = [], ...below] = rows.map(({ cells }) => cells);
   if (isCertainHeader(first)) return true;

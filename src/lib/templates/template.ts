@@ -35,7 +35,10 @@ export interface TemplateOptions {
   name?: string;
   leftDelimiter?: string;
   rightDelimiter?: string;
-  /** True: reading a missing key is an error. False: it prints as `<no value>`. Default: printing it is an error. */
+  /**
+   * True: reading a missing key is an error. False: it prints as `<no value>`. Default: printing it is an
+   * error.
+   */
   errorOnMissingKey?: boolean | undefined;
   /** Disabled functions; `*` matches any text. */
   deniedFunctions?: readonly string[];

@@ -144,7 +144,9 @@ function readTemplate(stanza: TemplateStanza): TemplateSettings | undefined {
   return destination === undefined ? undefined : { destination, ...rest };
 }
 
-/** Kubernetes sets the first variable in every container, and injectors pass the configuration in the second. */
+/**
+ * Kubernetes sets the first variable in every container, and injectors pass the configuration in the second.
+ */
 function isInPod(environment: TemplateStanza["context"]["environment"]): boolean {
   return (environment.exactly("KUBERNETES_SERVICE_HOST") ?? environment.find("CONFIG")) !== undefined;
 }

@@ -45,7 +45,9 @@ function storedTicket(): Ticket | undefined {
   return (parseJson(window.sessionStorage.getItem(STORAGE_KEY) ?? "null") as Ticket | null) ?? undefined;
 }
 
-/** Uses the ticket up, so that its copy on disk is worthless. @returns the session, unless it was logged out */
+/**
+ * Uses the ticket up, so that its copy on disk is worthless. @returns the session, unless it was logged out
+ */
 export async function takeTicket(): Promise<CarriedSession | undefined> {
   const ticket = storedTicket();
   removals++;

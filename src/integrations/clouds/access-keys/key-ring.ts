@@ -9,7 +9,10 @@ export interface AccessKey {
   readonly madeAtMs: number;
 }
 
-/** The keys that a user had. Stored before a key is created: a rotation deletes no key that has appeared since. */
+/**
+ * The keys that a user had. Stored before a key is created: a rotation deletes no key that has appeared
+ * since.
+ */
 export interface KeySurvey {
   readonly keyIds: readonly string[];
   /** By the cloud's clock. */

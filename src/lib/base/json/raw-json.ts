@@ -29,7 +29,9 @@ export class RawJson {
   }
 }
 
-/** JSON whose numbers are settings, versions or counts. Audit devices hash the numbers of any other `RawJson`. */
+/**
+ * JSON whose numbers are settings, versions or counts. Audit devices hash the numbers of any other `RawJson`.
+ */
 export class MetadataJson extends RawJson {}
 
 // JSON.rawJSON keeps a number's own digits through parse and stringify.
