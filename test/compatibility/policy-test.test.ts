@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
+import { policiesRejectedAtWrite } from "#core/policies/policy-changes.ts";
 import { ComparedServer } from "#test/compare/compared-server.ts";
 import { EXAMPLE_METADATA, POLICY_DIFFERENCES, SHARED_VERDICTS } from "#test/compare/policy-differences.ts";
 import { drop, get, list, patch, post, type Step } from "#test/compare/step.ts";
@@ -103,6 +104,12 @@ function drawRule(below: Below, target: string): DrawnRule {
   };
 }
 
+/** One that the server accepts. */
+function drawPolicy(below: Below, targets: readonly string[]): string {
+  const text = asHcl(targets.map((target) => drawRule(below, target)));
+  return policiesRejectedAtWrite([["drawn", text]]).length === 0 ? text : drawPolicy(below, targets);
+}
+
 /** Sends a random request. @returns the attributes of a test that expects the server's verdict */
 async function drawTest(server: AuditedServer, below: Below, path: string, as: string): Promise<object> {
   const [operation, method] = pick(below, Object.entries(METHODS));
@@ -134,7 +141,7 @@ test("verdicts match a running Coffer's on random policies and requests", async 
   const tests: Record<string, object> = {};
   for (let round = 0; round < 100; round++) {
     const targets = [0, 1, 2].map(() => pick(below, TARGETS));
-    const texts = [0, 1].map(() => asHcl(targets.map((target) => drawRule(below, target))));
+    const texts = [0, 1].map(() => drawPolicy(below, targets));
     const identity = below(2) ? { "entity.name": "a" } : undefined;
     const policies = await server.client(`c${round}`, texts, identity !== undefined);
     for (let at = 0; at < 20; at++)

@@ -40,6 +40,7 @@ export const SHARED_VERDICTS: readonly PolicyExample[] = [
   allows({ "sys/policies/acl/My*": "read" }, get("sys/policies/acl/MyApp")),
   allows({ "kv/a/+": "list", "kv/*": "read" }, list("kv/a/b/")),
   allows({ "kv/a/+": "list", "kv/a/*": "update" }, list("kv/a/b/")),
+  allows({ "kv/*": "read", "kv/+/prod/*": "deny", "kv/+/prod/b/*": "read" }, get("kv/a/prod/b/c")),
   allows({ "kv/a": "read", "kv/{{user}}": "read" }, get("kv/a")),
   allows(constrained('allowed_parameters = { token_ttl = ["*m"] }'), post(ROLE, { token_ttl: "5m" })),
   allows(
@@ -77,6 +78,18 @@ export const POLICY_DIFFERENCES: readonly PolicyDifference[] = [
       "Needs [a policy option](../concepts/identity.md#templated-policies), which `coffer import` sets",
     ],
     examples: [denies({ "kv/{{identity.entity.metadata.project}}": "read" }, get("kv/shop/web"))],
+  },
+  {
+    row: [
+      "A `deny` on `kv/+/prod/*` beside a rule for `kv/*`",
+      "Applies `kv/*`",
+      "Applies the [`deny`](../concepts/policies.md#deny-rules)",
+    ],
+    examples: [denies({ "kv/*": "read", "kv/+/prod/*": "deny" }, get("kv/a/prod/b"))],
+  },
+  {
+    row: ["A request differs from a `deny` rule only in case", "Ignores the rule before 2.2", "Denies it"],
+    examples: [denies({ "kv/*": "read", "kv/a": "deny" }, get("kv/A"))],
   },
   {
     row: ["A `deny` rule's template has no value", "Ignores the rule", "Denies the paths of all values"],

@@ -1,5 +1,6 @@
 // Random worlds: equal mounts, policies and users in every namespace, so that whatever mixes two of them up is seen; then changes
 // and questions by anyone who has a token.
+import { policiesRejectedAtWrite } from "#core/policies/policy-changes.ts";
 import type { Below } from "#test/policy-oracle/draw-case.ts";
 import type { DrawnPolicy, DrawnRule } from "#test/policy-oracle/policy-case.ts";
 import { asHcl } from "#test/policy-oracle/write-policy.ts";
@@ -311,8 +312,12 @@ class WorldDrawer {
     return { method: "PUT", namespace, path, body: { policy: asHcl(rules) }, rules };
   }
 
+  /** One that Coffer accepts. In Vault, a broader rule may hide a deny rule with both wildcards. */
   #policy(): DrawnPolicy {
-    return Array.from({ length: 2 + this.#below(6) }, () => this.#rule());
+    const mayBeHidden = (one: DrawnRule) => one.capabilities[0] === "deny" && /\+.*\*/.test(one.path);
+    const drawn = Array.from({ length: 2 + this.#below(6) }, () => this.#rule());
+    const rules = drawn.filter((one) => !(this.#isForVault && mayBeHidden(one)));
+    return policiesRejectedAtWrite([["drawn", asHcl(rules)]]).length === 0 ? rules : this.#policy();
   }
 
   #rule(): DrawnRule {
