@@ -12,6 +12,7 @@ import { checkLoginPaths } from "./checks/login-paths.ts";
 import { checkLoginRestrictions } from "./checks/login-restrictions.ts";
 import { checkMovedMounts } from "./checks/moved-mounts.ts";
 import { checkOidcNames } from "./checks/name-clashes.ts";
+import { warnOfNarrowerAccess } from "./checks/narrower-access.ts";
 import { checkOwnAccess } from "./checks/own-access.ts";
 import type { ImportedNamespace } from "./checks/path-check.ts";
 import { checkPolicyNames, extendedDenylists, ownPolicies } from "./checks/policy-names.ts";
@@ -115,6 +116,7 @@ async function importMounts(
   if (isWhole) await listTaintedMounts(part);
   for (const one of copied) await fillMount({ ...part, server }, one, former);
   for (const one of copied) await warnOfWiderAccess(part, one);
+  await warnOfNarrowerAccess(part, copied, isWhole);
   for (const one of copied) await checkTemplatedUris(part, one, server);
   return copied;
 }

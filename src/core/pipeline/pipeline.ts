@@ -387,12 +387,14 @@ export class Pipeline {
     } finally {
       this.handover.leave(attempt);
     }
-    if (attempt.transaction.hasWritten(WORK_GENERATION_KEY) && this.#dependencies.isPaused?.())
-      result = { ...result, warnings: [...result.warnings, PAUSED_WARNING] };
-    if (!result.afterCommit) return result;
-    const response = await result.afterCommit();
-    const warnings = [...result.warnings, ...(response?.warnings ?? [])];
-    return { ...result, response, warnings, afterCommit: undefined };
+    if (result.afterCommit) {
+      const response = await result.afterCommit();
+      const warnings = [...result.warnings, ...(response?.warnings ?? [])];
+      result = { ...result, response, warnings, afterCommit: undefined };
+    }
+    if (!attempt.transaction.hasWritten(WORK_GENERATION_KEY) || !this.#dependencies.isPaused?.())
+      return result;
+    return { ...result, response: result.response ?? {}, warnings: [...result.warnings, PAUSED_WARNING] };
   }
 
   /** Only success is recorded: a failed effect knows whether it was undone, and chooses its error by that. */

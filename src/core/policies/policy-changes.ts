@@ -1,6 +1,6 @@
 // What an upgrade or an import means for existing policies, judged by their texts alone.
 import { VaultError } from "#lib/base/vault-error.ts";
-import { DENY, grantsSomething } from "./capability-set.ts";
+import { type CapabilitySet, DENY, grantsSomething, SUDO, UPDATE } from "./capability-set.ts";
 import { asWritten, problemsOf } from "./document/ineffective-rules.ts";
 import { parsePolicy } from "./document/parse-policy.ts";
 import { nameProblem } from "./document/policy-name.ts";
@@ -58,6 +58,32 @@ export function policiesThatDenyMore(texts: PolicyTexts): PolicyFinding[] {
       const reason = `line ${deny.rule.line}: the deny rule ${shown(deny)} ${effect} ${shown(other)}${owner}`;
       return { policy: deny.policy, reason };
     });
+}
+
+/** What needs `sudo`, and the paths on which that counts. The first is the one that is written. */
+const NEEDING_SUDO = [
+  ["identity/entity/merge", ["identity/entity/merge"]],
+  ["tuning an auth method", ["sys/mounts/auth/+/tune", "sys/auth/+/tune"]],
+] as const;
+
+export function policiesThatLackSudo(texts: PolicyTexts): PolicyFinding[] {
+  return parsed(texts).flatMap(([policy, rules]) => {
+    const grants = (wanted: CapabilitySet, path: string): boolean =>
+      rules.some(
+        (rule) =>
+          (rule.capabilities & wanted) !== 0 && overlap(asWritten(rule), wildcardRule(path, false, rule)),
+      );
+    return NEEDING_SUDO.filter(
+      ([, paths]) => grants(UPDATE, paths[0]) && !paths.some((path) => grants(SUDO, path)),
+    ).map(([what, paths]) => ({ policy, reason: `${what} needs sudo on ${paths.join(" or ")}` }));
+  });
+}
+
+export function policiesWithAliasMetadata(texts: PolicyTexts): PolicyFinding[] {
+  const reason = "templates read the alias metadata of the token's own login, instead of the last one";
+  return [...texts]
+    .filter(([, text]) => /identity\.entity\.aliases\.[^.}]+\.(custom_)?metadata\./.test(text))
+    .map(([policy]) => ({ policy, reason }));
 }
 
 function differsInCase(granting: WildcardRule, deny: WildcardRule): boolean {

@@ -36,6 +36,8 @@ export interface Envelope {
   readonly auth: AuthInfo | undefined;
   readonly wrapInfo: WrapInfo | undefined;
   readonly mountType: string | undefined;
+  /** The write-only fields that have a stored value. */
+  readonly secretsSet?: readonly string[];
   /** As in `ApiResponse`. */
   readonly ageMs?: number;
 }
@@ -79,6 +81,7 @@ function readMembers(body: JsonObject): Envelope {
     warnings: textList(body.warnings),
     auth: isJsonObject(body.auth) ? readAuth(body.auth) : undefined,
     wrapInfo: isJsonObject(body.wrap_info) ? readWrapInfo(body.wrap_info) : undefined,
+    ...(body.secrets_set !== undefined && { secretsSet: textsOf(body.secrets_set) }),
     mountType: typeof body.mount_type === "string" ? body.mount_type : undefined,
   };
 }

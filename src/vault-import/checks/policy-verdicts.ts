@@ -6,8 +6,7 @@ import type { CompiledAcl } from "#core/policies/matching/compiled-acl.ts";
 import type { ImportPart } from "../content/import-part.ts";
 import { changedPolicies, oldPolicies, rulesIn } from "./policy-index.ts";
 
-const NEEDS_SUDO =
-  /^(identity\/entity\/merge|sys\/(plugins\/(pins|runtimes\/catalog)|storage\/raft\/snapshot-force))/;
+const NEEDS_SUDO = /^sys\/(plugins\/(pins|runtimes\/catalog)|storage\/raft\/snapshot-force)/;
 const IGNORES_SLASH = /^sys\/(mounts|auth|policy|policies\/acl)\/.+\/$/;
 
 interface Surroundings {

@@ -115,7 +115,7 @@ test("the plan of an import", async (t) => {
   await t.test("names a rule that allows merges without sudo", async () => {
     const Raw = 'path "identity/entity/merge" { capabilities = ["update"] }';
     const plan = await planOf((vault) => vault.put("sys/policy/merger", { Raw }));
-    assert.match(String(plan.warnings), /policy merger needs sudo/);
+    assert.match(String(plan.warnings), /acl\/merger: in Coffer, identity\/entity\/merge needs sudo/);
   });
 });
 

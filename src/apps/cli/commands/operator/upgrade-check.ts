@@ -9,7 +9,6 @@ import { printValue } from "../../output/print.ts";
 import { plainText } from "../../output/text.ts";
 import { checkOfCondition, conditionsIfAllowed } from "./conditions.ts";
 import { exitCodeOf, linesOf } from "./diagnose.ts";
-import { delegationChecks } from "./upgrade-delegations.ts";
 import { type RunningMember, upgradePlan } from "./upgrade-plan.ts";
 import { settingChecks } from "./upgrade-settings.ts";
 
@@ -23,10 +22,13 @@ const ENDANGERING: ReadonlySet<unknown> = new Set([
   "state-damaged",
 ]);
 
+/** The versions that accept the settings of `settingChecks`. */
+const BEFORE_STRICTER = /^0\.[0-7]\./;
+
 export const upgradeCheck = defineCommand({
   summary: "Check whether this version can join or replace members",
   description: [
-    "Shows the version of each member and checks whether this binary can join the cluster or replace a member, which requires it to read every format that the members write. Then prints the upgrade order, the conditions that make a restart unsafe, the grants and broker services that may stop or resume, and the affected snapshot schedules and policies. Nothing is changed.",
+    "Shows the version of each member and checks whether this binary can join the cluster or replace a member, which requires it to read every format that the members write. Then prints the upgrade order, the conditions that make a restart unsafe, and the policies, roles and configurations that will allow less or cannot be written again. Nothing is changed.",
     "The exit code is 0 if it is safe to upgrade, 1 if it is not, and 2 if there are warnings.",
   ],
   examples: [["Check before an upgrade, using the new binary:", "operator upgrade-check"]],
@@ -38,19 +40,15 @@ export const upgradeCheck = defineCommand({
     if (!isJsonObject(state?.servers)) throw new CliError("The cluster reported no members", 2);
     const members = Object.values(state.servers).filter(isJsonObject).map(memberOf);
     const program = { version: COFFER_BUILD, featureLevel: FEATURE_LEVEL };
-    const versions = members.map(({ version }) => version);
-    const delegations = await call.request("Error reading grants and broker services", (client) =>
-      delegationChecks(client, versions),
+    const isStricter = members.some(
+      ({ version }) => version !== COFFER_BUILD && BEFORE_STRICTER.test(version),
     );
-    const settings = await call.request("Error reading schedules and policies", (client) =>
-      settingChecks(client, versions),
-    );
+    const settings = isStricter ? await call.request("Error reading policies and roles", settingChecks) : [];
     const failureTolerance = Number(state.failure_tolerance ?? 0);
     const conditions = await conditionsIfAllowed(await call.client());
     const plan = [
       ...upgradePlan(program, { members, failureTolerance }),
       ...conditions.filter(({ name }) => ENDANGERING.has(name)).map(checkOfCondition),
-      ...delegations,
       ...settings,
     ];
     const { status } = groupOf("upgrade", plan);

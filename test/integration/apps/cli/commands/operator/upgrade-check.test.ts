@@ -60,18 +60,15 @@ test("the command asks a cluster of a release that did not tell its formats yet"
   assert.equal(code, 2);
 });
 
-test("the command names the grants and broker services of 0.1.0 that may stop", async () => {
-  const grant = { state: "granted", expire_time: "2030-01-01T00:00:00Z", decided_by: "ci-jwt-ann" };
+test("the command names the roles that change in every namespace, and what it cannot read", async () => {
   const responses: Record<string, object> = {
-    "sys/storage/raft/autopilot/state": { servers: { n1: { name: "n1", version: "0.1.0", healthy: true } } },
-    "sys/auth": { "ci/": { type: "approle" }, "ci/jwt/": { type: "jwt" } },
-    "identity/access/request": {
-      key_info: { a: grant, b: { ...grant, decided_by: "ci" }, c: { ...grant, state: "ended" } },
+    "sys/storage/raft/autopilot/state": {
+      servers: { n1: { name: "n1", version: "0.7.0+old", healthy: true } },
     },
     "sys/namespaces": { keys: ["team/"] },
-    "team/sys/mounts": { "apis/": { type: "broker" } },
-    "team/apis/services": { keys: ["shop"] },
-    "team/apis/services/shop": { author: "root" },
+    "team/sys/auth": { "sso/": { type: "oidc" } },
+    "team/auth/sso/role": { keys: ["staff"] },
+    "team/auth/sso/role/staff": { groups_claim: "groups" },
   };
   await using vault = await FakeVault.start(({ url }) => {
     const data = responses[url.replace(/^\/v1\/|\/?\?.*/g, "")];
@@ -79,28 +76,6 @@ test("the command names the grants and broker services of 0.1.0 that may stop", 
   });
   const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
   const { stdout } = await runCommand("operator upgrade-check", { environment });
-  assert.deepEqual(stdout.match(/\S+(?=: may stop)/g), [
-    "identity/access/request/a",
-    "team/apis/services/shop",
-  ]);
+  assert.match(stdout, /team\/auth\/sso\/role\/staff: after the upgrade, a token without the groups claim/);
   assert.match(stdout, /sys\/mounts: cannot read it/);
-});
-
-test("the command names the grants and broker services of a 0.2.0 cluster that may resume", async () => {
-  const grant = { state: "stopped", expire_time: "2030-01-01T00:00:00Z", decided_by: "ci" };
-  const responses: Record<string, object> = {
-    "sys/storage/raft/autopilot/state": { servers: { n1: { name: "n1", version: "0.2.0", healthy: true } } },
-    "sys/auth": { "ci/": { type: "approle" } },
-    "identity/access/request": { key_info: { a: grant, b: { ...grant, state: "granted" } } },
-    "sys/mounts": { "apis/": { type: "broker" } },
-    "apis/services": { keys: ["mail", "shop"] },
-    "apis/services/mail": { author: "root" },
-    "apis/services/shop": { author: "ci" },
-  };
-  await using vault = await FakeVault.start(({ url }) => ({
-    json: { data: responses[url.replace(/^\/v1\/|\/?\?.*/g, "")] ?? {} },
-  }));
-  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
-  const { stdout } = await runCommand("operator upgrade-check", { environment });
-  assert.deepEqual(stdout.match(/\S+(?=: may resume)/g), ["identity/access/request/a", "apis/services/shop"]);
 });
