@@ -85,7 +85,7 @@ export class QueueRunner<T extends DueWork> {
       });
   }
 
-  /** Forgets old failures, and asks for a round when the next retry is due. @returns whether nothing is left */
+  /** Forgets old failures, and asks for a round at the next retry. @returns whether nothing is left */
   tidy(): boolean {
     const nowMs = this.#options.monotonicMs();
     for (const [key, { untilMs }] of this.#failed) {
@@ -179,8 +179,9 @@ export class QueueRunner<T extends DueWork> {
     // Surviving this part would clear a suspect.
     if (pass.anticipated >= ANTICIPATED || this.#anticipated.has(key) || guard.isSuspect(item)) return;
     pass.anticipated++;
-    await guard.run([item], async () => source.anticipate?.(item), signal);
+    // Also if it fails, or one item that times out would end every pass.
     this.#anticipated.add(key);
+    await guard.run([item], async () => source.anticipate?.(item), signal);
   }
 
   #start(queue: WorkQueue<T>, batch: Batch<T>): void {

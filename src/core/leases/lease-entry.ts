@@ -52,7 +52,7 @@ export interface LeaseEntry extends LeaseOwner {
   /** How often the external system has rejected the revocation. `reason` is its last error. */
   refusals?: number;
   reason?: string;
-  /** The only rejections so far said that the new account is absent, as it is after an interrupted revocation. */
+  /** All rejections so far said that the new account is absent, as after an interrupted revocation. */
   isUnreplicated?: boolean;
   /** The server dropped the account, but could not persist that. */
   wasDropped?: boolean;
