@@ -40,7 +40,7 @@ const roleFields = {
     "audience",
     narrowing(
       text(
-        'Required audience of tokens. Default: that of the API server, "vault", "openbao", or any "vault://" audience.',
+        "Required audience of tokens. If unset, the audiences vault, openbao and vault://… are accepted, and that of the API server.",
       ),
     ),
     {

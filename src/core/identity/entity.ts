@@ -15,6 +15,8 @@ import type { Metadata } from "./metadata.ts";
 export interface Alias extends CallerAlias {
   readonly mountUuid: string;
   readonly customMetadata: Metadata | null;
+  /** The keys of `customMetadata` that a role has set, which apply only to the logins of such a role. */
+  readonly roleKeys?: readonly string[] | undefined;
   /** Ids of entities that had this alias before a merge. */
   readonly mergedFrom: readonly string[];
   /** The external groups that its last login or renewal reported. Missing in records of earlier releases. */
@@ -142,8 +144,12 @@ export function withEnabledAliases(entity: Entity, isDisabled: (mountUuid: strin
 /** The entity as the tokens of one login see it; the same object if its alias already has that metadata. */
 export function withLoginAlias(entity: Entity, login: LoginAlias | undefined): Entity {
   const known = login && entity.aliases.find(({ mountAccessor }) => mountAccessor === login.mountAccessor);
-  const changed = known && withReported(known, login);
-  if (!changed || changed === known) return entity;
+  if (!known) return entity;
+  const ofOperator = Object.entries(known.customMetadata ?? {}).filter(
+    ([key]) => !known.roleKeys?.includes(key),
+  );
+  const changed = withReported({ ...known, customMetadata: Object.fromEntries(ofOperator) }, login);
+  if (hasSameMetadata(known, changed)) return entity;
   return { ...entity, aliases: entity.aliases.map((each) => (each === known ? changed : each)) };
 }
 
@@ -151,8 +157,14 @@ export function withLoginAlias(entity: Entity, login: LoginAlias | undefined): E
 export function withReported(alias: Alias, reported: Omit<LoginAlias, "mountAccessor">): Alias {
   const metadata = orNull(reported.metadata);
   const customMetadata = orNull({ ...alias.customMetadata, ...reported.customMetadata });
-  const isKnown = isSame(alias.metadata, metadata) && isSame(alias.customMetadata, customMetadata);
-  return isKnown ? alias : { ...alias, metadata, customMetadata };
+  const newKeys = Object.keys(reported.customMetadata ?? {}).filter((key) => !alias.roleKeys?.includes(key));
+  const changed = { ...alias, metadata, customMetadata };
+  if (newKeys.length > 0) return { ...changed, roleKeys: [...(alias.roleKeys ?? []), ...newKeys] };
+  return hasSameMetadata(alias, changed) ? alias : changed;
+}
+
+function hasSameMetadata(a: Alias, b: Alias): boolean {
+  return isSame(a.metadata, b.metadata) && isSame(a.customMetadata, b.customMetadata);
 }
 
 function orNull(metadata: Metadata): Metadata | null {

@@ -57,11 +57,25 @@ export function readFields(given: GivenFields): ReadFields {
   limitNames(unknown);
   if (takesBounds) rejectBounds(unknown, fields);
   rejectChangedItems(values, given);
+  rejectDroppedList(values, fields);
   normalizeNames(values, given.printable);
   for (const [name, text] of captured) values[name] = parse(fields, name, text);
   limitPemFields(fields, values);
   const warnings = [...warningsOf(unknown.sort(), replaced.sort()), ...shortened];
   return { values, hasUnknown: unknown.length + shortened.length > 0, warnings };
+}
+
+/** A field's current name wins over its deprecated one, which must not silently remove a restriction. */
+function rejectDroppedList(values: Record<string, unknown>, fields: Fields): void {
+  for (const name in values) {
+    const currentName = fields[name]?.currentName;
+    if (!currentName?.includes("bound_")) continue;
+    const [old, current] = [values[name], values[currentName]];
+    if (Array.isArray(old) && old.length > 0 && Array.isArray(current) && current.length === 0)
+      throwInvalid(
+        `${name} is set, but ${currentName} is empty and would replace it: send only ${currentName}`,
+      );
+  }
 }
 
 /** Lists that may restrict nothing when they are empty. */

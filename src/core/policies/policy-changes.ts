@@ -1,14 +1,14 @@
 // What an upgrade or an import means for existing policies, judged by their texts alone.
 import { VaultError } from "#lib/base/vault-error.ts";
-import { type CapabilitySet, DENY, grantsSomething, SUDO, UPDATE } from "./capability-set.ts";
+import { DENY, grantsSomething } from "./capability-set.ts";
 import { asWritten, problemsOf } from "./document/ineffective-rules.ts";
 import { parsePolicy } from "./document/parse-policy.ts";
 import { nameProblem } from "./document/policy-name.ts";
 import { quoted } from "./document/reject-policy.ts";
 import type { Rule } from "./document/rule.ts";
+import { compileAcl } from "./matching/compile-acl.ts";
 import { foldCase, foldedRule, isException } from "./matching/deny-index.ts";
-import { overlap } from "./matching/restricting-policies.ts";
-import { hides, type WildcardRule, wildcardRule } from "./matching/wildcard-rules.ts";
+import { hides, overlap, type WildcardRule, wildcardRule } from "./matching/wildcard-rules.ts";
 
 export interface PolicyFinding {
   readonly policy: string;
@@ -60,22 +60,19 @@ export function policiesThatDenyMore(texts: PolicyTexts): PolicyFinding[] {
     });
 }
 
-/** What needs `sudo`, and the paths on which that counts. The first is the one that is written. */
-const NEEDING_SUDO = [
-  ["identity/entity/merge", ["identity/entity/merge"]],
-  ["tuning an auth method", ["sys/mounts/auth/+/tune", "sys/auth/+/tune"]],
-] as const;
-
-export function policiesThatLackSudo(texts: PolicyTexts): PolicyFinding[] {
+/** @param authPaths of the enabled auth methods, with their trailing slashes */
+export function policiesThatLackSudo(texts: PolicyTexts, authPaths: readonly string[]): PolicyFinding[] {
+  const tuning = authPaths.map((path) => [`sys/mounts/auth/${path}tune`, `sys/auth/${path}tune`] as const);
   return parsed(texts).flatMap(([policy, rules]) => {
-    const grants = (wanted: CapabilitySet, path: string): boolean =>
-      rules.some(
-        (rule) =>
-          (rule.capabilities & wanted) !== 0 && overlap(asWritten(rule), wildcardRule(path, false, rule)),
-      );
-    return NEEDING_SUDO.filter(
-      ([, paths]) => grants(UPDATE, paths[0]) && !paths.some((path) => grants(SUDO, path)),
-    ).map(([what, paths]) => ({ policy, reason: `${what} needs sudo on ${paths.join(" or ")}` }));
+    const acl = compileAcl(rules, undefined);
+    const lacksSudo = (paths: readonly [written: string, ...string[]]): boolean =>
+      acl.capabilities(paths[0]).includes("update") &&
+      !paths.some((path) => acl.capabilities(path).includes("sudo"));
+    return [
+      lacksSudo(["identity/entity/merge"]) && "identity/entity/merge needs sudo",
+      tuning.some(lacksSudo) &&
+        "tuning an auth method needs sudo on sys/auth/NAME/tune or sys/mounts/auth/NAME/tune",
+    ].flatMap((reason) => (reason ? { policy, reason } : []));
   });
 }
 

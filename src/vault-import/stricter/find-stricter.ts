@@ -28,9 +28,12 @@ export async function stricterPolicies(fetch: Fetch): Promise<Stricter[]> {
     policy,
     reason: `its next write fails: ${reason}`,
   }));
-  const changed = [policiesThatDenyMore, policiesThatLackSudo, policiesWithAliasMetadata].flatMap((find) =>
-    find(texts),
-  );
+  const authPaths = Object.keys(await fetch("read", "sys/auth")).filter((path) => path.endsWith("/"));
+  const changed = [
+    ...policiesThatDenyMore(texts),
+    ...policiesThatLackSudo(texts, authPaths),
+    ...policiesWithAliasMetadata(texts),
+  ];
   return grouped([...changed, ...rejected].map(({ policy, reason }) => [`${POLICIES}/${policy}`, reason]));
 }
 

@@ -121,7 +121,7 @@ export const STRICTER_SETTINGS: readonly StricterSetting[] = [
     path: "roles/",
     effect: (role, { isImport }) =>
       (role.not_before_bound === "permit" || (isImport && role.not_before_bound === "duration")) &&
-      "a request's not_before cannot backdate beyond not_before_duration. If clients need that, write not_before_bound=permit afterward",
+      "a request's not_before cannot backdate beyond not_before_duration. If clients need that, patch the role with not_before_bound=permit afterward",
   },
   {
     mounts: ["secret/pki"],
@@ -129,7 +129,7 @@ export const STRICTER_SETTINGS: readonly StricterSetting[] = [
     effect: (role) =>
       !(role.max_ttl || role.not_after) &&
       ["permit", "", undefined].includes(role.not_after_bound) &&
-      "a request's not_after cannot exceed the mount's maximum TTL. If clients need that, set max_ttl",
+      "a request's not_after cannot exceed the mount's maximum TTL. If clients need that, patch the role with a max_ttl",
   },
   {
     mounts: ["secret/pki"],

@@ -135,14 +135,32 @@ function bestWild(wild: Statement[], path: string): Statement | undefined {
   if (best && grantedBy(best).size === 0) return best;
   const lower = (one: Statement): Statement => ({ ...one, path: one.path.toLowerCase() });
   const granting = wild.filter((one) => grantedBy(one).size > 0 && expressionFor(one.path).test(path));
-  const applies = (deny: Statement): boolean =>
-    expressionFor(deny.path).test(path.toLowerCase()) &&
-    granting
-      .map(lower)
-      .filter((one) => one.path !== deny.path && preferred(one, deny) < 0)
-      .every((one) => samplesOf(deny.path).every((sample) => expressionFor(one.path).test(sample)));
-  const denies = wild.filter((one) => isDeny(one) && applies(lower(one)));
-  return denies.toSorted((a, b) => preferred(lower(a), lower(b)))[0] ?? best;
+  const isException = (one: Statement, deny: Statement): boolean =>
+    one.path !== deny.path &&
+    preferred(one, deny) < 0 &&
+    !samplesOf(deny.path).every((sample) => expressionFor(one.path).test(sample));
+  const denies = wild.filter((one) => isDeny(one) && expressionFor(lower(one).path).test(path.toLowerCase()));
+  let applying = best;
+  for (const deny of denies.toSorted((a, b) => preferred(lower(a), lower(b)))) {
+    const exception = granting.toSorted(preferred).find((one) => isException(lower(one), lower(deny)));
+    // Only a rule that allows no more than both may apply.
+    const both = applying && exception ? [applying, exception] : [];
+    applying = both.find((one) => both.every((other) => one === other || isWithin(one, other)));
+    if (!applying) return deny;
+  }
+  return applying;
+}
+
+function isWithin(inner: Statement, outer: Statement): boolean {
+  const isPlain = (rule: DrawnRule): boolean =>
+    Object.entries(rule).every(
+      ([key, value]) => ["path", "capabilities", "legacy"].includes(key) || isUnset(value),
+    );
+  return grantedBy(inner).isSubsetOf(grantedBy(outer)) && outer.rules.every(isPlain);
+}
+
+function isUnset(value: unknown): boolean {
+  return typeof value === "object" && value !== null ? Object.keys(value).length === 0 : !value;
 }
 
 /** No rule has a `z`, so one that matches these paths matches all paths of the rule. */

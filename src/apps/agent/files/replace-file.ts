@@ -63,7 +63,13 @@ async function replaceNow(
   const mode =
     settings.permissions ?? (previous === undefined ? newPermissions : previous.mode & PERMISSION_BITS);
   const access = { mode, owner, previous };
-  const isSame = previous !== undefined && !settings.isCredential && sameBytes(await readFile(path), content);
+  // An agent that runs as another user than before may replace the file, but not read it.
+  const hasContent = (): Promise<boolean> =>
+    readFile(path).then(
+      (stored) => sameBytes(stored, content),
+      () => false,
+    );
+  const isSame = previous !== undefined && !settings.isCredential && (await hasContent());
   // Other permissions need a new file too: `chmod` would follow a link, and fail for another user's file.
   if (isSame && hasAccess(previous, access)) return false;
   if (settings.makesFolders) makeDirectories(fs, dirname(path), NEW_DIRECTORY_MODE);

@@ -157,7 +157,10 @@ function change(records: IdentityRecords, { owner, alias, mount }: Owned, given:
     ...((isRenamed || (mount && mount.uuid !== alias.mountUuid)) && { reassignedAtMs: nowMs }),
     ...(given.name && { name: given.name }),
     ...(mount && { mountAccessor: mount.accessor, mountUuid: mount.uuid }),
-    ...(given.custom_metadata && { customMetadata: given.custom_metadata }),
+    ...(given.custom_metadata && {
+      customMetadata: given.custom_metadata,
+      roleKeys: keptRoleKeys(alias, given.custom_metadata),
+    }),
     updatedAtMs: nowMs,
   };
   const holder = records.entityByAlias(changed.mountUuid, changed.name);
@@ -192,4 +195,12 @@ function list(identity: Identity, call: ListCall): Promise<Response | undefined>
 
 function summary({ name, mountAccessor }: Alias, owner: Entity, describeMount: DescribeMount) {
   return { name, canonical_id: owner.id, mount_accessor: mountAccessor, ...describeMount(mountAccessor) };
+}
+
+/** A value that is written back unchanged is still its role's. */
+function keptRoleKeys(
+  { roleKeys, customMetadata }: Alias,
+  given: Alias["customMetadata"],
+): Alias["roleKeys"] {
+  return roleKeys?.filter((key) => given?.[key] !== undefined && given[key] === customMetadata?.[key]);
 }

@@ -4,6 +4,7 @@ import { PATH_LIST, UNSUPPORTED_PARAMETER } from "#lib/broker/request-pattern.ts
 import { DENY, grantsSomething } from "../capability-set.ts";
 import { covers, hides, type WildcardRule, wildcardRule } from "../matching/wildcard-rules.ts";
 import { mistakeIn, patternText } from "./path-pattern.ts";
+import { PolicyDenies } from "./policy-denies.ts";
 import { quoted } from "./reject-policy.ts";
 import type { Rule } from "./rule.ts";
 
@@ -38,6 +39,7 @@ const UNSUPPORTED_PATHS: readonly RegExp[] = [
 
 export function problemsOf(rules: readonly Rule[]): RuleProblem[] {
   const broaderRule = broaderRuleAmong(rules);
+  const related = new PolicyDenies(rules.filter(({ pattern }) => !mistakeIn(pattern)).map(asWritten));
   return rules.flatMap((rule) => {
     const { line, pattern } = rule;
     const mistake = mistakeIn(pattern);
@@ -45,9 +47,12 @@ export function problemsOf(rules: readonly Rule[]): RuleProblem[] {
     if (mistake !== undefined) {
       const restricts = !grantsSomething(rule.capabilities) || rule.constraints !== undefined;
       problems.unshift([mistake, restricts || broaderRule(rule, covers) !== undefined]);
-    } else if (rule.capabilities !== DENY && patternText(pattern).includes("+")) {
-      const hiding = broaderRule(rule, hides);
-      if (hiding) problems.unshift([hiddenBy(hiding), true]);
+    } else if (patternText(pattern).includes("+")) {
+      const hiding = rule.capabilities === DENY ? undefined : broaderRule(rule, hides);
+      const reason = hiding
+        ? !related.isException(asWritten(rule)) && hiddenBy(hiding)
+        : related.whyCrossed(asWritten(rule));
+      if (reason) problems.unshift([reason, true]);
     }
     return problems.map(([reason, restrictsLess]) => ({
       line,

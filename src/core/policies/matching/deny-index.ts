@@ -51,25 +51,37 @@ export class DenyIndex {
   }
 
   /**
-   * The rule that denies the path although `winner` has priority for it as written.
+   * The rule that applies to the path although `winner` has priority for it as written: a deny rule, or an
+   * exception to one that `winner` would hide too.
    * @param all the index in which `winner` was found
    */
-  overriding(path: string, winner: WildcardRule | undefined, all: WildcardIndex): FoldedDeny | undefined {
+  overriding(path: string, winner: WildcardRule | undefined, all: WildcardIndex): WildcardRule | undefined {
     if (winner && !grantsSomething(winner.grant.capabilities)) return undefined;
     const folded = foldCase(path);
     const first = this.#index.find(folded);
-    if (!first || !winner) return first as FoldedDeny | undefined;
+    if (!first || !winner) return first;
     if (winner.stem.length > first.stem.length) return undefined;
-    const granting = all
-      .findAll(path)
-      .filter(({ grant }) => grantsSomething(grant.capabilities))
-      .map(foldedRule);
+    const granting = all.findAll(path).filter(({ grant }) => grantsSomething(grant.capabilities));
+    const foldedRules = granting.map(foldedRule);
     let compared = 0;
-    const applies = (deny: WildcardRule): boolean =>
-      !granting.some((rule, at) => {
-        if (at > 0) compared += rule.text.length + deny.text.length;
+    let applying = winner;
+    for (const deny of this.#index.findAll(folded)) {
+      const at = foldedRules.findIndex((rule, index) => {
+        if (index > 0) compared += rule.text.length + deny.text.length;
         return compared <= MAX_COMPARED && isException(rule, deny);
       });
-    return this.#index.findAll(folded).find(applies) as FoldedDeny | undefined;
+      const narrower = at < 0 ? undefined : narrowerOf(applying, granting[at] as WildcardRule);
+      if (!narrower) return deny;
+      applying = narrower;
+    }
+    return applying === winner ? undefined : applying;
   }
+}
+
+/** An exception allows no more than it says, and no more than priority alone would. */
+function narrowerOf(a: WildcardRule, b: WildcardRule): WildcardRule | undefined {
+  const isWithin = ({ grant: inner }: WildcardRule, { grant: outer }: WildcardRule): boolean =>
+    (inner.capabilities & ~outer.capabilities) === 0 && !outer.constraints && !outer.eventTypes;
+  if (a === b || isWithin(a, b)) return a;
+  return isWithin(b, a) ? b : undefined;
 }

@@ -4,7 +4,7 @@ import type { DenyScope } from "../../model/acl.ts";
 import { DENY, NOTHING, READ } from "../capability-set.ts";
 import { foldedRule, isException } from "./deny-index.ts";
 import type { Grant } from "./grant.ts";
-import { byPriority, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
+import { byPriority, overlap, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
 /** Characters of rule paths to compare. Past that, a rule is assumed to override the others. */
 const MAX_COMPARED = 2_000_000;
@@ -102,18 +102,4 @@ function denies(deny: WildcardRule, rule: WildcardRule): boolean {
 
 function isExact({ isPrefix, pieces }: WildcardRule): boolean {
   return !isPrefix && pieces.length === 0;
-}
-
-/** Whether some path matches both rules. */
-export function overlap(a: Paths, b: Paths): boolean {
-  const left = a.text.split("/");
-  const right = b.text.split("/");
-  if (left.length > right.length) return overlap(b, a);
-  if (left.length < right.length && !a.isPrefix) return false;
-  return left.every((one, at) => {
-    const other = right[at] ?? "";
-    if (one === other || one === "+" || other === "+") return true;
-    if (a.isPrefix && at === left.length - 1 && other.startsWith(one)) return true;
-    return b.isPrefix && at === right.length - 1 && one.startsWith(other);
-  });
 }

@@ -74,8 +74,8 @@ export class RuleLookup {
   #wildcard(path: string): WildcardRule | undefined {
     const { wildcards } = this.rules;
     const winner = wildcards.find(path);
-    const deny = this.denies?.overriding(path, winner, wildcards);
-    return deny ? this.#merged(deny) : winner;
+    const other = this.denies?.overriding(path, winner, wildcards);
+    return other && "written" in other ? this.#merged(other as FoldedDeny) : (other ?? winner);
   }
 
   /** With the grant of all policies for its path, by which the tables identify a rule. */

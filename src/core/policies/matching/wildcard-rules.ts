@@ -85,6 +85,22 @@ export function covers(wide: WildcardRule, narrow: WildcardRule): boolean {
   });
 }
 
+type Paths = Pick<WildcardRule, "text" | "isPrefix">;
+
+/** Whether some path matches both rules. */
+export function overlap(a: Paths, b: Paths): boolean {
+  const left = a.text.split("/");
+  const right = b.text.split("/");
+  if (left.length > right.length) return overlap(b, a);
+  if (left.length < right.length && !a.isPrefix) return false;
+  return left.every((one, at) => {
+    const other = right[at] ?? "";
+    if (one === other || one === "+" || other === "+") return true;
+    if (a.isPrefix && at === left.length - 1 && other.startsWith(one)) return true;
+    return b.isPrefix && at === right.length - 1 && one.startsWith(other);
+  });
+}
+
 /** Whether `wide` has priority for every path of `narrow`, as `a/*` has for those of `a/+/b*`. */
 export function hides(wide: WildcardRule, narrow: WildcardRule): boolean {
   return byPriority(wide, narrow) < 0 && covers(wide, narrow);

@@ -98,7 +98,7 @@ function storeRole(
   mount.requireSupported(role.key_type);
   if (role.require_csr) mount.requireUpgraded?.();
   if (!isRestoring(request)) requireKnownUsages(role, usagesOfRole(role).extendedUsages);
-  if (fields.no_store && fields.generate_lease)
+  if ((fields.no_store ?? before.no_store) && (fields.generate_lease ?? before.generate_lease))
     throwInvalid("no_store and generate_lease are mutually exclusive: set only one of them");
   if (!findIssuer(cachedStorage, role.issuer_ref)) {
     warn(

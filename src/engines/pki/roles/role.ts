@@ -27,7 +27,7 @@ export const roleSettings = {
   not_before_bound: narrowing(
     choice(
       ["permit", "duration", "forbid"],
-      "Start times that requests may set: duration (default; within not_before_duration), permit or forbid.",
+      "Start times that requests may set: permit, duration (default) or forbid. duration allows up to not_before_duration earlier.",
     ),
   ),
   not_after: text("Fixed expiration time of all certificates, like 2030-12-31T23:59:59Z."),

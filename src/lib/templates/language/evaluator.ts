@@ -36,6 +36,9 @@ export const NO_VALUE_TO_PRINT = "no value to print: the field is missing or nul
 /** The functions that would turn a missing value into text such as `%!s(<nil>)`. */
 const PRINTERS = new Set("print printf println html js urlquery toString sprig_toString".split(" "));
 
+/** These would turn a missing value into `null` or empty text. A field that is null encodes as such. */
+const ENCODER = /^(?:sprig_)?(?:to\w*(?:JSON|Json|YAML|Yaml|TOML)\w*|s?quote|cat)$/;
+
 const isLiteral = ({ kind }: Operand): boolean => ["string", "boolean", "nil", "number"].includes(kind);
 
 /** There is no piped value. */
@@ -66,6 +69,8 @@ export class Evaluator {
   #node: Node | undefined;
   /** Whether the dot is an element of a list or map of interfaces. Messages then name the interface type. */
   isDotInterface = false;
+  /** Of the last field that was read. As in Go, its value does not tell a missing field from a null one. */
+  #wasKeyMissing = false;
 
   /** @param part name of the template that runs. @param dot its argument */
   constructor(options: EvaluatorOptions, part: string, dot: Value) {
@@ -244,7 +249,8 @@ export class Evaluator {
 
   #entry(dict: Dict, { name, operands, piped }: Call): Value {
     if (operands.length > 0 || piped !== ABSENT) this.fail(`${name} is not a method but has arguments`);
-    if (dict.entries.has(name)) return dict.entries.get(name) ?? null;
+    this.#wasKeyMissing = !dict.entries.has(name);
+    if (!this.#wasKeyMissing) return dict.entries.get(name) ?? null;
     if (this.#options.failsOnMissingKey) this.fail(`map has no entry for key ${quote(name)}`);
     return zeroOf(dict.valueType);
   }
@@ -287,11 +293,8 @@ export class Evaluator {
       const type = parameters[values.length] ?? rest;
       values.push(this.#guarded(() => fit(piped, type)));
     }
-    if (
-      PRINTERS.has(call.name) &&
-      !this.#options.printsNoValue &&
-      values.some((one) => (one ?? null) === null)
-    ) {
+    const needsValues = PRINTERS.has(call.name) || (this.#wasKeyMissing && ENCODER.test(call.name));
+    if (needsValues && !this.#options.printsNoValue && values.some((one) => (one ?? null) === null)) {
       this.at(call.node);
       this.fail(NO_VALUE_TO_PRINT);
     }

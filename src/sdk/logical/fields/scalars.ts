@@ -95,7 +95,7 @@ export function unsupported(reason: string, inEffect: boolean | string = ""): Fi
   const isFlag = typeof inEffect === "boolean";
   return {
     type: "any",
-    description: `${inEffect === "" ? "Not" : `Only ${inEffect} is`} supported: ${reason}.`,
+    description: `Not supported${inEffect === "" ? "" : `, except for ${inEffect}`}: ${reason}.`,
     expected: `${inEffect === "" ? "no value" : inEffect}, because ${reason}`,
     parse(parameter) {
       const value = jsonOf(parameter);

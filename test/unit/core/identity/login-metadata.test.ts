@@ -130,3 +130,12 @@ test("an AppRole login without a record uses its token's metadata, and no other 
     [{ host: "web" }, undefined, undefined],
   );
 });
+
+test("a login without alias_metadata does not get that of another login", async () => {
+  const { core, logIn, writable } = await hosts({}, "custom_metadata.host");
+  const earlier = await logIn();
+  await core.post("auth/approle/role/hosts", { alias_metadata: { host: "web" } });
+  const withValue = await logIn();
+  await core.post("auth/approle/role/hosts", { alias_metadata: {} });
+  assert.deepEqual(await Promise.all([earlier, withValue, await logIn()].map(writable)), [[], ["web"], []]);
+});

@@ -81,16 +81,25 @@ test("a renewal by accessor names the missing parameter", async () => {
   assert.match((await core.post("auth/token/renew-accessor")).errors.join(), /missing accessor/);
 });
 
-test("an orphan role needs no sudo for no_parent, and warns that its CIDRs do not bind a permanent root token", async () => {
+test("an orphan role needs no sudo for no_parent, and rejects a permanent root token that its CIDRs would not bind", async () => {
   const core = await revokeCore();
   await core.post("auth/token/roles/r", { orphan: true, token_bound_cidrs: ["127.0.0.0/8"] });
   const creator = await childOf(core, { policies: ["tok"] });
   assert.equal((await core.post("auth/token/create/r", { no_parent: true }, creator)).auth.orphan, true);
-  const warns = async (path: string, body = {}) =>
-    /token_bound_cidrs does not/.test((await core.post(path, body)).warnings.join());
+  const rejects = async (path: string, body = {}) =>
+    /token_bound_cidrs/.test((await core.post(path, body)).errors.join());
   const path = "auth/token/create";
   assert.deepEqual(
-    [await warns(`${path}/r`), await warns(`${path}/r`, { ttl: "1h" }), await warns(path)],
+    [await rejects(`${path}/r`), await rejects(`${path}/r`, { ttl: "1h" }), await rejects(path)],
     [true, false, false],
   );
+});
+
+test("an empty token_bound_cidrs does not silently replace bound_cidrs", async () => {
+  const core = await revokeCore();
+  const { errors } = await core.post("auth/token/roles/r", {
+    token_bound_cidrs: [],
+    bound_cidrs: ["10.0.0.0/8"],
+  });
+  assert.match(errors.join(), /send only token_bound_cidrs/);
 });

@@ -246,10 +246,17 @@ describe("a field without a value", () => {
     'printf "%s" .Data.typo',
     ".Data.typo | urlquery",
     ".Data.typo | sprig_toString",
+    ".Data.typo | toJSON",
+    "toYAML .Data.typo",
+    ".Data.typo | sprig_quote",
   ])
     test(`cannot be printed by ${action}`, () => {
       assert.throws(() => render(`{{ ${action} }}`), /no value to print/);
     });
+
+  test("is encoded if it is null", () => {
+    assert.equal(render("{{ .Data.none | toJSON }}"), "null");
+  });
 
   test("can be tested and replaced", () => {
     assert.equal(

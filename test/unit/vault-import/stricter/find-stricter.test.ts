@@ -94,12 +94,14 @@ for (const [mount, path, affected, unaffected, effect] of ROWS)
 for (const [rules, effect] of [
   [{ "kv/*": "read", "kv/+/prod/*": "deny" }, /takes effect/],
   [{ "kv/*/prod": "deny" }, /next write fails/],
-  [{ "identity/*": "update" }, /merge needs sudo/],
-  [{ "sys/mounts/*": "update" }, /tuning an auth method needs sudo/],
+  [{ "*": "update sudo", "identity/*": "update" }, /merge needs sudo/],
+  [{ "sys/mounts/*": "update", "sys/auth/other/*": "update sudo" }, /tuning an auth method needs sudo/],
   [{ "kv/{{identity.entity.aliases.auth_a.metadata.host}}": "read" }, /own login/],
   [{ "sys/mounts/*": "update", "sys/auth/*": "update sudo", "identity/entity/name/*": "update" }, /^$/],
 ] as const)
   test(`a policy with ${JSON.stringify(rules)} gets the finding ${effect}`, async () => {
-    const found = await stricterPolicies(serving({ "sys/policies/acl/a": { policy: policyText(rules) } }));
+    const found = await stricterPolicies(
+      serving({ "sys/auth": { "approle/": {} }, "sys/policies/acl/a": { policy: policyText(rules) } }),
+    );
     assert.match(found.map((one) => one.effect).join(), effect);
   });

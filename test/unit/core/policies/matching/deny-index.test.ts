@@ -47,10 +47,15 @@ test("a deny rule that overrides a broader rule is reported as the deciding rule
   assert.equal(acl.denies("a/x/prod/db"), true);
 });
 
-test("an exception that the broader rule also hides grants nothing of its own", () => {
-  const acl = aclOf(policyText({ "a/*": "read", "a/+/b/*": "deny", "a/+/b/c/*": "update" }));
-  assert.deepEqual(acl.capabilities("a/x/b/c/d"), ["read"]);
-});
+for (const [broad, exception, expected] of [
+  ["read update", "read", "read"],
+  ["read", "read update", "read"],
+  ["read", "update", "deny"],
+] as const)
+  test(`a hidden exception with ${exception} beside a broader rule with ${broad} gives ${expected}`, () => {
+    const acl = aclOf(policyText({ "a/*": broad, "a/+/b/*": "deny", "a/+/b/c/*": exception }));
+    assert.deepEqual(acl.capabilities("a/x/b/c/d"), [expected]);
+  });
 
 test("either rule may be an entity's own, or shared by all entities", () => {
   const rulesOf = (rules: string) => policiesOf(rules).flatMap((text) => parsePolicy(text).rules);

@@ -1,0 +1,28 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { policiesRejectedAtWrite } from "#core/policies/policy-changes.ts";
+import { policyText } from "#test/policies/acl-of.ts";
+
+const reasonFor = (rules: Record<string, string>) =>
+  policiesRejectedAtWrite([["p", policyText(rules)]])[0]?.reason;
+
+for (const [rules, reason] of [
+  [{ "kv/data/*": "read", "kv/+/prod/*": "deny" }, /does not apply to "kv\/data\/prod\/\*"/],
+  [{ "kv/data/*": "read", "kv/+/+/prod/*": "deny" }, /does not apply to "kv\/data\/\+\/prod\/\*"/],
+  [{ "kv/prod+/*": "deny" }, /whole segment/],
+  [{ "kv/+prod/*": "deny" }, /whole segment/],
+  [{ "kv/{dev,prod}/*": "deny" }, /one rule for each/],
+  [{ " kv/prod/*": "deny" }, /space/],
+  [{ "/v1/kv/prod/*": "deny" }, /remove \/v1\//],
+] as const)
+  test(`a write rejects ${JSON.stringify(rules)}`, () => assert.match(reasonFor(rules) ?? "", reason));
+
+for (const rules of [
+  { "kv/data/*": "read", "kv/+/prod/*": "deny", "kv/data/prod/*": "deny" },
+  { "kv/*": "read", "kv/+/prod/*": "deny", "kv/shop/*": "read" },
+  { "kv/*": "read update", "kv/+/prod/*": "deny", "kv/+/prod/public*": "read" },
+  { "kv/+/prod/*": "deny", "kv/shop/prod/public": "read" },
+  { "sys/*": "read", "+/data/*": "deny" },
+  { "kv/c++/*": "deny", "kv/+4930/*": "deny", "v1/a": "deny" },
+])
+  test(`a write accepts ${JSON.stringify(rules)}`, () => assert.equal(reasonFor(rules as never), undefined));
