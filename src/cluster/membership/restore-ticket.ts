@@ -30,7 +30,8 @@ const PAGE_RECORDS = 1000;
 const CHECK_INTERVAL_MS = 1000;
 
 interface RestoreOwner {
-  noteRestore(transaction: Transaction): void;
+  /** @param takenAtMs log time of the snapshot */
+  noteRestore(transaction: Transaction, takenAtMs: number): void;
 }
 
 /**
@@ -80,7 +81,7 @@ export async function proveRestoredMembers(
   await transactor.run(async (transaction) => {
     if (!isRestorePending(transaction)) return;
     await proveMembers(transaction, store);
-    owner.noteRestore(transaction);
+    owner.noteRestore(transaction, transaction.read(ticketRecord, TICKET_KEY)?.number ?? 0);
     redeemTicket(transaction);
   });
 }

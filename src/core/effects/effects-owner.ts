@@ -21,6 +21,10 @@ const originalRecord = jsonRecord<{
   readonly restoredAtMs?: number;
 }>("restored-original", 1);
 
+/** Log time at which the last restored snapshot was taken. */
+const SNAPSHOT_KEY = clusterKey("core", "restored-snapshot");
+const snapshotRecord = jsonRecord<{ readonly takenAtMs: number }>("restored-snapshot", 1);
+
 /** Releasing a hold, or completing a restore without one, changes one of these keys. */
 export const HOLD_KEYS: readonly string[] = [OWNER_KEY, COPY_KEY, ORIGINAL_KEY];
 
@@ -44,6 +48,8 @@ export interface EffectsOwnerOptions {
   wasMigrated(): boolean;
   /** Whether the state was replaced by a snapshot, and `noteRestore` has not been committed yet. */
   isRestorePending(): boolean;
+  /** While it is: the log time at which the snapshot was taken. */
+  pendingSnapshotMs?(): number;
   /** `originalDataId` before the last restore, if the snapshot had this cluster's root key. */
   replacedDataId(): string | undefined;
   /** Identifies a recent DR failover, which may have lost rotations and check-outs. */
@@ -94,7 +100,8 @@ export class EffectsOwner {
   }
 
   /** Called in the transaction that completes a restore. */
-  noteRestore(transaction: Transaction): void {
+  noteRestore(transaction: Transaction, takenAtMs = 0): void {
+    transaction.write(snapshotRecord, SNAPSHOT_KEY, { takenAtMs });
     const replacedId = this.#options.replacedDataId();
     const isOwner = transaction.read(ownerRecord, OWNER_KEY)?.clusterId === this.#options.clusterId();
     const isSameData =
@@ -164,6 +171,22 @@ export class EffectsOwner {
     if (!owner) return this.copyReason() === undefined ? (this.#ownerlessRestoreMs() ?? 0) : nowMs;
     const { lateUntilMs = LATE_MS } = owner;
     return this.isRestored ? nowMs : lateUntilMs - LATE_MS;
+  }
+
+  /**
+   * From when a token or lease that expires at this time counts as renewed. 0: never, as for one that had
+   * expired before the snapshot, and so cannot have been renewed after it.
+   */
+  graceFromMs(expiresAtMs: number, nowMs: number): number {
+    const { cache, isRestorePending, pendingSnapshotMs } = this.#options;
+    const restoredMs = this.restoredAtMs(nowMs);
+    if (restoredMs === 0) return 0;
+    const takenAtMs =
+      (isRestorePending()
+        ? pendingSnapshotMs?.()
+        : cache.read(snapshotRecord, SNAPSHOT_KEY).value?.takenAtMs) ?? 0;
+    // After a clock error, the time of a snapshot can be too late.
+    return expiresAtMs <= takenAtMs && takenAtMs <= restoredMs ? 0 : restoredMs;
   }
 
   /** Called with the first effect, to record this cluster as the owner. */

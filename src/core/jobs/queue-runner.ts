@@ -34,6 +34,7 @@ type Batch<T> = readonly [T, ...T[]];
 interface Running {
   readonly group: string | undefined;
   readonly startedAtMs: number;
+  readonly isRetry: boolean;
   done?: Promise<void>;
   /** A pass has left it out, and it may still be due when it returns. */
   wasListed?: true;
@@ -45,7 +46,9 @@ interface Failure {
   readonly untilMs: number;
 }
 
-interface Pass {
+interface Pass<T> {
+  /** During an outage: the item whose failure is the oldest. */
+  probe?: { readonly item: T; readonly failedAtMs: number };
   readonly waitsUntilMs: number;
   overtaken: number;
   anticipated: number;
@@ -59,8 +62,7 @@ export class QueueRunner<T extends DueWork> {
   readonly #items = new Map<string, Running>();
   readonly #failed = new Map<string, Failure>();
   readonly #anticipated = new Set<string>();
-  /** The probes take turns, because a system may fail to respond about one item only. */
-  #outage: (Failure & { readonly probed: Set<string> }) | undefined;
+  #outage: Failure | undefined;
   #succeededAtMs = Number.NEGATIVE_INFINITY;
   #pass: Promise<void> | undefined;
   #needsPass = false;
@@ -106,26 +108,30 @@ export class QueueRunner<T extends DueWork> {
     const pages = (async function* () {
       yield* queue.pages();
     })();
-    const pass: Pass = { waitsUntilMs: monotonicMs() + SLOW_MS, overtaken: 0, anticipated: 0 };
+    const pass: Pass<T> = { waitsUntilMs: monotonicMs() + SLOW_MS, overtaken: 0, anticipated: 0 };
     this.#hasBatchFailed = false;
     for (;;) {
       const page = await guard.run(listing, () => pages.next(), signal);
       if (page === SET_ASIDE) return;
-      if (page.done) return this.#outage?.probed.clear();
-      for (const batch of this.#batches(page.value)) if (!(await this.#offer(queue, batch, pass))) return;
+      if (page.done) break;
+      for (const batch of this.#batches(page.value, pass))
+        if (!(await this.#offer(queue, batch, pass))) return;
     }
+    // Failed items take turns after all others, because a system may fail to respond about them only.
+    if (pass.probe) await this.#offer(queue, [pass.probe.item], pass);
   }
 
   /** Omits items that back off. An item that has failed or crashed gets a batch of its own. */
-  *#batches(page: readonly T[]): Generator<Batch<T>> {
+  *#batches(page: readonly T[], pass: Pass<T>): Generator<Batch<T>> {
     const { guard, source, monotonicMs } = this.#options;
     const { batch = 1 } = source.limits;
     let gathered: [T, ...T[]] | undefined;
     for (const item of page) {
       const key = keyOf(item);
       const failure = this.#failed.get(key);
-      if (failure && (monotonicMs() < failure.untilMs || this.#outage?.probed.has(key))) continue;
-      if (batch === 1 || failure || this.#items.has(key) || guard.isSuspect(item)) yield [item];
+      if (failure && monotonicMs() < failure.untilMs) continue;
+      if (failure && this.#outage) pass.probe = olderOf(pass.probe, { item, failedAtMs: failure.atMs });
+      else if (batch === 1 || failure || this.#items.has(key) || guard.isSuspect(item)) yield [item];
       else if (!gathered) gathered = [item];
       else if (gathered.push(item) === batch) {
         yield gathered;
@@ -136,7 +142,7 @@ export class QueueRunner<T extends DueWork> {
   }
 
   /** Starts the batch once there is room, or overtakes it. @returns whether the pass continues */
-  async #offer(queue: WorkQueue<T>, batch: Batch<T>, pass: Pass): Promise<boolean> {
+  async #offer(queue: WorkQueue<T>, batch: Batch<T>, pass: Pass<T>): Promise<boolean> {
     const { signal, monotonicMs } = this.#options;
     const [item] = batch;
     for (; !signal.aborted && !this.#hasBatchFailed; await this.#untilRoom(item, pass)) {
@@ -161,17 +167,18 @@ export class QueueRunner<T extends DueWork> {
     if (running.filter((one) => one.group === group).length >= perGroup) return false;
     if (isUrgent || !this.#outage) return isUrgent || running.length < perQueue;
     // A probe outlasts this time only if the system has responded, and is running its statements.
-    return running.every(({ startedAtMs }) => this.#options.monotonicMs() - startedAtMs > ABANDONED_AFTER_MS);
+    const nowMs = this.#options.monotonicMs();
+    return running.every(({ isRetry, startedAtMs }) => isRetry || nowMs - startedAtMs > ABANDONED_AFTER_MS);
   }
 
-  async #untilRoom({ group }: T, { waitsUntilMs }: Pass): Promise<void> {
+  async #untilRoom({ group }: T, { waitsUntilMs }: Pass<T>): Promise<void> {
     const { pause, monotonicMs } = this.#options;
     const returned = new AbortController();
     this.#onReturn = () => returned.abort(PAUSE_ABORTED);
     await pause(group === undefined ? SLOW_MS : waitsUntilMs - monotonicMs(), returned.signal);
   }
 
-  async #anticipate(item: T, pass: Pass): Promise<void> {
+  async #anticipate(item: T, pass: Pass<T>): Promise<void> {
     const { source, guard, signal, monotonicMs } = this.#options;
     const key = keyOf(item);
     const [oldest] = this.#running;
@@ -187,7 +194,11 @@ export class QueueRunner<T extends DueWork> {
   #start(queue: WorkQueue<T>, batch: Batch<T>): void {
     const { monotonicMs, wake } = this.#options;
     const keys = batch.map(keyOf);
-    const running: Running = { group: batch[0].group, startedAtMs: monotonicMs() };
+    const running: Running = {
+      group: batch[0].group,
+      startedAtMs: monotonicMs(),
+      isRetry: this.#failed.has(keyOf(batch[0])),
+    };
     this.#running.add(running);
     for (const key of keys) this.#items.set(key, running);
     running.done = this.#perform(batch)
@@ -221,7 +232,7 @@ export class QueueRunner<T extends DueWork> {
     // The system is to blame, unless it has responded about other items since this one last failed.
     if (error instanceof EgressError && this.#succeededAtMs <= (before?.atMs ?? atMs)) {
       this.#failed.set(key, { count, atMs, untilMs: atMs });
-      this.#noteOutage(queue, key, error);
+      this.#noteOutage(queue, error);
       return;
     }
     const delayMs =
@@ -237,17 +248,20 @@ export class QueueRunner<T extends DueWork> {
     logger.warn(`${source.name} failed; will retry`, fields);
   }
 
-  #noteOutage(queue: WorkQueue<T>, key: string, { message }: EgressError): void {
+  #noteOutage(queue: WorkQueue<T>, { message }: EgressError): void {
     const atMs = this.#options.monotonicMs();
-    const { count = 0, untilMs = 0, probed = new Set<string>() } = this.#outage ?? {};
-    probed.add(key);
+    const { count = 0, untilMs = 0 } = this.#outage ?? {};
     // Items that fail together count once.
     if (atMs < untilMs) return;
     const pauseMs = backoffMs(count + 1, OUTAGE);
-    this.#outage = { count: count + 1, atMs, untilMs: atMs + pauseMs, probed };
+    this.#outage = { count: count + 1, atMs, untilMs: atMs + pauseMs };
     const fields = { connection: queue.name, failures: count + 1, pauseMs, reason: message };
     this.#options.logger.warn("an external system is not responding: its tasks are queued", fields);
   }
+}
+
+function olderOf<P extends { readonly failedAtMs: number }>(a: P | undefined, b: P): P {
+  return a && a.failedAtMs <= b.failedAtMs ? a : b;
 }
 
 /** Urgent work has its own group, so it does not wait for a slow attempt at the same item. */

@@ -31,8 +31,8 @@ export interface LeaseRenewalOptions extends Pick<CoreThread, "cache"> {
   limitsOf(entry: MountEntry): MountLimits;
   externalCalls: ExternalCallRunner;
   wallMs(): number;
-  /** 0: no snapshot was restored. */
-  restoredAtMs(nowMs: number): number;
+  /** When a restore counts as a renewal of what expires at that time; 0: it does not. */
+  graceFromMs(expiresAtMs: number, nowMs: number): number;
 }
 
 /** Accounts are valid a little longer than their leases. */
@@ -166,7 +166,7 @@ export class LeaseRenewal {
     const { entry, namespace, id } = lease;
     if (entry.state !== "live" || !entry.renewable || entry.expiresAtMs > transaction.nowMs) return entry;
     const sinceMs = entry.lastRenewalAtMs || entry.issuedAtMs;
-    const restoredMs = this.#options.restoredAtMs(transaction.nowMs);
+    const restoredMs = this.#options.graceFromMs(entry.expiresAtMs, transaction.nowMs);
     if (sinceMs >= restoredMs) return entry;
     // An imported lease that had already expired is only kept for the next import, under a later key.
     if (
@@ -179,7 +179,12 @@ export class LeaseRenewal {
     const renewed =
       mount &&
       unlessRejected(() => this.#granted(transaction, { lease, mount, incrementSeconds }, restoredMs));
-    return renewed && renewed.after.expiresAtMs > transaction.nowMs ? renewed.after : entry;
+    if (!renewed) return entry;
+    // A maximum that was raised since must not revive it.
+    const lastMs =
+      entry.maxTtlSeconds > 0 ? entry.issuedAtMs + entry.maxTtlSeconds * 1000 : Number.POSITIVE_INFINITY;
+    const expiresAtMs = Math.min(renewed.after.expiresAtMs, lastMs);
+    return expiresAtMs > transaction.nowMs ? { ...renewed.after, expiresAtMs } : entry;
   }
 
   /** Resends a live lease's expiry to the external system. @throws EgressError if it does not respond */

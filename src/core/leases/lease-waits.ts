@@ -50,7 +50,9 @@ export class LeaseWaits {
     return async (timeoutMs) => {
       const startedMs = this.#options.monotonicMs();
       const isMarked = await marked(timeoutMs);
-      if (!isMarked && isPaused(this.#options)) throw failed(PAUSED);
+      const leases = { prefix: leaseKey(namespace, prefix), limit: 1 };
+      if (!isMarked && isPaused(this.#options) && (await this.#options.store.keys(leases)).length > 0)
+        throw failed(PAUSED);
       if (!isMarked) return false;
       return isOver(timeoutMs - (this.#options.monotonicMs() - startedMs));
     };

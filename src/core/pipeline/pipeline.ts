@@ -37,6 +37,7 @@ import type { RequestMeter } from "../model/services.ts";
 import { type LoadedSnapshots, routeInSnapshot } from "../model/snapshot-reads.ts";
 import { accessOf, withCallerToken } from "../model/tokenless-access.ts";
 import type { Admission, RateLimits } from "../quotas/rate-limits.ts";
+import { JOB_PREFIX } from "../state/job-record.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Committed, Proposer, Try } from "../state/proposer.ts";
 import { Transaction } from "../state/transaction.ts";
@@ -387,13 +388,15 @@ export class Pipeline {
     } finally {
       this.handover.leave(attempt);
     }
+    const { transaction } = attempt;
+    let hasQueuedWork = transaction.hasWritten(WORK_GENERATION_KEY);
     if (result.afterCommit) {
+      hasQueuedWork ||= transaction.writtenKeys.some((key) => key.startsWith(JOB_PREFIX));
       const response = await result.afterCommit();
       const warnings = [...result.warnings, ...(response?.warnings ?? [])];
       result = { ...result, response, warnings, afterCommit: undefined };
     }
-    if (!attempt.transaction.hasWritten(WORK_GENERATION_KEY) || !this.#dependencies.isPaused?.())
-      return result;
+    if (!hasQueuedWork || !this.#dependencies.isPaused?.()) return result;
     return { ...result, response: result.response ?? {}, warnings: [...result.warnings, PAUSED_WARNING] };
   }
 

@@ -38,7 +38,7 @@ export class ExpiredTokens implements ExpiryHandler {
       budget.tokens--;
       records.forgetUsedUp(transaction, due.id);
       // A restore has extended it.
-      if (entry && !entry.revoking && entry.expiresAtMs > due.atMs) records.reindex(transaction, entry);
+      if (entry && !entry.revoking && entry.expiresAtMs > due.atMs) records.change(transaction, entry, entry);
     } else if (this.#postpone(transaction, entry)) budget.tokens--;
     else await revocation.begin(transaction, entry, { mode: "tree", budget });
     transaction.delete(due.key);

@@ -11,8 +11,8 @@ import { tokenRoleKey, tokenRoleRecord } from "./token-roles.ts";
 export interface RestoredTokensOptions {
   isFromSnapshot: TokenRecords["isFromSnapshot"];
   limitsOf(namespace: string): MountLimits;
-  /** 0: no snapshot was restored. */
-  restoredAtMs(nowMs: number): number;
+  /** When a restore counts as a renewal of what expires at that time; 0: it does not. */
+  graceFromMs(expiresAtMs: number, nowMs: number): number;
   logTimeMs(): number;
   read(): Transaction;
 }
@@ -32,7 +32,7 @@ export class RestoredTokens {
   /** The entry with the latest expiry that it can reach without a renewal. */
   extended(entry: TokenEntry): TokenEntry {
     if (!entry.renewable || entry.isLastUse || entry.expiresAtMs === 0) return entry;
-    const restoredMs = this.#options.restoredAtMs(this.#options.logTimeMs());
+    const restoredMs = this.#options.graceFromMs(entry.expiresAtMs, this.#options.logTimeMs());
     const sinceMs = entry.lastRenewalAtMs || entry.createdAtMs;
     if (sinceMs >= restoredMs) return entry;
     const seconds = this.#grantedSeconds(entry, Math.ceil((entry.expiresAtMs - sinceMs) / 1000), restoredMs);

@@ -59,20 +59,15 @@ export class TokenRecords {
 
   /** Rewrites the entry and moves its key in the expiry index. */
   change(transaction: Transaction, before: TokenEntry, after: TokenEntry): void {
-    if (before.expiresAtMs > 0 && before.expiresAtMs !== after.expiresAtMs) {
-      transaction.delete(tokenExpiryKey(before.expiresAtMs, before.name));
-    }
+    // A restore may have extended `before`, while the key is that of the stored entry.
+    const indexedMs = transaction.read(tokenRecord, tokenKey(before.name))?.expiresAtMs ?? before.expiresAtMs;
+    if (indexedMs > 0 && indexedMs !== after.expiresAtMs)
+      transaction.delete(tokenExpiryKey(indexedMs, before.name));
     transaction.write(tokenRecord, tokenKey(after.name), after);
-    if (before.expiresAtMs !== after.expiresAtMs) this.#expire(transaction, after);
+    if (indexedMs !== after.expiresAtMs) this.#expire(transaction, after);
     if (before.parent && !after.parent) {
       transaction.delete(childKey(before.parent, before.name));
     }
-  }
-
-  /** Stores an entry whose expiry has no key in the index. */
-  reindex(transaction: Transaction, entry: TokenEntry): void {
-    transaction.write(tokenRecord, tokenKey(entry.name), entry);
-    this.#expire(transaction, entry);
   }
 
   /** Makes the expiry sweeper check a token at `atMs`, such as a used-up one that was left behind. */

@@ -64,8 +64,8 @@ export interface TokensOptions
   logins: LoginRenewal;
   cubbyholes: CubbyholePrefix;
   leases: readonly TokenLeaseRevoker[];
-  /** Log time of the last restore of a snapshot; 0: there was none. */
-  restoredAtMs(nowMs: number): number;
+  /** When a restore counts as a renewal of what expires at that time; 0: it does not. */
+  graceFromMs(expiresAtMs: number, nowMs: number): number;
   /** Members below the feature level of version 0.2.0. */
   outdatedMembers(): readonly string[];
 }

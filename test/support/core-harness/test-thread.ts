@@ -302,7 +302,7 @@ export class TestThread {
       }),
       cubbyholes: { of: (token) => this.#cubbyholePrefix(token) },
       leases: [this.effectServices.leases, ...this.#options.leases],
-      restoredAtMs: (nowMs) => this.effectServices.effectsOwner.restoredAtMs(nowMs),
+      graceFromMs: (...of) => this.effectServices.effectsOwner.graceFromMs(...of),
     });
   }
 

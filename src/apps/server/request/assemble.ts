@@ -312,7 +312,7 @@ function createTokens({ thread, membership }: AssembleOptions, input: TokenInput
       limitsOf: (entry) => mounts.limitsOf(entry),
       credentials: (...of) => effectServices.effects.credentials(...of),
     }),
-    restoredAtMs: (nowMs) => effectServices.effectsOwner.restoredAtMs(nowMs),
+    graceFromMs: (...of) => effectServices.effectsOwner.graceFromMs(...of),
     cubbyholes: {
       of({ cubbyholeId, namespace }) {
         const mount = mounts.at(namespace, "cubbyhole/");

@@ -1,6 +1,6 @@
 // Wires up leases and effects on external systems, which depend on each other.
 
-import { isRestorePendingIn } from "#cluster/membership/restore-ticket.ts";
+import { isRestorePendingIn, TICKET_KEY, ticketRecord } from "#cluster/membership/restore-ticket.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { CredentialWork, retryCredential } from "#core/effects/credential-work.ts";
 import { Effects } from "#core/effects/effects.ts";
@@ -89,7 +89,7 @@ export function createEffectServices(
     leasedPath: ({ namespace, requestPath }) => leasedPath(router.find(namespace, requestPath), requestPath),
     mountOfAccessor: (...of) => mounts.byAccessor(...of),
     limitsOf: (entry) => mounts.limitsOf(entry),
-    restoredAtMs: (nowMs) => effectsOwner.restoredAtMs(nowMs),
+    graceFromMs: (...of) => effectsOwner.graceFromMs(...of),
   });
   const fallbacks = new PasswordFallbacks({ ...shared, mountsWhere: (...of) => mounts.whoseEngine(...of) });
   const effects: Effects = new Effects({ ...shared, effectsOwner, leases, fallbacks });
@@ -127,6 +127,7 @@ function createOwner(
     wasRestored: () => status.get("restoredAt") > 0,
     wasMigrated: () => dependencies.store.get(MIGRATED_KEY) !== undefined,
     isRestorePending: () => isRestorePendingIn(cache),
+    pendingSnapshotMs: () => cache.read(ticketRecord, TICKET_KEY).value?.number ?? 0,
     replacedDataId: () => {
       const stored = dependencies.store.get(REPLACED_ID_KEY);
       return stored && utf8Text(stored.value);

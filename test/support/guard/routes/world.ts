@@ -88,7 +88,13 @@ export class World implements AsyncDisposable {
       ...{ AWS_EC2_METADATA_SERVICE_ENDPOINT: "off", AZURE_POD_IDENTITY_AUTHORITY_HOST: "off" },
     };
     const config = "unsafe_allow_api_audit_creation = true\nintrospection_endpoint = true";
-    const server = resources.use(await UnsealedServer.start({ tls: false, config, env }));
+    const server = resources.use(
+      await UnsealedServer.start({
+        tls: false,
+        config: `${config}\nkmip_namespace_ports = ["1024-65535"]`,
+        env,
+      }),
+    );
     const client = resources.use(server.anybody.with({ timeoutMs: 120_000 }));
     const world = new World(new Api(client, server.rootToken), resources.move(), external, directory);
     try {

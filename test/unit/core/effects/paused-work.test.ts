@@ -70,3 +70,14 @@ test("a new account that an earlier leader has dropped is not irrevocable", asyn
     [1, []],
   );
 });
+
+test("revoking the parent of a token with an account says that the account keeps working", async () => {
+  const { core, token } = await pausedWithLease();
+  for (let count = 0; count < 150; count++) await core.post("auth/token/create", {}, token);
+  assert.match(String((await core.post("auth/token/revoke", { token })).body.warnings), /is paused/);
+});
+
+test("revoking a prefix of tokens does not fail", async () => {
+  const { core } = await pausedWithLease();
+  assert.equal((await core.post("sys/leases/revoke-prefix/auth/token/create", { sync: false })).status, 202);
+});

@@ -37,9 +37,17 @@ async function running(
       anticipate: async ({ id }) => void anticipated.push(id),
     },
   );
-  runner.start(guard);
+  // After the caller has the result, which its `perform` may use.
+  void clock.pause(1).then(() => runner.start(guard));
   const pass = (ms: number) => node.turns.during(clock.pause(ms));
-  return { due, anticipated, abandoned, pass, [Symbol.dispose]: () => void runner.stop() };
+  return {
+    due,
+    anticipated,
+    abandoned,
+    pass,
+    pause: clock.pause,
+    [Symbol.dispose]: () => void runner.stop(),
+  };
 }
 
 const never = () => new Promise(() => {});
@@ -94,6 +102,17 @@ test("an item about which the system never responds does not block the others", 
   using work = await running(named("role", 20), async (id) => id === "role/0" && outage());
   await work.pass(4000);
   assert.deepEqual([...work.due], ["role/0"]);
+});
+
+test("items that time out do not block a later one", async () => {
+  using work = await running(
+    named("silent", 2),
+    async (id) => id === "then/0" || work.pause(3000).then(outage),
+  );
+  await work.pass(4500);
+  work.due.add("then/0");
+  await work.pass(2000);
+  assert.deepEqual([...work.due], named("silent", 2));
 });
 
 test("a forced item is abandoned only if it has crashed a leader itself", async () => {

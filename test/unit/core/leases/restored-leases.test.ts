@@ -27,11 +27,14 @@ async function restoredAfter(seconds: number, clusterId?: string, terms = () => 
 
 /** Restores the present data after a time, and completes the restore, as its request does. */
 async function restoredWithoutTasks(core: TestCore, seconds: number): Promise<TestCore> {
+  const takenAtMs = core.clock.logTimeMs();
   core.node.disk.store = core.store.restored();
   core.clock.advanceSeconds(seconds);
   const restored = await (restarts.get(core) ?? assert.fail())(core);
   const { transactor, effectServices } = restored.thread;
-  await restored.node.turns.during(transactor.run((now) => effectServices.effectsOwner.noteRestore(now)));
+  await restored.node.turns.during(
+    transactor.run((now) => effectServices.effectsOwner.noteRestore(now, takenAtMs)),
+  );
   return restored;
 }
 
@@ -172,4 +175,13 @@ test("a child token works in the extra TTL of its parent, without a sweep", asyn
   const { auth } = await core.post("auth/token/create", { ttl: "1h" }, token);
   const again = await restoredWithoutTasks(core, 1300);
   assert.equal((await again.post("auth/token/lookup-self", {}, auth.client_token)).status, 200);
+});
+
+test("what had expired before the snapshot stays expired", async () => {
+  const { core, token, lease_id } = await restoredAfter(0);
+  await core.node.turns.during(core.stopLeaderTasks());
+  core.clock.advanceSeconds(1300);
+  const again = await restoredWithoutTasks(core, 1);
+  assert.equal((await again.post("auth/token/lookup-self", {}, token)).status, 403);
+  assert.deepEqual((await again.post("sys/leases/renew", { lease_id })).errors, ["lease expired"]);
 });
