@@ -34,7 +34,6 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
   sim: {
     "": ["scripts/test/sim.ts"],
     cluster: ["scripts/test/sim-cluster.ts"],
-    effects: ["scripts/test/sim-effects.ts"],
     sites: ["scripts/test/sim-sites.ts"],
     disks: ["scripts/test/sim-disks.ts"],
     clocks: ["scripts/test/sim-clocks.ts"],

@@ -76,7 +76,11 @@ export function stagesOf(profile: Profile): Stage[] {
       "sim-cluster-bugs",
       `npm run sim -- cluster --seeds 300 --bug ${profile === "long" ? "all" : "CSN"}`,
     ),
-    simulation("sim-effects", `npm run sim -- effects --seeds ${size(10_000, 500)}`),
+    simulation("sim-accounts", `npm run sim -- cluster --accounts --seeds ${size(200, 10)}`),
+    simulation(
+      "sim-accounts-bugs",
+      `npm run sim -- cluster --accounts --seeds 300 --bug ${profile === "long" ? "all" : "restore"}`,
+    ),
     simulation("sim-disks", `npm run sim -- disks --seeds ${size(100, 5)}`),
     simulation("sim-clocks", `npm run sim -- clocks --seeds ${size(300, 15)}`),
     simulation("sim-sites", `npm run sim -- sites --seeds ${size(300, 15)}`),

@@ -1,10 +1,13 @@
 // `npm run sim -- cluster [--seeds 100] [--from 1] [--minutes M] [SEED...]`: runs three whole servers under faults, in virtual time.
 // `--seed S` replays one seed and shrinks its failure; with `--only 3,17` it runs just those stories, and with `--trace` it
 // prints all that happened. `--twice` checks that each seed replays exactly. `--bug PART,PART` plants the matching known bugs
-// (`--bug all`: every one), one at a time, and fails unless the seeds find each.
+// (`--bug all`: every one), one at a time, and fails unless the seeds find each. `--accounts` runs the stories about the
+// lifetimes of tokens, database accounts and passwords instead, and has its own bugs.
 import { readOptions } from "#test/command/read-options.ts";
 import { onlyActions, shrinkPlan } from "#test/simulation/run/shrink-plan.ts";
-import { drawPlan } from "#test/whole-cluster/plan.ts";
+import { drawAccountPlan } from "#test/whole-cluster/accounts/plan.ts";
+import { ACCOUNT_BUGS } from "#test/whole-cluster/accounts/planted-bugs.ts";
+import { drawPlan as drawClusterPlan } from "#test/whole-cluster/plan.ts";
 import { CLUSTER_BUGS } from "#test/whole-cluster/planted-bugs.ts";
 import { Program } from "#test/whole-cluster/platform/program.ts";
 import { type Result, SIMULATOR_FAULT, STORIES_BEGIN, simulate } from "#test/whole-cluster/simulate.ts";
@@ -19,12 +22,17 @@ const options = readOptions(
     only: "",
     trace: false,
     twice: false,
+    accounts: false,
     bug: "",
   },
   listed,
 );
+const [drawPlan, known] = options.accounts
+  ? [drawAccountPlan, ACCOUNT_BUGS]
+  : [drawClusterPlan, CLUSTER_BUGS];
+const command = `npm run sim -- cluster${options.accounts ? " --accounts" : ""}`;
 const parts = options.bug.split(",").filter(Boolean);
-const bugs = CLUSTER_BUGS.filter(({ name }) => parts.some((part) => part === "all" || name.includes(part)));
+const bugs = known.filter(({ name }) => parts.some((part) => part === "all" || name.includes(part)));
 if (options.bug !== "" && bugs.length === 0)
   throw new Error(`no planted bug has "${options.bug}" in its name`);
 const passed = await (options.seed !== undefined
@@ -52,7 +60,7 @@ async function campaign(): Promise<boolean> {
     results.push(result);
     if (problem === undefined) continue;
     failures++;
-    console.log(`✗ seed ${seed}: ${program.withSources(problem)}\n  npm run sim -- cluster --seed ${seed}`);
+    console.log(`✗ seed ${seed}: ${program.withSources(problem)}\n  ${command} --seed ${seed}`);
   }
   const total = (of: (result: Omit<Result, "lines">) => number) =>
     Math.round(results.reduce((sum, one) => sum + of(one), 0));
@@ -95,15 +103,19 @@ async function replay(seed: number): Promise<boolean> {
 async function hunt(): Promise<boolean> {
   const unchanged = await Program.build();
   let found = 0;
-  for (const { name, patches } of bugs) {
+  for (const { name, patches, needs = [] } of bugs) {
     const program = await Program.build(patches);
     let verdict = `✗ ${name}: not tried`;
     for (const seed of seeds()) {
       verdict = `✗ ${name}: NOT FOUND up to seed ${seed}`;
-      const { violation } = await simulate(program, drawPlan(seed));
+      const whole = drawPlan(seed);
+      const actions = whole.actions.filter((action) => needs.length === 0 || needs.includes(action.name));
+      if (!needs.every((story) => actions.some((action) => action.name === story))) continue;
+      const plan = { ...whole, actions };
+      const { violation } = await simulate(program, plan);
       if (violation === undefined || violation.invariant === SIMULATOR_FAULT) continue;
       // A seed that also fails without the planted bug has found a real one instead.
-      if ((await simulate(unchanged, drawPlan(seed))).violation) continue;
+      if ((await simulate(unchanged, plan)).violation) continue;
       verdict = `✓ ${name}: seed ${seed}: ${violation.invariant}`;
       found++;
       break;

@@ -18,7 +18,11 @@ async function simulate(...args: string[]): Promise<void> {
 }
 
 test("three whole servers keep their promises under faults", () =>
-  simulate("--from", String(firstSeed()), "--seeds", String(seedCount(6))));
+  simulate("--from", String(firstSeed()), "--seeds", String(seedCount(5))));
+
+// Seeds 12 and 13 are short, and both restore a snapshot and block revocations.
+test("credentials end and rotate on time under pauses, restores and faults", () =>
+  simulate("--accounts", "--from", String(firstSeed() + 11), "--seeds", String(seedCount(2))));
 
 test("a seed replays exactly", () => simulate("--from", "7", "--seeds", "1", "--twice"));
 

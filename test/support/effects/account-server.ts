@@ -4,8 +4,7 @@ import { EgressError } from "#sdk/logical/egress.ts";
 
 /** The methods that the engine of accounts needs of its server. */
 export interface AccountsPort {
-  /** @param signal once it is aborted, nobody hears the response */
-  create(name: string, password: string, untilWallMs: number, signal?: AbortSignal): Promise<void>;
+  create(name: string, password: string, untilWallMs: number): Promise<void>;
   has(name: string): Promise<boolean>;
   drop(name: string): Promise<void>;
   extend(name: string, untilWallMs: number): Promise<void>;

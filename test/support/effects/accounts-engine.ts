@@ -51,8 +51,8 @@ export function accountsEngine(subject: AccountsSubject): AnyEngine {
   const account = defineExternalSecret<AccountsPort>()({
     name: "account",
     terms: () => subject.terms?.(),
-    async create(server, { internal, plan, untilWallMs }: Wanted, { signal }) {
-      await server.create(internal.account, plan.password, untilWallMs, signal);
+    async create(server, { internal, plan, untilWallMs }: Wanted) {
+      await server.create(internal.account, plan.password, untilWallMs);
       return { username: internal.account, password: plan.password };
     },
     exists: (server, internal) => server.has(internal.account),

@@ -36,6 +36,11 @@ export class Actor {
     return this.cluster.world.sleep(this.random.between(leastMs, maxMs));
   }
 
+  /** Runs `work` without waiting for it. Its failure ends the run. */
+  begin(work: Promise<unknown>): void {
+    work.catch((error) => this.cluster.world.fail(error));
+  }
+
   /** With the root token, unless the call has another. */
   send(call: Call, node = this.anyNode()): Promise<Exchange> {
     return this.cluster.clients.send(this.name, node, { token: this.cluster.rootToken, ...call });

@@ -2,16 +2,17 @@
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { PlannedAction } from "#test/simulation/plan/action.ts";
 import type { Actor, Story } from "./actor.ts";
+import { checkHealedCluster } from "./final-checks.ts";
 import { ACCESS_STORIES } from "./stories/access.ts";
 import { CRASHES } from "./stories/crashes.ts";
-import { DATA_STORIES } from "./stories/data.ts";
+import { DATA_STORIES, prepareData } from "./stories/data.ts";
 import { FAULTS } from "./stories/faults.ts";
 import { OPERATIONS } from "./stories/operations.ts";
 
 const TROUBLES: Readonly<Record<string, Story>> = { ...OPERATIONS, ...FAULTS, ...CRASHES };
 const WORK: Readonly<Record<string, Story>> = { ...ACCESS_STORIES, ...DATA_STORIES };
 
-export async function play(name: string, actor: Actor): Promise<void> {
+async function play(name: string, actor: Actor): Promise<void> {
   const trouble = TROUBLES[name];
   await (trouble ? actor.cluster.troubles.during(() => trouble(actor)) : WORK[name]?.(actor));
 }
@@ -22,8 +23,16 @@ export interface Settings {
   readonly requestThreads: number;
 }
 
+/** The stories of a run, and the steps before and after them. */
+export interface Script {
+  play(name: string, actor: Actor): Promise<void>;
+  check(operator: Actor): Promise<void>;
+}
+
 export interface Plan {
   readonly seed: number;
+  /** Creates what all stories share. */
+  prepare(operator: Actor): Promise<Script>;
   readonly settings: Settings;
   readonly actions: readonly PlannedAction[];
 }
@@ -31,13 +40,22 @@ export interface Plan {
 /** All stories begin within this time. */
 const SPAN_MS = 15_000;
 
-export function drawPlan(seed: number): Plan {
-  const random = new SeededRandom(seed);
-  const settings = {
+async function prepare(operator: Actor): Promise<Script> {
+  await prepareData(operator);
+  return { play, check: checkHealedCluster };
+}
+
+export function drawSettings(random: SeededRandom): Settings {
+  return {
     latencyMs: random.pick([0.2, 1, 5]),
     diskMs: random.pick([0.3, 2, 8]),
     requestThreads: random.pick([1, 1, 2]),
   };
+}
+
+export function drawPlan(seed: number): Plan {
+  const random = new SeededRandom(seed);
+  const settings = drawSettings(random);
   // A run leans to a few kinds: all at once would hide what those do together.
   const draw = (stories: object, count: number): string[] => {
     const names = Object.keys(stories) as [string, ...string[]];
@@ -62,5 +80,5 @@ export function drawPlan(seed: number): Plan {
       work.push({ name: "expiration", atMs: Math.max(0, atMs - earlierMs) });
   if (random.chance(0.3)) work.push({ name: "snapshot", atMs: random.between(0, SPAN_MS) });
   const actions = [...troubles, ...work].map((action) => ({ ...action, seed: random.next() }));
-  return { seed, settings, actions: actions.sort((a, b) => a.atMs - b.atMs) };
+  return { seed, prepare, settings, actions: actions.sort((a, b) => a.atMs - b.atMs) };
 }

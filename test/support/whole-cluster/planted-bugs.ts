@@ -1,6 +1,11 @@
 // Bugs above Raft that the simulation of the whole cluster must find. The first three undo security fixes.
 import type { Patch, PlantedBug } from "#test/mutants/planted-bug.ts";
 
+export interface ClusterBug extends PlantedBug {
+  /** The stories that show it. A search runs only these, which is faster. Default: all. */
+  readonly needs?: readonly string[];
+}
+
 function patch(file: string, find: string, replace: string): Patch {
   return { file: `src/${file}.ts`, find, replace };
 }
@@ -11,7 +16,7 @@ function bug(name: string, story: string, ...patches: Patch[]): PlantedBug {
 
 const FORWARDING = "cluster/forwarding/serve-or-forward";
 
-export const CLUSTER_BUGS: readonly PlantedBug[] = [
+export const CLUSTER_BUGS: readonly ClusterBug[] = [
   bug(
     "CSN-29",
     "after an outage, a standby serves reads to tokens that have expired meanwhile",

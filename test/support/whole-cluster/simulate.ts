@@ -5,12 +5,10 @@ import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { Violation } from "#test/simulation/world/violation.ts";
 import { Actor } from "./actor.ts";
 import { Cluster } from "./cluster.ts";
-import { checkHealedCluster } from "./final-checks.ts";
 import { foundCluster } from "./operator.ts";
-import { type Plan, play } from "./plan.ts";
+import type { Plan } from "./plan.ts";
 import type { Program } from "./platform/program.ts";
 import { World } from "./platform/world.ts";
-import { prepareData } from "./stories/data.ts";
 
 export const SIMULATOR_FAULT = "the simulation itself";
 export const STORIES_BEGIN = "the stories begin";
@@ -36,7 +34,7 @@ export async function simulate(program: Program, plan: Plan): Promise<Result> {
   const operator = new Actor(cluster, "operator", world.random("operator"));
   const playAll = async (): Promise<void> => {
     await foundCluster(operator);
-    await prepareData(operator);
+    const { play, check } = await plan.prepare(operator);
     world.note(STORIES_BEGIN);
     const stories = plan.actions.map(async ({ name, atMs, seed }) => {
       await world.sleep(atMs);
@@ -44,7 +42,7 @@ export async function simulate(program: Program, plan: Plan): Promise<Result> {
     });
     await Promise.all(stories);
     world.note("all stories and faults have ended");
-    await checkHealedCluster(operator);
+    await check(operator);
   };
   const violation = await world.run(playAll).then(
     () => undefined,

@@ -7,7 +7,13 @@ import { AUDIT_FILE } from "../node.ts";
 export const SECRET_PREFIX = "plain-secret-";
 /** Transit takes and returns base64. */
 const PREFIXES = [SECRET_PREFIX, btoa(SECRET_PREFIX.slice(0, 12))];
-const CREDENTIAL_FIELDS = ["auth.client_token", "wrap_info.token", "data.secret_id", "data.key"];
+const CREDENTIAL_FIELDS = [
+  "auth.client_token",
+  "wrap_info.token",
+  "data.secret_id",
+  "data.key",
+  "data.password",
+];
 /** Of initializations and rekeys, which are never audited. */
 const KEY_FIELDS = ["root_token", "keys", "keys_base64"];
 /** Identifies a request in the audit log. Its ID would not: an unwrapped response has that of the wrapping. */

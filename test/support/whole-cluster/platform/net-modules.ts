@@ -67,7 +67,12 @@ function netModuleOf(thread: Thread) {
     this.stopListening(callback);
   }
   return {
-    ...{ BlockList, Socket, SocketAddress, isIP, isIPv4, isIPv6 },
+    ...{ BlockList, SocketAddress, isIP, isIPv4, isIPv6 },
+    Socket: class extends Socket {
+      constructor() {
+        super(thread);
+      }
+    },
     Server: { prototype: { close } },
     connect: (port: number, host: string) => Socket.connect(thread, host, port),
     createServer: (...args: unknown[]) =>

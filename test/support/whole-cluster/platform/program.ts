@@ -16,6 +16,7 @@ export const THREADS_DIRECTORY = "/opt/coffer/src/apps/server/threads";
 const ENGINES = [
   "auth/approle/approle-engine",
   "engines/cubbyhole/cubbyhole-engine",
+  "engines/database/database-engine",
   "engines/kv/kv-engine",
   "engines/ssh/ssh-engine",
   "engines/transit/transit-engine",

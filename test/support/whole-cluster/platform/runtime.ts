@@ -9,6 +9,7 @@ import { GRPC_MODULE, HTTP2_MODULE } from "./grpc-modules.ts";
 import { levelModuleOf } from "./level.ts";
 import { cloned, Port } from "./message-ports.ts";
 import { netModulesOf } from "./net-modules.ts";
+import { pgModuleOf } from "./pg-module.ts";
 import type { Process } from "./process.ts";
 import { type Program, THREADS_DIRECTORY } from "./program.ts";
 import { Thread, ThreadEnded } from "./thread.ts";
@@ -64,6 +65,7 @@ function globalsOf(thread: Thread, options: Start): Record<string, unknown> {
     },
     "@grpc/grpc-js": GRPC_MODULE,
     level: levelModuleOf(thread),
+    pg: pgModuleOf(thread),
   };
   const require = (name: string): unknown => modules[name] ?? (REAL_MODULES.test(name) ? load(name) : {});
   const process = Object.assign(thread.events, processOf(thread, options), {

@@ -15,13 +15,13 @@ const RESEND_MS = { first: 200, max: 1600 };
 
 export class Socket extends Duplex {
   readonly thread: Thread;
-  readonly localPort: number;
-  readonly remotePort: number;
+  localPort = 0;
+  remotePort = 0;
   connecting = false;
   bytesRead = 0;
   bytesWritten = 0;
   timeout = 0;
-  readonly #remote: Machine;
+  #remote: Machine;
   readonly #outgoing: { readonly packet: Packet; readonly atMs: number }[] = [];
   #other: Socket | undefined;
   #isGone = false;
@@ -29,26 +29,30 @@ export class Socket extends Duplex {
   #isForgotten = false;
   #idle: ScheduledEvent | undefined;
 
-  private constructor(thread: Thread, remote: Machine, ports: { local: number; remote: number }) {
+  constructor(thread: Thread) {
     super({ allowHalfOpen: true });
     this.thread = thread;
-    this.#remote = remote;
-    this.localPort = ports.local;
-    this.remotePort = ports.remote;
+    this.#remote = this.#machine;
     thread.resources.add(this);
-    remote.network.sockets.push(this);
+    this.#machine.network.sockets.push(this);
+  }
+
+  static connect(thread: Thread, host: string, port: number): Socket {
+    return new Socket(thread).connect({ host, port });
   }
 
   /** @throws Error for an address outside the simulation */
-  static connect(thread: Thread, host: string, port: number): Socket {
-    const { machine } = thread.process;
-    const remote = host === "127.0.0.1" ? machine : machine.network.machines.get(host);
+  connect({ host, port }: { host: string; port: number }): this {
+    const { network } = this.#machine;
+    const remote = host === "127.0.0.1" ? this.#machine : network.machines.get(host);
     if (remote === undefined) throw new Error(`no simulated machine has the address ${host}`);
-    const socket = new Socket(thread, remote, { local: machine.network.freePort(), remote: port });
-    socket.allowHalfOpen = false;
-    socket.connecting = true;
-    if (thread.isAlive) socket.#send({ kind: "open" });
-    return socket;
+    this.#remote = remote;
+    this.localPort = network.freePort();
+    this.remotePort = port;
+    this.allowHalfOpen = false;
+    this.connecting = true;
+    if (this.thread.isAlive) this.#send({ kind: "open" });
+    return this;
   }
 
   get remoteAddress(): string {
@@ -156,10 +160,10 @@ export class Socket extends Duplex {
       this.#arrive({ kind: "refused" });
       return;
     }
-    const accepted = new Socket(listener.thread, this.#machine, {
-      local: this.remotePort,
-      remote: this.localPort,
-    });
+    const accepted = new Socket(listener.thread);
+    accepted.#remote = this.#machine;
+    accepted.localPort = this.remotePort;
+    accepted.remotePort = this.localPort;
     accepted.#other = this;
     this.#other = accepted;
     accepted.#send({ kind: "accepted" });

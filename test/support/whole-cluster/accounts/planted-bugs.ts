@@ -1,13 +1,91 @@
-// Rules of effects on other servers, left out one at a time, to see whether the simulation notices.
-import type { PlantedBug } from "#test/mutants/planted-bug.ts";
+// Rules for credentials in external systems, left out one at a time. The simulation must notice each.
+import type { ClusterBug } from "../planted-bugs.ts";
 
 const EFFECTS = "src/core/effects";
 const LEASES = "src/core/leases";
 
-export const EFFECT_BUGS: readonly PlantedBug[] = [
+const PAUSED_PASSWORDS = {
+  file: "src/apps/server/request/leader-tasks.ts",
+  find: '"uncertain passwords": ["hold"],',
+  replace: '"uncertain passwords": ["hold", "pause"],',
+};
+
+export const ACCOUNT_BUGS: readonly ClusterBug[] = [
   {
-    name: "a lease is not due while its account is made",
-    story: "what a crash leaves behind is found by nobody",
+    name: "a restore's grace counts from the end of a pause",
+    needs: ["restore", "token"],
+    story: "credentials that have expired during the pause work again",
+    patches: [
+      {
+        file: "src/apps/server/request/effect-services.ts",
+        find: "prepare: () => applyRestoredPasswords(",
+        replace: `prepare: async () =>
+          (await shared.transactor.run((now) => effectsOwner.beginGrace(now))) && applyRestoredPasswords(`,
+      },
+      {
+        file: `${EFFECTS}/effects-owner.ts`,
+        find: "  holdReason(): string | undefined {",
+        replace: `beginGrace(now) {
+          const owner = now.read(ownerRecord, OWNER_KEY);
+          if (owner?.lateUntilMs && !owner.hasBegun)
+            now.write(ownerRecord, OWNER_KEY, { ...owner, lateUntilMs: now.nowMs + LATE_MS, hasBegun: true });
+        }
+        holdReason() {`,
+      },
+    ],
+  },
+  {
+    name: "a restore's grace waits for the end of a pause",
+    needs: ["restore", "token"],
+    story: "renewed tokens are rejected during the pause, and work again after it",
+    patches: [
+      {
+        file: `${EFFECTS}/effects-owner.ts`,
+        find: "if (isOwner) this.claim(transaction, true);",
+        replace: "",
+      },
+      PAUSED_PASSWORDS,
+      {
+        file: `${EFFECTS}/effects-owner.ts`,
+        find: "this.isRestored ? nowMs :",
+        replace: "this.isRestored ? 0 :",
+      },
+    ],
+  },
+  {
+    name: "restored passwords wait for the end of a pause",
+    needs: ["restore"],
+    story: "applications cannot log in until then",
+    patches: [PAUSED_PASSWORDS],
+  },
+  {
+    name: "kills make revocations suspects",
+    needs: ["blocked-revocations"],
+    story: "after two kills, accounts stay open while other revocations wait",
+    patches: [
+      {
+        file: "src/core/jobs/crash-guard.ts",
+        find: "isSuspect: (work) =>",
+        replace: 'isSuspect: (work) => (task === "external work" && (this.#term ?? 0) > 2) ||',
+      },
+    ],
+  },
+  {
+    name: "a missed window ends rotations",
+    needs: ["rotations"],
+    story: "each later window counts as missed too",
+    patches: [
+      {
+        file: "src/sdk/framework/rotation-schedule.ts",
+        find: "Math.max(changedAtMs, lastMissedMs)",
+        replace: "(nextByCron(schedule, changedAtMs) ?? 0) <= lastMissedMs ? nowMs : changedAtMs",
+      },
+    ],
+  },
+  {
+    name: "a lease is not due during its creation",
+    needs: ["interrupted-creation"],
+    story: "nobody finds the account that a crash leaves behind",
     patches: [
       {
         file: `${LEASES}/lease-entry.ts`,
@@ -18,6 +96,7 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
   },
   {
     name: "an account is looked for once",
+    needs: ["lost-creation"],
     story: "a paused machine sends its statement after the revocation",
     patches: [
       {
@@ -28,8 +107,9 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "an account that exists already is taken back",
-    story: "it is somebody else's",
+    name: "an existing account is dropped",
+    needs: ["taken-name"],
+    story: "it belongs to someone else",
     patches: [
       {
         file: `${EFFECTS}/new-secret.ts`,
@@ -39,7 +119,8 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "an account that was refused in its middle is not taken back",
+    name: "a half-created account stays",
+    needs: ["rejected-creation"],
     story: "its first statement was executed",
     patches: [
       {
@@ -50,26 +131,16 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "an account is taken back after an unknown outcome",
-    story: "its lease may live",
-    patches: [
-      {
-        file: `${EFFECTS}/new-secret.ts`,
-        find: 'const isUnknown = error instanceof VaultError && error.code === "outcome_unknown";',
-        replace: "const isUnknown = false;",
-      },
-    ],
-  },
-  {
-    name: "a revoked lease is settled",
-    story: "the token was revoked while the account was made",
+    name: "a revoked lease becomes live",
+    needs: ["mass-revocation"],
+    story: "its role's leases were revoked while the account was created",
     patches: [
       {
         file: `${LEASES}/lease-issuer.ts`,
         find: 'if (entry?.state !== "making") {',
         replace: "if (!entry) {",
       },
-      // Else it would end by time at once.
+      // Otherwise it would expire at once.
       {
         file: `${LEASES}/lease-revoker.ts`,
         find: "expiresAtMs: Math.min(entry.expiresAtMs, transaction.nowMs),",
@@ -78,7 +149,8 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "not executed, said after the commit",
+    name: "a creation is reported as not executed",
+    needs: ["interrupted-creation"],
     story: "clients send the request again, and get two accounts",
     patches: [
       {
@@ -89,7 +161,8 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "a second change begins while one is under way",
+    name: "rotations overlap",
+    needs: ["late-rotation"],
     story: "the first value may come last",
     patches: [
       {
@@ -100,7 +173,8 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "a change begins at once after a doubtful one",
+    name: "a rotation follows an uncertain one at once",
+    needs: ["late-rotation"],
     story: "a late statement brings the old value back",
     patches: [
       {
@@ -111,8 +185,9 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "restored passwords are believed",
-    story: "the servers know later ones",
+    name: "restored passwords are not applied",
+    needs: ["restore"],
+    story: "the database has later ones",
     patches: [
       {
         file: `${EFFECTS}/restored-passwords.ts`,
@@ -123,7 +198,8 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
   },
   {
     name: "a restored password is applied once",
-    story: "a statement of the time before the restore comes later",
+    needs: ["restore"],
+    story: "a statement from before the restore arrives late",
     patches: [
       {
         file: `${EFFECTS}/rotation.ts`,
@@ -133,18 +209,8 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "a copy in another cluster acts",
-    story: "a staging copy drops the accounts of production",
-    patches: [
-      {
-        file: `${EFFECTS}/effects-owner.ts`,
-        find: "return this.copyReason() ?? (owner || this.#options.wasMigrated() ? ACCOUNTS_REASON : undefined);",
-        replace: "return undefined;",
-      },
-    ],
-  },
-  {
-    name: "a renewal that meets another does not act again",
+    name: "a concurrent renewal is not sent again",
+    needs: ["crossing-renewals"],
     story: "the account ends before its lease",
     patches: [
       {
@@ -155,7 +221,8 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "the end of an account is said once after doubtful renewals",
+    name: "an uncertain expiry is not sent again",
+    needs: ["late-renewal"],
     story: "a late statement brings an earlier end back",
     patches: [
       {
@@ -167,6 +234,7 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
   },
   {
     name: "a renewal shortens the account first",
+    needs: ["failed-shortening"],
     story: "if its commit fails, the lease is as long as before",
     patches: [
       {
@@ -177,7 +245,8 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "names of accounts are not reserved",
+    name: "account names are not reserved",
+    needs: ["shared-name"],
     story: "the end of one lease ends the account of another",
     patches: [
       {
@@ -189,6 +258,7 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
   },
   {
     name: "a mount is removed before its leases",
+    needs: ["mass-revocation"],
     story: "nobody is left who could revoke them",
     patches: [
       {
@@ -199,8 +269,9 @@ export const EFFECT_BUGS: readonly PlantedBug[] = [
     ],
   },
   {
-    name: "silence counts as a refusal",
-    story: "after an hour without its server every lease is given up",
+    name: "an outage counts as a rejection",
+    needs: ["long-database-outage", "account"],
+    story: "leases become irrevocable while their database is down",
     patches: [
       {
         file: "src/core/model/external-work.ts",
