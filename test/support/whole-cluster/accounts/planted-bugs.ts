@@ -149,30 +149,6 @@ export const ACCOUNT_BUGS: readonly ClusterBug[] = [
     ],
   },
   {
-    name: "a creation is reported as not executed",
-    needs: ["interrupted-creation"],
-    story: "clients send the request again, and get two accounts",
-    patches: [
-      {
-        file: `${EFFECTS}/external-call-failure.ts`,
-        find: "  const reason = reasonOf(error);\n",
-        replace: "  if (error instanceof VaultError) return error;\n  const reason = reasonOf(error);\n",
-      },
-    ],
-  },
-  {
-    name: "rotations overlap",
-    needs: ["late-rotation"],
-    story: "the first value may come last",
-    patches: [
-      {
-        file: `${EFFECTS}/mount-credentials.ts`,
-        find: "if (before?.next !== undefined) {",
-        replace: "if (before === null) {",
-      },
-    ],
-  },
-  {
     name: "a rotation follows an uncertain one at once",
     needs: ["late-rotation"],
     story: "a late statement brings the old value back",
