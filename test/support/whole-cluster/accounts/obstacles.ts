@@ -40,6 +40,10 @@ export class Obstacles {
     return Math.max(0, ...this.#spans.filter(({ kind }) => kind !== ignored).map(({ endedMs }) => endedMs));
   }
 
+  lasts(wanted: Obstacle): boolean {
+    return this.#spans.some(({ kind, endedMs }) => kind === wanted && endedMs > this.#world.nowMs);
+  }
+
   /** Whether work that became due at that time should be done by now. */
   isOverdue(dueMs: number, ignored?: Obstacle): boolean {
     return this.#world.nowMs > Math.max(dueMs, this.endMs(ignored)) + DELAY_MS;

@@ -2,17 +2,25 @@
 import { Violation } from "#test/simulation/world/violation.ts";
 import type { Actor } from "../actor.ts";
 import { type Exchange, text } from "../exchange.ts";
+import { DOUBT_MS } from "./obstacles.ts";
 import type { AccountStory, Scene } from "./scene.ts";
 import { loseNext, nextStatement, strikeAt } from "./troubles.ts";
 
 /** Its password changes only on request, so nothing repairs a wrong one. */
 export const DAILY = "daily";
 
-export async function rotate(actor: Actor, { rotations, world }: Scene, name = DAILY): Promise<Exchange> {
+export async function rotate(
+  actor: Actor,
+  { rotations, obstacles, world }: Scene,
+  name = DAILY,
+): Promise<Exchange> {
   const request = { begunMs: world.nowMs, endedMs: Number.POSITIVE_INFINITY };
   rotations.get(name)?.requests.push(request);
   const exchange = await actor.send({ method: "PUT", path: `brief/rotate-role/${name}` });
-  if (exchange.outcome === "succeeded") request.endedMs = exchange.endedMs;
+  if (exchange.outcome !== "succeeded") return exchange;
+  request.endedMs = exchange.endedMs;
+  // The password that replaces an uncertain one is sent again a full wait after its own rotation.
+  if (obstacles.lasts("server")) await obstacles.during("server", async () => {}, DOUBT_MS);
   return exchange;
 }
 
