@@ -143,20 +143,26 @@ function bestWild(wild: Statement[], path: string): Statement | undefined {
   let applying = best;
   for (const deny of denies.toSorted((a, b) => preferred(lower(a), lower(b)))) {
     const exception = granting.toSorted(preferred).find((one) => isException(lower(one), lower(deny)));
-    // Only a rule that allows no more than both may apply.
-    const both = applying && exception ? [applying, exception] : [];
-    applying = both.find((one) => both.every((other) => one === other || isWithin(one, other)));
+    applying = applying && exception && allowedByBoth(applying, exception);
     if (!applying) return deny;
   }
   return applying;
 }
 
-function isWithin(inner: Statement, outer: Statement): boolean {
+function allowedByBoth(broad: Statement, exception: Statement): Statement | undefined {
+  if (broad === exception) return broad;
   const isPlain = (rule: DrawnRule): boolean =>
     Object.entries(rule).every(
       ([key, value]) => ["path", "capabilities", "legacy"].includes(key) || isUnset(value),
     );
-  return grantedBy(inner).isSubsetOf(grantedBy(outer)) && outer.rules.every(isPlain);
+  const capabilities = [...grantedBy(broad).intersection(grantedBy(exception))];
+  const [plain, other] = exception.rules.every(isPlain) ? [exception, broad] : [broad, exception];
+  if (capabilities.length === 0 || !plain.rules.every(isPlain)) return undefined;
+  if (capabilities.length === grantedBy(other).size) return other;
+  return {
+    path: exception.path,
+    rules: other.rules.map(({ legacy: _, ...rule }) => ({ ...rule, capabilities })),
+  };
 }
 
 function isUnset(value: unknown): boolean {

@@ -1,11 +1,16 @@
 // Relates the deny rules of one policy to its granting rules.
 import { DENY, grantsSomething } from "../capability-set.ts";
 import { isException } from "../matching/deny-index.ts";
-import { covers, overlap, type WildcardRule } from "../matching/wildcard-rules.ts";
+import { byPriority, covers, overlap, type WildcardRule, wildcardRule } from "../matching/wildcard-rules.ts";
 import { quoted } from "./reject-policy.ts";
 
 /** Characters of rule paths to compare, so that a large policy does not block the thread. */
 const MAX_COMPARED = 5_000_000;
+
+/** A deny that begins with `+` is about secrets engines, although it crosses these too. */
+const BUILT_IN = /^(?:sys|auth|identity|cubbyhole)\//;
+/** A `+` in place of these means all of KV v2's API, so a rule for one of them is no intended exception. */
+const KV_API = /^(?:data|metadata)\//;
 
 export class PolicyDenies {
   readonly #rules: readonly WildcardRule[];
@@ -23,18 +28,28 @@ export class PolicyDenies {
   }
 
   /**
-   * A deny on `kv/+/prod/*` takes nothing from `kv/data/*`, which counts as its exception. If that is true of
-   * all that the policy grants there, its author probably meant the opposite.
+   * A deny on `kv/+/prod/*` takes nothing from `kv/data/*`, which counts as its exception. That is accepted
+   * only if the policy shows that it is intended: the deny takes the same access from a broader rule, or a
+   * rule decides the shared paths.
    */
   whyCrossed(deny: WildcardRule): string | undefined {
-    // One that begins with `+` crosses the rules of every mount.
-    if (deny.grant.capabilities !== DENY || deny.stem === "") return undefined;
+    if (deny.grant.capabilities !== DENY) return undefined;
     const granting = this.#overlapping(deny).filter(({ grant }) => grantsSomething(grant.capabilities));
-    if (!granting.every((rule) => isException(rule, deny))) return undefined;
-    for (const rule of granting.filter((one) => !covers(deny, one))) {
-      const shared = sharedPath(rule, deny);
-      if (!this.#rules.some((one) => pathOf(one) === shared))
-        return `does not apply to ${quoted(shared)}, because ${quoted(pathOf(rule))} has priority: add a rule for that path, which denies or allows it`;
+    const taken = granting.reduce(
+      (all, one) => (isException(one, deny) ? all : all | one.grant.capabilities),
+      0,
+    );
+    for (const rule of granting) {
+      if (!isException(rule, deny) || covers(deny, rule)) continue;
+      if (deny.stem === "" && BUILT_IN.test(rule.stem)) continue;
+      const isKvApi = deny.stem !== "" && KV_API.test(rule.stem.slice(deny.stem.length));
+      if (!isKvApi && (taken & rule.grant.capabilities) !== 0) continue;
+      const priority = `because ${quoted(pathOf(rule))} has priority`;
+      if (endsInWildcardOf(rule, deny))
+        return `does not apply to all of its paths, ${priority}: end that path with a whole segment`;
+      const shared = sharedRule(rule, deny);
+      if (!this.#overlapping(shared).some((one) => covers(one, shared) && byPriority(one, rule) < 0))
+        return `does not apply to ${quoted(pathOf(shared))}, ${priority}: add a rule for that path, which denies or allows it`;
     }
     return undefined;
   }
@@ -52,13 +67,20 @@ function pathOf({ text, isPrefix }: WildcardRule): string {
   return isPrefix ? `${text}*` : text;
 }
 
+/** No rule can match just what `a/b*` shares with `a/+/c`. */
+function endsInWildcardOf(rule: WildcardRule, deny: WildcardRule): boolean {
+  const segments = rule.text.split("/");
+  const isPartial = rule.isPrefix && !["", "+"].includes(segments.at(-1) ?? "");
+  return isPartial && deny.text.split("/")[segments.length - 1] === "+";
+}
+
 /** What two overlapping rules both match. */
-function sharedPath(a: WildcardRule, b: WildcardRule): string {
+function sharedRule(a: WildcardRule, b: WildcardRule): WildcardRule {
   const [left, right] = [a.text.split("/"), b.text.split("/")];
   const segments = Array.from({ length: Math.max(left.length, right.length) }, (_, at) => {
     const literals = [left[at], right[at]].filter((one) => one && one !== "+") as string[];
     const isAny = literals.length === 0 && [left[at], right[at]].includes("+");
     return isAny ? "+" : (literals.toSorted((x, y) => y.length - x.length)[0] ?? "");
   });
-  return segments.join("/") + (a.isPrefix && b.isPrefix ? "*" : "");
+  return wildcardRule(segments.join("/"), a.isPrefix && b.isPrefix, a.grant);
 }

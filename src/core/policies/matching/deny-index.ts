@@ -80,8 +80,14 @@ export class DenyIndex {
 
 /** An exception allows no more than it says, and no more than priority alone would. */
 function narrowerOf(a: WildcardRule, b: WildcardRule): WildcardRule | undefined {
-  const isWithin = ({ grant: inner }: WildcardRule, { grant: outer }: WildcardRule): boolean =>
-    (inner.capabilities & ~outer.capabilities) === 0 && !outer.constraints && !outer.eventTypes;
-  if (a === b || isWithin(a, b)) return a;
-  return isWithin(b, a) ? b : undefined;
+  if (a === b) return a;
+  const [plain, other] = isPlain(b) ? [b, a] : [a, b];
+  const capabilities = a.grant.capabilities & b.grant.capabilities;
+  if (!isPlain(plain) || !grantsSomething(capabilities)) return undefined;
+  if (capabilities === other.grant.capabilities) return other;
+  return { ...b, grant: { ...other.grant, capabilities } };
+}
+
+function isPlain({ grant }: WildcardRule): boolean {
+  return !grant.constraints && !grant.eventTypes;
 }

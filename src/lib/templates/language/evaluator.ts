@@ -59,6 +59,7 @@ interface Variable {
   name: string;
   value: Value;
   isInterface?: boolean;
+  isMissing?: boolean;
 }
 
 export class Evaluator {
@@ -69,7 +70,7 @@ export class Evaluator {
   #node: Node | undefined;
   /** Whether the dot is an element of a list or map of interfaces. Messages then name the interface type. */
   isDotInterface = false;
-  /** Of the last field that was read. As in Go, its value does not tell a missing field from a null one. */
+  /** Of the last field or variable that was read. As in Go, a value does not tell a missing field from a null one. */
   #wasKeyMissing = false;
 
   /** @param part name of the template that runs. @param dot its argument */
@@ -114,7 +115,7 @@ export class Evaluator {
   assign(name: string, value: Value, isInterface = false): void {
     const variable = this.#variables.findLast((known) => known.name === name);
     if (variable === undefined) this.fail(`undefined variable: ${name}`);
-    Object.assign(variable, { value, isInterface });
+    Object.assign(variable, { value, isInterface, isMissing: value === undefined && this.#wasKeyMissing });
   }
 
   pipeline(dot: Value, node: PipelineNode): Value {
@@ -132,7 +133,7 @@ export class Evaluator {
     const value = piped === ABSENT ? undefined : piped;
     for (const name of node.variables) {
       if (node.isAssignment) this.assign(name, value);
-      else this.#variables.push({ name, value });
+      else this.#variables.push({ name, value, isMissing: this.#wasKeyMissing });
     }
     return value;
   }
@@ -193,7 +194,9 @@ export class Evaluator {
 
   #variable(name: string): Value {
     const variable = this.#variables.findLast((known) => known.name === name);
-    return variable === undefined ? this.fail(`undefined variable: ${name}`) : variable.value;
+    if (variable === undefined) return this.fail(`undefined variable: ${name}`);
+    this.#wasKeyMissing = variable.isMissing === true;
+    return variable.value;
   }
 
   #chained(dot: Value, node: ChainNode): Value {
@@ -301,6 +304,10 @@ export class Evaluator {
     try {
       const value = called.call(...values);
       this.#options.budget.made(value);
+      if (call.name === "index" && (value ?? null) === null) {
+        const container = called.call(...values.slice(0, -1));
+        this.#wasKeyMissing = container instanceof Dict && !container.entries.has(values.at(-1) as string);
+      }
       return value;
     } catch (error) {
       if (!(error instanceof FunctionError || error instanceof TemplateError)) throw error;

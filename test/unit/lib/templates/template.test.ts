@@ -248,6 +248,8 @@ describe("a field without a value", () => {
     ".Data.typo | sprig_toString",
     ".Data.typo | toJSON",
     "toYAML .Data.typo",
+    'index .Data "db-typo" | toJSON',
+    "$p := .Data.typo }}{{ if .Data.none }}{{ end }}{{ $p | toJSON",
     ".Data.typo | sprig_quote",
   ])
     test(`cannot be printed by ${action}`, () => {
@@ -256,6 +258,11 @@ describe("a field without a value", () => {
 
   test("is encoded if it is null", () => {
     assert.equal(render("{{ .Data.none | toJSON }}"), "null");
+  });
+
+  test("is encoded if it is null, after another was missing", () => {
+    assert.equal(render("{{ $p := .Data.none }}{{ if .Data.typo }}{{ end }}{{ $p | toJSON }}"), "null");
+    assert.equal(render('{{ if .Data.typo }}{{ end }}{{ index .Data "none" | toJSON }}'), "null");
   });
 
   test("can be tested and replaced", () => {

@@ -9,6 +9,16 @@ const reasonFor = (rules: Record<string, string>) =>
 for (const [rules, reason] of [
   [{ "kv/data/*": "read", "kv/+/prod/*": "deny" }, /does not apply to "kv\/data\/prod\/\*"/],
   [{ "kv/data/*": "read", "kv/+/+/prod/*": "deny" }, /does not apply to "kv\/data\/\+\/prod\/\*"/],
+  [{ "kv/*": "list", "kv/shop/*": "read", "kv/+/prod/*": "deny" }, /does not apply to "kv\/shop\/prod\/\*"/],
+  [
+    { "kv/*": "read", "kv/data/*": "read update", "kv/+/prod/*": "deny" },
+    /does not apply to "kv\/data\/prod/,
+  ],
+  [{ "kv/*": "read", "+/data/prod/*": "deny" }, /does not apply to "kv\/data\/prod\/\*"/],
+  [
+    { "kv/app*": "read", "kv/+/prod/*": "deny", "kv/app/prod/*": "deny" },
+    /end that path with a whole segment/,
+  ],
   [{ "kv/prod+/*": "deny" }, /whole segment/],
   [{ "kv/+prod/*": "deny" }, /whole segment/],
   [{ "kv/{dev,prod}/*": "deny" }, /one rule for each/],
@@ -19,7 +29,9 @@ for (const [rules, reason] of [
 
 for (const rules of [
   { "kv/data/*": "read", "kv/+/prod/*": "deny", "kv/data/prod/*": "deny" },
+  { "kv/data/*": "read", "kv/+/prod/*": "deny", "kv/data/prod*": "deny" },
   { "kv/*": "read", "kv/+/prod/*": "deny", "kv/shop/*": "read" },
+  { "kv/*": "read", "kv/+/prod/*": "deny", "kv/shop/*": "read update" },
   { "kv/*": "read update", "kv/+/prod/*": "deny", "kv/+/prod/public*": "read" },
   { "kv/+/prod/*": "deny", "kv/shop/prod/public": "read" },
   { "sys/*": "read", "+/data/*": "deny" },

@@ -50,6 +50,7 @@ test("a deny rule that overrides a broader rule is reported as the deciding rule
 for (const [broad, exception, expected] of [
   ["read update", "read", "read"],
   ["read", "read update", "read"],
+  ["read update", "read list", "read"],
   ["read", "update", "deny"],
 ] as const)
   test(`a hidden exception with ${exception} beside a broader rule with ${broad} gives ${expected}`, () => {
