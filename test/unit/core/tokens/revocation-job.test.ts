@@ -190,7 +190,7 @@ test("a job that meets trouble is tried again", async () => {
   await core.until(() => core.store.allKeys(jobKey("")).length === 1, "the job is recorded");
   core.consensus.rejectNext(4, { kind: "busy", reason: "queues are full" });
   assert.equal((await response).status, 204);
-  assert.ok(core.logger.messages("warn").includes("job failed; will retry"));
+  assert.ok(core.logger.messages("warn").includes("a job failed; will retry"));
   await core.stopLeaderTasks();
 });
 
