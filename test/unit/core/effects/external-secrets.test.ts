@@ -302,3 +302,12 @@ test("passwords that cannot be made now are reported, and keep nobody from revok
   await core.until(() => server.accounts.get("robot0") !== password, "the rotation goes on");
   await stopped(core);
 });
+
+test("an account stays while its lease may have been committed", async () => {
+  const { core, server } = await accountsCore();
+  const stop = core.consensus.intercept(() => (server.accounts.size > 0 ? { kind: "unknown" } : undefined));
+  const { status } = await core.get("app/creds/any");
+  stop();
+  assert.notEqual(status, 200);
+  assert.deepEqual([server.accounts.size, leaseKeys(core).length > 0], [1, true]);
+});
