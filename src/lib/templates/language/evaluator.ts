@@ -70,7 +70,7 @@ export class Evaluator {
   #node: Node | undefined;
   /** Whether the dot is an element of a list or map of interfaces. Messages then name the interface type. */
   isDotInterface = false;
-  /** Of the last field or variable that was read. As in Go, a value does not tell a missing field from a null one. */
+  /** Of the last field or variable that was read. As in Go, a missing field has the value of a null one. */
   #wasKeyMissing = false;
 
   /** @param part name of the template that runs. @param dot its argument */

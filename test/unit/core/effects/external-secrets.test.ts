@@ -305,7 +305,9 @@ test("passwords that cannot be made now are reported, and keep nobody from revok
 
 test("an account stays while its lease may have been committed", async () => {
   const { core, server } = await accountsCore();
-  const stop = core.consensus.intercept(() => (server.accounts.size > 0 ? { kind: "unknown" } : undefined));
+  const stop = core.consensus.intercept(() =>
+    server.accounts.size > 0 ? { kind: "unknown", reason: "the leader changed" } : undefined,
+  );
   const { status } = await core.get("app/creds/any");
   stop();
   assert.notEqual(status, 200);
