@@ -384,10 +384,13 @@ test("a deny rule on a stored name also applies to its other spellings", async (
   const path = "auth/staff/users/OP";
   assert.ok(pathsOf((await reportOf("auth/staff/users/KIM")).holders).includes("auth/apps/role/but-op"));
   assert.ok(!pathsOf((await reportOf(path)).holders).includes("auth/apps/role/but-op"));
+  const paths = [path, "auth/staff/users/KIM"];
   const explain = async (policies: string) =>
-    (await put("sys/capabilities", { paths: [path], policies, explain: true })).json.data.stored_paths;
-  assert.deepEqual(await explain("but-op"), { [path]: "auth/staff/users/op" });
-  assert.equal(await explain("default"), undefined);
+    (await put("sys/capabilities", { paths, policies, explain: true })).json.data;
+  const explained = await explain("but-op");
+  assert.deepEqual(explained[path], ["deny"]);
+  assert.deepEqual(explained.stored_paths, { "auth/staff/users/KIM": "auth/staff/users/kim" });
+  assert.equal((await explain("default")).stored_paths, undefined);
 });
 
 test("a CEL role is named as decided at login, but only to callers who can read it", async () => {
