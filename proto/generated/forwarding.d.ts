@@ -43,6 +43,9 @@ export namespace coffer {
                 /** Message lapsesAtMs. */
                 lapsesAtMs: number;
 
+                /** Message upload. */
+                upload: coffer.forwarding.v1.Upload;
+
                 /**
                  * Creates a new Message instance using the specified properties.
                  * @param [properties] Properties to set
@@ -90,12 +93,98 @@ export namespace coffer {
                     /** Message lapsesAtMs */
                     lapsesAtMs?: number;
 
+                    /** Message upload */
+                    upload?: coffer.forwarding.v1.Upload.$Properties;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
 
                 /** Shape of a Message. */
                 type $Shape = coffer.forwarding.v1.Message.$Properties;
+            }
+
+            /**
+             * Properties of an Upload.
+             * @deprecated Use coffer.forwarding.v1.Upload.$Properties instead.
+             */
+            interface IUpload extends coffer.forwarding.v1.Upload.$Properties {
+            }
+
+            /** Represents an Upload. */
+            class Upload {
+
+                /**
+                 * Constructs a new Upload.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: coffer.forwarding.v1.Upload.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Upload call. */
+                call: number;
+
+                /** Upload bytes. */
+                bytes: Uint8Array;
+
+                /** Upload isLast. */
+                isLast: boolean;
+
+                /** Upload wantedBytes. */
+                wantedBytes: number;
+
+                /**
+                 * Creates a new Upload instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Upload instance
+                 */
+                static create(properties: coffer.forwarding.v1.Upload.$Shape): coffer.forwarding.v1.Upload & coffer.forwarding.v1.Upload.$Shape;
+                static create(properties?: coffer.forwarding.v1.Upload.$Properties): coffer.forwarding.v1.Upload;
+
+                /**
+                 * Encodes the specified Upload message. Does not implicitly {@link coffer.forwarding.v1.Upload.verify|verify} messages.
+                 * @param message Upload message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: coffer.forwarding.v1.Upload.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an Upload message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {coffer.forwarding.v1.Upload & coffer.forwarding.v1.Upload.$Shape} Upload
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): coffer.forwarding.v1.Upload & coffer.forwarding.v1.Upload.$Shape;
+            }
+
+            namespace Upload {
+
+                /** Properties of an Upload. */
+                interface $Properties {
+
+                    /** Upload call */
+                    call?: number;
+
+                    /** Upload bytes */
+                    bytes?: Uint8Array;
+
+                    /** Upload isLast */
+                    isLast?: boolean;
+
+                    /** Upload wantedBytes */
+                    wantedBytes?: number;
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an Upload. */
+                type $Shape = coffer.forwarding.v1.Upload.$Properties;
             }
 
             /**
@@ -131,6 +220,9 @@ export namespace coffer {
 
                 /** Opening resumesUses. */
                 resumesUses: boolean;
+
+                /** Opening takesUploads. */
+                takesUploads: boolean;
 
                 /**
                  * Creates a new Opening instance using the specified properties.
@@ -178,6 +270,9 @@ export namespace coffer {
 
                     /** Opening resumesUses */
                     resumesUses?: boolean;
+
+                    /** Opening takesUploads */
+                    takesUploads?: boolean;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -355,6 +450,9 @@ export namespace coffer {
                 /** Request consumedUse. */
                 consumedUse: Uint8Array;
 
+                /** Request hasUpload. */
+                hasUpload: boolean;
+
                 /**
                  * Creates a new Request instance using the specified properties.
                  * @param [properties] Properties to set
@@ -447,6 +545,9 @@ export namespace coffer {
                     /** Request consumedUse */
                     consumedUse?: Uint8Array;
 
+                    /** Request hasUpload */
+                    hasUpload?: boolean;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
@@ -473,6 +574,7 @@ export namespace coffer {
                   siteStep?: string;
                   ticket?: coffer.forwarding.v1.Ticket.$Shape;
                   consumedUse?: Uint8Array;
+                  hasUpload?: boolean;
                   $unknowns?: Uint8Array[];
                 };
             }

@@ -41,6 +41,8 @@ export const coffer = $root.coffer = (() => {
 
                 Message.prototype.lapsesAtMs = 0;
 
+                Message.prototype.upload = null;
+
                 Message.create = function(properties) {
                     return new Message(properties);
                 };
@@ -63,6 +65,8 @@ export const coffer = $root.coffer = (() => {
                         writer.uint32(/* id 4, wireType 1 =*/33).double(message.clockMs);
                     if (message.lapsesAtMs != null && $Object.hasOwnProperty.call(message, "lapsesAtMs") && !$Object.is(message.lapsesAtMs, 0))
                         writer.uint32(/* id 5, wireType 1 =*/41).double(message.lapsesAtMs);
+                    if (message.upload != null && $Object.hasOwnProperty.call(message, "upload"))
+                        $root.coffer.forwarding.v1.Upload.encode(message.upload, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -137,6 +141,12 @@ export const coffer = $root.coffer = (() => {
                                     delete message.lapsesAtMs;
                                 continue;
                             }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                message.upload = $root.coffer.forwarding.v1.Upload.decode(reader, reader.size(), $undefined, _depth + 1, message.upload);
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -157,6 +167,131 @@ export const coffer = $root.coffer = (() => {
                 return Message;
             })();
 
+            v1.Upload = (function() {
+
+                const Upload = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                Upload.prototype.call = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                Upload.prototype.bytes = $util.newBuffer([]);
+
+                Upload.prototype.isLast = false;
+
+                Upload.prototype.wantedBytes = 0;
+
+                Upload.create = function(properties) {
+                    return new Upload(properties);
+                };
+
+                Upload.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.call != null && $Object.hasOwnProperty.call(message, "call") && (typeof message.call === "object" ? message.call.low || message.call.high : message.call !== 0))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.call);
+                    if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes") && message.bytes.length)
+                        writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.bytes);
+                    if (message.isLast != null && $Object.hasOwnProperty.call(message, "isLast") && message.isLast !== false)
+                        writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isLast);
+                    if (message.wantedBytes != null && $Object.hasOwnProperty.call(message, "wantedBytes") && message.wantedBytes !== 0)
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.wantedBytes);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                Upload.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.coffer.forwarding.v1.Upload();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.call = value;
+                                else
+                                    delete message.call;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.bytes = value;
+                                else
+                                    delete message.bytes;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.isLast = value;
+                                else
+                                    delete message.isLast;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.wantedBytes = value;
+                                else
+                                    delete message.wantedBytes;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Upload;
+            })();
+
             v1.Opening = (function() {
 
                 const Opening = function (properties) {
@@ -175,6 +310,8 @@ export const coffer = $root.coffer = (() => {
                 Opening.prototype.writesReceipts = false;
 
                 Opening.prototype.resumesUses = false;
+
+                Opening.prototype.takesUploads = false;
 
                 Opening.create = function(properties) {
                     return new Opening(properties);
@@ -197,6 +334,8 @@ export const coffer = $root.coffer = (() => {
                         writer.uint32(/* id 4, wireType 0 =*/32).bool(message.writesReceipts);
                     if (message.resumesUses != null && $Object.hasOwnProperty.call(message, "resumesUses") && message.resumesUses !== false)
                         writer.uint32(/* id 5, wireType 0 =*/40).bool(message.resumesUses);
+                    if (message.takesUploads != null && $Object.hasOwnProperty.call(message, "takesUploads") && message.takesUploads !== false)
+                        writer.uint32(/* id 6, wireType 0 =*/48).bool(message.takesUploads);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -273,6 +412,15 @@ export const coffer = $root.coffer = (() => {
                                     message.resumesUses = value;
                                 else
                                     delete message.resumesUses;
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.takesUploads = value;
+                                else
+                                    delete message.takesUploads;
                                 continue;
                             }
                         }
@@ -485,6 +633,8 @@ export const coffer = $root.coffer = (() => {
 
                 Request.prototype.consumedUse = $util.newBuffer([]);
 
+                Request.prototype.hasUpload = false;
+
                 Request.create = function(properties) {
                     return new Request(properties);
                 };
@@ -539,6 +689,8 @@ export const coffer = $root.coffer = (() => {
                         $root.coffer.forwarding.v1.Ticket.encode(message.ticket, writer.uint32(/* id 19, wireType 2 =*/154).fork(), _depth + 1).ldelim();
                     if (message.consumedUse != null && $Object.hasOwnProperty.call(message, "consumedUse") && message.consumedUse.length)
                         writer.uint32(/* id 20, wireType 2 =*/162).bytes(message.consumedUse);
+                    if (message.hasUpload != null && $Object.hasOwnProperty.call(message, "hasUpload") && message.hasUpload !== false)
+                        writer.uint32(/* id 21, wireType 0 =*/168).bool(message.hasUpload);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -744,6 +896,15 @@ export const coffer = $root.coffer = (() => {
                                     message.consumedUse = value;
                                 else
                                     delete message.consumedUse;
+                                continue;
+                            }
+                        case 21: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.hasUpload = value;
+                                else
+                                    delete message.hasUpload;
                                 continue;
                             }
                         }

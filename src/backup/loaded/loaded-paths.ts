@@ -58,7 +58,7 @@ export function loadedPaths({ loaded, clusterId, scheduled }: LoadedPathOptions)
   return [
     systemPath({
       pattern: "storage/raft/snapshot-load",
-      rawBody: {},
+      rawBody: { isForwarded: true },
       summary: "Load a snapshot to read from it and recover single objects.",
       operations: {
         update: systemReads(async ({ request, transaction }) =>

@@ -23,6 +23,9 @@ export class Redirection {
   }
 }
 
+/** The leader's version takes no forwarded uploads. Nothing was sent. */
+export class UploadDeclined extends Error {}
+
 /**
  * The leader did not report a result. The outcomes:
  * - `not-executed`: the request was not sent, or was declined. It may be retried.

@@ -10,7 +10,7 @@ import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { failureAfter, InterruptedAfterUse } from "#sdk/logical/request-progress.ts";
 import { ELECTION_WAIT_MS, LeaderWait, type Setback } from "./leader-wait.ts";
-import { ForwardError, Redirection, RelayedResponse } from "./outcome.ts";
+import { ForwardError, Redirection, RelayedResponse, UploadDeclined } from "./outcome.ts";
 import { ResendGuard, type ResendGuardOptions } from "./resend-guard.ts";
 
 export interface Leader {
@@ -43,6 +43,8 @@ export interface ServeOrForwardOptions<Served> extends ResendGuardOptions {
   readonly hasEffects?: (request: Request) => boolean;
   /** Whether a request that a lost leader may have executed can be resent. Default: never. */
   readonly isRepeatable?: (request: Request) => boolean;
+  /** Whether a streamed body goes through this node. Default: its client is redirected. */
+  readonly forwardsUpload?: (request: Request) => boolean;
   /** Why no node can lead, for the error message. */
   readonly whyNobodyLeads?: () => string | undefined;
   /** How long a request waits for a known leader to accept it; by default `LEADER_WAIT_MS`. */
@@ -103,7 +105,7 @@ export class ServeOrForward<Served> {
     interruption: InterruptedAfterUse,
     guard: ResendGuard,
   ): Promise<Served | RelayedResponse> {
-    if (wantsRedirect(request)) throw interruption;
+    if (request.rawBody || wantsRedirect(request)) throw interruption;
     const outcome = await this.#atLeader({ ...request, consumedUse: interruption.use }, guard).catch(
       (error: unknown) => {
         throw failureAfter("earlier-token-use", error);
@@ -161,7 +163,7 @@ export class ServeOrForward<Served> {
       this.#outageUntilMs = clock.monotonicMs() + ELECTION_WAIT_MS;
     const why = whyNobodyLeads?.();
     if (why !== undefined) throw new VaultError("not_executed", why);
-    return redirectTo(leader);
+    return redirect(request, leader);
   }
 
   async #attempt(
@@ -174,12 +176,10 @@ export class ServeOrForward<Served> {
     try {
       if (isHere) return await serve(request);
       if (there === undefined) return (await this.#offer(request, guard)) ?? "unsent";
-      if (!there.isRedirectOnly && !wantsRedirect(request))
-        return await guard.attempt(there.id, () => forward(there, request));
-      const redirection = redirectTo(there);
-      requireRepeatable(request, there);
-      return redirection;
+      if (!this.#isForwarded(request, there)) return redirect(request, there);
+      return await guard.attempt(there.id, () => forward(there, request));
     } catch (error) {
+      if (error instanceof UploadDeclined) return redirect(request, there);
       if (isHere ? !this.#isFinal(request, error) : this.#mayGoAgain(request, error)) return setbackOf(error);
       if (!(error instanceof ForwardError)) throw error;
       if (error.outcome === "not-committed" || !this.#hasEffects(request)) return "lost";
@@ -187,10 +187,16 @@ export class ServeOrForward<Served> {
     }
   }
 
+  #isForwarded(request: Request, { isRedirectOnly }: Leader): boolean {
+    if (isRedirectOnly || wantsRedirect(request)) return false;
+    return !request.rawBody || this.#options.forwardsUpload?.(request) === true;
+  }
+
   async #offer(request: Request, guard: ResendGuard): Promise<Served | RelayedResponse | undefined> {
     const { guess, forward, whyNobodyLeads } = this.#options;
     const member = guess?.current();
-    if (member === undefined || wantsRedirect(request) || whyNobodyLeads?.() !== undefined) return undefined;
+    if (member === undefined || request.rawBody || wantsRedirect(request)) return undefined;
+    if (whyNobodyLeads?.() !== undefined) return undefined;
     try {
       return await guard.attempt(member.id, () => forward({ ...member, isGuess: true }, request));
     } catch (error) {
@@ -204,16 +210,18 @@ export class ServeOrForward<Served> {
   }
 
   #hasEffects(request: Request): boolean {
+    if (request.rawBody) return true;
     return this.#options.hasEffects?.(request) ?? !isReadOperation(request.operation);
   }
 
   /** Whether to return this node's error instead of retrying on another node. */
   #isFinal(request: Request, error: unknown): boolean {
-    if (!this.#mayGoAgain(request, error)) return true;
+    // An upload may have been partly read, so it cannot be served again.
+    if (request.rawBody || !this.#mayGoAgain(request, error)) return true;
     if (!this.#options.isLeading()) return false;
     // A leader that is transferring leadership rejects with `standby`; `not_executed` means that it is
-    // overloaded. An upload may have been partly read, so it cannot be served again.
-    return request.rawBody !== undefined || (error instanceof VaultError && error.code !== "standby");
+    // overloaded.
+    return error instanceof VaultError && error.code !== "standby";
   }
 }
 
@@ -225,25 +233,21 @@ function setbackOf(error: unknown): Setback {
   return error instanceof ForwardError && error.response === undefined ? "unsent" : "declined";
 }
 
-/** Uploads are too large to be forwarded. */
-function wantsRedirect({ rawBody, headers }: Request): boolean {
-  return rawBody !== undefined || headers.get("x-vault-no-request-forwarding") !== undefined;
+function wantsRedirect({ headers }: Request): boolean {
+  return headers.get("x-vault-no-request-forwarding") !== undefined;
 }
 
 /**
  * A client that began an upload of undeclared length can rarely send it twice. Vault's Go client even treats
  * the redirect as success, and reports a restore that never happened.
  */
-function requireRepeatable({ rawBody, headers }: Request, { apiAddress }: Leader): void {
-  if (rawBody === undefined) return;
-  if (headers.get("content-length") !== undefined || headers.get("expect") !== undefined) return;
-  const advice = `send the snapshot to the leader, ${apiAddress}`;
+function redirect({ rawBody, headers }: Request, leader: Leader | undefined): Redirection {
+  if (leader === undefined || leader.apiAddress === "")
+    throw new VaultError("no_leader", "local node not active but active cluster node not found");
+  if (!rawBody || headers.get("content-length") !== undefined || headers.get("expect") !== undefined)
+    return new Redirection(leader.apiAddress);
+  const advice = `send the snapshot to the leader, ${leader.apiAddress}`;
   throw new VaultError("invalid_request", `nothing was restored: ${advice}`);
-}
-
-function redirectTo(leader: Leader | undefined): Redirection {
-  if (leader !== undefined && leader.apiAddress !== "") return new Redirection(leader.apiAddress);
-  throw new VaultError("no_leader", "local node not active but active cluster node not found");
 }
 
 function isUnexecuted(error: unknown): boolean {

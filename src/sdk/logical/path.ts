@@ -41,6 +41,8 @@ export interface RawBody {
    * The field that gets the bytes, in base64. Absent: `request.rawBody` streams them, of any size.
    */
   readonly field?: string;
+  /** A standby passes the stream to the leader. Default: it redirects the client. */
+  readonly isForwarded?: boolean;
 }
 
 interface CallBase<F extends Fields> {

@@ -25,8 +25,9 @@ async function anyNode(): Promise<Record<string, string>> {
 }
 
 async function upload(content: Uint8Array, path = PATH, token = cluster.rootToken): Promise<HttpResponse> {
-  const leader = await cluster.leader();
-  return leader.as(token).send({ method: "POST", path, body: content });
+  const [follower] = await cluster.followers();
+  assert.ok(follower);
+  return follower.as(token).send({ method: "POST", path, body: content });
 }
 
 async function write(path: string, body: unknown): Promise<void> {

@@ -92,6 +92,7 @@ export class RequestHandler {
       withoutLeader: (request) => standbyReads.respondStale(request),
       hasEffects: (request) => this.#hasEffects(request),
       isRepeatable: (request) => paths.isRepeatable(request),
+      forwardsUpload: (request) => paths.of(request)?.rawBody?.isForwarded === true,
       leaderWaitMs: () => this.#leaderWaitMs,
       whyNobodyLeads: () => {
         if (status.isRepairing) return "this node is repairing its damaged state: use another node";
@@ -250,6 +251,8 @@ export class RequestHandler {
 
   #forward(leader: Leader, request: Request) {
     const { forwarding, snapshots, parts, queues } = this.#options;
+    // An upload cannot be resent, so it needs no ticket.
+    if (request.rawBody) return forwarding.forward(leader, request);
     if (isSnapshotRequest(request)) {
       return saveLocalSnapshot(request, {
         forward: (asked) => forwarding.forward(leader, asked),

@@ -4,16 +4,18 @@ import type { Clock } from "#lib/base/clock.ts";
 import { peerTimeout } from "#raft/grpc/peer-timeout.ts";
 import { type GrpcCall, GrpcSession } from "#raft/grpc/wire/grpc-session.ts";
 import { CallerHandshake, type HandshakeIdentities, type Prove } from "../handshake.ts";
-import { ForwardError, type RelayedResponse } from "../outcome.ts";
+import { ForwardError, type RelayedResponse, UploadDeclined } from "../outcome.ts";
 import { decodeResponse } from "../wire/forwarded-response.ts";
 import {
   decodeMessage,
   encodeParts,
+  encodeUpload,
   FORWARDING_PATH,
   type ReceivedMessage,
   ReceiverClock,
 } from "../wire/message-codec.ts";
 import { type AssemblyLimits, type Part, PartAssembly, PartSender } from "../wire/parts.ts";
+import { UploadSender } from "../wire/upload.ts";
 import { PingMonitor } from "./ping-monitor.ts";
 
 export interface LeaderLinkOptions {
@@ -45,13 +47,15 @@ export interface OutgoingCall {
   readonly hasTicket?: boolean;
   /** It has already consumed a use of its token. */
   readonly isResumed?: boolean;
+  readonly rawBody?: AsyncIterable<Uint8Array> | undefined;
 }
 
 interface Call extends Pick<OutgoingCall, "remainingMs" | "isQuestion" | "hasTicket" | "isResumed"> {
   /** The whole request was written to the connection, so it may be executed. */
   isSent: boolean;
+  readonly upload: UploadSender | undefined;
   resolve(response: RelayedResponse): void;
-  reject(error: ForwardError): void;
+  reject(error: unknown): void;
 }
 
 const CLOCK_READING_MS = 5000;
@@ -66,6 +70,7 @@ export class LeaderLink {
   #heardAtMs = 0;
   #next = 1;
   #session: GrpcSession | undefined;
+  #stream: GrpcCall | undefined;
   #sender: PartSender | undefined;
   #cancelTimeout: (() => void) | undefined;
   #watch: PingMonitor | undefined;
@@ -73,6 +78,7 @@ export class LeaderLink {
   #provedAtMs: number | undefined;
   #writesReceipts = false;
   #resumesUses = false;
+  #takesUploads = false;
   #isClosed = false;
   /** The leader is stopping, but still responds to the requests that it has. */
   #isLeaving = false;
@@ -108,32 +114,44 @@ export class LeaderLink {
     return this.#calls.values().some(({ isQuestion }) => !isQuestion);
   }
 
-  /** @throws ForwardError in its promise */
+  /** @throws ForwardError, UploadDeclined, or the error of `rawBody`, in its promise */
   call({
     bytes,
     remainingMs,
     isQuestion = false,
     hasTicket = false,
     isResumed = false,
+    rawBody,
   }: OutgoingCall): Promise<RelayedResponse> {
     if (this.isClosed) return Promise.reject(new ForwardError("not-executed", "the connection is closed"));
     if (this.#calls.size >= this.#options.limits.maxCalls) {
       return Promise.reject(new ForwardError("not-executed", "too many requests are waiting for the leader"));
     }
     const call = this.#next++;
-    return new Promise((resolve, reject) => {
+    const upload = rawBody && this.#uploadOf(call, rawBody);
+    const response = new Promise<RelayedResponse>((resolve, reject) => {
       this.#calls.set(call, {
         remainingMs,
         isQuestion,
         hasTicket,
         isResumed,
         isSent: false,
+        upload,
         resolve,
         reject,
       });
       if (this.#sender === undefined) this.#early.push([call, bytes]);
       else this.#send(this.#sender, call, bytes);
     });
+    return upload ? response.finally(() => upload.close()) : response;
+  }
+
+  #uploadOf(call: number, body: AsyncIterable<Uint8Array>): UploadSender {
+    return new UploadSender(
+      body,
+      (part) => this.#calls.has(call) && this.#stream?.send(encodeUpload({ call, ...part })),
+      (error) => this.#cancel(call, error),
+    );
   }
 
   /** Time since the last ping response. Sends pings when due. Dial and handshake have separate timeouts. */
@@ -204,12 +222,14 @@ export class LeaderLink {
     this.#receiverClock.heard(message?.clockMs ?? 0, this.#heardAtMs);
     if (message?.opening?.writesReceipts) this.#writesReceipts = true;
     if (message?.opening?.resumesUses) this.#resumesUses = true;
+    if (message?.opening?.takesUploads) this.#takesUploads = true;
     if (message === undefined) this.#close("a message cannot be read");
     else if (this.#sender !== undefined) this.#takeAll(message);
     else this.#opened(call, message.opening && opening.respond(message.opening));
   }
 
-  #takeAll({ parts, isLeaving }: ReceivedMessage): void {
+  #takeAll({ parts, isLeaving, upload }: ReceivedMessage): void {
+    if (upload) this.#calls.get(upload.call)?.upload?.want(upload.wantedBytes);
     for (const part of parts) this.#take(part);
     if (isLeaving) this.#isLeaving = true;
     if (this.#isLeaving && this.#calls.size === 0) this.#close("the leader is shutting down");
@@ -230,6 +250,7 @@ export class LeaderLink {
       encode: (parts) => this.#encode(parts),
       onSent: (part) => this.#sent(part),
     });
+    this.#stream = call;
     this.#sender = sender;
     for (const [id, request] of this.#early) this.#send(sender, id, request);
     this.#early = [];
@@ -240,6 +261,9 @@ export class LeaderLink {
     if (call?.isResumed && !this.#resumesUses) {
       this.#calls.delete(id);
       call.reject(new ForwardError("not-executed", "the leader would charge the token again"));
+    } else if (call?.upload && !this.#takesUploads) {
+      this.#calls.delete(id);
+      call.reject(new UploadDeclined());
     } else if (call) sender.push(id, request);
   }
 
@@ -288,21 +312,22 @@ export class LeaderLink {
     const response = typeof whole === "string" ? undefined : decodeResponse(whole.bytes);
     if (response === undefined)
       call.reject(new ForwardError("unknown", "the leader's response cannot be read"));
-    else if (response.isNotExecuted)
+    else if (response.isNotExecuted && !call.upload?.hasBegun)
       call.reject(new ForwardError("not-executed", "the leader did not execute it", response.response));
     else if (call.hasTicket && this.#writesReceipts && isOutcomeUnknown(response.response))
       call.reject(new ForwardError("in-log", "the leader does not know the outcome", response.response));
     else call.resolve(response.response);
   }
 
-  #cancel(id: number): void {
+  #cancel(id: number, error?: unknown): void {
     const call = this.#calls.get(id);
     if (call === undefined) return;
     this.#calls.delete(id);
     this.#assembly.drop(id);
     this.#sender?.cancel(id);
     call.reject(
-      new ForwardError(call.isSent ? "unknown" : "not-executed", "the caller no longer waits for it"),
+      error ??
+        new ForwardError(call.isSent ? "unknown" : "not-executed", "the caller no longer waits for it"),
     );
   }
 

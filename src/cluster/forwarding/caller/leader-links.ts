@@ -106,6 +106,7 @@ export class LeaderLinks {
       isQuestion,
       hasTicket: request.ticket !== undefined,
       isResumed: request.consumedUse !== undefined,
+      rawBody: request.rawBody,
     };
     const link = this.#linkTo(leader);
     if (link !== undefined) return link.call(asked);

@@ -7,7 +7,13 @@ import type { ReceiverHandshake } from "../handshake.ts";
 import { RelayedResponse } from "../outcome.ts";
 import { decodeRequest } from "../wire/forwarded-request.ts";
 import { encodeResponse, type ForwardedResponse } from "../wire/forwarded-response.ts";
-import { decodeMessage, encodeGoodbye, encodeParts, type ReceivedMessage } from "../wire/message-codec.ts";
+import {
+  decodeMessage,
+  encodeGoodbye,
+  encodeParts,
+  encodeUpload,
+  type ReceivedMessage,
+} from "../wire/message-codec.ts";
 import {
   type AssemblyLimits,
   PART_BYTES,
@@ -16,6 +22,7 @@ import {
   type PartOutlet,
   PartSender,
 } from "../wire/parts.ts";
+import { UploadReceiver } from "../wire/upload.ts";
 
 export interface CallerStreamOptions {
   readonly opening: ReceiverHandshake;
@@ -33,6 +40,7 @@ export class CallerStream {
   readonly #assembly: PartAssembly;
   readonly #sender: PartSender;
   readonly #underWay = new Set<number>();
+  readonly #uploads = new Map<number, UploadReceiver>();
   readonly #unsent = new Map<number, () => void>();
   /** When the caller abandons this connection unless it hears from this node. */
   #lapsesAtMs = Number.POSITIVE_INFINITY;
@@ -58,8 +66,9 @@ export class CallerStream {
     if (this.#isClosed) return;
     const message = decodeMessage(bytes);
     if (message === undefined) this.reject("a message cannot be read");
-    else if (this.isOpen) this.#takeAll(message);
-    else this.#open(message.opening);
+    else if (!this.isOpen) this.#open(message.opening);
+    else if (message.upload) this.#uploads.get(message.upload.call)?.add(message.upload);
+    else this.#takeAll(message);
   }
 
   drained(): void {
@@ -90,6 +99,20 @@ export class CallerStream {
     this.#assembly.clear();
     this.#sender.close();
     for (const call of this.#unsent.keys()) this.#releaseUnsent(call);
+    for (const call of this.#uploads.keys()) this.#closeUpload(call);
+  }
+
+  #openUpload(call: number): UploadReceiver {
+    const upload = new UploadReceiver((wantedBytes) =>
+      this.#options.outlet.send(encodeUpload({ call, wantedBytes })),
+    );
+    this.#uploads.set(call, upload);
+    return upload;
+  }
+
+  #closeUpload(call: number): void {
+    this.#uploads.get(call)?.close();
+    this.#uploads.delete(call);
   }
 
   #releaseUnsent(call: number): void {
@@ -115,6 +138,7 @@ export class CallerStream {
     const { call } = part;
     if (part.isCancelled) {
       this.#assembly.drop(call);
+      this.#closeUpload(call);
       this.#underWay.delete(call);
       return;
     }
@@ -132,10 +156,14 @@ export class CallerStream {
       this.#sender.push(call, encodeResponse(NOT_EXECUTED));
       return;
     }
-    const request = decodeRequest(whole.bytes);
-    if (request) this.#serve(part, request, () => whole.release());
-    else {
+    const request = decodeRequest(whole.bytes, () => this.#openUpload(call));
+    const release = (): void => {
       whole.release();
+      this.#closeUpload(call);
+    };
+    if (request) this.#serve(part, request, release);
+    else {
+      release();
       this.reject("a request cannot be read");
     }
   }

@@ -29,7 +29,7 @@ const OPERATIONS: ReadonlySet<string> = new Set<Operation>([
   "help",
 ]);
 
-/** @param request without a raw body */
+/** A raw body is sent separately (upload.ts). */
 export function encodeRequest(request: Request): Uint8Array {
   const { connection, headers, token } = request;
   const needsTarget = headers.get("authorization") || hasQueryBesideBody(request);
@@ -48,6 +48,7 @@ export function encodeRequest(request: Request): Uint8Array {
     wrapTtlSeconds: request.wrapTtlSeconds ?? 0,
     isOpenToAnybody: request.isFromNode === true,
     isHead: request.isHead === true,
+    ...(request.rawBody && { hasUpload: true }),
     ...(request.ticket && { ticket: request.ticket }),
     ...(request.consumedUse && { consumedUse: request.consumedUse }),
     ...(request.target && needsTarget && { target: request.target }),
@@ -56,8 +57,14 @@ export function encodeRequest(request: Request): Uint8Array {
   }).finish();
 }
 
-/** `undefined`: the bytes are not a request. */
-export function decodeRequest(bytes: Uint8Array): Request | undefined {
+/**
+ * @param openUpload called if the request has a raw body
+ * @returns `undefined` if the bytes are not a request
+ */
+export function decodeRequest(
+  bytes: Uint8Array,
+  openUpload?: () => AsyncIterable<Uint8Array>,
+): Request | undefined {
   const message = decoded(bytes);
   if (message === undefined || !OPERATIONS.has(message.operation ?? "")) return undefined;
   const headers = new ForwardedHeaders(message);
@@ -71,6 +78,7 @@ export function decodeRequest(bytes: Uint8Array): Request | undefined {
     token: message.hasToken === true ? new Secret(new Uint8Array(message.token ?? [])) : undefined,
     connection: connectionFrom(message),
     headers,
+    ...(message.hasUpload && openUpload && { rawBody: openUpload() }),
     ...(message.ticket && { ticket: ticketFrom(message.ticket) }),
     ...(message.consumedUse?.length && { consumedUse: new Uint8Array(message.consumedUse) }),
     ...recoveryIn(message, headers),

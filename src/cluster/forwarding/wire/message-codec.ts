@@ -1,5 +1,6 @@
 import { coffer } from "#proto/forwarding.js";
 import type { Part } from "./parts.ts";
+import type { UploadPart } from "./upload.ts";
 
 const { Message } = coffer.forwarding.v1;
 
@@ -17,6 +18,13 @@ export interface Handshake {
   readonly writesReceipts?: boolean;
   /** Releases before 0.4.0 ignore `Request.consumedUse`, and would charge the token again. */
   readonly resumesUses?: boolean;
+  /** Without it, the receiver would serve an upload with an empty body. */
+  readonly takesUploads?: boolean;
+}
+
+interface UploadMessage extends UploadPart {
+  readonly call: number;
+  readonly wantedBytes: number;
 }
 
 /** Times on the receiver's monotonic clock. 0 or absent: not known. */
@@ -31,6 +39,7 @@ export interface ReceivedMessage extends Required<MessageTimes> {
   readonly opening: Handshake | undefined;
   readonly parts: readonly Part[];
   readonly isLeaving: boolean;
+  readonly upload: UploadMessage | undefined;
 }
 
 export function encodeHandshake({ nonce, proof }: Partial<Handshake>, times: MessageTimes = {}): Uint8Array {
@@ -40,6 +49,7 @@ export function encodeHandshake({ nonce, proof }: Partial<Handshake>, times: Mes
       format: FORWARDING_FORMAT,
       writesReceipts: true,
       resumesUses: true,
+      takesUploads: true,
       ...(nonce && { nonce }),
       ...(proof && { proof }),
     },
@@ -51,6 +61,10 @@ export function encodeParts(parts: readonly Part[], times: MessageTimes): Uint8A
   return Message.encode({ ...times, parts: [...parts] }).finish();
 }
 
+export function encodeUpload(upload: Partial<UploadMessage>): Uint8Array {
+  return Message.encode({ upload }).finish();
+}
+
 export function encodeGoodbye(): Uint8Array {
   return Message.encode({ isLeaving: true }).finish();
 }
@@ -58,16 +72,18 @@ export function encodeGoodbye(): Uint8Array {
 /** `undefined`: the bytes are not a valid message. */
 export function decodeMessage(bytes: Uint8Array): ReceivedMessage | undefined {
   try {
-    const { opening, parts, isLeaving, clockMs, lapsesAtMs } = Message.decode(bytes);
+    const { opening, parts, isLeaving, clockMs, lapsesAtMs, upload } = Message.decode(bytes);
     return {
       clockMs: clockMs ?? 0,
       lapsesAtMs: lapsesAtMs ?? 0,
       isLeaving: isLeaving === true,
+      upload: upload ? uploadFrom(upload) : undefined,
       opening: opening
         ? {
             format: opening.format ?? 0,
             writesReceipts: opening.writesReceipts === true,
             resumesUses: opening.resumesUses === true,
+            takesUploads: opening.takesUploads === true,
             nonce: Uint8Array.from(opening.nonce ?? []),
             proof: Uint8Array.from(opening.proof ?? []),
           }
@@ -83,6 +99,15 @@ export function decodeMessage(bytes: Uint8Array): ReceivedMessage | undefined {
   } catch {
     return undefined;
   }
+}
+
+function uploadFrom({ call, bytes, isLast, wantedBytes }: coffer.forwarding.v1.IUpload): UploadMessage {
+  return {
+    call: Number(call ?? 0),
+    bytes: bytes ?? new Uint8Array(),
+    isLast: isLast === true,
+    wantedBytes: wantedBytes ?? 0,
+  };
 }
 
 /**

@@ -40,7 +40,7 @@ export const SNAPSHOT = "storage/raft/snapshot";
 export function snapshotPaths(snapshots: SnapshotPort): AnyPath<unknown>[] {
   return [
     systemPath(SAVE, {
-      rawBody: {},
+      rawBody: { isForwarded: true },
       pattern: SNAPSHOT,
       changesAccess: true,
       summary: "Save or restore an encrypted snapshot of all data.",
@@ -55,7 +55,7 @@ export function snapshotPaths(snapshots: SnapshotPort): AnyPath<unknown>[] {
       },
     }),
     systemPath({
-      rawBody: {},
+      rawBody: { isForwarded: true },
       pattern: "storage/raft/snapshot-force",
       changesAccess: true,
       access: "sudo",

@@ -30,6 +30,7 @@ export class World {
   readonly node = new ServeOrForward<string>({
     isLeading: () => this.leading,
     isSealed: () => this.sealed,
+    forwardsUpload: ({ path }) => path.includes("snapshot"),
     isStopping: () => this.stopping,
     leader: () => this.leader,
     serve: (request) => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ForwardError, Redirection } from "#cluster/forwarding/outcome.ts";
+import { ForwardError, Redirection, UploadDeclined } from "#cluster/forwarding/outcome.ts";
 import { LEADER_WAIT_MS } from "#cluster/forwarding/serve-or-forward.ts";
 import { statusOf } from "#http-api/write-response.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -42,14 +42,36 @@ test("with X-Vault-No-Request-Forwarding the client is sent to the leader", asyn
   assert.deepEqual(world.forwarded, []);
 });
 
-test("an upload is redirected if its client can send it again, and else refused: Go's took the redirect for a success", async () => {
-  const upload = (...given: string[]) => ({
-    path: "sys/storage/raft/snapshot",
-    rawBody: (async function* () {})(),
-    headers: { get: (name: string) => (given.includes(name) ? "given" : undefined), names: () => given },
-  });
+const upload = (...given: string[]) => ({
+  path: "sys/storage/raft/snapshot",
+  rawBody: (async function* () {})(),
+  headers: { get: (name: string) => (given.includes(name) ? "given" : undefined), names: () => given },
+});
+
+test("an upload is forwarded only if its path allows that", async () => {
   const world = new World();
   world.leader = THERE;
+  assert.equal(await world.handle(upload()), response);
+  const other = { ...upload("content-length"), path: "sys/import" };
+  assert.deepEqual(await world.handle(other), new Redirection("https://b:8200"));
+});
+
+test("an upload that a former leader has begun is not forwarded", async () => {
+  const world = new World();
+  world.leading = true;
+  world.serve = () => {
+    [world.leading, world.leader] = [false, THERE];
+    throw new VaultError("not_executed", "no longer the leader");
+  };
+  await assert.rejects(async () => world.handle(upload()), { code: "not_executed" });
+});
+
+test("an upload that the leader's version declines is redirected only if its client can send it again", async () => {
+  const world = new World();
+  world.leader = THERE;
+  world.forward = () => {
+    throw new UploadDeclined();
+  };
   for (const header of ["content-length", "expect"]) {
     assert.deepEqual(await world.handle(upload(header)), new Redirection("https://b:8200"));
   }
