@@ -20,7 +20,7 @@ export const ASSIGNMENTS: readonly (readonly [Suite, ...string[]])[] = [
   [
     "features",
     // One end-to-end sample of each area that otherwise runs nightly.
-    "integration/apps/ui/{page,conditions,browser-storage}",
+    "integration/apps/ui/{page,conditions,browser-storage,seen-versions,typed-input}",
     "integration/server/vault-import-self-initialized",
     "compatibility/vault-program",
   ],

@@ -175,7 +175,9 @@ function SessionOver() {
           {/* Without an entity, only the same token can continue. */}
           {(person.isLocked || person.entityId !== "") && (
             <p>
-              {person.name === "token" ? t.sessionOverAny : fill(t.sessionOverHint, { name: person.name })}
+              {person.name === "token"
+                ? t.sessionOverAny
+                : fill(t.sessionOverHint, { name: person.username || person.name })}
             </p>
           )}
           <Login />

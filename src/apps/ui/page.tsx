@@ -32,9 +32,11 @@ function Page() {
   useTheme();
   useEffect(() => {
     void resume().finally(() => setResumed(true));
+    // A link that differs only in its token does not load the page again.
+    window.addEventListener("hashchange", () => setShared(tokenInAddress()));
   }, []);
   if (!node || !isResumed) return <Waiting />;
-  if (shared) return <SharedThing token={shared} onDone={() => setShared(undefined)} />;
+  if (shared) return <SharedThing key={shared} token={shared} onDone={() => setShared(undefined)} />;
   if (keys) return <KeysScreen made={keys} onDone={() => setKeys(undefined)} />;
   if (application && node.isInitialized && !node.isSealed) {
     return <ApplicationLogin application={application} />;

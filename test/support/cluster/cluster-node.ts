@@ -16,6 +16,8 @@ export interface ClusterNodeOptions {
   readonly sharedStorage?: string | undefined;
   /** Where other members reach its two ports for them; by default where they are. */
   readonly reachedAt?: number | undefined;
+  /** What it advertises, if not the address of its own listener. */
+  readonly apiAddress?: string | undefined;
   readonly env?: Readonly<Record<string, string>>;
   readonly launcher?: string | undefined;
   /** By default this machine's own network, where it listens on loopback. */
@@ -93,7 +95,7 @@ listener "tcp" {
   cluster_address = "${host}:${port + 1}"
   tls_disable     = true
 }
-api_addr     = "http://${host}:${port}"
+api_addr     = "${options.apiAddress ?? `http://${host}:${port}`}"
 cluster_addr = "${host}:${reachedAt}"
 ${config}
 `;

@@ -25,6 +25,8 @@ export interface ClusterOptions {
   readonly configOf?: (name: string) => string;
   /** More HCL inside of `storage "raft"` of the node with this name. */
   readonly storageOf?: (name: string) => string;
+  /** The `api_addr` of the node with this name, for a listener in `configOf`. */
+  readonly apiAddressOf?: (name: string) => string;
   /** A whole block of a storage that all nodes share, in place of `storage "raft"`. */
   readonly sharedStorage?: string | undefined;
   /** Nodes find each other by retry_join, unless false. */
@@ -193,6 +195,7 @@ export async function startNodes(options: ClusterOptions): Promise<TestCluster> 
       storage,
       sharedStorage,
       reachedAt,
+      apiAddress: options.apiAddressOf?.(name),
       env,
       launcher,
       place,

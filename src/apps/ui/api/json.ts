@@ -33,6 +33,11 @@ export function objectOf(value: unknown): JsonObject {
   return isObject(value) ? value : {};
 }
 
+/** For keys that users choose, which may be `__proto__` or `constructor`. */
+export function ownValue(data: JsonObject, name: string): unknown {
+  return Object.hasOwn(data, name) ? data[name] : undefined;
+}
+
 export function textOf(value: unknown): string {
   if (typeof value === "string") return value;
   return value === undefined || value === null ? "" : JSON.stringify(value);

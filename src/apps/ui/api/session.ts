@@ -1,6 +1,7 @@
 // The current login. The token stays in memory; reload-ticket.ts carries it over a reload.
 import { idleMinutes } from "../state/idle-lock.ts";
 import { chooseNamespace, loadNamespace, namespace, suggestNamespace } from "../state/namespace.ts";
+import { hasRevealed } from "../state/revealed.ts";
 import { shownOnce } from "../state/shown-once.ts";
 import { Store } from "../state/store.ts";
 import { hasUnsaved } from "../state/unsaved.ts";
@@ -26,8 +27,6 @@ export interface Session {
   /** By `performance.now()`; `undefined` if the token does not expire. */
   readonly endsAtMs: number | undefined;
   readonly isRenewable: boolean;
-  /** Whether it survives the revocation of any other token. */
-  readonly isOrphan: boolean;
   /** Whether the token has expired. The screen is kept until the user logs in again. */
   readonly isOver: boolean;
   /** Locked by the idle timeout. */
@@ -79,7 +78,6 @@ function sessionOf(token: string, data: JsonObject): Session {
     home,
     endsAtMs: ttl > 0 ? performance.now() + ttl * 1000 : undefined,
     isRenewable: data.renewable === true,
-    isOrphan: data.orphan === true,
     isOver: false,
     isLocked: false,
   };
@@ -295,13 +293,25 @@ let usedAtMs = Date.now();
 const NOTIFY_MS = 10_000;
 let notifiedAtMs = 0;
 
+const REVOCATION_CHECK_MS = 15_000;
+let checkedAtMs = 0;
+
+/** An idle screen sends no request that would reveal a revocation. */
+function isCheckDue({ endsAtMs }: Session): boolean {
+  const nowMs = performance.now();
+  if (!hasRevealed()) checkedAtMs = nowMs;
+  if (nowMs - checkedAtMs < REVOCATION_CHECK_MS) return endsAtMs !== undefined && endsAtMs <= nowMs;
+  checkedAtMs = nowMs;
+  return true;
+}
+
 /** Called every second by the session clock. */
 export function watchTime(): void {
   const { value } = session;
   if (!value || value.isOver) return;
   const idleMs = idleMinutes() * 60_000;
   if (idleMs > 0 && Date.now() - usedAtMs >= idleMs) end(true);
-  else if (value.endsAtMs !== undefined && value.endsAtMs <= performance.now()) void checkExpiry(value);
+  else if (isCheckDue(value)) void checkExpiry(value);
   else if (isShared && Date.now() - keptAtMs >= REPLACE_MS) void keep(value, true);
 }
 

@@ -1,7 +1,8 @@
 // Streams files that are too large for the tab's memory between the browser's disk and the server.
+import { fill, t } from "../texts/texts.ts";
 import { ApiError, apiPath, send } from "./client.ts";
 import { objectOf, parseJson, textOf, textsOf } from "./json.ts";
-import { addressOfNode, currentAddress, memberAddresses } from "./nodes.ts";
+import { currentAddress } from "./nodes.ts";
 import { dataAt } from "./read.ts";
 import { addRecentRequest } from "./recent-requests.ts";
 import { session } from "./session.ts";
@@ -72,7 +73,7 @@ export async function uploadFile(file: File, transfer: FileTransfer): Promise<vo
   const { path, signal, progress } = transfer;
   // Only XMLHttpRequest reports the progress of an upload.
   const request = new XMLHttpRequest();
-  request.open("POST", (await leaderAddress()) + apiPath(path));
+  request.open("POST", currentAddress() + apiPath(path));
   // The user may have canceled by now.
   signal.throwIfAborted();
   request.setRequestHeader("X-Vault-Token", session.value?.token ?? "");
@@ -80,7 +81,7 @@ export async function uploadFile(file: File, transfer: FileTransfer): Promise<vo
   await new Promise<void>((resolve, reject) => {
     signal.addEventListener("abort", () => request.abort());
     request.onabort = () => reject(signal.reason);
-    request.onerror = () => reject(new ApiError(0, ""));
+    request.onerror = () => interruption().then(reject, reject);
     request.onload = () => {
       if (request.status >= 200 && request.status < 300) resolve();
       else reject(rejectionOf(request.status, request.responseText));
@@ -89,11 +90,10 @@ export async function uploadFile(file: File, transfer: FileTransfer): Promise<vo
   });
 }
 
-/** Chooses the leader: other nodes would redirect the browser after it has sent a part of the file. */
-async function leaderAddress(): Promise<string> {
-  const data = await dataAt("sys/leader");
-  const address = addressOfNode(textOf(data.leader_address));
-  return memberAddresses().includes(address) ? address : currentAddress();
+/** A standby that cannot forward the upload redirects to the leader, which the browser may not reach. */
+async function interruption(): Promise<Error> {
+  const address = textOf((await dataAt("sys/leader")).leader_address);
+  return address === "" ? new ApiError(0, "") : new Error(fill(t.uploadInterrupted, { address }));
 }
 
 function rejectionOf(status: number, text: string): ApiError {

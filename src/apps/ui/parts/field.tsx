@@ -2,6 +2,7 @@ import type { ComponentChildren, InputHTMLAttributes, TargetedEvent, TextareaHTM
 import { useEffect, useId, useRef } from "preact/hooks";
 import { spellsLabel } from "../texts/redundancy.ts";
 import { Button } from "./button.tsx";
+import { asInTextArea, withOwnLineEnds } from "./line-ends.ts";
 
 /** Returns the props that bind a field to a property of `input`. */
 export function fieldsFor<T extends object>(input: T, change: (part: Partial<T>) => void) {
@@ -64,13 +65,15 @@ interface FieldProps extends Labeled {
   isConcealed?: boolean;
   /** With more than one row it is a text area. */
   rows?: number;
+  /** Makes even one row a text area, in which Enter starts a new line. */
+  takesLines?: boolean;
   options?: readonly string[];
   onPaste?(event: ClipboardEvent): void;
 }
 
 export function Field(props: FieldProps) {
   const { label, apiName, value, onValue, hint, error, rows = 1, options, autoFocus, ...rest } = props;
-  const { isCode = false, isWide = false, isConcealed = false, ...others } = rest;
+  const { isCode = false, isWide = false, isConcealed = false, takesLines = rows > 1, ...others } = rest;
   const id = useId();
   const listed = options && { list: `${id}-options` };
   const shared = {
@@ -78,7 +81,7 @@ export function Field(props: FieldProps) {
     autoComplete: "off",
     ...others,
     id,
-    value,
+    value: takesLines ? asInTextArea(value) : value,
     class: `${isCode ? "code" : ""} ${isConcealed ? "concealed" : ""}`.trim(),
     spellcheck: false,
     autoCapitalize: "off",
@@ -86,12 +89,12 @@ export function Field(props: FieldProps) {
     "aria-invalid": error === undefined ? undefined : true,
     ref: autoFocus ? focusOnce : undefined,
     onInput: (event: TargetedEvent<HTMLInputElement | HTMLTextAreaElement>) =>
-      onValue(event.currentTarget.value),
+      onValue(withOwnLineEnds(value, event.currentTarget.value)),
   };
   return (
     <div class={isWide ? "field wide" : "field"}>
       <Label id={id} label={label} apiName={apiName} />
-      {rows > 1 ? (
+      {takesLines ? (
         <textarea {...(shared as TextareaHTMLAttributes)} rows={rows} />
       ) : (
         <input {...({ ...shared, ...listed } as InputHTMLAttributes)} />
@@ -236,9 +239,11 @@ interface FormProps {
   children: ComponentChildren;
   /** A form that is opened and closed with a button. */
   isOpened?: boolean;
+  /** Called when the user types or pastes text. */
+  onTyped?(): void;
 }
 
-export function Form({ onSubmit, children, isOpened = false }: FormProps) {
+export function Form({ onSubmit, children, isOpened = false, onTyped }: FormProps) {
   return (
     <form
       ref={useOpenedForm(isOpened)}
@@ -246,6 +251,7 @@ export function Form({ onSubmit, children, isOpened = false }: FormProps) {
       // Leaving a list of names adds the typed one, which moves the button before the click is complete.
       onMouseDown={(event) => buttonAfterNames(event) && event.preventDefault()}
       onClickCapture={(event) => buttonAfterNames(event)?.focus()}
+      onInput={(event) => "inputType" in event && onTyped?.()}
       onSubmit={(event) => {
         event.preventDefault();
         onSubmit();

@@ -5,15 +5,16 @@ import { hasUnsaved } from "../state/unsaved.ts";
 import { t } from "../texts/texts.ts";
 import { confirmed } from "./confirm.tsx";
 
-function mayLoseTyped(): Promise<boolean> {
-  return confirmed(t.unsavedQuestion, t.leavePage);
+/** Asks if there is unsaved input. */
+export async function mayLoseInput(): Promise<boolean> {
+  return !hasUnsaved() || confirmed(t.unsavedQuestion, t.leavePage);
 }
 
-guardHistory(mayLoseTyped);
+guardHistory(mayLoseInput);
 
 /** Opens another screen, after asking if there is unsaved input. */
 export async function leave(address: string): Promise<void> {
-  if (hasUnsaved() && !(await mayLoseTyped())) return;
+  if (hasUnsaved() && !(await mayLoseInput())) return;
   forgetScreen();
   go(address);
 }

@@ -1,5 +1,6 @@
 // A secret value that is hidden until the user reveals it.
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
+import { useRevealed } from "../state/revealed.ts";
 import { fill, t } from "../texts/texts.ts";
 import { IconButton } from "./button.tsx";
 import { CopyButton } from "./copy.tsx";
@@ -16,8 +17,9 @@ interface MaskedProps {
 export const MASK = "••••••••••";
 
 export function Masked({ name, value, isShown = false, isResult }: MaskedProps) {
-  const [isOpen, setOpen] = useState(false);
-  const isVisible = isShown || isOpen;
+  const [isVisible, setVisible] = useState(isShown);
+  useLayoutEffect(() => setVisible(isShown), [isShown]);
+  useRevealed(isVisible);
   return (
     <div class="masked">
       <span class={isVisible ? "code value" : "code mask"}>{isVisible ? value || t.emptyValue : MASK}</span>
@@ -26,7 +28,7 @@ export function Masked({ name, value, isShown = false, isResult }: MaskedProps) 
         aria-pressed={isVisible}
         label={fill(t.showOf, { name })}
         title={t.show}
-        onClick={() => setOpen(!isOpen)}
+        onClick={() => setVisible(!isVisible)}
       />
       <CopyButton text={value} label={name} isSecret isResult={isResult} />
     </div>

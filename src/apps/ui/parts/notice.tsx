@@ -56,9 +56,14 @@ export function LoadingOrFailure({ error }: { error: unknown }) {
   return error === undefined ? <Waiting /> : <Failure error={error} />;
 }
 
+export function isWithoutLeader(error: unknown): boolean {
+  return error instanceof ApiError && error.message.includes("active cluster node not found");
+}
+
 export function messageOf(error: unknown): string {
   if (!(error instanceof ApiError)) return error instanceof Error ? error.message : String(error);
   if (error.status === 0) return t.noAnswer;
+  if (isWithoutLeader(error)) return t.noLeader;
   if (error.status === HELD) return t.heldWaits;
   if (error.status === 503 && error.message.includes("sealed")) return t.comesUnsealed;
   if (error.status === 403 && isPlainDenial(error.message)) return rejectionOf(error);

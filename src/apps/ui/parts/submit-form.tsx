@@ -1,4 +1,6 @@
 import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { useUnsaved } from "../state/unsaved.ts";
 import { useAction } from "../state/use-loaded.ts";
 import { t } from "../texts/texts.ts";
 import { Button } from "./button.tsx";
@@ -16,8 +18,12 @@ interface SubmitFormProps {
 
 export function SubmitForm({ submit, onSubmit, onCancel, children, isOpened = false }: SubmitFormProps) {
   const { isBusy, error, run } = useAction();
+  const [isTyped, setTyped] = useState(false);
+  // A successful action may leave the screen itself, which needs no question.
+  useUnsaved(isOpened && isTyped && !isBusy);
+  const send = (): Promise<void> => run(() => onSubmit().then(() => setTyped(false)));
   return (
-    <Form onSubmit={() => void run(onSubmit)} isOpened={isOpened}>
+    <Form onSubmit={() => void send()} onTyped={() => setTyped(true)} isOpened={isOpened}>
       {children}
       <Failure error={error} />
       <SubmitRow submit={submit} isBusy={isBusy} onCancel={onCancel} />

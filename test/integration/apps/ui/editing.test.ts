@@ -27,7 +27,7 @@ test("a colleague's new version is shown before it is replaced", { skip }, async
   await page().goto(at("secrets/secret/app/db"));
   await logIn(page(), "root");
   await press("Edit");
-  const readable = `[...document.querySelectorAll(".entry .field:last-of-type input")]
+  const readable = `[...document.querySelectorAll(".entry .field:last-of-type textarea")]
     .filter((one) => getComputedStyle(one).webkitTextSecurity === "none").map(({ value }) => value).join()`;
   await page().locator("form :focus").waitFor();
   assert.equal(await page().evaluate(readable), "");

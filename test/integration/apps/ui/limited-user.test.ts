@@ -220,7 +220,7 @@ test("a version that was written during the confirmation is not deleted", { skip
   await choose("Delete the latest version");
   await put("secret/data/raced", { data: { pin: "2" } });
   await agree("Delete");
-  await shown("Another user changed raced in the meantime, so nothing was deleted.");
+  await shown("Another user changed secret/raced in the meantime, so nothing was deleted.");
 });
 
 test("the broker page does not request uses that an approver cannot read", { skip }, async () => {

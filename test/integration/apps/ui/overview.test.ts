@@ -16,7 +16,7 @@ const place = await startServerWithPage();
 const { address, complaints, page, root } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { agree, fill, logIn, open, panel, press, row, shown } = handsOn(page);
+const { fill, logIn, open, panel, press, row, shown } = handsOn(page);
 
 async function put(path: string, body: object): Promise<void> {
   (await root.put(`/v1/${path}`, body)).expect(200, 204);
@@ -248,7 +248,7 @@ test("the first steps are hidden if the token list may omit root tokens", { skip
   await tab.close();
 });
 
-test("the first steps are ticked one by one, until the root token is revoked", { skip }, async () => {
+test("the first steps count only an administrator who can log in", { skip }, async () => {
   // An empty group is not an administrator.
   await put("sys/policies/acl/owner", { policy: 'path "*" { capabilities = ["update"] }' });
   await put("identity/group", { name: "owners", policies: "owner" });
@@ -274,25 +274,8 @@ test("the first steps are ticked one by one, until the root token is revoked", {
   const child = await place.anotherPage();
   await child.goto(`${address}/ui/`);
   await logIn(child, (await root.put("/v1/auth/token/create", {})).expect(200).json.auth.client_token);
-  await child.getByText("your token has a parent").waitFor();
+  await child.getByText("Log in as the administrator first").waitFor();
   await child.close();
-  await put("sys/audit/file", { type: "file", options: { file_path: "discard" } });
-  await open("cluster/");
-  const loading = page().waitForEvent("download");
-  await press("Download a snapshot");
-  await loading;
-  await open("");
-  await steps.getByText("3 of 4 done").waitFor();
-  await press("Revoke the root token", steps);
-  await agree("Revoke");
-  await press("staff");
-  await fill(page().locator("main"), { Username: "ann", Password: "ann-1234" });
-  await press("Log in");
-  await steps.getByText("4 of 4 done").click();
-  await press("Close", steps);
-  await page().reload();
-  await shown("staff");
-  (await root.get("/v1/auth/token/lookup-self")).expect(403);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

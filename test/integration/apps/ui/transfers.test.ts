@@ -162,11 +162,11 @@ test("an ambiguous table is imported as the user decides", { skip }, async () =>
   await shown("column 2, column 3", importing);
 });
 
-test("a snapshot is not restored by somebody who cancels while the page looks for the leader", {
+test("a snapshot is not restored by somebody who cancels while the page checks the session", {
   skip,
 }, async () => {
   const isFound = Promise.withResolvers<void>();
-  await page().route("**/v1/sys/leader", async (route) => {
+  await page().route("**/v1/auth/token/lookup-self", async (route) => {
     await isFound.promise;
     await route.fallback();
   });
@@ -178,7 +178,7 @@ test("a snapshot is not restored by somebody who cancels while the page looks fo
   await open("cluster/");
   const snapshots = panel("Snapshots");
   await snapshots.getByRole("button", { name: "Restore a snapshot" }).waitFor();
-  const looking = page().waitForRequest("**/v1/sys/leader");
+  const looking = page().waitForRequest("**/v1/auth/token/lookup-self");
   await chooseFile("Restore a snapshot", { name: "old.snap", text: "old" });
   await agree("Restore");
   await looking;

@@ -1,5 +1,6 @@
 // Converts between form input and API values.
 import { isObject, type JsonObject, objectOf, parseJson, textOf, textsOf } from "../../api/json.ts";
+import { lineOfRepeatedKey } from "../../api/repeated-key.ts";
 import type { ApiField } from "./open-api.ts";
 
 /** Input by field name; a list has one item per line. */
@@ -87,7 +88,7 @@ export interface Sent {
 export class InputError extends Error {
   readonly field: string;
   /** The key of the UI text, and the name that it shows. */
-  readonly reason: "notJson" | "nameTwice" | "changedMeanwhile";
+  readonly reason: "notJson" | "nameTwice" | "fileRepeatsKey" | "changedMeanwhile";
   readonly subject: string;
 
   constructor(field: string, reason: InputError["reason"], subject = field) {
@@ -210,6 +211,7 @@ function sentValue(field: ApiField, value: string, stored: unknown): unknown {
 }
 
 function jsonOf(field: string, text: string): unknown {
+  if (lineOfRepeatedKey(text) !== undefined) throw new InputError(field, "fileRepeatsKey");
   try {
     return parseJson(text);
   } catch {

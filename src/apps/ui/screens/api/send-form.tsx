@@ -201,7 +201,7 @@ async function write(props: SendFormProps, input: Input, call: Call): Promise<Ap
 function wrongField(error: unknown, fields: readonly ApiField[]) {
   if (error === undefined) return undefined;
   if (error instanceof InputError)
-    return { name: error.field, error: fill(t[error.reason], { name: error.subject }) };
+    return { name: error.field, error: fill(t[error.reason], { name: error.subject, place: "" }) };
   const message = messageOf(error);
   const field = fieldNamedBy(message, fields);
   return field && { name: field.name, error: message.replace(NAMES_FIELD, "") };

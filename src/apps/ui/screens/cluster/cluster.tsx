@@ -10,7 +10,7 @@ import { Head } from "../../parts/crumbs.tsx";
 import { laterScreen } from "../../parts/later-screen.tsx";
 import { May, useOffered } from "../../parts/may.tsx";
 import { Menu } from "../../parts/menu.tsx";
-import { Failure, messageOf, Notice, Waiting } from "../../parts/notice.tsx";
+import { Failure, isWithoutLeader, messageOf, Notice, Waiting } from "../../parts/notice.tsx";
 import { ACTIVITY, SEES_ACTIVITY } from "../../state/activity.ts";
 import { type Destination, type Right, screenIn } from "../../state/destination.ts";
 import { useStore } from "../../state/store.ts";
@@ -69,16 +69,15 @@ function Overview() {
   const history = useFigures();
   const node = useStore(nodeState);
   const { error, run } = useAction();
-  // Only a leader reports the members, so what it said last is no longer true.
   const hasNoLeader =
-    (hasStatus(cluster?.error, 503) && /active cluster node not found/.test(messageOf(cluster?.error))) ||
-    (cluster?.error !== undefined && list?.verdict?.canWrite === false);
-  const nodes = hasNoLeader ? [] : (cluster?.nodes ?? []);
+    isWithoutLeader(cluster?.error) || (cluster?.error !== undefined && list?.verdict?.canWrite === false);
+  const nodes = cluster?.nodes ?? [];
+  const sealed = node?.hasAutoUnseal ? [] : nodes.filter(({ id }) => history.sealed.includes(id));
   const isOffered = useOffered(AREA).length > 0;
   const mayNotSee = hasStatus(cluster?.error, 403);
   return (
     <>
-      <Head title={node?.clusterName || t.cluster} status={<Health members={nodes} list={list} />}>
+      <Head title={node?.clusterName || t.cluster} status={<Health cluster={cluster} list={list} />}>
         <ClusterMenu nodes={nodes} state={node} run={run} />
       </Head>
       {hasNoLeader && incidentsOf(list).length === 0 && (
@@ -92,7 +91,7 @@ function Overview() {
       {!cluster && <Waiting />}
       <Incidents list={list} here="cluster/" />
       <Failover />
-      <SealedOthers />
+      <SealedOthers members={sealed} />
       <NodeTable nodes={nodes} incidents={incidentsOf(list)} history={history} run={run} />
       <SetupAdvice list={list} here="cluster/" />
       <Charts history={history} />

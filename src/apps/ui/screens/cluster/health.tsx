@@ -1,15 +1,30 @@
 // The state of the cluster in one line, below the heading of a screen. It is never better than the verdict.
-import { fill, t } from "../../texts/texts.ts";
+import { fill, instantText, t } from "../../texts/texts.ts";
 import { nodeState } from "../start/node-state.ts";
-import { impairedMembers, type Member, toleranceOf } from "./tolerance.ts";
+import { impairedMembers, toleranceOf } from "./tolerance.ts";
+import type { ClusterView } from "./watch-cluster.ts";
 import { type ConditionList, incidentsOf } from "./watch-conditions.ts";
 
-export function Health({ members, list }: { members: readonly Member[]; list: ConditionList | undefined }) {
+interface HealthProps {
+  cluster: ClusterView | undefined;
+  list: ConditionList | undefined;
+}
+
+export function Health({ cluster, list }: HealthProps) {
+  const { nodes: members = [], error, answered = "" } = cluster ?? {};
+  const unknown =
+    error === undefined || answered === "" ? "" : fill(t.stateUnknown, { time: instantText(answered) });
   const verdict = list?.verdict;
   if (verdict?.canWrite === false)
     return (
       <p class="notice bad" role="status">
-        <strong>{verdict.canRead ? t.cannotWrite : t.cannotServe}</strong>
+        <strong>{verdict.canRead ? t.cannotWrite : t.cannotServe}</strong> {unknown}
+      </p>
+    );
+  if (unknown !== "")
+    return (
+      <p class="notice warn" role="status">
+        {unknown}
       </p>
     );
   const nodes = members.length;
@@ -23,7 +38,8 @@ export function Health({ members, list }: { members: readonly Member[]; list: Co
   if (names === "") return <p class="muted">{tolerance}</p>;
   return (
     <p class={count === 0 ? "notice bad" : "notice warn"} role="status">
-      <strong>{fill(t.degraded, { names })}</strong> {tolerance}
+      <strong>{fill(t.degraded, { names })}</strong> {verdict?.canWrite && `${t.stillServes} `}
+      {tolerance}
     </p>
   );
 }

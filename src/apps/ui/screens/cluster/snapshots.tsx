@@ -17,7 +17,6 @@ import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
 import { agoText, fill, sizeText, t } from "../../texts/texts.ts";
-import { recordSnapshot } from "../start/steps-done.ts";
 
 const PATH = "sys/storage/raft/snapshot";
 
@@ -37,7 +36,6 @@ function SnapshotPanel() {
       const command = "vault operator raft snapshot save backup.snap";
       const archive = await downloadFile({ ...how, path: PATH, command });
       download(`coffer-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}.snap`, archive);
-      recordSnapshot();
     });
   const restore = async (file: File): Promise<void> => {
     const values = { name: file.name, size: sizeText(file.size) };
@@ -79,7 +77,7 @@ function SnapshotPanel() {
 }
 
 export const AUTO = "sys/storage/raft/snapshot-auto";
-const PAGE = `cluster/${AUTO}/config/`;
+export const SCHEDULES_PAGE = `cluster/${AUTO}/config/`;
 
 interface Schedule {
   readonly name: string;
@@ -117,7 +115,7 @@ function Schedules() {
         <ul class="rows" aria-label={t.snapshotSchedules}>
           {value.map(({ name, newest, failure }) => (
             <li key={name}>
-              <Link to={PAGE + name}>{name}</Link>
+              <Link to={SCHEDULES_PAGE + name}>{name}</Link>
               <span class="muted grow">
                 {newest === "" ? t.noSnapshotYet : fill(t.newestSnapshot, { time: agoText(newest) })}
               </span>
@@ -127,7 +125,7 @@ function Schedules() {
         </ul>
       )}
       <p>
-        <Link to={PAGE}>{t.snapshotSchedules}</Link>
+        <Link to={SCHEDULES_PAGE}>{t.snapshotSchedules}</Link>
       </p>
     </>
   );

@@ -25,9 +25,12 @@ export interface ClusterNode extends Member {
   readonly version: string;
 }
 
-interface ClusterView {
+export interface ClusterView {
+  /** Empty after an error: what the leader said before may no longer be true. */
   readonly nodes: readonly ClusterNode[];
   readonly error: unknown;
+  /** When the leader last reported the members; empty if it never has. */
+  readonly answered: string;
 }
 
 export const AUTOPILOT = "sys/storage/raft/autopilot/state";
@@ -39,16 +42,16 @@ const TIMEOUT_MS = 2500;
 const SILENT_MS = 900;
 
 /** The leader learns a node's API address from that node, so it may not know that of a failed one. */
-const UNKNOWN = "unknown";
+export const UNKNOWN = "unknown";
 
-export function useCluster(): ClusterView | undefined {
+export function useCluster(pollMs = POLL_MS): ClusterView | undefined {
   const [view, setView] = useState<ClusterView | undefined>(undefined);
   useStore(contacts);
-  useEvery(POLL_MS, async () => {
+  useEvery(pollMs, async () => {
     try {
-      setView(await readCluster());
+      setView({ nodes: await readNodes(), error: undefined, answered: new Date().toISOString() });
     } catch (error) {
-      setView((before) => ({ nodes: before?.nodes ?? [], error }));
+      setView((before) => ({ nodes: [], error, answered: before?.answered ?? "" }));
       // Retrying a forbidden request would fill the audit log.
       return !hasStatus(error, 403);
     }
@@ -64,7 +67,7 @@ function withOwnContact(node: ClusterNode): ClusterNode {
     : { ...node, withoutContactMs: Math.max(ownMs, node.withoutContactMs ?? 0) };
 }
 
-export async function readCluster(): Promise<ClusterView> {
+async function readNodes(): Promise<readonly ClusterNode[]> {
   const { data } = await sendIfAllowed({
     method: "GET",
     path: AUTOPILOT,
@@ -96,7 +99,7 @@ export async function readCluster(): Promise<ClusterView> {
   });
   nodes.sort((a, b) => a.id.localeCompare(b.id));
   expectNodes(nodes.map(({ from }) => from).filter((from) => from !== UNKNOWN));
-  return { nodes, error: undefined };
+  return nodes;
 }
 
 const UNITS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1, µs: 0.001, ns: 0 };

@@ -1,6 +1,7 @@
-// The home screen, ordered by urgency. Empty sections are hidden, and only the cluster's health is polled.
+// The home screen, ordered by urgency. Empty sections are hidden, and only the cluster's health is
+// polled: the rest is loaded again when that changes.
 
-import { useEffect } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { Card } from "../../parts/cards.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { Link } from "../../parts/link.tsx";
@@ -16,7 +17,7 @@ import { knownMounts, loadMounts, mounts } from "../../state/mounts.ts";
 import { namespace } from "../../state/namespace.ts";
 import { useStore } from "../../state/store.ts";
 import { useCurrentTimes } from "../../state/use-every.ts";
-import { useLoaded } from "../../state/use-loaded.ts";
+import { refreshScreen, useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { CurrentRequests } from "../access/access-requests.tsx";
 import { ActivityTable } from "../activity/activity-table.tsx";
@@ -24,19 +25,21 @@ import { Incidents, SetupAdvice } from "../cluster/conditions.tsx";
 import { ExpiringTable, OLD_COLUMNS } from "../cluster/expiring.tsx";
 import { hasExpired } from "../cluster/expiring-items.ts";
 import { Health } from "../cluster/health.tsx";
-import { useConditions } from "../cluster/watch-conditions.ts";
+import { useCluster } from "../cluster/watch-cluster.ts";
+import { type ConditionList, useConditions } from "../cluster/watch-conditions.ts";
 import { EngineList, useCreation } from "../secrets/engines.tsx";
 import { FirstSteps } from "../start/first-steps.tsx";
 import { Counts, DENIED } from "./counts.tsx";
 import { type Change, readRecent } from "./recent.ts";
-import { readWatched, useNodes } from "./watched.ts";
+import { newestSnapshot, readWatched } from "./watched.ts";
 
 export function Home() {
   // Other users may have enabled mounts since the last load.
   const { error } = useLoaded<unknown>(() => (mounts.value ? loadMounts() : knownMounts()), []);
   const { buttons, form } = useCreation(false);
   const watched = useLoaded(readWatched, []).value;
-  const [list, nodes] = [useConditions(), useNodes()];
+  const [list, cluster] = [useConditions(), useCluster(NODES_POLL_MS)];
+  useRefreshAfterSetup(list, watched?.snapshot);
   // The live list is more recent than the findings that repeat it.
   const attention = [
     ...((list?.scope !== "cluster" && watched?.checkedConditions) || []),
@@ -48,7 +51,7 @@ export function Home() {
   useCurrentTimes();
   return (
     <>
-      <Head title={t.home} status={<Health members={nodes} list={list} />}>
+      <Head title={t.home} status={<Health cluster={cluster} list={list} />}>
         {buttons}
       </Head>
       {form}
@@ -78,6 +81,28 @@ export function Home() {
   );
 }
 
+/** Polling every section would fill the audit log. The setup advice tells when there is something new. */
+function useRefreshAfterSetup(list: ConditionList | undefined, snapshot: string | undefined): void {
+  const advice = list?.conditions.filter(({ kind }) => kind === "setup").map(({ name }) => name);
+  const now = list?.scope === "cluster" ? advice?.join() : undefined;
+  const before = useRef(now);
+  useEffect(() => {
+    if (now === undefined) return;
+    if (before.current !== undefined && before.current !== now) refreshScreen();
+    before.current = now;
+  }, [now]);
+  // The advice disappears with the schedule, before its first snapshot is saved.
+  const awaitsSnapshot = snapshot === "" && now !== undefined && !advice?.includes("no-snapshots");
+  useEffect(() => {
+    if (awaitsSnapshot)
+      newestSnapshot().then(
+        (time) => time && refreshScreen(),
+        () => {},
+      );
+  }, [awaitsSnapshot, list]);
+}
+
+const NODES_POLL_MS = 3000;
 const MAX_ITEMS = 5;
 const GRANTED = { kind: "rights,root-tokens", since: "24h" };
 const CHANGE_COLUMNS = [...OLD_COLUMNS, { title: t.columnAuthor, value: ({ author }: Change) => author }];

@@ -1,19 +1,16 @@
-// The operator's summary: pending requests, problems, and the state of nodes and snapshots. Each part is read
+// The operator's summary: pending requests, problems, and the state of snapshots. Each part is read
 // only with permission.
-import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { type JsonObject, listOf, objectOf, textOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
 import type { NamedItem } from "../../parts/name-list.tsx";
 import { isAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
-import { useEvery } from "../../state/use-every.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { ALL_REQUESTS, waitingRequests } from "../access/access-request.ts";
 import { isOverdue } from "../cluster/expiring.tsx";
 import { keptCredentials } from "../cluster/expiring-items.ts";
 import { AUTO, schedules } from "../cluster/snapshots.tsx";
-import { AUTOPILOT, type ClusterNode, readCluster } from "../cluster/watch-cluster.ts";
 import { requestText } from "../mounts/broker.tsx";
 
 /** `undefined`: unknown, or not visible to this user. */
@@ -90,20 +87,7 @@ async function countOverdueCredentials(): Promise<number | undefined> {
   return (await keptCredentials()).filter(isOverdue).length;
 }
 
-const NODES_POLL_MS = 3000;
-
-/** Empty without permission, and while no leader reports them. */
-export function useNodes(): readonly ClusterNode[] {
-  const [nodes, setNodes] = useState<readonly ClusterNode[]>([]);
-  useEvery(NODES_POLL_MS, async () => {
-    if ((await orNothing(isAllowed(AUTOPILOT, ["read"]))) === false) return false;
-    setNodes((await orNothing(readCluster()))?.nodes ?? []);
-    return true;
-  });
-  return nodes;
-}
-
-async function newestSnapshot(): Promise<string | undefined> {
+export async function newestSnapshot(): Promise<string | undefined> {
   if (!(await isAllowed(`${AUTO}/config/daily`, ["read", "sudo"]))) return undefined;
   const ends = (await schedules()).map(({ newest }) => newest).sort();
   return ends.at(-1) ?? "";

@@ -3,7 +3,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { apiPathOf } from "#sdk/logical/kv-paths.ts";
 import { send } from "../../api/client.ts";
-import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
+import { isSame, type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { Choice, Field, Form, optionsOf } from "../../parts/field.tsx";
@@ -66,15 +66,17 @@ export function AccessCheck({ chosen, rejected }: AccessCheckProps) {
   const [whose, setWhose] = useState(chosen ?? "");
   const [capability, setCapability] = useState(rejected?.capability ?? "read");
   const [path, setPath] = useState(rejected?.path ?? "");
-  const [result, setResult] = useResult<AccessResult>();
+  const question = { who, whose: whose.trim(), capability, path: path.trim() };
+  const [answer, setAnswer] = useResult<{ question: Question; result: AccessResult }>();
+  const result = isSame(answer?.question, question) ? answer?.result : undefined;
   const { isBusy, error, run } = useAction();
   const names = useLoaded(() => subjectNames(who), [who]);
   const folder = path.slice(0, path.lastIndexOf("/") + 1);
   const paths = useLoaded(async () => (path === "" ? [] : await pathsIn(folder)), [path === "", folder]);
   const submit = (): Promise<void> =>
     run(async () => {
-      setResult(undefined);
-      setResult(await checkAccess({ who, whose: whose.trim(), capability, path: path.trim() }));
+      setAnswer(undefined);
+      setAnswer({ question, result: await checkAccess(question) });
     });
   useEffect(() => {
     if (rejected) void submit();

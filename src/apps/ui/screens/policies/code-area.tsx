@@ -2,6 +2,7 @@
 import type { TargetedKeyboardEvent } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { Button } from "../../parts/button.tsx";
+import { withOwnLineEnds } from "../../parts/line-ends.ts";
 import { Failure, messageOf } from "../../parts/notice.tsx";
 import { fill, t } from "../../texts/texts.ts";
 import { ColoredText } from "./colored-text.tsx";
@@ -51,7 +52,7 @@ export function CodeArea({ text, onText, error }: CodeAreaProps) {
               "aria-activedescendant": `${id}-${offered.chosen}`,
             })}
             onInput={(event) => {
-              onText(event.currentTarget.value);
+              onText(withOwnLineEnds(text, event.currentTarget.value));
               void offered.look(false);
             }}
             onKeyDown={offered.onKeyDown}

@@ -1,4 +1,3 @@
-import { useState } from "preact/hooks";
 import { textsOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
@@ -7,6 +6,7 @@ import { NameList } from "../../parts/name-list.tsx";
 import { Neighbors } from "../../parts/neighbors.tsx";
 import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
 import { MissingList } from "../../parts/open-by-name.tsx";
+import { useOpenPanel } from "../../parts/open-panel.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { creationAt, type Destination } from "../../state/destination.ts";
 import { announceChange, useChanges, useLoaded } from "../../state/use-loaded.ts";
@@ -36,18 +36,18 @@ async function names(): Promise<readonly string[]> {
 
 function PolicyList() {
   const { value, error } = useLoaded(names, []);
-  const [open, setOpen] = useState<"new" | "question" | undefined>(undefined);
+  const { open, show, close } = useOpenPanel<"new" | "question">();
   return (
     <>
       <Head title={t.policies} text={t.policiesHint}>
         <Button
           aria-expanded={open === "question"}
           text={t.mayAsk}
-          onClick={() => setOpen(open === "question" ? undefined : "question")}
+          onClick={() => (open === "question" ? close() : show("question"))}
         />
-        <AddButton isMain at="sys/policies/acl/" text={t.newPolicy} onClick={() => setOpen("new")} />
+        <AddButton isMain at="sys/policies/acl/" text={t.newPolicy} onClick={() => show("new")} />
       </Head>
-      {open === "new" && <PolicyEditor name="" stored={NO_POLICY} onClose={() => setOpen(undefined)} />}
+      {open === "new" && <PolicyEditor name="" stored={NO_POLICY} onClose={close} />}
       {open === "question" && <AccessCheck />}
       {!value && <MissingList error={error} to={(name) => `policies/${name}`} />}
       {value && (

@@ -46,6 +46,7 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
   const redirect = useRedirect();
   const [newName, setName] = useState(name);
   const { text, setText, kept, setKept, replaced, setReplaced } = useDraft(stored);
+  useUnsaved(newName !== name);
   const [isSaved, setSaved] = useState(false);
   const [theirs, setTheirs] = useState<string | undefined>(undefined);
   const { isBusy, error, run } = useAction();
@@ -79,13 +80,11 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
     });
   const remove = (): Promise<void> =>
     run(async () => {
-      if (!(await confirmed(fill(t.deleteQuestion, { path: name }), t.delete))) return;
-      await send({
-        method: "DELETE",
-        path: `sys/policies/acl/${name}`,
-        command: commandLine("vault policy delete", {}, name),
-      });
-      redirect("policies/");
+      const newer = await deletePolicy(name, replaced, () => redirect("policies/"));
+      if (!newer) return;
+      setReplaced(newer);
+      setTheirs(newer.text);
+      throw new Error(fill(t.changedBeforeDelete, { name }));
     });
   return (
     <section class="panel" aria-label={t.policyText}>
@@ -137,6 +136,21 @@ export async function readPolicy(name: string, isQuiet = false): Promise<StoredP
   if (!data) return NO_POLICY;
   const settings = Object.fromEntries(SETTINGS.filter((one) => data[one]).map((one) => [one, data[one]]));
   return { text: textOf(data.policy), version: numberOf(data.version), settings };
+}
+
+/** @returns the stored policy if it differs from the one that was shown, and so was not deleted */
+async function deletePolicy(
+  name: string,
+  shown: StoredPolicy,
+  onDeleted: () => void,
+): Promise<StoredPolicy | undefined> {
+  if (!(await confirmed(fill(t.deleteQuestion, { path: name }), t.delete))) return undefined;
+  const now = await unless([403, HELD], readPolicy(name, true));
+  if (now?.text !== undefined && now.text !== shown.text) return now;
+  const command = commandLine("vault policy delete", {}, name);
+  await send({ method: "DELETE", path: `sys/policies/acl/${name}`, command });
+  onDeleted();
+  return undefined;
 }
 
 /**

@@ -1,6 +1,6 @@
 // Compares two versions of a secret. Shows only the differences, with hidden values.
 import { useState } from "preact/hooks";
-import type { JsonObject } from "../../api/json.ts";
+import { isSame, type JsonObject, ownValue } from "../../api/json.ts";
 import { Check } from "../../parts/field.tsx";
 import { Masked } from "../../parts/masked.tsx";
 import { Failure } from "../../parts/notice.tsx";
@@ -19,8 +19,8 @@ export interface ComparedVersions {
 interface ComparisonProps extends ComparedVersions {
   mount: Mount;
   path: string;
-  versions?: readonly number[];
-  onChoose?(chosen: ComparedVersions): void;
+  versions: readonly number[];
+  onChoose(chosen: ComparedVersions): void;
 }
 
 export function Comparison({ mount, path, from, to, versions, onChoose }: ComparisonProps) {
@@ -32,34 +32,60 @@ export function Comparison({ mount, path, from, to, versions, onChoose }: Compar
   return (
     <div class="comparison">
       <div class="panel-head">
-        <h3 class={versions ? "unseen" : ""}>{fill(t.fromTo, { from, to })}</h3>
-        {versions && onChoose && (
-          <div class="row">
-            <VersionChoice
-              label={t.before}
-              value={from}
-              versions={versions}
-              onValue={(version) => onChoose({ from: version, to })}
-            />
-            <span aria-hidden="true">→</span>
-            <VersionChoice
-              label={t.after}
-              value={to}
-              versions={versions}
-              onValue={(version) => onChoose({ from, to: version })}
-            />
-          </div>
-        )}
+        <h3 class="unseen">{fill(t.fromTo, { from, to })}</h3>
+        <div class="row">
+          <VersionChoice
+            label={t.before}
+            value={from}
+            versions={versions}
+            onValue={(version) => onChoose({ from: version, to })}
+          />
+          <span aria-hidden="true">→</span>
+          <VersionChoice
+            label={t.after}
+            value={to}
+            versions={versions}
+            onValue={(version) => onChoose({ from, to: version })}
+          />
+        </div>
         <Check label={t.showAll} isOn={isShown} onChange={setShown} />
       </div>
       <Failure error={error} />
-      {differences?.length === 0 && <p class="muted">{t.noDifference}</p>}
-      <dl class="values">
-        {differences?.map((difference) => (
-          <OneDifference key={difference.name} difference={difference} isShown={isShown} />
-        ))}
-      </dl>
+      {differences && <Differences all={differences} isShown={isShown} />}
     </div>
+  );
+}
+
+/** What other users saved while the editor was open. */
+export function TheirChanges({ before, after }: { before: JsonObject; after: JsonObject }) {
+  const [isShown, setShown] = useState(false);
+  return (
+    <div class="comparison">
+      <div class="panel-head">
+        <h3>{t.theirChanges}</h3>
+        <Check label={t.showAll} isOn={isShown} onChange={setShown} />
+      </div>
+      <Differences all={compare(before, after)} isShown={isShown} />
+    </div>
+  );
+}
+
+function Differences({ all, isShown }: { all: readonly Difference[]; isShown: boolean }) {
+  if (all.length === 0) return <p class="muted">{t.noDifference}</p>;
+  return (
+    <dl class="values">
+      {all.map(({ name, kind, before, after }) => (
+        <div key={name}>
+          <dt>
+            <span class="code">{name}</span> <span class="muted">{KINDS[kind]}</span>
+          </dt>
+          <dd>
+            <Side side="before" name={name} value={before} isShown={isShown} />
+            <Side side="after" name={name} value={after} isShown={isShown} />
+          </dd>
+        </div>
+      ))}
+    </dl>
   );
 }
 
@@ -82,27 +108,21 @@ function VersionChoice({ label, value, versions, onValue }: VersionChoiceProps) 
   );
 }
 
-function OneDifference({ difference, isShown }: { difference: Difference; isShown: boolean }) {
-  const { name, kind, before, after } = difference;
+interface SideProps {
+  side: "before" | "after";
+  name: string;
+  value: unknown;
+  isShown: boolean;
+}
+
+function Side({ side, name, value, isShown }: SideProps) {
+  if (value === undefined) return null;
+  const isText = typeof value === "string";
   return (
-    <div>
-      <dt>
-        <span class="code">{name}</span> <span class="muted">{KINDS[kind]}</span>
-      </dt>
-      <dd>
-        {before !== undefined && (
-          <div class="before">
-            <span class="hint">{t.before}</span>
-            <Masked name={`${name}, ${t.before}`} value={before} isShown={isShown} />
-          </div>
-        )}
-        {after !== undefined && (
-          <div class="after">
-            <span class="hint">{t.after}</span>
-            <Masked name={`${name}, ${t.after}`} value={after} isShown={isShown} />
-          </div>
-        )}
-      </dd>
+    <div class={side}>
+      {/* Otherwise 5432 and "5432" would look alike. */}
+      <span class="hint">{isText ? t[side] : `${t[side]} (JSON)`}</span>
+      <Masked name={`${name}, ${t[side]}`} value={isText ? value : JSON.stringify(value)} isShown={isShown} />
     </div>
   );
 }
@@ -110,22 +130,17 @@ function OneDifference({ difference, isShown }: { difference: Difference; isShow
 interface Difference {
   readonly name: string;
   readonly kind: "added" | "removed" | "changed";
-  readonly before: string | undefined;
-  readonly after: string | undefined;
+  /** `undefined` if the key is absent. */
+  readonly before: unknown;
+  readonly after: unknown;
 }
 
 /** In the order of the newer version; removed entries come last. */
 function compare(before: JsonObject, after: JsonObject): readonly Difference[] {
-  const shown = (data: JsonObject, name: string): string | undefined => {
-    if (!Object.hasOwn(data, name)) return undefined;
-    const value = data[name];
-    return typeof value === "string" ? value : JSON.stringify(value);
-  };
   const names = new Set([...Object.keys(after), ...Object.keys(before)]);
   return [...names].flatMap((name): Difference[] => {
-    const [old, now] = [shown(before, name), shown(after, name)];
-    const isSame = old === now && typeof before[name] === typeof after[name];
-    if (isSame) return [];
+    const [old, now] = [ownValue(before, name), ownValue(after, name)];
+    if (isSame(old, now)) return [];
     const kind = old === undefined ? "added" : now === undefined ? "removed" : "changed";
     return [{ name, kind, before: old, after: now }];
   });

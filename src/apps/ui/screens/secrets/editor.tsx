@@ -10,7 +10,7 @@ import { SubmitRow } from "../../parts/submit-form.tsx";
 import { useUnsaved } from "../../state/unsaved.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
-import { dataOf, dataOfText, type Entry, entriesOf } from "./entries.ts";
+import { dataOf, dataOfText, type Entry, entriesOf, requireUniqueKeys } from "./entries.ts";
 import { valuesOfFile } from "./file-values.ts";
 import { ConflictError } from "./merge-edits.ts";
 import { Rows, withOneRow } from "./rows.tsx";
@@ -40,11 +40,16 @@ export function Editor({ title, children, initial, save, onCancel }: EditorProps
   const [isShown, setShown] = useState(isNew);
   const { isBusy, error, run, setError } = useAction();
   useUnsaved(isChanged);
+  const typedData = (): JsonObject => {
+    if (form === "rows") return dataOf(rows);
+    requireUniqueKeys(text);
+    return dataOfText(text);
+  };
   const switchTo = (to: Shape): void => {
     if (to === form) return;
     try {
-      if (to === "json") setText(JSON.stringify(dataOf(rows), null, 2));
-      else setRows(withOneRow(entriesOf(dataOfText(text))));
+      if (to === "json") setText(JSON.stringify(typedData(), null, 2));
+      else setRows(withOneRow(entriesOf(typedData())));
       setForm(to);
       setError(undefined);
     } catch (failure) {
@@ -58,7 +63,7 @@ export function Editor({ title, children, initial, save, onCancel }: EditorProps
   };
   const submit = (): Promise<void> =>
     run(async () => {
-      const data = form === "rows" ? dataOf(rows) : dataOfText(text);
+      const data = typedData();
       // An untouched form is probably a mistake. An empty JSON object is intended.
       if (form === "rows" && !isChanged && Object.keys(data).length === 0) throw new Error(t.noRows);
       await save(data).catch((failure: unknown) => {
@@ -73,7 +78,7 @@ export function Editor({ title, children, initial, save, onCancel }: EditorProps
       const { data, notice } = valuesOfFile(withLineFeeds(await textOfFile(chosen)), chosen.name);
       setError(notice);
       if (!data) return;
-      const merged = { ...(form === "rows" ? dataOf(rows) : dataOfText(text)), ...data };
+      const merged = { ...typedData(), ...data };
       change(withOneRow(entriesOf(merged)), JSON.stringify(merged, null, 2));
     } catch (failure) {
       setError(failure);

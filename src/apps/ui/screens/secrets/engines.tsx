@@ -1,5 +1,5 @@
 // The secrets engines, and the forms for new ones and for secrets on screens that belong to no mount.
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo } from "preact/hooks";
 import { session } from "../../api/session.ts";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
@@ -8,6 +8,7 @@ import { type NamedItem, NameList } from "../../parts/name-list.tsx";
 import { NamespaceLinks } from "../../parts/namespace-choice.tsx";
 import { NewMount } from "../../parts/new-mount.tsx";
 import { Notice } from "../../parts/notice.tsx";
+import { useOpenPanel } from "../../parts/open-panel.ts";
 import { loadCapabilities, mayDo, rights } from "../../state/capabilities.ts";
 import type { Right } from "../../state/destination.ts";
 import { type Mount, mounts } from "../../state/mounts.ts";
@@ -47,12 +48,11 @@ function useWritable(): readonly Mount[] {
  * @returns the header buttons, and the form that they open
  */
 export function useCreation(isForEngines: boolean) {
-  const [open, setOpen] = useState<"engine" | "secret" | undefined>(undefined);
+  const { open, show, close } = useOpenPanel<"engine" | "secret">();
   const mayEnable = useMay(["write"], "sys/mounts/");
   const writable = useWritable();
   const hasKv = keptMounts().length > 0;
   const first = hasKv ? { type: "transit", path: "transit" } : { type: "kv", path: "secret" };
-  const close = (): void => setOpen(undefined);
   return {
     buttons: (
       <>
@@ -61,11 +61,11 @@ export function useCreation(isForEngines: boolean) {
             class={hasKv ? "" : "primary"}
             icon="add"
             text={t.newEngine}
-            onClick={() => setOpen("engine")}
+            onClick={() => show("engine")}
           />
         )}
         {writable.length > 0 && (
-          <Button class="primary" icon="add" text={t.newSecret} onClick={() => setOpen("secret")} />
+          <Button class="primary" icon="add" text={t.newSecret} onClick={() => show("secret")} />
         )}
       </>
     ),

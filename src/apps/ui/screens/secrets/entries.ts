@@ -1,6 +1,7 @@
 // Converts a secret to rows of a form and back. Values that are not strings are shown as JSON, with all
 // digits.
 import { isObject, type JsonObject, parseJson } from "../../api/json.ts";
+import { lineOfRepeatedKey } from "../../api/repeated-key.ts";
 import { fill, t } from "../../texts/texts.ts";
 
 export interface Entry {
@@ -36,7 +37,14 @@ export function dataOf(entries: readonly Entry[]): JsonObject {
   return Object.fromEntries(data);
 }
 
+/** @throws Error that names the line */
+export function requireUniqueKeys(json: string): void {
+  const line = lineOfRepeatedKey(json);
+  if (line !== undefined) throw new Error(fill(t.fileRepeatsKey, { place: ` (line ${line})` }));
+}
+
 function jsonOf(name: string, value: string): unknown {
+  requireUniqueKeys(value);
   try {
     return parseJson(value);
   } catch {

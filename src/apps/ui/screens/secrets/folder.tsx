@@ -13,6 +13,7 @@ import { AddButton, May } from "../../parts/may.tsx";
 import { Menu } from "../../parts/menu.tsx";
 import { Failure, LoadingOrFailure } from "../../parts/notice.tsx";
 import { MissingList } from "../../parts/open-by-name.tsx";
+import { useOpenPanel } from "../../parts/open-panel.ts";
 import { Pin } from "../../parts/pin.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
 import type { Mount } from "../../state/mounts.ts";
@@ -38,29 +39,28 @@ const AccessPanel = laterScreen("AccessPanel");
 const ImportPanel = laterScreen("ImportPanel");
 
 export function Folder({ mount, folder }: { mount: Mount; folder: string }) {
-  const [open, setOpen] = useState<
-    "new" | "transfer" | "import" | "settings" | "compare" | "access" | undefined
-  >(undefined);
+  const { open, show, close } = useOpenPanel<
+    "new" | "transfer" | "import" | "settings" | "compare" | "access"
+  >();
   const found = useNames(mount, folder);
   const title = folder === "" ? mount.path : `${folder.split("/").at(-2)}/`;
   const isMount = folder === "" && mount.type === "kv";
-  const close = (): void => setOpen(undefined);
   const { items: names = NO_NAMES } = found;
   const hasStages = useMemo(() => stagesIn(names).length > 1, [names]);
-  const compare = (): void => setOpen("compare");
+  const compare = () => show("compare");
   return (
     <>
       <Head title={title} above={crumbsOf([t.secrets, "secrets/"], mount.path, folder)} isCode>
-        <AddButton isMain at={valuesPath(mount, folder)} text={t.newSecret} onClick={() => setOpen("new")} />
+        <AddButton isMain at={valuesPath(mount, folder)} text={t.newSecret} onClick={() => show("new")} />
         {hasStages && <Button text={t.compareEnvironments} onClick={compare} />}
         <FolderMenu
           mount={mount}
           folder={folder}
-          onTransfer={() => setOpen("transfer")}
-          onImport={() => setOpen("import")}
-          onAccess={() => setOpen("access")}
+          onTransfer={() => show("transfer")}
+          onImport={() => show("import")}
+          onAccess={() => show("access")}
           onCompare={!hasStages && names.length > 1 ? compare : undefined}
-          onSettings={isMount ? () => setOpen("settings") : undefined}
+          onSettings={isMount ? () => show("settings") : undefined}
           onChange={found.reload}
         />
       </Head>
@@ -249,7 +249,11 @@ function FolderMenu({
       <Menu>
         <Button text={t.copyOrMove} onClick={onTransfer} />
         {onCompare && <Button text={t.compareEnvironments} onClick={onCompare} />}
-        {mount.type !== "cubbyhole" && <Button text={t.giveAccess} onClick={onAccess} />}
+        {mount.type !== "cubbyhole" && (
+          <May to={["write"]} at="sys/policies/acl/">
+            <Button text={t.giveAccess} onClick={onAccess} />
+          </May>
+        )}
         <Button text={t.exportAll} onClick={save} />
         <May to={["write"]} at={valuesPath(mount, folder)}>
           <Button text={t.importAll} onClick={onImport} />

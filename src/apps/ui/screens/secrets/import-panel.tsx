@@ -1,7 +1,13 @@
 // Previews and imports a file of secrets into a folder.
 
 import { useState } from "preact/hooks";
-import type { AmbiguousFile, LeftOut, ReadOptions, SecretFile } from "#lib/secret-files/secret-file.ts";
+import type {
+  AmbiguousFile,
+  FoundSecret,
+  LeftOut,
+  ReadOptions,
+  SecretFile,
+} from "#lib/secret-files/secret-file.ts";
 import { Button } from "../../parts/button.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
 import { FileButton } from "../../parts/file-button.tsx";
@@ -11,13 +17,14 @@ import { Panel } from "../../parts/panel.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
 import { SubmitRow } from "../../parts/submit-form.tsx";
 import type { Mount } from "../../state/mounts.ts";
-import { useAction } from "../../state/use-loaded.ts";
+import { useUnsaved } from "../../state/unsaved.ts";
+import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
 import { fill, numberText, t } from "../../texts/texts.ts";
 import { AmbiguousFileError, LockedFileError, readFile } from "./file-reader.ts";
 import { listAll } from "./names.ts";
-import { pathOfTyped, tidied } from "./new-secret.tsx";
-import { importInto, type Rejected } from "./transfer.ts";
+import { pathInMount, pathOfTyped, tidied } from "./new-secret.tsx";
+import { importInto, type Rejected, type Replaced, readReplaced } from "./transfer.ts";
 
 interface ImportPanelProps {
   mount: Mount;
@@ -26,7 +33,7 @@ interface ImportPanelProps {
   onClose(): void;
 }
 
-/** The content of a file, and the paths of the folder that are taken. */
+/** The content of a file, and the paths below the mount that are taken. */
 interface Plan extends SecretFile {
   readonly taken: ReadonlySet<string>;
 }
@@ -46,7 +53,7 @@ export function ImportPanel({ mount, folder, onImported, onClose }: ImportPanelP
       const content = await readFile(chosen, { ...options, password: chosen === file ? password : "" });
       // `importInto` checks each secret again, so the user needs no permission to list.
       const names = await listAll(mount, folder).catch(() => []);
-      setPlan({ ...content, taken: new Set(names.map((name) => name.slice(folder.length))) });
+      setPlan({ ...content, taken: new Set(names) });
     });
   const isLocked = !plan && (error instanceof LockedFileError || password !== "");
   return (
@@ -100,38 +107,54 @@ function Choices({ of, onChoice }: { of: AmbiguousFile; onChoice(choice: ReadOpt
 
 const MAX_SHOWN = 20;
 
-function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps & { plan: Plan }) {
-  const { taken, format } = plan;
+const NOTHING: Replaced = new Map();
+
+/** The user's choices, and the secrets that the import writes with them. */
+function useChoices({ mount, folder, plan }: ImportPanelProps & { plan: Plan }) {
   /** A file with a single secret, such as `.env`, has only its file name to go by. */
-  const [name, setName] = useState(plan.secrets.length === 1 ? plan.secrets[0]?.path : undefined);
-  const secrets =
-    name === undefined ? plan.secrets : plan.secrets.map((one) => ({ ...one, path: tidied(name) }));
+  const proposed = plan.secrets.length === 1 ? plan.secrets[0]?.path : undefined;
+  const [name, setName] = useState(proposed);
+  const secrets = plan.secrets.map((one) => ({
+    ...one,
+    path: name === undefined ? folder + one.path : pathInMount(mount, folder, tidied(name)),
+  }));
   const [replaces, setReplaces] = useState(false);
+  const clashes = secrets.map(({ path }) => path).filter((path) => plan.taken.has(path));
+  const paths = replaces ? clashes : [];
+  const stored = useLoaded((signal) => readReplaced(mount, paths, signal), [paths]);
+  return {
+    ...{ name, setName, secrets, replaces, setReplaces, clashes },
+    isRenamed: name !== proposed,
+    wanted: replaces ? secrets : secrets.filter(({ path }) => !plan.taken.has(path)),
+    /** `undefined` until they are read. */
+    replaced: paths.length === 0 ? NOTHING : stored.value,
+    readError: stored.error,
+  };
+}
+
+function Planned(props: ImportPanelProps & { plan: Plan }) {
+  const { mount, plan, onImported, onClose } = props;
+  const { name, setName, secrets, replaces, setReplaces, clashes, wanted, replaced, ...more } =
+    useChoices(props);
   const [isWhole, setWhole] = useState(false);
   const [rejected, setRejected] = useState<readonly Rejected[] | undefined>(undefined);
   const { progress, cancelled, isBusy, error, transfer, cancel } = useTransfer();
-  const clashes = secrets.filter(({ path }) => taken.has(path));
-  const wanted = replaces ? secrets : secrets.filter(({ path }) => !taken.has(path));
-  const count = numberText(wanted.length);
   const write = (): Promise<void> =>
     transfer(async (options) => {
-      if (name !== undefined && /^$|\/$/.test(pathOfTyped(name))) throw new Error(t.nameMissing);
-      const replaced = new Set(replaces ? clashes.map(({ path }) => path) : []);
-      setRejected(await importInto(mount, folder, wanted, { ...options, replaced }));
+      if (name !== undefined && (/^$|\/$/.test(pathOfTyped(name)) || secrets[0]?.path === ""))
+        throw new Error(t.nameMissing);
+      if (replaced) setRejected(await importInto(mount, wanted, { ...options, replaced }));
     }).finally(onImported);
   const isDone = rejected !== undefined || cancelled !== undefined;
+  useUnsaved(more.isRenamed && !isDone);
+  const imported = rejected ? wanted.length - rejected.length : 0;
   return (
     <Form onSubmit={() => void write()}>
-      <h3>{fill(t.importFound, { format, count: numberText(secrets.length) })}</h3>
+      <h3>{fill(t.importFound, { format: plan.format, count: numberText(secrets.length) })}</h3>
       {name !== undefined && !isDone && <Field label={t.secretName} value={name} onValue={setName} isCode />}
       <ul class="rows">
         {(isWhole ? secrets : secrets.slice(0, MAX_SHOWN)).map((secret) => (
-          <Found
-            key={secret.path}
-            path={secret.path}
-            keys={Object.keys(secret.data)}
-            isTaken={taken.has(secret.path)}
-          />
+          <Found key={secret.path} mount={mount} secret={secret} taken={plan.taken} replaced={replaced} />
         ))}
       </ul>
       {!isWhole && secrets.length > MAX_SHOWN && (
@@ -148,22 +171,21 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
       )}
       {progress && <ProgressBar label={t.importAll} progress={progress} onCancel={cancel} />}
       {cancelled && <Notice kind="plain">{fill(t.transferCancelled, { ...cancelled })}</Notice>}
-      {rejected && (
-        <Notice kind="good">
-          {fill(t.imported, { count: numberText(wanted.length - rejected.length) })}
-          {` ${fileAdvice(plan, wanted.length - rejected.length)}`}
+      {imported > 0 && (
+        <Notice kind={imported === wanted.length ? "good" : "plain"}>
+          {`${fill(t.imported, { count: numberText(imported) })} ${fileAdvice(plan, imported)}`}
         </Notice>
       )}
       {rejected && rejected.length > 0 && <NotWritten all={rejected} />}
-      <Failure error={error} />
+      <Failure error={error ?? more.readError} />
       {isDone ? (
         <div class="row">
           <Button class="primary" text={t.close} onClick={onClose} />
         </div>
       ) : (
         <SubmitRow
-          submit={fill(t.importNow, { count })}
-          isBusy={isBusy || wanted.length === 0}
+          submit={fill(t.importNow, { count: numberText(wanted.length) })}
+          isBusy={isBusy || wanted.length === 0 || !replaced}
           onCancel={isBusy ? undefined : onClose}
         />
       )}
@@ -174,18 +196,28 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
 /** The file may be the only copy of what was skipped or misread. */
 function fileAdvice({ secrets, leftOut, warnings = [] }: SecretFile, imported: number): string {
   const isComplete =
-    imported === secrets.length &&
-    warnings.length === 0 &&
-    leftOut.every(({ why }) => why === "deleted" || why === "empty");
-  return isComplete ? t.importedDeleteFile : t.importedPartly;
+    imported === secrets.length && leftOut.every(({ why }) => why === "deleted" || why === "empty");
+  if (!isComplete) return t.importedPartly;
+  return warnings.length === 0 ? t.importedDeleteFile : t.importedAmbiguous;
 }
 
-function Found({ path, keys, isTaken }: { path: string; keys: readonly string[]; isTaken: boolean }) {
+interface FoundProps {
+  mount: Mount;
+  secret: FoundSecret;
+  taken: Plan["taken"];
+  replaced: Replaced | undefined;
+}
+
+function Found({ mount, secret: { path, data }, taken, replaced }: FoundProps) {
+  const stored = replaced?.get(path)?.data;
+  const lost = Object.keys(stored ?? {}).filter((key) => !Object.hasOwn(data, key));
   return (
     <li>
-      <span class="code">{path}</span>
-      <span class="muted grow">{keys.join(", ")}</span>
-      {isTaken && <span class="tag bad">{t.existsAlready}</span>}
+      <span class="code">{mount.path + path}</span>
+      <span class="muted grow">{Object.keys(data).join(", ")}</span>
+      {taken.has(path) && <span class="tag bad">{t.existsAlready}</span>}
+      {lost.length > 0 && <span class="hint wrong">{fill(t.removesKeys, { names: lost.join(", ") })}</span>}
+      {replaced?.has(path) && !stored && <span class="hint wrong">{t.removesOtherKeys}</span>}
     </li>
   );
 }

@@ -145,7 +145,7 @@ async function mayOnlyCreate(path: string): Promise<boolean> {
   return (await isAllowed(path, ["create"])) && !(await isAllowed(path, ["update"]));
 }
 
-/** Reads the current version only with `cas_required`, so that a write-only token works elsewhere. */
+/** For a secret that cannot be read. Needs its version only with `cas_required`. */
 export async function replaceSecret(mount: Mount, path: string, data: JsonObject): Promise<void> {
   try {
     await writeSecret(mount, path, data);

@@ -1,5 +1,5 @@
 // Merges two concurrent edits of a secret by name.
-import { isSame, type JsonObject } from "../../api/json.ts";
+import { isSame, type JsonObject, ownValue } from "../../api/json.ts";
 
 /** The result of a save that failed because of a newer version. */
 export class ConflictError extends Error {
@@ -12,11 +12,14 @@ export class ConflictError extends Error {
   }
 }
 
-/** @param base the common original version. For names that both have changed, `mine` is used. */
+/**
+ * @param base the newest values when the editor was opened, even if it showed an older version
+ * @returns for a name that both have changed, the value of `mine`
+ */
 export function mergeEdits(base: JsonObject, mine: JsonObject, theirs: JsonObject): JsonObject {
   const names = new Set([...Object.keys(mine), ...Object.keys(theirs)]);
   const merged = [...names].flatMap((name) => {
-    const from = isSame(mine[name], base[name]) ? theirs : mine;
+    const from = isSame(ownValue(mine, name), ownValue(base, name)) ? theirs : mine;
     return Object.hasOwn(from, name) ? [[name, from[name]] as const] : [];
   });
   return Object.fromEntries(merged);

@@ -4,6 +4,7 @@ import { Choice, Field, optionsOf } from "../../parts/field.tsx";
 import { confirmUnread } from "../../parts/safe-write.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { useRedirect } from "../../state/place.ts";
+import { useUnsaved } from "../../state/unsaved.ts";
 import { t } from "../../texts/texts.ts";
 import { Editor } from "./editor.tsx";
 import { createSecret } from "./kv.ts";
@@ -19,11 +20,11 @@ export function NewSecret({ mounts, folder, onClose }: NewSecretProps) {
   const redirect = useRedirect();
   const [typed, setTyped] = useState("");
   const [at, setAt] = useState(mounts[0]?.path ?? "");
-  // A path that begins with a mount is complete, as users copy it from elsewhere.
+  useUnsaved(typed !== "");
   const named = mounts.find(({ path }) => tidied(typed).startsWith(path));
   const mount = named ?? mounts.find(({ path }) => path === at);
   if (!mount) return null;
-  const inMount = (path: string): string => (named ? path.slice(mount.path.length) : folder + path);
+  const inMount = (path: string): string => pathInMount(mount, folder, path);
   return (
     <section class="panel" aria-label={t.newSecret}>
       <Editor
@@ -57,6 +58,11 @@ export function NewSecret({ mounts, folder, onClose }: NewSecretProps) {
       </Editor>
     </section>
   );
+}
+
+/** A path that begins with the mount is complete, as users copy it from elsewhere. */
+export function pathInMount(mount: Mount, folder: string, path: string): string {
+  return path.startsWith(mount.path) ? path.slice(mount.path.length) : folder + path;
 }
 
 /** Removes empty segments and surrounding spaces, like the server. A trailing slash is kept. */

@@ -3,8 +3,8 @@ import { useRef, useState } from "preact/hooks";
 import { IconButton } from "../../parts/button.tsx";
 import { Field } from "../../parts/field.tsx";
 import { Icon } from "../../parts/icon.tsx";
+import { asInTextArea } from "../../parts/line-ends.ts";
 import { Failure } from "../../parts/notice.tsx";
-import { withPastedLines } from "../../parts/pasted-lines.ts";
 import { t } from "../../texts/texts.ts";
 import { type Entry, entriesOf, newEntry } from "./entries.ts";
 import { type FileValues, valuesOfFile } from "./file-values.ts";
@@ -102,16 +102,17 @@ function numbered(label: string, number: number): string {
 
 function Row({ row, number, isNew, isSecret, isHidden, isFocused, onMany, onChange, onRemove }: RowProps) {
   const { name, value, isJson } = row;
-  const lines = value.split("\n").length;
-  const [wasLong] = useState(lines > 1);
+  const lines = asInTextArea(value).split("\n").length;
   /** The focus would show the value. */
   const [wasHidden] = useState(isHidden);
-  const [isPasted, setPasted] = useState(false);
+  /** Keeps the line ends of a pasted file, but not the one that is copied along with a single line. */
   const paste = (event: ClipboardEvent): void => {
-    const pasted = withPastedLines(event, value);
-    if (pasted === undefined) return;
-    setPasted(true);
-    onChange({ value: pasted });
+    const text = event.clipboardData?.getData("text") ?? "";
+    if (lines > 1 || !/[\r\n]/.test(text)) return;
+    event.preventDefault();
+    const { selectionStart, selectionEnd } = event.target as HTMLTextAreaElement;
+    const pasted = /[\r\n]/.test(text.trim()) ? text : text.replace(/[\r\n]/g, "");
+    onChange({ value: value.slice(0, selectionStart) + pasted + value.slice(selectionEnd) });
   };
   /** Pasting the lines of an .env file or JSON into a name creates rows. */
   const pasteName = (event: ClipboardEvent): void => {
@@ -135,14 +136,15 @@ function Row({ row, number, isNew, isSecret, isHidden, isFocused, onMany, onChan
         label={numbered(isJson ? t.valueJson : t.value, number)}
         value={value}
         onValue={(to) => onChange({ value: to })}
-        rows={Math.min(MAX_LINES, isPasted || wasLong ? Math.max(2, lines) : lines)}
+        rows={Math.min(MAX_LINES, lines)}
+        takesLines
         onPaste={paste}
-        autoFocus={(isFocused && !wasHidden) || isPasted}
+        autoFocus={isFocused && !wasHidden}
         isConcealed={isHidden}
         isCode
       />
       <span class="entry-actions">
-        {isJson && <span class="hint">JSON</span>}
+        {isJson && <span class="tag">JSON</span>}
         {isSecret && !isJson && (
           <IconButton
             icon="dice"

@@ -14,6 +14,7 @@ import { Icon } from "../../parts/icon.tsx";
 import { May } from "../../parts/may.tsx";
 import { Menu } from "../../parts/menu.tsx";
 import { Failure, messageOf, Notice, Waiting, WayOn } from "../../parts/notice.tsx";
+import { useOpenPanel } from "../../parts/open-panel.ts";
 import { Panel } from "../../parts/panel.tsx";
 import { Pin } from "../../parts/pin.tsx";
 import { ACTIVITY } from "../../state/activity.ts";
@@ -34,6 +35,7 @@ import { aclPaths, deleteSecret, readMetadata, readSecret, removeSecret, valuesP
 import { listPage } from "./names.ts";
 import { SecretEditor } from "./secret-editor.tsx";
 import { SecretValues } from "./secret-values.tsx";
+import { newestOf, requireNewest, requireVersion, type Seen } from "./seen-secret.ts";
 import { TransferPanel } from "./transfer-panel.tsx";
 import { Versions } from "./versions.tsx";
 
@@ -51,25 +53,30 @@ function useSecret({ mount, path }: SecretProps) {
   const secret = useLoaded(() => readSecret(mount, path, version), [mount.path, path, version, saves]);
   const { value: metadata, ...described } = useLoaded(() => readMetadata(mount, path), [mount.path, path]);
   const reload = (): void => {
-    if (version !== 0) redirect(`secrets/${mount.path}${path}`, "replace");
     secret.reload();
     described.reload();
   };
+  const showNewest = (): void => {
+    if (version !== 0) redirect(`secrets/${mount.path}${path}`, "replace");
+    reload();
+  };
   const { value, error, isLoading } = secret;
   const isMissing = !isLoading && !error && !value;
-  const seen = (version === 0 ? value?.version : undefined) ?? metadata?.current;
+  const newest: Seen | undefined = (version === 0 ? value : undefined) ?? (metadata && newestOf(metadata));
   return {
     version,
     secret,
     metadata,
     reloadMetadata: described.reload,
     reload,
+    showNewest,
+    newest,
     discardValues: () => setSaves((count) => count + 1),
     mayNotRead: hasStatus(error, 403),
     isMissing,
     editing: {
       initial: value?.data ?? {},
-      newest: isMissing && mount.version === 2 ? 0 : seen,
+      newest: isMissing && mount.version === 2 ? 0 : newest?.version,
       isCurrent: version === 0 && value?.data !== undefined,
       isUnread: error !== undefined,
     },
@@ -103,13 +110,15 @@ type Part = "share" | "transfer";
 
 interface OpenPanelProps extends SecretProps {
   open: Part | "editor" | undefined;
-  version: number;
+  found: ReturnType<typeof useSecret>;
   onClose(): void;
 }
 
 /** The opened form, shown above the values. */
-function OpenPanel({ open, version, ...props }: OpenPanelProps) {
-  if (open === "share") return <SharePanel key={version} {...props} version={version} />;
+function OpenPanel({ open, found, ...props }: OpenPanelProps) {
+  const { value } = found.secret;
+  if (open === "share" && value)
+    return <SharePanel key={found.version} {...props} shown={value} onOutdated={found.reload} />;
   return open === "transfer" ? <TransferPanel {...props} /> : null;
 }
 
@@ -137,9 +146,10 @@ function Buttons({ mount, path, found, open, onOpen }: ButtonsProps) {
           mount={mount}
           path={path}
           data={secret.value.data}
-          version={secret.value.version}
+          newest={found.newest}
+          isCurrent={found.editing.isCurrent}
           onTransfer={() => onOpen("transfer")}
-          onDeleted={mount.version === 2 && found.editing.isCurrent ? found.reload : undefined}
+          onOutdated={found.showNewest}
         />
       )}
     </>
@@ -148,21 +158,20 @@ function Buttons({ mount, path, found, open, onOpen }: ButtonsProps) {
 
 export function SecretScreen({ mount, path }: SecretProps) {
   const found = useSecret({ mount, path });
-  const { version, secret, metadata, reload, mayNotRead, isMissing } = found;
+  const { version, secret, metadata, reload, showNewest, mayNotRead, isMissing } = found;
   useFolderRedirect({ mount, path }, isMissing);
   useVisit({ mount, path }, secret.value !== undefined, isMissing);
   // The parts of the screen load one after another, so their capabilities are requested up front.
   useEffect(() => [...aclPaths(mount, path), SUBJECTS, ACTIVITY].forEach(loadCapabilities), []);
-  const [open, setOpen] = useState<Part | "editor" | undefined>(undefined);
+  const { open, show, close } = useOpenPanel<Part | "editor">();
   // The editor contains the values of the version that was shown.
-  useEffect(() => setOpen(undefined), [version]);
+  useEffect(close, [version]);
   const [isSaved, setSaved] = useState(false);
-  const close = (): void => setOpen(undefined);
   const saved = (): void => {
     close();
     setSaved(true);
     found.discardValues();
-    reload();
+    showNewest();
   };
   const isEditing = open === "editor";
   return (
@@ -173,7 +182,7 @@ export function SecretScreen({ mount, path }: SecretProps) {
         isCode
       >
         <Pin path={mount.path + path} />
-        {!isEditing && <Buttons mount={mount} path={path} found={found} open={open} onOpen={setOpen} />}
+        {!isEditing && <Buttons mount={mount} path={path} found={found} open={open} onOpen={show} />}
       </Head>
       <RequestState path={valuesPath(mount, path)} />
       {mayNotRead ? (
@@ -195,7 +204,7 @@ export function SecretScreen({ mount, path }: SecretProps) {
           {t.noSecret} <LookInSnapshot path={mount.path + path} />
         </p>
       )}
-      <OpenPanel open={open} mount={mount} path={path} version={version} onClose={close} />
+      <OpenPanel open={open} mount={mount} path={path} found={found} onClose={close} />
       {isEditing ? (
         <SecretEditor
           mount={mount}
@@ -223,9 +232,9 @@ export function SecretScreen({ mount, path }: SecretProps) {
             path={path}
             metadata={metadata}
             shown={version || metadata.current}
-            onChange={reload}
+            onChange={isEditing ? reload : showNewest}
           />
-          <Details mount={mount} path={path} metadata={metadata} onChange={reload} />
+          <Details mount={mount} path={path} metadata={metadata} onChange={found.reloadMetadata} />
         </>
       )}
       <Reports mount={mount} path={path} isThere={secret.value !== undefined || mayNotRead} />
@@ -244,35 +253,37 @@ function Reports({ mount, path, isThere }: SecretProps & { isThere: boolean }) {
   );
 }
 
-interface SharePanelProps {
-  mount: Mount;
-  path: string;
-  /** 0 for the newest one. */
-  version: number;
+interface SharePanelProps extends SecretProps {
+  shown: Seen;
+  onOutdated(): void;
   onClose(): void;
 }
 
-function SharePanel({ mount, path, version, onClose }: SharePanelProps) {
-  const query: Record<string, string> = version > 0 ? { version: String(version) } : {};
-  const at = valuesPath(mount, path);
+function SharePanel({ shown, onClose, ...secret }: SharePanelProps) {
+  const query: Record<string, string> = shown.version > 0 ? { version: String(shown.version) } : {};
+  const wrap = async (wrapTtl: string) => {
+    await requireVersion(secret, shown);
+    return send({ method: "GET", path: valuesPath(secret.mount, secret.path), query, wrapTtl });
+  };
   return (
     <Panel title={t.shareOnce} text={t.shareHint}>
-      <ShareForm wrap={(wrapTtl) => send({ method: "GET", path: at, query, wrapTtl })} onCancel={onClose} />
+      <ShareForm wrap={wrap} onCancel={onClose} />
     </Panel>
   );
 }
 
-interface SecretMenuProps {
-  mount: Mount;
-  path: string;
+interface SecretMenuProps extends SecretProps {
   data: JsonObject | undefined;
-  version: number;
+  /** `undefined` if it is unknown. */
+  newest: Seen | undefined;
+  /** Whether `data` is the newest version. */
+  isCurrent: boolean;
   onTransfer(): void;
-  /** `undefined` unless the latest version of a KV v2 secret is shown. */
-  onDeleted: (() => void) | undefined;
+  onOutdated(): void;
 }
 
-function SecretMenu({ mount, path, data, version, onTransfer, onDeleted }: SecretMenuProps) {
+function SecretMenu({ data, newest, isCurrent, onTransfer, ...secret }: SecretMenuProps) {
+  const { mount, path } = secret;
   const redirect = useRedirect();
   const { error, run } = useAction();
   const [isCopied, copyNow] = useCopied();
@@ -280,20 +291,17 @@ function SecretMenu({ mount, path, data, version, onTransfer, onDeleted }: Secre
   const remove = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(t.removeQuestion, { path: mount.path + path }), t.removeForGood))) return;
+      if (newest) await requireNewest(secret, newest, t.changedBeforeDelete);
       await removeSecret(mount, path);
       redirect(`secrets/${mount.path}${path.slice(0, path.lastIndexOf("/") + 1)}`);
     });
-  const deleteLatest = (): Promise<void> =>
+  const deleteLatest = (seen: Seen): Promise<void> =>
     run(async () => {
-      const question = fill(t.deleteLatestQuestion, { path: mount.path + path, version });
+      const question = fill(t.deleteLatestQuestion, { path: mount.path + path, version: seen.version });
       if (!(await confirmed(question, t.delete))) return;
-      // The request names no version, so it would delete one that the user has not seen.
-      if ((await readSecret(mount, path))?.version !== version) {
-        onDeleted?.();
-        throw new Error(fill(t.changedBeforeDelete, { name }));
-      }
+      await requireNewest(secret, seen, t.changedBeforeDelete);
       await deleteSecret(mount, path);
-      onDeleted?.();
+      secret.onOutdated();
     });
   return (
     <>
@@ -318,9 +326,9 @@ function SecretMenu({ mount, path, data, version, onTransfer, onDeleted }: Secre
           </>
         )}
         <RequestWriteAccess path={valuesPath(mount, path)} />
-        {onDeleted && (
+        {mount.version === 2 && isCurrent && newest && (
           <May to={["delete"]} at={valuesPath(mount, path)}>
-            <Button text={t.deleteLatest} onClick={deleteLatest} />
+            <Button text={t.deleteLatest} onClick={() => deleteLatest(newest)} />
           </May>
         )}
         <May to={["delete"]} at={`${mount.path}${mount.version === 2 ? "metadata/" : ""}${path}`}>

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { isObject, type JsonObject, textOf } from "../../api/json.ts";
 import { Check, Switch } from "../../parts/field.tsx";
 import { MASK, Masked } from "../../parts/masked.tsx";
+import { useRevealed } from "../../state/revealed.ts";
 import { agoText, fill, t } from "../../texts/texts.ts";
 import type { Secret } from "./kv.ts";
 
@@ -14,6 +15,7 @@ const FORMS = [
 export function SecretValues({ secret: { data, version, created } }: { secret: Secret }) {
   const [isShown, setShown] = useState(false);
   const [form, setForm] = useState<"rows" | "json">("rows");
+  useRevealed(isShown);
   return (
     <section class="panel" aria-label={t.values}>
       <div class="panel-head">

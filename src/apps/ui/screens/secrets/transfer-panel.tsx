@@ -8,6 +8,7 @@ import { ProgressBar } from "../../parts/progress-bar.tsx";
 import { SubmitRow } from "../../parts/submit-form.tsx";
 import { type Mount, mounts } from "../../state/mounts.ts";
 import { useRedirect } from "../../state/place.ts";
+import { useUnsaved } from "../../state/unsaved.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { isKv } from "./kv.ts";
@@ -24,6 +25,7 @@ interface TransferPanelProps {
 export function TransferPanel({ mount, path, onClose }: TransferPanelProps) {
   const redirect = useRedirect();
   const [typed, setTyped] = useState(mount.path + path);
+  useUnsaved(typed !== mount.path + path);
   const [withHistory, setHistory] = useState(false);
   const { progress, cancelled, isBusy, error, transfer: run, cancel } = useTransfer();
   const start = (moves: boolean): Promise<void> =>

@@ -1,9 +1,10 @@
 // Copies and moves secrets and folders. Existing secrets are not overwritten, and nothing is deleted before
 // everything is copied.
 import type { FoundSecret } from "#lib/secret-files/secret-file.ts";
-import { send } from "../../api/client.ts";
+import { HELD, isConflict, send } from "../../api/client.ts";
 import { forEachParallel } from "../../api/concurrency.ts";
 import { isSame, type JsonObject } from "../../api/json.ts";
+import { unless } from "../../api/read.ts";
 import { confirmed, withNames } from "../../parts/confirm.tsx";
 import { messageOf } from "../../parts/notice.tsx";
 import { existsError } from "../../parts/safe-write.ts";
@@ -22,9 +23,11 @@ import {
   removeSecret,
   replaceSecret,
   type Secret,
+  valuesPath,
   writeSecret,
 } from "./kv.ts";
 import { listAll } from "./names.ts";
+import { newestOf, outdated, requireNewest, type Seen } from "./seen-secret.ts";
 
 interface Transfer {
   readonly from: Mount;
@@ -217,20 +220,50 @@ export interface Rejected {
   readonly error: unknown;
 }
 
-interface ImportOptions extends TransferOptions {
-  /** The existing secrets that the user chose to replace. Others that exist are rejected. */
-  readonly replaced: ReadonlySet<string>;
+/** By path; `undefined` for a secret that the user may not read. */
+export type Replaced = ReadonlyMap<string, Seen | undefined>;
+
+/** Reads the secrets that an import would replace, for its preview. */
+export async function readReplaced(
+  mount: Mount,
+  paths: readonly string[],
+  signal: AbortSignal,
+): Promise<Replaced> {
+  const found = new Map<string, Seen | undefined>();
+  await forEachParallel(paths, async (path) => {
+    signal.throwIfAborted();
+    const mayRead = await isAllowedNow(valuesPath(mount, path), ["read"]);
+    const secret = mayRead ? await unless([403, HELD], readSecret(mount, path)) : undefined;
+    const metadata = secret ? undefined : await unless([403, HELD], readMetadata(mount, path));
+    found.set(path, secret ?? (metadata && newestOf(metadata)));
+  });
+  return found;
 }
 
-/** @returns the secrets that were not written; `undefined` if the user canceled before the first write */
+async function replaceSeen(mount: Mount, { path, data }: FoundSecret, seen: Seen | undefined): Promise<void> {
+  if (!seen) return replaceSecret(mount, path, data);
+  await requireNewest({ mount, path }, seen, t.changedBeforeImport);
+  await writeSecret(mount, path, data, seen.version).catch((error: unknown) => {
+    throw isConflict(error) ? outdated({ mount, path }, t.changedBeforeImport) : error;
+  });
+}
+
+interface ImportOptions extends TransferOptions {
+  /** The existing secrets that the user chose to replace. Others that exist are rejected. */
+  readonly replaced: Replaced;
+}
+
+/**
+ * @param secrets with paths below the mount
+ * @returns the secrets that were not written; `undefined` if the user canceled before the first write
+ */
 export async function importInto(
   mount: Mount,
-  folder: string,
   secrets: readonly FoundSecret[],
   options: ImportOptions,
 ): Promise<readonly Rejected[] | undefined> {
   const { replaced } = options;
-  const fullName = (path: string): string => mount.path + folder + path;
+  const fullName = (path: string): string => mount.path + path;
   // Version 1 has no check-and-set and keeps no earlier values.
   const atRisk = new Set<string>();
   await forEachWithProgress(mount.version === 1 ? secrets : [], options, async ({ path }) => {
@@ -238,14 +271,15 @@ export async function importInto(
   });
   const question = withNames(t.overwriteQuestion, [...atRisk].sort().map(fullName));
   if (atRisk.size > 0 && !(await confirmed(question, t.replaceValue))) return undefined;
-  const write = async ({ path, data }: FoundSecret): Promise<void> => {
-    if (replaced.has(path)) await replaceSecret(mount, folder + path, data);
-    else if (!(await createSecret(mount, folder + path, data, () => atRisk.has(path))))
+  const write = async (secret: FoundSecret): Promise<void> => {
+    const { path, data } = secret;
+    if (replaced.has(path)) await replaceSeen(mount, secret, replaced.get(path));
+    else if (!(await createSecret(mount, path, data, () => atRisk.has(path))))
       throw new Error(fill(t.notAllRead, { mounts: fullName(path) }));
   };
   const rejected: Rejected[] = [];
   await forEachWithProgress(secrets, options, (secret) =>
-    write(secret).catch((error: unknown) => rejected.push({ path: secret.path, error })),
+    write(secret).catch((error: unknown) => rejected.push({ path: fullName(secret.path), error })),
   );
   return rejected;
 }

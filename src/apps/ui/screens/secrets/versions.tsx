@@ -1,7 +1,6 @@
 // The versions of a secret: view, compare, restore, delete and destroy them.
-import { useState } from "preact/hooks";
-import { HELD } from "../../api/client.ts";
-import { unless } from "../../api/read.ts";
+import { useEffect, useState } from "preact/hooks";
+import { isConflict } from "../../api/client.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Link } from "../../parts/link.tsx";
@@ -14,7 +13,8 @@ import type { Mount } from "../../state/mounts.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { agoText, fill, t } from "../../texts/texts.ts";
 import { type ComparedVersions, Comparison } from "./comparison.tsx";
-import { changeVersions, type Metadata, readMetadata, readSecret, type Version, writeSecret } from "./kv.ts";
+import { changeVersions, type Metadata, readSecret, type Version, writeSecret } from "./kv.ts";
+import { newestOf, outdated, requireNewest, requireVersion, type SecretOnScreen } from "./seen-secret.ts";
 
 interface VersionsProps {
   mount: Mount;
@@ -27,13 +27,16 @@ interface VersionsProps {
 
 const MAX_SHOWN = 8;
 
-export function Versions({ mount, path, metadata, shown, onChange }: VersionsProps) {
+function useComparison({ current, versions }: Metadata) {
   const [compared, setCompared] = useState<ComparedVersions | undefined>(undefined);
-  const [isWhole, setWhole] = useState(false);
-  const { isBusy, error, run } = useAction();
-  const { current, versions } = metadata;
-  const listed = isWhole ? versions : versions.slice(0, MAX_SHOWN);
+  /** The newest version on the screen when an action found that the secret had changed. */
+  const [outdatedAt, setOutdatedAt] = useState<number | undefined>(undefined);
   const comparable = versions.filter((one) => !one.deleted && !one.isDestroyed).map((one) => one.number);
+  useEffect(() => {
+    if (outdatedAt === undefined || outdatedAt === current) return;
+    if ([outdatedAt, current].every((one) => comparable.includes(one)))
+      setCompared({ from: outdatedAt, to: current });
+  }, [outdatedAt, current]);
   /**
    * Compares the newest version with the previous one, and others with the newest. A second click closes it.
    */
@@ -42,18 +45,27 @@ export function Versions({ mount, path, metadata, shown, onChange }: VersionsPro
     const from = version === to ? previous : version;
     setCompared(compared?.from === from && compared.to === to ? undefined : { from, to });
   };
+  return { comparable, compared, setCompared, compare, setOutdatedAt };
+}
+
+export function Versions({ mount, path, metadata, shown, onChange }: VersionsProps) {
+  const [isWhole, setWhole] = useState(false);
+  const { isBusy, error, run } = useAction();
+  const { current, versions } = metadata;
+  const listed = isWhole ? versions : versions.slice(0, MAX_SHOWN);
+  const { comparable, compared, setCompared, compare, setOutdatedAt } = useComparison(metadata);
+  const onOutdated = (): void => {
+    setOutdatedAt(current);
+    onChange();
+  };
+  const secret = { mount, path, onOutdated };
   const act = (action: () => Promise<unknown>): Promise<void> =>
     run(async () => {
       await action();
       setCompared(undefined);
+      setOutdatedAt(undefined);
       onChange();
     });
-  const restore = async (version: number): Promise<void> => {
-    if (!(await confirmed(fill(t.restoreVersion, { version, path: mount.path + path }), t.restore))) return;
-    const secret = await readSecret(mount, path, version);
-    if (!secret?.data) throw new Error(t.versionGone);
-    await writeSecret(mount, path, secret.data, current);
-  };
   return (
     <Panel title={t.versions}>
       <Failure error={error} />
@@ -75,8 +87,8 @@ export function Versions({ mount, path, metadata, shown, onChange }: VersionsPro
               isCurrent={version.number === current}
               isBusy={isBusy}
               onCompare={comparable.length > 1 ? () => compare(version.number) : undefined}
-              onRestore={() => act(() => restore(version.number))}
-              onTake={(how) => act(() => take(how, { mount, path, onChange }, version))}
+              onRestore={() => act(() => restore(version.number, metadata, secret))}
+              onTake={(how) => act(() => take(how, secret, version))}
             />
           </li>
         ))}
@@ -89,13 +101,25 @@ export function Versions({ mount, path, metadata, shown, onChange }: VersionsPro
   );
 }
 
+async function restore(version: number, metadata: Metadata, secret: SecretOnScreen): Promise<void> {
+  const { mount, path } = secret;
+  if (!(await confirmed(fill(t.restoreVersion, { version, path: mount.path + path }), t.restore))) return;
+  await requireNewest(secret, newestOf(metadata));
+  const restored = await readSecret(mount, path, version);
+  if (!restored?.data) throw new Error(t.versionGone);
+  await writeSecret(mount, path, restored.data, metadata.current).catch((error: unknown) => {
+    throw isConflict(error) ? outdated(secret) : error;
+  });
+}
+
 type VersionAction = "delete" | "undelete" | "destroy";
 
 async function take(
   how: VersionAction,
-  { mount, path, onChange }: Pick<VersionsProps, "mount" | "path" | "onChange">,
+  secret: SecretOnScreen,
   { number: version, created }: Version,
 ): Promise<void> {
+  const { mount, path } = secret;
   // The list changes with each response, so that a second click would hit another version.
   if (
     how === "destroy" &&
@@ -107,12 +131,7 @@ async function take(
     !(await confirmed(fill(t.deleteVersion, { version, path: mount.path + path }), t.delete))
   )
     return;
-  // A secret that was deleted and created again reuses its version numbers.
-  const now = how === "undelete" ? undefined : await unless([403, HELD], readMetadata(mount, path));
-  if (now?.versions.some((one) => one.number === version && one.created !== created)) {
-    onChange();
-    throw new Error(fill(t.changedBeforeDelete, { name: mount.path + path }));
-  }
+  if (how !== "undelete") await requireVersion(secret, { version, created }, t.changedBeforeDelete);
   await changeVersions(how, mount, { path, versions: [version] });
 }
 

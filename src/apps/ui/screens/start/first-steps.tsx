@@ -2,28 +2,33 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
-import { logOut, session } from "../../api/session.ts";
+import { logOut } from "../../api/session.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Button } from "../../parts/button.tsx";
 import { confirmed, withNames } from "../../parts/confirm.tsx";
 import { Field } from "../../parts/field.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { Link } from "../../parts/link.tsx";
-import { May } from "../../parts/may.tsx";
+import { May, useMay } from "../../parts/may.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
+import { useStore } from "../../state/store.ts";
+import { useUnsaved } from "../../state/unsaved.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { createAdministrator, stepsDone } from "./steps-done.ts";
+import { SCHEDULES_PAGE } from "../cluster/snapshots.tsx";
+import { nodeState } from "./node-state.ts";
+import { ADMINISTRATOR_POLICY, createAdministrator, isOwnLogin, stepsDone } from "./steps-done.ts";
 
-/** Set if all steps are done or the list was closed. */
+/** Stores the ID of the cluster whose list was closed, since a new cluster can have the same address. */
 const CLOSED = "coffer-first-steps";
 
 export function FirstSteps() {
-  const [isClosed, setClosed] = useState(() => window.localStorage.getItem(CLOSED) !== null);
-  if (isClosed) return null;
+  const id = useStore(nodeState)?.clusterId ?? "";
+  const [closed, setClosed] = useState(() => window.localStorage.getItem(CLOSED));
+  if (closed === id) return null;
   const close = (): void => {
-    window.localStorage.setItem(CLOSED, "");
-    setClosed(true);
+    window.localStorage.setItem(CLOSED, id);
+    setClosed(id);
   };
   return (
     <May to={["write", "sudo"]} at="sys/audit/">
@@ -34,7 +39,7 @@ export function FirstSteps() {
 
 function Steps({ onClose }: { onClose(): void }) {
   const { value, reload } = useLoaded(stepsDone, []);
-  // Snapshots are recorded per browser, so that step alone does not mean that the cluster is new.
+  // Operators may save snapshots without a schedule, so that step alone does not mark a new cluster.
   const isNew = useMemo(
     () => value && (!value.hasLogin || !value.isAudited || value.rootTokens.length > 0),
     [value === undefined],
@@ -58,7 +63,7 @@ function Steps({ onClose }: { onClose(): void }) {
           <Way to="cluster/audit/" text={t.newAudit} />
         </Step>
         <Step isDone={hasSnapshot} title={t.stepSnapshot} hint={t.stepSnapshotHint}>
-          <Way to="cluster/" text={t.snapshots} />
+          <Way to={SCHEDULES_PAGE} text={t.snapshotSchedules} />
         </Step>
         <Step isDone={hasNoRoot} title={t.stepRoot} hint={hasLogin ? t.stepRootHint : t.stepRootLater}>
           {hasLogin && <RevokeRoot accessors={rootTokens} onDone={reload} />}
@@ -105,6 +110,7 @@ function Step({ isDone, title, hint, children }: StepProps) {
 function OwnLogin({ onDone }: { onDone(): void }) {
   const [name, setName] = useState("");
   const [password, setPassword] = useState("");
+  useUnsaved(name + password !== "");
   const create = (): Promise<void> => createAdministrator(name.trim(), password).then(onDone);
   return (
     <SubmitForm submit={t.stepLoginMake} onSubmit={create}>
@@ -132,17 +138,20 @@ function OwnLogin({ onDone }: { onDone(): void }) {
 }
 
 function RevokeRoot({ accessors, onDone }: { accessors: readonly string[]; onDone(): void }) {
-  // The parent may be one of the root tokens, and the remaining requests would fail without it.
-  if (!session.value?.isOrphan) return <p>{t.stepRootOrphan}</p>;
-  const isOwn = session.value !== undefined && accessors.includes(session.value.accessor);
+  const mayAdminister = useMay(["write"], ADMINISTRATOR_POLICY);
+  if (mayAdminister === undefined) return null;
+  if (!isOwnLogin() || !mayAdminister)
+    return (
+      <>
+        <p>{t.stepRootLogin}</p>
+        <ActionButton text={t.stepRootSwitch} act={() => logOut(false)} />
+      </>
+    );
   const revoke = async (): Promise<void> => {
-    const question = `${t.revokeRootQuestion} ${isOwn ? t.revokeOwnRoot : ""}`;
-    if (!(await confirmed(withNames(question, accessors), t.revoke))) return;
-    const others = accessors.filter((accessor) => accessor !== session.value?.accessor);
-    for (const accessor of others)
+    if (!(await confirmed(withNames(t.revokeRootQuestion, accessors), t.revoke))) return;
+    for (const accessor of accessors)
       await send({ method: "POST", path: "auth/token/revoke-accessor", body: { accessor } });
-    if (isOwn) await logOut(true);
-    else onDone();
+    onDone();
   };
   return <ActionButton class="danger" text={t.stepRootRevoke} act={revoke} />;
 }

@@ -1,13 +1,14 @@
 // Tracks whether nodes are initialized and unsealed: always the current node, and the others while a screen
 // shows them. Unseal keys go to all of them.
 import { useState } from "preact/hooks";
-import { apiPath, type Call, send } from "../../api/client.ts";
+import { ApiError, apiPath, type Call, send } from "../../api/client.ts";
 import { numberOf, textOf } from "../../api/json.ts";
 import { allAddresses, currentAddress, leaveNode, updateNodes } from "../../api/nodes.ts";
-import { dataAt } from "../../api/read.ts";
+import { dataAt, hasStatus } from "../../api/read.ts";
 import { session } from "../../api/session.ts";
 import { Store } from "../../state/store.ts";
 import { useEvery } from "../../state/use-every.ts";
+import { t } from "../../texts/texts.ts";
 
 export interface NodeState {
   readonly isReachable: boolean;
@@ -18,6 +19,7 @@ export interface NodeState {
   readonly entered: number;
   readonly hasAutoUnseal: boolean;
   readonly clusterName: string;
+  readonly clusterId: string;
   readonly version: string;
   readonly storageType: string;
 }
@@ -40,6 +42,7 @@ async function fetchState(at: Pick<Call, "address"> = {}): Promise<NodeState> {
     entered: numberOf(data.progress),
     hasAutoUnseal: data.recovery_seal === true,
     clusterName: textOf(data.cluster_name),
+    clusterId: textOf(data.cluster_id),
     version: textOf(data.coffer_version),
     storageType: textOf(data.storage_type),
   };
@@ -117,17 +120,32 @@ export function useAllNodes(pollMs = 1000): readonly ObservedNode[] {
   return nodes;
 }
 
-/** Sends an unseal key to every sealed node. @throws ApiError if none of them accepts it */
-export async function sendUnsealKey(nodes: readonly ObservedNode[], key: string): Promise<void> {
+/**
+ * Sends an unseal key to every sealed node.
+ * @returns false if they all had it already @throws Error if none of them accepts it
+ */
+export async function sendUnsealKey(nodes: readonly ObservedNode[], key: string): Promise<boolean> {
+  if (nodes.every(({ state }) => !state)) throw new ApiError(0, "");
   const sealed = nodes.filter(({ state }) => state?.isSealed && state.isInitialized);
-  const body = { key };
-  const given = await Promise.allSettled(
-    sealed.map(({ address }) =>
-      send({ method: "POST", path: "sys/unseal", body, token: "", address, isQuiet: address !== "" }),
-    ),
-  );
+  const given = await Promise.allSettled(sealed.map(({ address }) => enterKey(address, key)));
+  const accepted = given.filter((one) => one.status === "fulfilled");
   const rejection = given.find((one) => one.status === "rejected");
-  if (rejection && !given.some((one) => one.status === "fulfilled")) throw rejection.reason;
+  if (rejection && accepted.length === 0) throw rejection.reason;
+  return accepted.length === 0 || accepted.some(({ value }) => value);
+}
+
+/** @returns whether the key was new to the node */
+async function enterKey(address: string, key: string): Promise<boolean> {
+  const entered = async () => (await fetchState({ address }).catch(() => undefined))?.entered;
+  const before = await entered();
+  try {
+    const call = { body: { key }, token: "", address, isQuiet: address !== "" };
+    const { data } = await send({ method: "POST", path: "sys/unseal", ...call });
+    return !before || data.progress !== before;
+  } catch (error) {
+    const isReset = hasStatus(error, 400) && before && (await entered()) === 0;
+    throw isReset ? new Error(`${t.unsealAgain} (${error.message})`) : error;
+  }
 }
 
 /**

@@ -2,12 +2,14 @@
 
 import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
-import { dataAt, fetchList, namesAt, unless } from "../../api/read.ts";
+import { dataAt, fetchList, hasStatus, namesAt, unless } from "../../api/read.ts";
 import { session } from "../../api/session.ts";
 import { mayCreate } from "../../parts/safe-write.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts, loadMounts, type Mount } from "../../state/mounts.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
+import { fill, t } from "../../texts/texts.ts";
+import { schedules } from "../cluster/snapshots.tsx";
 import { SUBJECTS } from "../policies/who-may.tsx";
 
 interface StepsDone {
@@ -17,17 +19,17 @@ interface StepsDone {
   readonly rootTokens: readonly string[];
 }
 
-/** The server does not record downloads of snapshots, so this browser does. */
-const SNAPSHOT = "coffer-snapshot-taken";
-
-export function recordSnapshot(): void {
-  window.localStorage.setItem(SNAPSHOT, new Date().toISOString());
-}
-
 /** A cluster with this many tokens is not new, and a partial list could omit root tokens. */
 const MAX_TOKENS = 1000;
 
 const ADMINISTRATOR = "administrator";
+export const ADMINISTRATOR_POLICY = `sys/policies/acl/${ADMINISTRATOR}`;
+
+/** Whether the session comes from an auth method, and so does not depend on a root token. */
+export function isOwnLogin(): boolean {
+  const { policies = [], createdAt = "" } = session.value ?? {};
+  return !policies.includes("root") && !createdAt.startsWith("auth/token/");
+}
 
 /**
  * Whether any user can administer the cluster without the root token. Permission to write policies is
@@ -35,10 +37,9 @@ const ADMINISTRATOR = "administrator";
  * @param methods interactive auth methods
  */
 async function hasAdministrator(methods: readonly Mount[]): Promise<boolean> {
-  const { policies = [], createdAt = "" } = session.value ?? {};
-  if (!policies.includes("root") && !createdAt.startsWith("auth/token/")) return true;
+  if (isOwnLogin()) return true;
   if (methods.length === 0) return false;
-  const query = { path: `sys/policies/acl/${ADMINISTRATOR}`, capability: "update" };
+  const query = { path: ADMINISTRATOR_POLICY, capability: "update" };
   const data = await dataAt(SUBJECTS, { query });
   const holders = listOf(data.holders).map(objectOf);
   if (holders.some(({ path }) => methods.some((one) => textOf(path).startsWith(one.path)))) return true;
@@ -70,16 +71,17 @@ export async function stepsDone(): Promise<StepsDone | undefined> {
     ({ kind, type }) => kind === "auth" && descriptionOf(type, kind)?.login?.isForUsers === true,
   );
   const query = { detailed: "true", limit: String(MAX_TOKENS) };
-  const [tokens, audit, hasLogin] = await Promise.all([
+  const [tokens, audit, hasLogin, scheduled] = await Promise.all([
     fetchList({ method: "LIST", path: "auth/token/accessors", query, isQuiet: true }, sendIfAllowed),
     fetchList({ method: "GET", path: "sys/audit", isQuiet: true }, sendIfAllowed),
     hasAdministrator(methods),
+    schedules(),
   ]);
   if (textsOf(tokens.keys).length >= MAX_TOKENS) return undefined;
   return {
     hasLogin,
     isAudited: Object.keys(audit).length > 0,
-    hasSnapshot: window.localStorage.getItem(SNAPSHOT) !== null,
+    hasSnapshot: scheduled.some(({ newest }) => newest !== ""),
     rootTokens: Object.entries(objectOf(tokens.key_info)).flatMap(([accessor, info]) =>
       textsOf(objectOf(info).policies).includes("root") ? [accessor] : [],
     ),
@@ -106,9 +108,11 @@ export async function createAdministrator(name: string, password: string): Promi
   if (!policies.includes(ADMINISTRATOR))
     await send({
       method: "POST",
-      path: `sys/policies/acl/${ADMINISTRATOR}`,
+      path: ADMINISTRATOR_POLICY,
       body: { policy: POLICY, cas: -1 },
     });
   const body = { password, token_policies: [ADMINISTRATOR] };
-  await send({ method: "POST", path: `${mount}users/${name}`, body });
+  await send({ method: "POST", path: `${mount}users/${name}`, body }).catch((error: unknown) => {
+    throw hasStatus(error, 404) ? new Error(fill(t.usernameInvalid, { name })) : error;
+  });
 }

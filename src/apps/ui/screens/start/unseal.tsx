@@ -8,6 +8,7 @@ import { Failure } from "../../parts/notice.tsx";
 import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { checkNode, type NodeState, type ObservedNode, sendUnsealKey, useAllNodes } from "./node-state.ts";
+import { UnsealElsewhere } from "./unseal-elsewhere.tsx";
 
 export function Unseal({ node }: { node: NodeState }) {
   const [key, setKey] = useState("");
@@ -15,10 +16,12 @@ export function Unseal({ node }: { node: NodeState }) {
   const { isBusy, error, run } = useAction();
   const submit = (): Promise<void> =>
     run(async () => {
-      await sendUnsealKey(nodes, pastedKey(key));
+      const isNew = await sendUnsealKey(nodes, pastedKey(key));
       setKey("");
       await checkNode();
+      if (!isNew) throw new Error(t.keyRepeated);
     });
+  const unreached = nodes.filter(({ address, state, isClosed }) => address !== "" && !state && !isClosed);
   return (
     <>
       <NodeList nodes={nodes} />
@@ -32,6 +35,10 @@ export function Unseal({ node }: { node: NodeState }) {
           <Button type="submit" class="primary" disabled={isBusy || nodes.length === 0} text={t.unseal} />
         </Form>
       )}
+      {!node.hasAutoUnseal &&
+        unreached.map(({ address }) => (
+          <UnsealElsewhere key={address} name={new URL(address).host} address={address} />
+        ))}
     </>
   );
 }
@@ -45,11 +52,10 @@ export function NodeList({ nodes }: { nodes: readonly ObservedNode[] }) {
           <li key={address}>
             <span class="code grow">{name}</span>
             {state?.isSealed && state.isInitialized && !state.hasAutoUnseal && (
-              <progress
-                max={state.threshold}
-                value={state.entered}
-                aria-label={fill(t.keysOf, { entered: state.entered, threshold: state.threshold })}
-              />
+              <label class="row muted">
+                {fill(t.keysOf, { entered: state.entered, threshold: state.threshold })}
+                <progress max={state.threshold} value={state.entered} />
+              </label>
             )}
             <NodeTag state={state} isClosed={isClosed} />
           </li>
