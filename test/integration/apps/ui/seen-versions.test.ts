@@ -12,7 +12,7 @@ const { complaints, page } = place;
 after(() => place[Symbol.asyncDispose]());
 
 const { agree, choose, chooseFile, fill, panel, press, shown } = handsOn(page);
-const { put, read, visit } = usersOf(place);
+const { put, read, userWith, visit } = usersOf(place);
 
 const store = (name: string, data: object) => put(`secret/data/${name}`, { data });
 const stored = async (name: string) => (await read(`secret/data/${name}`)).data;
@@ -37,6 +37,38 @@ test("a rollback survives the merge with another user's change", { skip }, async
   await shown("Your changes are merged");
   await save();
   assert.deepEqual(await stored("rollback"), { host: "good", port: "1" });
+});
+
+test("a merge keeps another user's change although the replaced version is deleted", { skip }, async () => {
+  await store("gap", { password: "old" });
+  await store("gap", { password: "deleted" });
+  await put("secret/delete/gap", { versions: [2] });
+  await visit("secrets/secret/gap", "root");
+  await openOlderVersion();
+  await store("gap", { password: "rotated" });
+  await press("Save");
+  await shown("Your changes are merged");
+  await save();
+  assert.deepEqual(await stored("gap"), { password: "rotated" });
+});
+
+test("a version that was deleted meanwhile is not shared", { skip }, async () => {
+  await store("gone", { user: "app" });
+  await visit("secrets/secret/gone", "root");
+  await press("Share once");
+  await put("secret/delete/gone", { versions: [1] });
+  await press("Create the link");
+  await shown("Another user changed secret/gone");
+});
+
+test("a user who cannot read older versions can share the newest", { skip }, async () => {
+  await store("newest", { user: "app" });
+  const policy = 'path "secret/data/*" {\ncapabilities = ["read"]\ndenied_parameters = { version = [] }\n}';
+  await visit("secrets/secret/newest", (await userWith("newest", policy)).client_token);
+  await press("Share once");
+  await press("Create the link");
+  const [, token] = (await panel("Share once").locator("code").first().innerText()).split("#");
+  assert.deepEqual((await put("sys/wrapping/unwrap", { token })).data.data, { user: "app" });
 });
 
 test("a one-time link holds the version on the screen", { skip }, async () => {
@@ -111,7 +143,7 @@ test("a policy that has changed is not deleted", { skip }, async () => {
   await put("sys/policies/acl/team", { policy: 'path "theirs" { capabilities = ["read"] }' });
   await agree("Delete");
   await shown("so nothing was deleted");
-  await shown('path "theirs"');
+  assert.match(await panel("Text of the policy").locator("textarea").inputValue(), /path "theirs"/);
 });
 
 async function previewImport(name: string): Promise<void> {

@@ -45,6 +45,29 @@ test("an edit keeps the other line ends of a value", { skip }, async () => {
   assert.deepEqual(await stored("windows"), { ini: "xya\r\nb\r\nc\n" });
 });
 
+test("Enter after a password is not saved", { skip }, async () => {
+  await store("habit", { password: "" });
+  await visit("secrets/secret/habit", "root");
+  await press("Edit");
+  await value().pressSequentially("hunter2\n");
+  await save();
+  assert.deepEqual(await stored("habit"), { password: "hunter2" });
+});
+
+test("text that is pasted over a whole value keeps its own line ends", { skip }, async () => {
+  await store("repaired", { pem: "a\r\nb\r\n" });
+  await visit("secrets/secret/repaired", "root");
+  await press("Edit");
+  await value().press("Control+a");
+  await page().evaluate(`{
+    const clipboardData = new DataTransfer();
+    clipboardData.setData("text", "c\\nd\\n");
+    document.activeElement.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+  }`);
+  await save();
+  assert.deepEqual(await stored("repaired"), { pem: "c\nd\n" });
+});
+
 test("JSON with a duplicate key is rejected", { skip }, async () => {
   await store("twice", { a: 0 });
   await visit("secrets/secret/twice", "root");

@@ -33,19 +33,21 @@ function useDraft(stored: StoredPolicy) {
   const [replaced, setReplaced] = useState(stored);
   const [kept, setKept] = useState(text);
   useUnsaved(text !== kept);
-  // Edited text keeps its old version, so that saving reports the conflict.
-  useLayoutEffect(() => {
-    if (text !== kept) return;
-    setReplaced(stored);
-    for (const set of [setText, setKept]) set(stored.text ?? "");
-  }, [stored]);
-  return { text, setText, kept, setKept, replaced, setReplaced };
+  /** Edited text keeps its old version, so that saving reports the conflict. @returns whether it is shown */
+  const show = (policy: StoredPolicy): boolean => {
+    if (text !== kept) return false;
+    setReplaced(policy);
+    for (const set of [setText, setKept]) set(policy.text ?? "");
+    return true;
+  };
+  useLayoutEffect(() => void show(stored), [stored]);
+  return { text, setText, kept, setKept, replaced, setReplaced, show };
 }
 
 export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorProps) {
   const redirect = useRedirect();
   const [newName, setName] = useState(name);
-  const { text, setText, kept, setKept, replaced, setReplaced } = useDraft(stored);
+  const { text, setText, kept, setKept, replaced, setReplaced, show } = useDraft(stored);
   useUnsaved(newName !== name);
   const [isSaved, setSaved] = useState(false);
   const [theirs, setTheirs] = useState<string | undefined>(undefined);
@@ -82,8 +84,7 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
     run(async () => {
       const newer = await deletePolicy(name, replaced, () => redirect("policies/"));
       if (!newer) return;
-      setReplaced(newer);
-      setTheirs(newer.text);
+      if (!show(newer)) setTheirs(newer.text);
       throw new Error(fill(t.changedBeforeDelete, { name }));
     });
   return (

@@ -3,11 +3,11 @@ import { useRef, useState } from "preact/hooks";
 import { IconButton } from "../../parts/button.tsx";
 import { Field } from "../../parts/field.tsx";
 import { Icon } from "../../parts/icon.tsx";
-import { asInTextArea } from "../../parts/line-ends.ts";
 import { Failure } from "../../parts/notice.tsx";
 import { t } from "../../texts/texts.ts";
 import { type Entry, entriesOf, newEntry } from "./entries.ts";
 import { type FileValues, valuesOfFile } from "./file-values.ts";
+import { useValueText } from "./value-text.ts";
 
 interface RowsProps {
   rows: readonly Entry[];
@@ -19,8 +19,6 @@ interface RowsProps {
   /** Whether the form was opened by the user, so that it gets the focus. */
   isFocused?: boolean;
 }
-
-const MAX_LINES = 12;
 
 export function withOneRow(rows: readonly Entry[]): readonly Entry[] {
   return rows.length > 0 ? rows : [newEntry()];
@@ -102,18 +100,9 @@ function numbered(label: string, number: number): string {
 
 function Row({ row, number, isNew, isSecret, isHidden, isFocused, onMany, onChange, onRemove }: RowProps) {
   const { name, value, isJson } = row;
-  const lines = asInTextArea(value).split("\n").length;
+  const text = useValueText(value, (to) => onChange({ value: to }));
   /** The focus would show the value. */
   const [wasHidden] = useState(isHidden);
-  /** Keeps the line ends of a pasted file, but not the one that is copied along with a single line. */
-  const paste = (event: ClipboardEvent): void => {
-    const text = event.clipboardData?.getData("text") ?? "";
-    if (lines > 1 || !/[\r\n]/.test(text)) return;
-    event.preventDefault();
-    const { selectionStart, selectionEnd } = event.target as HTMLTextAreaElement;
-    const pasted = /[\r\n]/.test(text.trim()) ? text : text.replace(/[\r\n]/g, "");
-    onChange({ value: value.slice(0, selectionStart) + pasted + value.slice(selectionEnd) });
-  };
   /** Pasting the lines of an .env file or JSON into a name creates rows. */
   const pasteName = (event: ClipboardEvent): void => {
     if (name !== "" || value !== "") return;
@@ -134,11 +123,8 @@ function Row({ row, number, isNew, isSecret, isHidden, isFocused, onMany, onChan
       />
       <Field
         label={numbered(isJson ? t.valueJson : t.value, number)}
-        value={value}
-        onValue={(to) => onChange({ value: to })}
-        rows={Math.min(MAX_LINES, lines)}
+        {...text}
         takesLines
-        onPaste={paste}
         autoFocus={isFocused && !wasHidden}
         isConcealed={isHidden}
         isCode

@@ -41,7 +41,7 @@ function useBase({ mount, path, initial, newest, isCurrent, isUnread }: SecretEd
     newestVersion(mount, path).then(setReplaced, () => {});
   }, []);
   const merge = async (mine: JsonObject, theirs: JsonObject): Promise<JsonObject> => {
-    const before = base ?? (await readSecret(mount, path, replaced).catch(() => undefined))?.data ?? {};
+    const before = base ?? (await readSecret(mount, path, replaced).catch(() => undefined))?.data ?? initial;
     setBase(theirs);
     setChanges({ before: changes?.before ?? before, after: theirs });
     return mergeEdits(before, mine, theirs);

@@ -35,7 +35,7 @@ import { aclPaths, deleteSecret, readMetadata, readSecret, removeSecret, valuesP
 import { listPage } from "./names.ts";
 import { SecretEditor } from "./secret-editor.tsx";
 import { SecretValues } from "./secret-values.tsx";
-import { newestOf, requireNewest, requireVersion, type Seen } from "./seen-secret.ts";
+import { newestOf, queryOfSeen, requireNewest, type Seen } from "./seen-secret.ts";
 import { TransferPanel } from "./transfer-panel.tsx";
 import { Versions } from "./versions.tsx";
 
@@ -260,9 +260,8 @@ interface SharePanelProps extends SecretProps {
 }
 
 function SharePanel({ shown, onClose, ...secret }: SharePanelProps) {
-  const query: Record<string, string> = shown.version > 0 ? { version: String(shown.version) } : {};
   const wrap = async (wrapTtl: string) => {
-    await requireVersion(secret, shown);
+    const query = await queryOfSeen(secret, shown);
     return send({ method: "GET", path: valuesPath(secret.mount, secret.path), query, wrapTtl });
   };
   return (

@@ -51,8 +51,23 @@ export async function requireNewest(secret: SecretOnScreen, seen: Seen, text?: s
 
 /** For a request that names its version. @throws Error if the number now stands for other values */
 export async function requireVersion(secret: SecretOnScreen, seen: Seen, text?: string): Promise<void> {
-  if (secret.mount.version === 1) return requireNewest(secret, seen, text);
   const now = await unless(UNREADABLE, readMetadata(secret.mount, secret.path));
   if (now?.versions.some(({ number, created }) => number === seen.version && created !== seen.created))
     throw outdated(secret, text);
+}
+
+/** @returns the query that reads exactly the values that were seen @throws Error if there is none */
+export async function queryOfSeen(secret: SecretOnScreen, seen: Seen): Promise<Record<string, string>> {
+  try {
+    if (secret.mount.version === 2) {
+      const now = await readSecret(secret.mount, secret.path, seen.version);
+      if (!now?.data || now.created !== seen.created) throw outdated(secret);
+      return { version: String(seen.version) };
+    }
+  } catch (error) {
+    // A policy may allow only the newest version.
+    if (!hasStatus(error, ...UNREADABLE)) throw error;
+  }
+  await requireNewest(secret, seen);
+  return {};
 }
