@@ -43,6 +43,14 @@ export function labelled(within: Place, label: string): Locator {
 /** @param page the one that is meant where a call names no other */
 export function handsOn(page: () => Page) {
   return {
+    /** Into the field that has the focus. */
+    paste: (text: string): Promise<void> =>
+      page().evaluate(`{
+        const clipboardData = new DataTransfer();
+        clipboardData.setData("text", ${JSON.stringify(text)});
+        document.activeElement.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+      }`),
+
     /** To another screen of the namespace without a reload, as the page's links lead there. */
     open: (path: string, on = page()): Promise<void> =>
       on.evaluate(`{

@@ -12,7 +12,8 @@ const place = await openNamespace("editing");
 const { at, complaints, page, root } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { agree, choose, chooseFile, downloadedBy, fill, logIn, open, panel, press, shown } = handsOn(page);
+const { agree, choose, chooseFile, downloadedBy, fill, logIn, open, panel, paste, press, shown } =
+  handsOn(page);
 
 async function put(path: string, body: object): Promise<void> {
   (await root.put(`/v1/${path}`, body)).expect(200, 204);
@@ -228,14 +229,6 @@ test("a row is added, named and filled by keyboard, with a random value if wante
   await page().getByRole("button", { name: "Show api_key" }).waitFor();
   assert.match((await data("secret/data/app/db")).data.api_key, /^[A-Za-z0-9]{32}$/);
 });
-
-function paste(text: string): Promise<void> {
-  return page().evaluate(`{
-    const clipboardData = new DataTransfer();
-    clipboardData.setData("text", ${JSON.stringify(text)});
-    document.activeElement.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
-  }`);
-}
 
 test("a new secret is typed without the mouse, and a pasted key keeps its lines", { skip }, async () => {
   await open("secrets/secret/");

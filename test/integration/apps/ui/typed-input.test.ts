@@ -11,7 +11,7 @@ const place = await openNamespace("typed-input");
 const { complaints, page } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { agree, choose, fill, panel, press, shown } = handsOn(page);
+const { agree, choose, fill, panel, paste, press, shown } = handsOn(page);
 const { put, read, visit } = usersOf(place);
 
 const store = (name: string, data: object) => put(`secret/data/${name}`, { data });
@@ -59,11 +59,7 @@ test("text that is pasted over a whole value keeps its own line ends", { skip },
   await visit("secrets/secret/repaired", "root");
   await press("Edit");
   await value().press("Control+a");
-  await page().evaluate(`{
-    const clipboardData = new DataTransfer();
-    clipboardData.setData("text", "c\\nd\\n");
-    document.activeElement.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
-  }`);
+  await paste("c\nd\n");
   await save();
   assert.deepEqual(await stored("repaired"), { pem: "c\nd\n" });
 });
