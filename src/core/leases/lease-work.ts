@@ -58,7 +58,8 @@ export class LeaseWork implements ExternalWorker {
     } catch (error) {
       const rejection = error instanceof RejectedCallError ? error.rejection : "refused";
       // An engine may report an outage of one of its services as a rejection, so that its queue continues.
-      const isOutage = error instanceof RejectedCallError && error.cause instanceof EgressError;
+      const cause = error instanceof RejectedCallError && error.cause;
+      const isOutage = cause instanceof EgressError && cause.failure !== "refused";
       await this.#rejected(work, rejectionIn(error), isOutage ? "outage" : rejection);
       return;
     }

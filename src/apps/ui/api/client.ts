@@ -107,6 +107,12 @@ interface Held {
 }
 
 const held = new Set<Held>();
+const heldPaths = new Set<string>();
+
+/** Whether a read of the path has been held, so that another one would ask for another approval. */
+export function needsApproval(path: string): boolean {
+  return heldPaths.has(path);
+}
 
 export function ownHeld(): readonly Held[] {
   return [...held].filter(({ owner }) => owner === session.token());
@@ -125,6 +131,7 @@ async function responded(call: Call): Promise<ApiResponse> {
   const response = await allPages(call);
   if (!response.warnings.includes(AWAITS_APPROVAL)) return response;
   const { token, accessor } = objectOf(response.body.wrap_info);
+  if (read !== "") heldPaths.add(call.path);
   held.add({ token: textOf(token), accessor: textOf(accessor), owner: session.token(), read });
   throw new ApiError(HELD, NEEDS_APPROVAL);
 }

@@ -145,7 +145,7 @@ test("a secret that is not there can be written where it was looked for", { skip
   await press("Create it");
   await page().getByLabel("Name", { exact: true }).fill("user");
   await page().getByLabel("Value", { exact: true }).fill("ann");
-  await page().keyboard.press("Enter");
+  await page().keyboard.press("Control+Enter");
   await shown("Version 1,");
   await press("JSON");
   assert.doesNotMatch(await panel("Values").innerText(), /ann/);

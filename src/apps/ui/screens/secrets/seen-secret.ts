@@ -1,11 +1,11 @@
 // An action applies to what the screen shows. Reads and deletions have no check-and-set, and that of writes
 // misses a secret that was deleted and created again, which reuses its version numbers.
-import { HELD } from "../../api/client.ts";
+import { ApiError, HELD, needsApproval } from "../../api/client.ts";
 import { isSame } from "../../api/json.ts";
 import { hasStatus, unless } from "../../api/read.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { type Metadata, readMetadata, readSecret, type Secret } from "./kv.ts";
+import { type Metadata, readMetadata, readSecret, type Secret, valuesPath } from "./kv.ts";
 
 /** A KV v2 secret is identified by its version and time, and a KV v1 secret by its values. */
 export type Seen = Pick<Secret, "version" | "created"> & Partial<Pick<Secret, "data">>;
@@ -26,7 +26,9 @@ export function newestOf({ current, versions }: Metadata): Seen {
 /** Uses the metadata if it can. @returns `undefined` if the secret does not exist @throws ApiError */
 async function readNewest({ mount, path }: SecretOnScreen): Promise<Seen | undefined> {
   const metadata = await unless(UNREADABLE, readMetadata(mount, path));
-  return metadata ? newestOf(metadata) : readSecret(mount, path);
+  if (metadata) return newestOf(metadata);
+  if (needsApproval(valuesPath(mount, path))) throw new ApiError(HELD, "");
+  return readSecret(mount, path);
 }
 
 /** Calls `onOutdated`. @param text has the placeholder `{name}` */
@@ -58,11 +60,15 @@ export async function requireVersion(secret: SecretOnScreen, seen: Seen, text?: 
 
 /** @returns the query that reads exactly the values that were seen @throws Error if there is none */
 export async function queryOfSeen(secret: SecretOnScreen, seen: Seen): Promise<Record<string, string>> {
+  const { mount, path } = secret;
+  const query = { version: String(seen.version) };
+  if (mount.version === 2 && needsApproval(valuesPath(mount, path)))
+    return requireVersion(secret, seen).then(() => query);
   try {
-    if (secret.mount.version === 2) {
-      const now = await readSecret(secret.mount, secret.path, seen.version);
+    if (mount.version === 2) {
+      const now = await readSecret(mount, path, seen.version);
       if (!now?.data || now.created !== seen.created) throw outdated(secret);
-      return { version: String(seen.version) };
+      return query;
     }
   } catch (error) {
     // A policy may allow only the newest version.
