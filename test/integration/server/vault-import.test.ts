@@ -227,7 +227,7 @@ test("with -since only what has changed comes", async () => {
   (await root.put(`/v1/kv1/${first}`, { made: "here" })).expect(204);
   (await root.put(`/v1/secret/data/${secret}`, { data: { made: "here" } })).expect(200);
   const later = without(second).filter(({ key }) => !key.startsWith("sys/token/id/"));
-  const { removed, left_behind: _, ...plan } = await bringEntries(server, later, since);
+  const { removed, left_behind: _, warnings: __, ...plan } = await bringEntries(server, later, since);
   assert.deepEqual(plan, {
     imported: { secrets: 1 },
     overwritten: [`kv1/${first}`],

@@ -110,10 +110,11 @@ export const OF_MEMBERS: Trials<HealthyWorld> = {
   },
   async "no-audit"(world) {
     configureAll(world, () => "");
-    await until(
-      "the last device is disabled",
-      async () => (await world.root.delete("/v1/sys/audit/main")).status === 204,
-    );
+    for (const path of Object.keys((await world.root.get("/v1/sys/audit")).data))
+      await until(
+        `${path} is disabled`,
+        async () => (await world.root.delete(`/v1/sys/audit/${path}`)).status === 204,
+      );
     return { remedy: () => configureAll(world, (name) => world.audit(name)) };
   },
   async "state-repaired"(world) {
@@ -145,7 +146,7 @@ export const OF_MEMBERS: Trials<HealthyWorld> = {
   },
   async "unverified-reads"(world) {
     const { node, through } = await aStandby(world);
-    const withoutBinding = `export NODE_OPTIONS=--import=${import.meta.resolve("#test/emulate-macos.ts")}`;
+    const withoutBinding = `export COFFER_TRIAL=1 NODE_OPTIONS=--import=${import.meta.resolve("#test/emulate-macos.ts")}`;
     return { through, expected: { node: node.name }, remedy: await world.restartAfter(node, withoutBinding) };
   },
   async overloaded(world) {
