@@ -162,7 +162,7 @@ test("an ambiguous table is imported as the user decides", { skip }, async () =>
   await shown("column 2, column 3", importing);
 });
 
-test("a snapshot is not restored by somebody who cancels while the page checks the session", {
+test("a snapshot is not restored if the user cancels while the page checks the session", {
   skip,
 }, async () => {
   const isFound = Promise.withResolvers<void>();
