@@ -1,6 +1,9 @@
-// Renders docs/reference/http-api.md, and a page of parameters for each mount, from the path declarations.
+// Renders docs/reference/http-api.md, and a page of endpoints for each mount, from the path declarations.
+// A page describes each parameter once. Other endpoints name it, and link to that description.
 
-import { isDeepStrictEqual } from "node:util";
+import { listFields } from "#sdk/framework/list-names.ts";
+import { ROTATION_FIELDS } from "#sdk/framework/rotation-schedule.ts";
+import { TOKEN_FIELDS } from "#sdk/framework/token-settings.ts";
 import type { Field, Fields } from "#sdk/logical/fields/field.ts";
 import { type DeclaredMount, declaredMounts, type Paths } from "#test/declared-paths.ts";
 import { madeTable } from "#test/security/made-tables.ts";
@@ -20,29 +23,60 @@ const ACCESS_NOTES = {
   node: " (cluster members)",
   none: " (open)",
 };
-const IN_PATH = "in the path";
-/** A link replaces a repeated table of this many rows, or a shorter one if both paths do the same. */
-const [LONG_TABLE_ROWS, ALIAS_ROWS] = [8, 3];
+/** Groups that many mounts have. Only http-api.md describes them. */
+const SHARED_GROUPS: Readonly<Record<string, Fields>> = {
+  Pagination: listFields,
+  Token: TOKEN_FIELDS,
+  Rotation: ROTATION_FIELDS,
+};
+/** A link saves a reader nothing if it replaces fewer rows. */
+const MIN_LINKED_ROWS = 2;
 
-interface DescribedPath {
-  readonly pattern: string;
-  readonly summary: string;
-  readonly rows: string[][];
+interface Parameter {
+  readonly name: string;
+  readonly field: Field<unknown>;
+  /** Its cells in a table. */
+  readonly row: readonly [name: string, type: string, description: string];
+}
+
+/** Routes whose declarations differ only in their pattern. */
+interface Endpoint {
+  readonly routes: [string, ...string[]];
+  readonly text: string;
+  readonly methods: string;
+  readonly parameters: Parameter[];
+  /** Those that the first route takes in its body or query string. */
+  readonly sent: readonly Parameter[];
 }
 
 export function apiReference(): string {
-  return declaredMounts()
-    .toSorted((a, b) => (titleOf(a) < titleOf(b) ? -1 : 1))
-    .map(
-      (mount) =>
-        `## ${titleOf(mount)}\n\nSee the [parameters](api/${fileOf(mount)}).\n\n${tableOf(mount.paths)}`,
-    )
-    .join("\n\n");
+  const mounts = declaredMounts().toSorted((a, b) => (titleOf(a) < titleOf(b) ? -1 : 1));
+  const linksTo = (kind: string): string =>
+    mounts
+      .filter((mount) => kindOf(mount) === kind)
+      .map((mount) => `[${titleOf(mount)}](api/${fileOf(mount)})`)
+      .join(", ");
+  return [
+    "## Endpoints",
+    madeTable(
+      ["Kind", "Mounts"],
+      ["System", "Auth methods", "Secrets engines"].map((kind) => [kind, linksTo(kind)]),
+    ),
+    ...Object.entries(SHARED_GROUPS).flatMap(([title, fields]) => [
+      `## ${title} parameters`,
+      tableOf(parametersOf({ fields })),
+    ]),
+  ].join("\n\n");
 }
 
 /** By file name. */
-export function parameterPages(): Map<string, string> {
+export function endpointPages(): Map<string, string> {
   return new Map(declaredMounts().map((mount) => [fileOf(mount), pageOf(mount)]));
+}
+
+function kindOf({ path }: DeclaredMount): string {
+  if (path.startsWith("auth/")) return "Auth methods";
+  return ["sys/", "identity/"].includes(path) ? "System" : "Secrets engines";
 }
 
 function titleOf({ path, version }: DeclaredMount): string {
@@ -53,55 +87,110 @@ function fileOf({ path, version }: DeclaredMount): string {
   return `${path.slice(0, -1).replace("/", "-")}${version ? `-v${version}` : ""}.md`;
 }
 
-function sorted(paths: Paths): Paths {
-  return paths.toSorted((a, b) => (a.pattern < b.pattern ? -1 : 1));
-}
-
-function tableOf(paths: Paths): string {
-  const rows = sorted(paths).map((path) => [`\`${path.pattern || "/"}\``, methodsOf(path), path.summary]);
-  return madeTable(["Path", "Methods", "Description"], rows);
-}
-
 function pageOf(mount: DeclaredMount): string {
-  const paths = sorted(mount.paths).map((path) => ({ ...path, rows: parametersOf(path) }));
-  const sections = paths.flatMap((path) => [
-    `## \`${mount.path}${path.pattern}\``,
-    escaped([...new Set([path.summary, path.description ?? path.summary])].join(" ")),
-    `Methods: ${methodsOf(path)}`,
-    ...describeParameters(path, paths, mount.path),
-  ]);
+  const described = new Map<string, readonly Parameter[]>();
+  const sections = endpointsOf(mount)
+    .map((endpoint) => ({ route: endpoint.routes[0], blocks: sectionOf(endpoint, described) }))
+    .sort((a, b) => (a.route < b.route ? -1 : 1));
   return `${[
-    `# API parameters: ${titleOf(mount)}`,
+    `# API: ${titleOf(mount)}`,
     "<!-- Generated from the path declarations; `npm run generate` updates it. -->",
     "The [HTTP API reference](../http-api.md) explains the notation and how to send parameters.",
-    ...sections,
+    ...sections.flatMap(({ blocks }) => blocks),
   ].join("\n\n")}\n`;
 }
 
-function describeParameters(path: DescribedPath, paths: readonly DescribedPath[], mount: string): string[] {
-  const sentBy = ({ rows }: DescribedPath): string[][] => rows.filter(([, type]) => type !== IN_PATH);
-  const tableOfRows = (rows: string[][]): string[] =>
-    rows.length > 0 ? [madeTable(["Parameter", "Type", "Description"], rows)] : [];
-  const sent = sentBy(path);
-  const isRelated = ({ summary }: DescribedPath): boolean =>
-    sent.length >= (summary === path.summary ? ALIAS_ROWS : LONG_TABLE_ROWS);
-  const first = paths.find((other) => isRelated(other) && isDeepStrictEqual(sentBy(other), sent)) ?? path;
-  if (first === path) return tableOfRows(path.rows);
-  const title = mount + first.pattern;
-  const anchor = title.toLowerCase().replaceAll(/[^\w-]/g, "");
-  return [
-    `Send the same parameters as to [\`${title}\`](#${anchor}).`,
-    ...tableOfRows(path.rows.filter((row) => !sent.includes(row))),
-  ];
+/** Shortest route first, so that the plainest one describes the parameters. */
+function endpointsOf(mount: DeclaredMount): Endpoint[] {
+  const endpoints: Endpoint[] = [];
+  for (const path of mount.paths.toSorted((a, b) => a.pattern.length - b.pattern.length)) {
+    const [route, parameters] = [mount.path + path.pattern, parametersOf(path)];
+    const endpoint: Endpoint = {
+      routes: [route],
+      text: escaped([...new Set([path.summary, path.description ?? path.summary])].join(" ")),
+      methods: methodsOf(path),
+      parameters,
+      sent: parameters.filter(({ name }) => !new RegExp(`:${name}\\b`).test(route)),
+    };
+    const same = endpoints.find((other) => areAlike(other, endpoint));
+    if (same) {
+      same.routes.push(...endpoint.routes);
+      same.parameters.push(...endpoint.parameters.filter(({ name }) => !takes(same, name)));
+    } else endpoints.push(endpoint);
+  }
+  return endpoints;
 }
 
-function parametersOf({ fields, pattern, defaults = {} }: Paths[number]): string[][] {
-  const captured = Array.from(pattern.matchAll(/:(\w+)/g), ([, name]) => name);
-  return Object.entries(fields as Fields).map(([name, field]) => [
-    `\`${name}\``,
-    captured.includes(name) ? IN_PATH : field.type,
-    descriptionOf(field, defaults[name] ?? field.byDefault),
-  ]);
+/** Apart from a parameter that only one of them has, in its path. */
+function areAlike(a: Endpoint, b: Endpoint): boolean {
+  const keyOf = (one: Endpoint, other: Endpoint): string => {
+    const compared = one.parameters.filter((each) => takes(other, each.name) || one.sent.includes(each));
+    return JSON.stringify([one.text, one.methods, compared.map(({ row }) => row).sort()]);
+  };
+  return keyOf(a, b) === keyOf(b, a);
+}
+
+function takes({ parameters }: Endpoint, name: string): boolean {
+  return parameters.some((one) => one.name === name);
+}
+
+/** @param described the tables of the page so far, by route. This adds the endpoint's own. */
+function sectionOf(endpoint: Endpoint, described: Map<string, readonly Parameter[]>): string[] {
+  const { routes, text, methods, parameters, sent } = endpoint;
+  const { own, links } = linkDescribed(sent, described);
+  described.set(routes[0], own);
+  return [
+    routes.map((route) => `## \`${route}\``).join("\n"),
+    text,
+    `Methods: ${methods}`,
+    parameters
+      .filter((one) => !sent.includes(one))
+      .map(({ name, row }) => `- \`:${name}\`: ${row[2]}`)
+      .join("\n"),
+    own.length > 0 ? tableOf(own) : "",
+    links.length > 0 ? `${own.length > 0 ? "Also takes" : "Takes"} ${links.join("; and ")}.` : "",
+  ].filter(Boolean);
+}
+
+/** Replaces the parameters that a shared group or another table describes with links. */
+function linkDescribed(
+  sent: readonly Parameter[],
+  described: ReadonlyMap<string, readonly Parameter[]>,
+): { own: readonly Parameter[]; links: string[] } {
+  let own = sent;
+  const links: string[] = [];
+  for (const [title, fields] of Object.entries(SHARED_GROUPS)) {
+    const found = own.filter(({ name, field }) => fields[name]?.description === field.description);
+    if (found.length < Object.keys(fields).length) continue;
+    own = own.filter((one) => !found.includes(one));
+    const name = title.toLowerCase();
+    links.push(`the [${name} parameters](../http-api.md#${name}-parameters)`);
+  }
+  for (;;) {
+    const [best] = Array.from(described, ([route, table]) => ({
+      route,
+      found: own.filter(({ row }) => table.some((other) => String(other.row) === String(row))),
+    })).sort((a, b) => b.found.length - a.found.length);
+    if (!best || best.found.length < MIN_LINKED_ROWS) return { own, links };
+    own = own.filter((one) => !best.found.includes(one));
+    const anchor = best.route.toLowerCase().replaceAll(/[^\w-]/g, "");
+    links.push(`${best.found.map(({ row }) => row[0]).join(", ")}, as in [\`${best.route}\`](#${anchor})`);
+  }
+}
+
+function tableOf(parameters: readonly Parameter[]): string {
+  return madeTable(
+    ["Parameter", "Type", "Description"],
+    parameters.map(({ row }) => row),
+  );
+}
+
+function parametersOf({ fields, defaults = {} }: Pick<Paths[number], "fields" | "defaults">): Parameter[] {
+  return Object.entries(fields as Fields).map(([name, field]) => ({
+    name,
+    field,
+    row: [`\`${name}\``, field.type, descriptionOf(field, defaults[name] ?? field.byDefault)],
+  }));
 }
 
 function descriptionOf({ description, form }: Field<unknown>, byDefault: unknown): string {
@@ -110,7 +199,7 @@ function descriptionOf({ description, form }: Field<unknown>, byDefault: unknown
   if (choices.some((one) => !description.includes(one)))
     sentences.push(`Values: \`${choices.join("`, `")}\`.`);
   const value = JSON.stringify(byDefault ?? "");
-  if (!['""', "[]", "{}"].includes(value) && !description.includes("Default:"))
+  if (!['""', "[]", "{}"].includes(value) && !/\bdefault(:| true| false)/i.test(description))
     sentences.push(`Default: \`${value}\`.`);
   return sentences.join(" ");
 }

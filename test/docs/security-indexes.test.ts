@@ -1,4 +1,4 @@
-// docs/internals/advisories.md and test/security/bad-inputs.md are indexes of tests, made from the tests themselves.
+// advisories.md and bad-inputs.md in test/security are indexes of tests, made from the tests themselves.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { checkPage, DOCS, madeTable } from "#test/security/made-tables.ts";
 import { advisoriesInTests, badInputsInTests, type Mention } from "#test/security/test-index.ts";
 
-const ADVISORIES = "internals/advisories.md";
+const ADVISORIES = "../test/security/advisories.md";
 
 const advisories = advisoriesInTests();
 const badInputs = badInputsInTests();
@@ -47,13 +47,13 @@ function describedAdvisories(): { ids: string[]; description: string }[] {
   );
 }
 
-test("docs/internals/advisories.md describes exactly the advisories that tests name", () => {
+test("test/security/advisories.md describes exactly the advisories that tests name", () => {
   const described = describedAdvisories().flatMap(({ ids }) => ids);
   const tested = new Set(advisories.flatMap(({ ids }) => ids));
   assert.deepEqual(described.sort(byId), [...tested].sort(byId));
 });
 
-test("docs/internals/advisories.md lists the test files of each advisory", () => {
+test("test/security/advisories.md lists the test files of each advisory", () => {
   const rows = describedAdvisories().map(({ ids, description }) => {
     const files = advisories.filter((mention) => mention.ids.some((id) => ids.includes(id)));
     return [ids.join(", "), description, [...new Set(files.map(({ file }) => file))].join(", ")];

@@ -1,5 +1,5 @@
 // Published advisories of servers of this kind, tried on a running server: one test each, named by its id. An advisory
-// about one module alone is tested with that module; docs/internals/advisories.md says where each one is.
+// about one module alone is tested with that module; advisories.md says where each one is.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";

@@ -1,7 +1,7 @@
 // Compares a run with the published scores, which are the only record of them.
 import type { Row } from "./score.ts";
 
-export const PUBLISHED_SCORES = "docs/decisions/test-suites.md";
+export const PUBLISHED_SCORES = "test/support/mutants/generated/scores.md";
 /** Both scores come from samples. Chance alone exceeds this in fewer than 1 of 100 runs, over all rows. */
 const STANDARD_ERRORS = 3.5;
 

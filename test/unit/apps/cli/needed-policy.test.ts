@@ -1,29 +1,27 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { policyString } from "#apps/cli/needed-policy.ts";
+import { declaredMounts, examplePath } from "#test/declared-paths.ts";
 import { runCommand } from "#test/run-command.ts";
 
-/** Generated from the server's routes. */
-const REFERENCE = new URL("../../../../docs/reference/http-api.md", import.meta.url);
+const METHODS = { read: "GET", update: "POST", patch: "PATCH", delete: "DELETE" } as const;
 
 const policyOf = (method: string, target: string): string => policyString({ method, target, headers: [] });
 
 test("the policy has sudo for every route that requires it", () => {
   const policies: string[] = [];
-  for (const section of readFileSync(REFERENCE, "utf8").split("\n## ")) {
-    const mount = /^`(.*?)`/.exec(section)?.[1];
-    for (const [, route = "", methods = ""] of section.matchAll(/^\| `(.*?)` \| (.*?) \|/gm)) {
-      const target = `/v1/${mount}${route.replace(/:\w+\*?/g, "x")}`;
-      for (const [, method = ""] of methods.matchAll(/(\w+) \(sudo\)/g))
-        policies.push(
-          /LIST|SCAN/.test(method)
-            ? policyOf("GET", `${target}?${method.toLowerCase()}=true`)
-            : policyOf(method, target),
-        );
+  for (const mount of declaredMounts()) {
+    for (const { pattern, operations, access } of mount.paths) {
+      const target = `/v1/${mount.path}${examplePath(pattern)}`;
+      const needsSudo = (name: keyof typeof operations): boolean =>
+        operations[name] !== undefined && (operations[name].access ?? access) === "sudo";
+      for (const name of ["read", "update", "patch", "delete"] as const)
+        if (needsSudo(name)) policies.push(policyOf(METHODS[name], target));
+      for (const name of ["list", "scan"] as const)
+        if (needsSudo(name)) policies.push(policyOf("GET", `${target}?${name}=true`));
     }
   }
-  assert.ok(policies.length > 50, "the reference was not parsed");
+  assert.ok(policies.length > 50);
   assert.deepEqual(
     policies.filter((policy) => !policy.includes('"sudo"')),
     [],
